@@ -1,4 +1,4 @@
-/** The import rules of docs/architecture.md. They apply to type imports as well. */
+/** The import rules of docs/reference/architecture.md. They apply to type imports as well. */
 
 /** Every folder may import `history/`, which imports no other folder. */
 const HISTORY = '^history/';
@@ -20,8 +20,8 @@ const only = (folder, ...allowed) => ({
 
 /** The folders of `harness/`, lowest first. A folder may import only the folders before it, so they form no cycle. */
 const LAYERS = `
-  words findings fields hosts store compose programs faults plan messages interpret explain judge sql runner report
-  trial explore shrink campaigns queue seeds go-test tui doctor assert cli matrix installed
+  words findings fields hosts store coverage compose programs faults plan messages interpret explain judge sql runner report
+  trial explore shrink campaigns campaign-page queue seeds why go-test tui doctor assert cli matrix installed
 `
   .trim()
   .split(/\s+/);

@@ -10,8 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cases, type Case } from './check/cases.ts';
 import { Files } from './check/files.ts';
-import { measure, type Measured } from './check/measure.ts';
-import { byDistance, lineOf, TITLE } from './check/table.ts';
+import { measure, type CaseMeasurement } from './check/measure.ts';
+import { byDistance, lineOf, HEADER_ROW } from './check/table.ts';
 
 interface BenchOptions {
   readonly peer?: string;
@@ -67,8 +67,8 @@ async function bench(options: BenchOptions): Promise<void> {
     times: options.quick ? 1 : Math.ceil(options.times),
     peer: options.peer,
   };
-  const results: Measured[] = [];
-  if (!options.json) console.log(TITLE);
+  const results: CaseMeasurement[] = [];
+  if (!options.json) console.log(HEADER_ROW);
   for (const chosen of cases.filter((one) => isWanted(one, options))) {
     const measured = await measure(chosen, means);
     results.push(measured);

@@ -14,7 +14,7 @@ import {
   type Catalogue,
 } from '../harness/plan/index.ts';
 import { simulate } from '../harness/runner/run-in-memory.ts';
-import { sizeOf, type Failing, type Size } from '../harness/shrink/failing.ts';
+import { sizeOf, type FailingRun, type Size } from '../harness/shrink/failing.ts';
 import { shrinkRun } from '../harness/shrink/shrink.ts';
 import { findingsOf } from '../harness/judge/findings.ts';
 import { violationText } from '../harness/shrink/violation.ts';
@@ -40,12 +40,12 @@ const rows: Row[] = [];
 for (const file of readdirSync(folder).sort()) {
   const bug = basename(file, '.yaml');
   if (named.length > 0 && !named.includes(bug)) continue;
-  const row = await measured(bug, join(folder, file), catalogue, budget.value);
+  const row = await measureBug(bug, join(folder, file), catalogue, budget.value);
   rows.push(row);
   process.stderr.write(`${bug}: ${row.cells.join(' · ')}\n`);
 }
 const sizes = rows.flatMap(({ size }) => size ?? []);
-const head = [
+const headerRow = [
   'bug',
   'seed',
   'found in',
@@ -60,13 +60,13 @@ const head = [
   'took',
   'violation',
 ];
-const lines = [head, head.map(() => '---'), ...rows.map(({ bug, cells }) => [bug, ...cells])];
+const lines = [headerRow, headerRow.map(() => '---'), ...rows.map(({ bug, cells }) => [bug, ...cells])];
 process.stdout.write(lines.map((line) => `| ${line.join(' | ')} |\n`).join(''));
 process.stdout.write(
   `\nmedian of ${sizes.length}: ${median(sizes.map(({ ops }) => ops))} operations, ${median(sizes.map(({ faults }) => faults))} faults\n`,
 );
 
-async function measured(bug: string, file: string, catalogue: Catalogue, budget: number): Promise<Row> {
+async function measureBug(bug: string, file: string, catalogue: Catalogue, budget: number): Promise<Row> {
   const begin = performance.now();
   const found = await firstFailing(file, catalogue);
   if (found === undefined) return { bug, cells: [`none of ${SEEDS}`], size: undefined };
@@ -92,7 +92,7 @@ async function measured(bug: string, file: string, catalogue: Catalogue, budget:
   return { bug, cells: cells.map(String), size };
 }
 
-async function firstFailing(file: string, catalogue: Catalogue): Promise<Failing | undefined> {
+async function firstFailing(file: string, catalogue: Catalogue): Promise<FailingRun | undefined> {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const loaded = loadPlan(file, { host: 'sim', seed }, catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));

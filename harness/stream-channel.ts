@@ -4,14 +4,14 @@ import type { Readable, Writable } from 'node:stream';
 import { deserialize, serialize } from 'node:v8';
 
 /** Each message is preceded by its length, in this many bytes. */
-const HEADER = 4;
+const HEADER_SIZE = 4;
 
 /** Emits `message`. It can be passed to `connect` of `rpc.ts`. */
 export class StreamChannel extends EventEmitter {
   readonly #output: Writable;
   #chunks: Buffer[] = [];
   #length = 0;
-  #needed = HEADER;
+  #neededBytes = HEADER_SIZE;
 
   constructor(input: Readable, output: Writable) {
     super();
@@ -23,7 +23,7 @@ export class StreamChannel extends EventEmitter {
 
   postMessage(message: unknown): void {
     const body = serialize(message);
-    const header = Buffer.alloc(HEADER);
+    const header = Buffer.alloc(HEADER_SIZE);
     header.writeUInt32BE(body.length);
     this.#output.write(Buffer.concat([header, body]));
   }
@@ -31,14 +31,14 @@ export class StreamChannel extends EventEmitter {
   #receive(chunk: Buffer): void {
     this.#chunks.push(chunk);
     this.#length += chunk.length;
-    if (this.#length < this.#needed) return;
+    if (this.#length < this.#neededBytes) return;
     let bytes = Buffer.concat(this.#chunks);
     const messages: unknown[] = [];
     for (;;) {
-      this.#needed = HEADER + (bytes.length < HEADER ? 0 : bytes.readUInt32BE());
-      if (bytes.length < this.#needed) break;
-      messages.push(deserialize(bytes.subarray(HEADER, this.#needed)));
-      bytes = bytes.subarray(this.#needed);
+      this.#neededBytes = HEADER_SIZE + (bytes.length < HEADER_SIZE ? 0 : bytes.readUInt32BE());
+      if (bytes.length < this.#neededBytes) break;
+      messages.push(deserialize(bytes.subarray(HEADER_SIZE, this.#neededBytes)));
+      bytes = bytes.subarray(this.#neededBytes);
     }
     [this.#chunks, this.#length] = [[bytes], bytes.length];
     for (const message of messages) this.emit('message', message);

@@ -9,8 +9,10 @@ export interface Span {
   readonly max: number;
 }
 
-/** When a fault is active. */
-export type Timing =
+/** When a fault is active. No fault of the entry starts or lasts past `until`. */
+export type Timing = Recurrence & { readonly until?: number };
+
+type Recurrence =
   /** Starts at intervals of `every` and lasts `for`. The first start is at `after`, or else after one interval. */
   | {
       readonly kind: 'clock';
@@ -59,7 +61,7 @@ export const DIRECTIONS = ['both', 'in', 'out'] as const;
 export type Direction = (typeof DIRECTIONS)[number];
 
 /** The values of `CutMode`, for parsers. */
-export const MODES = ['stall', 'reset', 'discard'] as const satisfies readonly CutMode[];
+export const CUT_MODES = ['stall', 'reset', 'discard'] as const satisfies readonly CutMode[];
 
 /** Named targets. `trigger` is the node that reached the fault's mark or moment. */
 export const NAMED_TARGETS = [
@@ -89,4 +91,4 @@ export type ClockMode = (typeof CLOCK_MODES)[number];
 export const LOSSES = ['unsynced', 'torn', 'names', 'pages', 'folders'] as const satisfies readonly Losses[];
 
 /** The kinds of `DiskFault`, for parsers. */
-export const TROUBLES = ['slow', 'fail', 'full'] as const satisfies readonly DiskFault['kind'][];
+export const DISK_FAULT_KINDS = ['slow', 'fail', 'full'] as const satisfies readonly DiskFault['kind'][];

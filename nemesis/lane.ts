@@ -4,6 +4,7 @@
 import type { Json, NodeId } from '../systems/contract.ts';
 import type { Clients } from './clients.ts';
 import { limitedTo, nodeOf } from './among.ts';
+import type { Branching } from './branching.ts';
 import type { Clock } from './clock.ts';
 import type { Timing } from './entry.ts';
 import type { Active } from './fault.ts';
@@ -11,10 +12,18 @@ import { aim, faults, parametersOf, start, type Effect, type NemesisEntry } from
 import { linkText } from './grudge.ts';
 import { errorText, type Holds } from './holds.ts';
 import { pointText, type HeldNode, type Moment } from './moments/moment.ts';
-import { neverCame, releasingIfSilent, waitFor, type MomentSources } from './moments/waiting.ts';
-import { lengthOf, stream, type Random } from './random.ts';
+import {
+  unreachedMomentText,
+  releaseIfUnresponsive,
+  waitFor,
+  type MomentSources,
+} from './moments/waiting.ts';
+import { lengthOf, randomOf, subSeed, type Random } from './random.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
-import { slots, type Slot } from './schedule.ts';
+import { slots } from './schedule.ts';
+
+/** Node.js can fire a timer up to this many ms early, which must not move an action to before a branch. */
+const TIMER_ERROR = 2;
 
 /** A history entry recorded by the nemesis. */
 export interface NemesisRecord {
@@ -33,12 +42,13 @@ interface LaneContext extends MomentSources {
   readonly time: number;
   readonly signal: AbortSignal;
   readonly leaderRole?: string;
+  readonly branching?: Branching | undefined;
   readonly record: (entry: NemesisRecord) => void;
   readonly onFault: (fault: RecordedFault) => void;
 }
 
 /** A node that has reached the fault's trigger point (a moment, such as a particular file operation). */
-interface Reached {
+interface ReachedMoment {
   readonly moment: Moment;
   readonly held: HeldNode;
   /**
@@ -55,7 +65,7 @@ interface Injection {
   /** The number of earlier faults of the lane. */
   readonly count: number;
   readonly trigger?: NodeId;
-  readonly reached?: Reached;
+  readonly reached?: ReachedMoment;
   /** Ends the fault early. */
   readonly healed?: AbortSignal;
 }
@@ -75,7 +85,7 @@ export class Lane {
   /** Injects the faults of `entry` until the run is over. */
   follow(entry: NemesisEntry, seed: number): Promise<void> {
     const { timing } = entry;
-    const times = stream(seed, this.#name, 'times');
+    const times = this.#stream(seed, 'times');
     return timing.kind === 'mark' || timing.kind === 'moment'
       ? this.#followTrigger(entry, timing, seed, times)
       : this.#followSlots(entry, slots(timing, this.#context.time, times), seed);
@@ -85,20 +95,21 @@ export class Lane {
   async replay(recorded: readonly RecordedFault[]): Promise<void> {
     for (const { at, until, on: moment, effect } of recorded) {
       await this.#sleepUntil(at);
-      if (this.#signal.aborted) return;
+      if (this.#isOver) return;
       const f = `${effect.fault}.start`;
       if (moment === undefined) {
         this.#record('invoke', f, { replay: effect.about, until });
-        await this.#during(effect, () => until);
+        await this.#runFault(effect, () => until);
         continue;
       }
       const held = await waitFor(moment, this.#context, this.#signal, faults[effect.fault].prolongsWait);
       if (held === undefined)
-        return this.#skip(f, { replay: effect.about }, await neverCame(moment, this.#context));
+        return this.#skip(f, { replay: effect.about }, await unreachedMomentText(moment, this.#context));
+      if (!this.#allowsFaults) return held.release();
       const reached = { moment, held, since: at };
       try {
         this.#record('invoke', f, { replay: effect.about, trigger: held.node, moment: reachedText(reached) });
-        await this.#during(effect, (now) => now + until - at, { reached });
+        await this.#runFault(effect, (now) => now + until - at, { reached });
       } finally {
         await held.release();
       }
@@ -120,10 +131,10 @@ export class Lane {
     let target: Awaited<ReturnType<typeof aim>>;
     try {
       target = await aim(entry, {
-        host: reached === undefined ? host : releasingIfSilent(host, reached.held),
+        host: reached === undefined ? host : releaseIfUnresponsive(host, reached.held),
         holds,
         clients,
-        random: stream(seed, this.#name, 'targets', count),
+        random: this.#stream(seed, `targets/${count}`),
         clock,
         signal: this.#signal,
         trigger,
@@ -136,15 +147,20 @@ export class Lane {
     if ('skipped' in target) this.#record('ok', f, { skipped: target.skipped });
     else if (this.#signal.aborted) this.#record('ok', f, { skipped: 'the run was over' });
     else if (healed?.aborted) this.#record('ok', f, { skipped: 'it was healed before it was on' });
-    else await this.#during(target.effect, (now) => now + duration, injection);
+    else await this.#runFault(target.effect, (now) => now + duration, injection);
   }
 
-  async #followSlots(entry: NemesisEntry, planned: Iterable<Slot>, seed: number): Promise<void> {
+  async #followSlots(entry: NemesisEntry, planned: ReturnType<typeof slots>, seed: number): Promise<void> {
+    const { clock, branching } = this.#context;
     let count = 0;
-    for (const { at, until } of planned) {
-      await this.#sleepUntil(at);
-      if (this.#signal.aborted) return;
-      await this.inject(entry, { duration: until - at, seed, count: count++ });
+    for (let next = planned.next(); next.done !== true;) {
+      const { at, until } = next.value;
+      // A slot that was drawn before a branch and starts after it is drawn again.
+      const branch = clock.now() + (branching?.untilNext ?? Infinity) + TIMER_ERROR;
+      await this.#sleepUntil(Math.min(at, branch));
+      if (this.#isOver) return;
+      if (at <= branch) await this.inject(entry, { duration: until - at, seed, count: count++ });
+      next = planned.next(at <= branch ? undefined : branch);
     }
   }
 
@@ -161,7 +177,7 @@ export class Lane {
     let count = 0;
     do {
       const since = after > 0 ? undefined : clock.now();
-      let reached: Reached | undefined;
+      let reached: ReachedMoment | undefined;
       let trigger: NodeId | undefined;
       if (timing.kind === 'mark') trigger = await host.reached(timing.mark, this.#signal);
       else {
@@ -185,6 +201,7 @@ export class Lane {
           if (reached) await reached.held.release();
           await this.#sleepUntil(clock.now() + after);
         }
+        if (!this.#allowsFaults) return;
         const duration = lengthOf(timing.for, times);
         await this.inject(entry, { duration, seed, count: count++, trigger, ...(reached && { reached }) });
       } finally {
@@ -196,12 +213,12 @@ export class Lane {
     const reason =
       timing.kind === 'mark'
         ? `no node reached ${timing.mark}`
-        : await neverCame(timing.moment, this.#context);
+        : await unreachedMomentText(timing.moment, this.#context);
     this.#skip(`${entry.fault}.start`, parametersOf(entry), reason);
   }
 
   /** Starts and stops a fault whose invocation is already recorded. `until` maps the start time to the end time. */
-  async #during(
+  async #runFault(
     effect: Effect,
     until: (now: number) => number,
     { healed, reached }: Pick<Injection, 'healed' | 'reached'> = {},
@@ -213,6 +230,7 @@ export class Lane {
     if (reached && (faults[effect.fault].needsRunningNode || holds.wanted(reached.held.node) === 'down'))
       await reached.held.release();
     else if (reached) holds.atMoment.add(reached.held.node);
+    if (effect.fault === 'do') for (const node of effect.nodes) this.#context.actions.add(node);
     let active: Active;
     try {
       active = await start(effect, { host, holds, clients, clock, duration, waiting: reached?.held });
@@ -263,6 +281,18 @@ export class Lane {
     );
   }
 
+  get #allowsFaults(): boolean {
+    return this.#context.branching?.allowsFaults !== false;
+  }
+
+  get #isOver(): boolean {
+    return this.#signal.aborted || !this.#allowsFaults;
+  }
+
+  #stream(seed: number, label: string): Random {
+    return randomOf(subSeed(seed, `${this.#name}/${label}`), this.#context.branching);
+  }
+
   #sleepUntil(ms: number): Promise<void> {
     return this.#context.clock.sleepUntil(ms, this.#signal);
   }
@@ -284,6 +314,6 @@ export class Lane {
 }
 
 /** Formats the exact operation: `before sync wal/0.wal on n1`. */
-function reachedText({ moment, held: { node, at } }: Reached): string {
+function reachedText({ moment, held: { node, at } }: ReachedMoment): string {
   return `${pointText(moment, at)} on ${node}`;
 }

@@ -17,16 +17,17 @@
  * However the run ends, the process `nemesis` records `heal`: `ok` with `{settled: true}`, or `info` with the
  * errors of the changes that could not be undone.
  */
-import { bounded } from './bounded.ts';
-import { tellingLinks, type BrokenLink } from './broken-links.ts';
+import { withChangeTimeouts } from './change-timeouts.ts';
+import type { Branching } from './branching.ts';
+import { reportBrokenLinks, type BrokenLink } from './broken-links.ts';
 import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
 import type { NemesisEntry } from './faults.ts';
-import { HAND, ManualFaultQueue, type ManualFaults } from './hand.ts';
+import { HAND, ManualFaultQueue, type ManualFaults } from './manual.ts';
 import { Holds } from './holds.ts';
 import type { NemesisHost } from './host.ts';
 import { Lane, type NemesisRecord } from './lane.ts';
-import type { Replies } from './moments/replies.ts';
+import { Occurrences } from './moments/occurrences.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
 
 export interface Setting {
@@ -35,13 +36,14 @@ export interface Setting {
   /** The run's length, ms; everything is healed by then. */
   readonly time: number;
   readonly clock: Clock;
+  readonly branching?: Branching | undefined;
   readonly record: (entry: NemesisRecord) => void;
   /** Ends all lanes early and heals their faults. */
   readonly signal: AbortSignal;
   /** The `NodeStatus.role` of a leader. Defaults to `leader`. */
   readonly leaderRole?: string;
   /** The source of the moment `after: reply`. */
-  readonly replies?: Replies | undefined;
+  readonly replies?: Occurrences | undefined;
   /** Called with all cut or shaped links whenever they change. */
   readonly onLinks?: ((links: readonly BrokenLink[]) => void) | undefined;
   /** Receives the interface for manual faults. Not called if a replayed schedule already has manual faults. */
@@ -51,6 +53,8 @@ export interface Setting {
 export interface NemesisOptions extends Setting {
   readonly entries: readonly NemesisEntry[];
   readonly seed: number;
+  /** The number of the first entry's lane. Defaults to 0. */
+  readonly firstLane?: number;
 }
 
 export interface ReplayOptions extends Setting {
@@ -61,9 +65,14 @@ export interface ReplayOptions extends Setting {
  * Runs all lanes until the run's time is over or `signal` aborts, then heals everything. Resolves with the faults that
  * were injected. Rejects only after healing, and only if `record` or the clock throws.
  */
-export function runNemesis({ entries, seed, ...setting }: NemesisOptions): Promise<readonly RecordedFault[]> {
+export function runNemesis({
+  entries,
+  seed,
+  firstLane = 0,
+  ...setting
+}: NemesisOptions): Promise<readonly RecordedFault[]> {
   return withLanes(setting, (nemesis) =>
-    entries.map((entry, index) => nemesis.lane(index).follow(entry, seed)),
+    entries.map((entry, index) => nemesis.lane(firstLane + index, entry.timing.until).follow(entry, seed)),
   );
 }
 
@@ -108,20 +117,37 @@ class Nemesis {
   /** Aborts when the run's time is over, the run is ended early or a lane fails. */
   readonly signal: AbortSignal;
   readonly faults: RecordedFault[] = [];
-  readonly #over = new AbortController();
+  readonly #actions = new Occurrences();
+  readonly #stopController = new AbortController();
 
   constructor(setting: Setting) {
     this.setting = setting;
-    const host = bounded(setting.host, setting.clock);
-    this.host = setting.onLinks ? tellingLinks(host, setting.onLinks) : host;
+    const host = withChangeTimeouts(setting.host, setting.clock);
+    this.host = setting.onLinks ? reportBrokenLinks(host, setting.onLinks) : host;
     this.holds = new Holds(this.host, setting.clock);
-    this.signal = AbortSignal.any([setting.signal, this.#over.signal]);
+    this.signal = AbortSignal.any([setting.signal, this.#stopController.signal]);
     void setting.clock.sleepUntil(setting.time, this.signal).then(() => this.end());
   }
 
-  lane(name: LaneName): Lane {
-    const { setting, host, holds, signal } = this;
-    return new Lane(name, { ...setting, host, holds, signal, onFault: (fault) => this.faults.push(fault) });
+  /** Returns a lane that ends at `until`, or else with the run. */
+  lane(name: LaneName, until = Infinity): Lane {
+    const { setting, host, holds } = this;
+    return new Lane(name, {
+      ...setting,
+      host,
+      holds,
+      actions: this.#actions,
+      time: Math.min(setting.time, until),
+      signal: until < setting.time ? this.#signalAt(until) : this.signal,
+      onFault: (fault) => this.faults.push(fault),
+    });
+  }
+
+  /** Returns a signal that aborts at `time`, or with the run. */
+  #signalAt(time: number): AbortSignal {
+    const over = new AbortController();
+    void this.setting.clock.sleepUntil(time, AbortSignal.any([this.signal])).then(() => over.abort('over'));
+    return AbortSignal.any([this.signal, over.signal]);
   }
 
   /** Starts the lane for manual faults, which lasts until the run ends. Returns no lane if `onHand` is not set. */
@@ -143,7 +169,7 @@ class Nemesis {
   }
 
   end(): void {
-    this.#over.abort('over');
+    this.#stopController.abort('over');
   }
 
   async heal(): Promise<void> {

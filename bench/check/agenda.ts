@@ -2,18 +2,18 @@
  * Event queue for virtual time: a binary heap ordered by (time, insertion order), so that simultaneous events have a
  * deterministic order.
  */
-interface Planned<T> {
+interface AgendaEntry<T> {
   readonly at: number;
   readonly order: number;
   readonly what: T;
 }
 
 export class Agenda<T> {
-  readonly #heap: Planned<T>[] = [];
-  #planned = 0;
+  readonly #heap: AgendaEntry<T>[] = [];
+  #scheduledCount = 0;
 
   add(at: number, what: T): void {
-    const entry = { at, order: this.#planned++, what };
+    const entry = { at, order: this.#scheduledCount++, what };
     let hole = this.#heap.push(entry) - 1;
     while (hole > 0) {
       const parent = (hole - 1) >> 1;
@@ -25,7 +25,7 @@ export class Agenda<T> {
   }
 
   /** Removes and returns the earliest event, or undefined if the queue is empty. */
-  next(): Planned<T> | undefined {
+  next(): AgendaEntry<T> | undefined {
     const first = this.#heap[0];
     const last = this.#heap.pop();
     if (last === undefined || last === first) return first;
@@ -43,6 +43,6 @@ export class Agenda<T> {
   }
 }
 
-function isBefore<T>(a: Planned<T>, b: Planned<T>): boolean {
+function isBefore<T>(a: AgendaEntry<T>, b: AgendaEntry<T>): boolean {
   return a.at < b.at || (a.at === b.at && a.order < b.order);
 }

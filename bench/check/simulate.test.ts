@@ -11,21 +11,21 @@ import {
 import type { Input, Output } from '../../checkers/linearizable/operations.ts';
 import { OperationPairing } from '../../checkers/linearizable/operations.ts';
 import type { Op } from '../../history/op.ts';
-import { simulate, type Traffic } from './simulate.ts';
+import { simulate, type TrafficSettings } from './simulate.ts';
 import { withStaleRead } from './stale-read.ts';
 
 const REGISTER = { read: 2, write: 1, cas: 1 };
 const KV = { get: 5, put: 2, append: 2, cas: 1 };
 const BASE = { clients: 4, keys: 1, values: 'unique', unknown: 0.1 } as const;
 
-const TRAFFIC: Readonly<Record<string, Omit<Traffic, 'seed' | 'operations'>>> = {
+const TRAFFIC: Readonly<Record<string, Omit<TrafficSettings, 'seed' | 'operations'>>> = {
   'a register of unique values': { ...BASE, weights: REGISTER },
   'a register of few values': { ...BASE, weights: REGISTER, values: 3 },
   'a store': { ...BASE, weights: { get: 2, put: 1, cas: 1 }, keys: 3 },
   'a store with appends': { ...BASE, weights: KV, keys: 2 },
 };
 
-const modelOf = ({ weights }: { weights: Traffic['weights'] }): Model =>
+const modelOf = ({ weights }: { weights: TrafficSettings['weights'] }): Model =>
   ('get' in weights ? kv() : register()) as Model;
 
 function partitionsOf(history: Iterable<Op>): ReadonlyMap<string, readonly Operation<Input, Output>[]> {
@@ -69,7 +69,7 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
     }
   });
 
-  test('short histories are linearizable by brute force', () => {
+  test('short generated histories are linearizable according to brute force', () => {
     for (const seed of seeds(200)) {
       const history = [...simulate({ ...traffic, seed, operations: 10, unknown: 0.2 })];
       for (const operations of partitionsOf(history).values()) {
@@ -84,7 +84,7 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
     expect(run(1)).not.toEqual(run(2));
   });
 
-  test('generates the requested numbers of operations, keys, functions and unknown outcomes', () => {
+  test('a generated history has the requested numbers of operations, keys, functions and unknown outcomes', () => {
     const history = [...simulate({ ...traffic, seed: 1, operations: 20_000 })];
     const invocations = history.filter(({ type }) => type === 'invoke');
     expect(invocations).toHaveLength(20_000);
@@ -99,7 +99,7 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
 describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'unique'))(
   'a stale read in %s',
   (_, traffic) => {
-    test('is not linearizable, by definition', () => {
+    test('a history with an injected stale read is not linearizable according to brute force', () => {
       let spoiltOnes = 0;
       for (const seed of seeds(300)) {
         let spoilt: number | undefined;
@@ -117,7 +117,7 @@ describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'uni
       expect(spoiltOnes).toBeGreaterThan(50);
     });
 
-    test('is found in a long history, and changes nothing but that read', () => {
+    test('injecting a stale read into a long history changes only that read', () => {
       for (const seed of seeds(5)) {
         const valid = [...simulate({ ...traffic, seed, operations: 2000 })];
         let spoilt: number | undefined;

@@ -23,9 +23,9 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
 import { identity } from '../identity.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
-import { STALENESS } from './staleness.ts';
+import { MAX_STALENESS_NS } from './staleness.ts';
 
 export const REGION_FUNCTIONS = ['read', 'write'] as const;
 
@@ -59,7 +59,7 @@ export type RegionDetails = {
   readonly reads: number;
   /** The number of reads that began long enough after an acknowledged write to be required to see it or a later one. */
   readonly bounded: number;
-  readonly bad: Listed<BadRead>;
+  readonly bad: TruncatedList<BadRead>;
 };
 
 export function gfsRegions(): Objects {
@@ -79,14 +79,14 @@ interface Write {
  * A read, kept for comparison with later reads: the first to complete of those that saw a given write after the same
  * writes had settled.
  */
-interface Sight {
+interface ObservedRead {
   readonly seen: Omit<BadRead, 'why'>;
   /** The index of the read's completion. */
   readonly ended: number;
 }
 
 /** An acknowledgement. `latest` is the last-invoked write among those acknowledged by `time`. */
-interface Acknowledged {
+interface Acknowledgement {
   readonly time: number;
   readonly latest: Write;
 }
@@ -94,10 +94,10 @@ interface Acknowledged {
 class RegionJudge implements ObjectJudge<RegionDetails> {
   readonly #writes = new Map<number | string, Write>();
   /** The acknowledgements, in time order. */
-  readonly #acknowledged: Acknowledged[] = [];
+  readonly #acknowledged: Acknowledgement[] = [];
   /** Keyed by the number of settled (long acknowledged) writes, then by the observed write. */
-  readonly #sights = new Map<number, Map<Write, Sight>>();
-  readonly #bad: BadRead[] = [];
+  readonly #observedReads = new Map<number, Map<Write, ObservedRead>>();
+  readonly #badReads: BadRead[] = [];
   #reads = 0;
   #bounded = 0;
 
@@ -121,7 +121,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     write.ended = completion.index;
     if (completion.type === 'fail') {
       write.failed = true;
-      this.#bad.push(...write.seen);
+      this.#badReads.push(...write.seen);
       return;
     }
     const before = this.#acknowledged.at(-1)?.latest;
@@ -130,8 +130,8 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   }
 
   finish(): Judgement<RegionDetails> {
-    this.#bad.push(...this.#inconsistent());
-    const bad = this.#bad.sort((a, b) => a.read - b.read);
+    this.#badReads.push(...this.#inconsistent());
+    const bad = this.#badReads.sort((a, b) => a.read - b.read);
     const details: RegionDetails = {
       writes: this.#writes.size,
       acknowledged: this.#acknowledged.length,
@@ -140,8 +140,15 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       bad: listed(bad, (read) => read),
     };
     if (bad[0]) {
-      const anomalies = firstOfEachKind(bad.map((one) => ({ kind: ANOMALIES[one.why], summary: said(one) })));
-      return { verdict: 'invalid', summary: `${said(bad[0])}${others(bad.length - 1)}`, anomalies, details };
+      const anomalies = firstOfEachKind(
+        bad.map((one) => ({ kind: ANOMALIES[one.why], summary: describeBadRead(one) })),
+      );
+      return {
+        verdict: 'invalid',
+        summary: `${describeBadRead(bad[0])}${moreReadsText(bad.length - 1)}`,
+        anomalies,
+        details,
+      };
     }
     if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
     const summary = `${counted(this.#reads, 'read')}, each with an allowed value`;
@@ -151,27 +158,27 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   #read(invocation: Op, completion: Op): void {
     const [value, node] = [completion.value ?? null, completion.node ?? null];
     this.#reads++;
-    const settled = this.#acknowledgedBy(invocation.time - STALENESS);
+    const settled = this.#acknowledgedBy(invocation.time - MAX_STALENESS_NS);
     const floor = this.#acknowledged[settled - 1]?.latest;
     if (floor) this.#bounded++;
     const { index: read } = invocation;
     const bad = { read, value, node, write: null, after: floor?.invoked ?? null };
     if (value === null) {
-      if (floor) this.#bad.push({ ...bad, why: 'lost' });
+      if (floor) this.#badReads.push({ ...bad, why: 'lost' });
       return;
     }
     const write = this.#writes.get(identity(value));
     if (!write) {
-      this.#bad.push({ ...bad, why: 'nowhere', after: null });
+      this.#badReads.push({ ...bad, why: 'nowhere', after: null });
       return;
     }
     const seen = { ...bad, write: write.invoked };
-    if (write.failed) this.#bad.push({ ...seen, why: 'failed', after: null });
-    else if (floor && write.ended < floor.invoked) this.#bad.push({ ...seen, why: 'lost' });
+    if (write.failed) this.#badReads.push({ ...seen, why: 'failed', after: null });
+    else if (floor && write.ended < floor.invoked) this.#badReads.push({ ...seen, why: 'lost' });
     else {
       if (write.ended === Infinity) write.seen.push({ ...seen, why: 'failed', after: null });
-      const sights = this.#sights.get(settled) ?? new Map<Write, Sight>();
-      this.#sights.set(settled, sights);
+      const sights = this.#observedReads.get(settled) ?? new Map<Write, ObservedRead>();
+      this.#observedReads.set(settled, sights);
       if (!sights.has(write)) sights.set(write, { seen, ended: completion.index });
     }
   }
@@ -180,7 +187,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   #inconsistent(): BadRead[] {
     const succeeded = [...this.#writes.values()].filter(({ ended, failed }) => ended < Infinity && !failed);
     const begunBy = (index: number): number => succeeded.filter(({ invoked }) => invoked < index).length;
-    return [...this.#sights].flatMap(([settled, sights]) => {
+    return [...this.#observedReads].flatMap(([settled, sights]) => {
       if (sights.size < 2) return [];
       const [first, ...others] = [...sights]
         .filter(
@@ -208,7 +215,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   }
 }
 
-function said({ read, value, why, write, after, other }: BadRead): string {
+function describeBadRead({ read, value, why, write, after, other }: BadRead): string {
   const seen = `a read (op ${read}) saw ${formatValue(value)}`;
   switch (why) {
     case 'nowhere':
@@ -222,6 +229,6 @@ function said({ read, value, why, write, after, other }: BadRead): string {
   }
 }
 
-function others(count: number): string {
+function moreReadsText(count: number): string {
   return count === 0 ? '' : `; and ${counted(count, 'more such read')}`;
 }

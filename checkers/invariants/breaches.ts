@@ -21,7 +21,7 @@ export interface Breach extends Broken {
   readonly index: number;
 }
 
-export interface Watched {
+export interface InvariantState {
   readonly invariant: Invariant;
   readonly breach: Breach | undefined;
   /** A one-line description of a bug in the invariant itself. */
@@ -29,11 +29,15 @@ export interface Watched {
 }
 
 export class Breaches {
-  readonly #watched: { -readonly [K in keyof Watched]: Watched[K] }[];
+  readonly #invariantStates: { -readonly [K in keyof InvariantState]: InvariantState[K] }[];
   readonly #answers = new Map<string, number>();
 
   constructor(invariants: readonly MakeInvariant[]) {
-    this.#watched = invariants.map((make) => ({ invariant: make(), breach: undefined, bug: undefined }));
+    this.#invariantStates = invariants.map((make) => ({
+      invariant: make(),
+      breach: undefined,
+      bug: undefined,
+    }));
   }
 
   /** The number of status responses per node; 0 for a node that was queried but never responded. */
@@ -41,8 +45,8 @@ export class Breaches {
     return this.#answers;
   }
 
-  get all(): readonly Watched[] {
-    return this.#watched;
+  get all(): readonly InvariantState[] {
+    return this.#invariantStates;
   }
 
   /** Takes the next op of the history and returns any new violations. */
@@ -56,11 +60,11 @@ export class Breaches {
     this.#answers.set(node, (this.#answers.get(node) ?? 0) + (status === undefined ? 0 : 1));
     freeze(status?.facts);
     const found: Breach[] = [];
-    for (const watched of this.#watched) {
+    for (const watched of this.#invariantStates) {
       if (watched.breach !== undefined || watched.bug !== undefined) continue;
       const { invariant } = watched;
       try {
-        const broken = brokenIn(invariant.observe(sample));
+        const broken = parseViolation(invariant.observe(sample));
         if (broken === undefined) continue;
         watched.breach = { invariant: invariant.name, ...broken, time, index };
         found.push(watched.breach);
@@ -80,7 +84,7 @@ function freeze(json: Json | undefined): void {
 }
 
 /** Validates the return value, since invariants written in JavaScript are not type-checked. */
-function brokenIn(returned: unknown): Broken | undefined {
+function parseViolation(returned: unknown): Broken | undefined {
   if (returned === undefined) return undefined;
   const { what, nodes = [], evidence = null } = (returned ?? {}) as Partial<Broken>;
   if (typeof what !== 'string' || !Array.isArray(nodes)) {
@@ -92,19 +96,21 @@ function brokenIn(returned: unknown): Broken | undefined {
 }
 
 /** Matches the first stack frame that has a file path. */
-const FRAME = /^ +at (?:.* \()?((?:file:\/\/|\/|[A-Za-z]:\\).+?):(\d+):\d+\)?$/m;
-const HERE = fileOf(new Error('here'));
+const STACK_FRAME = /^ +at (?:.* \()?((?:file:\/\/|\/|[A-Za-z]:\\).+?):(\d+):\d+\)?$/m;
+const THIS_FILE = fileOf(new Error('here'));
 
 /** Formats an error, with its source location if user code threw it. */
 function bugText(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const text = `${error.name}: ${error.message}`;
-  const [, , line] = FRAME.exec(error.stack ?? '') ?? [];
+  const [, , line] = STACK_FRAME.exec(error.stack ?? '') ?? [];
   const file = fileOf(error);
-  return file === undefined || file === HERE ? text : `${text} (${relative(process.cwd(), file)}:${line})`;
+  return file === undefined || file === THIS_FILE
+    ? text
+    : `${text} (${relative(process.cwd(), file)}:${line})`;
 }
 
 function fileOf({ stack }: Error): string | undefined {
-  const [, where] = FRAME.exec(stack ?? '') ?? [];
+  const [, where] = STACK_FRAME.exec(stack ?? '') ?? [];
   return where?.startsWith('file:') ? fileURLToPath(where) : where;
 }

@@ -3,7 +3,7 @@
  *
  * - `invalid`: an invariant was violated. The summary gives the first violation.
  * - `unknown`: the nodes were never queried, fewer than two responded, an invariant found nothing to compare
- *   between nodes, or an invariant has a bug.
+ *   between nodes, or an invariant has a bug. A program's invariant that the plan did not ask for causes only a warning.
  *
  * `details`: `InvariantsDetails`, or null if the history is malformed.
  */
@@ -11,6 +11,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { Breaches, type Breach, type MakeInvariant } from './breaches.ts';
+import { InGroups } from './status/in-groups.ts';
 
 export interface SystemInvariants {
   /** The system's name. */
@@ -18,6 +19,7 @@ export interface SystemInvariants {
   readonly invariants: readonly MakeInvariant[];
   /** The reason why the system's invariants could not be loaded. */
   readonly missing?: string;
+  readonly warnings?: readonly string[];
 }
 
 export type InvariantsDetails = {
@@ -44,14 +46,14 @@ export type InvariantsDetails = {
 };
 
 export class Invariants implements Checker {
-  readonly #of: SystemInvariants | undefined;
+  readonly #systemInvariants: SystemInvariants | undefined;
   readonly #breaches: Breaches;
   readonly #pairing = new Pairing();
   #malformed: string | undefined;
 
   /** `of` holds the system's name and invariants, and is undefined if the system is unknown. */
   constructor(of: SystemInvariants | undefined) {
-    this.#of = of;
+    this.#systemInvariants = of;
     this.#breaches = new Breaches(of?.invariants ?? []);
   }
 
@@ -71,40 +73,61 @@ export class Invariants implements Checker {
     if (this.#malformed !== undefined) return this.#result('unknown', this.#malformed, null);
     const { all, answers } = this.#breaches;
     const details: InvariantsDetails = {
-      system: this.#of?.system ?? null,
+      system: this.#systemInvariants?.system ?? null,
       answers: Object.fromEntries(answers),
       invariants: all.map(({ invariant: { name, about, compared }, breach, bug }) => ({
         name,
         about,
         compared: compared ?? null,
         ...(bug !== undefined && { bug }),
-        broken: breach === undefined ? null : shown(breach),
+        broken: breach === undefined ? null : breachDetails(breach),
       })),
     };
     const breaches = all.flatMap(({ breach }) => breach ?? []).sort((a, b) => a.index - b.index);
     const anomalies = breaches.map((breach) => ({ kind: breach.invariant, summary: brokenText([breach]) }));
     if (breaches.length > 0) return { ...this.#result('invalid', brokenText(breaches), details), anomalies };
-    const lack = this.#lack();
+    const lack = this.#whyInconclusive();
     if (lack !== undefined) return this.#result('unknown', lack, details);
     const samples = [...answers.values()].reduce((sum, n) => sum + n, 0);
-    const names = all.map(({ invariant: { name } }) => name).join(', ');
-    return this.#result(
-      'valid',
-      `${names}: held in ${samples} status samples from ${answers.size} nodes`,
-      details,
+    const untested = this.#untestedInvariants();
+    const held = all.map(({ invariant: { name } }) => name).filter((name) => !untested.has(name));
+    const nodes = `${answers.size} ${answers.size === 1 ? 'node' : 'nodes'}`;
+    const summary =
+      held.length > 0
+        ? `${held.join(', ')}: held in ${samples} status samples from ${nodes}`
+        : 'nothing to check';
+    const warnings = [
+      ...[...untested].map(([name, { why }]) => `${name} was not checked: ${why}`),
+      ...(this.#systemInvariants?.warnings ?? []),
+    ];
+    return { ...this.#result('valid', summary, details), ...(warnings.length > 0 && { warnings }) };
+  }
+
+  /** Returns the invariants of a program that had nothing to check, by name. */
+  #untestedInvariants(): ReadonlyMap<string, { readonly why: string; readonly isDefault: boolean }> {
+    return new Map(
+      this.#breaches.all.flatMap(({ invariant }) => {
+        if (!(invariant instanceof InGroups)) return [];
+        const why = invariant.lack();
+        return why === undefined ? [] : [[invariant.name, { why, isDefault: invariant.isDefault }] as const];
+      }),
     );
   }
 
   /** Returns the reason why the check is inconclusive, if any. */
-  #lack(): string | undefined {
+  #whyInconclusive(): string | undefined {
     const { all, answers } = this.#breaches;
     const faulty = all.find(({ bug }) => bug !== undefined);
     if (faulty !== undefined) return `the invariant ${faulty.invariant.name} has a bug: ${faulty.bug}`;
-    if (this.#of?.missing !== undefined) return this.#of.missing;
+    if (this.#systemInvariants?.missing !== undefined) return this.#systemInvariants.missing;
     if (all.length === 0) {
-      return this.#of === undefined
+      return this.#systemInvariants === undefined
         ? 'the history does not name its system'
-        : `${this.#of.system} has no invariants`;
+        : `${this.#systemInvariants.system} has no invariants`;
+    }
+    if (all.every(({ invariant }) => invariant instanceof InGroups)) {
+      const asked = [...this.#untestedInvariants()].find(([, { isDefault }]) => !isDefault);
+      return asked && `${asked[0]} was not checked: ${asked[1].why}`;
     }
     if (answers.size === 0) return 'no node status was sampled';
     const answering = [...answers].flatMap(([node, n]) => (n > 0 ? [node] : []));
@@ -119,7 +142,7 @@ export class Invariants implements Checker {
   }
 }
 
-function shown({
+function breachDetails({
   time,
   index,
   nodes,

@@ -102,12 +102,16 @@ export function resultOf(model: Model, found: Omit<LinearizableDetails, 'model' 
   };
 }
 
-const ORDER: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
+const VERDICTS_WORST_FIRST: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
 function worstFirst(a: KeyDetails, b: KeyDetails): number {
   const first = (key: KeyDetails): number =>
     key.counterexample?.blocked ?? key.unexplained?.invoke ?? Infinity;
-  return ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict) || Math.sign(first(a) - first(b)) || 0;
+  return (
+    VERDICTS_WORST_FIRST.indexOf(a.verdict) - VERDICTS_WORST_FIRST.indexOf(b.verdict) ||
+    Math.sign(first(a) - first(b)) ||
+    0
+  );
 }
 
 export function keyDetails(
@@ -173,10 +177,10 @@ export function resultSummary({ keys, operations, segmented }: LinearizableDetai
       const others = keys.filter((other) => other.verdict === 'invalid').length - 1;
       const more = others > 0 ? `, and ${others} more ${others === 1 ? 'key' : 'keys'}` : '';
       if (unexplained !== undefined)
-        return `not linearizable${named}: nothing explains ${unexplained.description} (op ${unexplained.invoke})${more}`;
+        return `not linearizable${named}: no valid order allows ${unexplained.description} (op ${unexplained.invoke})${more}`;
       if (counterexample === undefined) return `not linearizable${named}${more}`;
       const last = counterexample.operations.find(({ invoke }) => invoke === counterexample.blocked);
-      return `not linearizable${named}: nothing explains ${last?.description ?? 'an answer'} (op ${counterexample.blocked})${more}`;
+      return `not linearizable${named}: no valid order allows ${last?.description ?? 'an answer'} (op ${counterexample.blocked})${more}`;
     }
     case 'unknown': {
       const { message, explained, completions } = reason!;

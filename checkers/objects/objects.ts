@@ -55,7 +55,7 @@ export interface ObjectKind {
   judge(): ObjectJudge;
 }
 
-interface Judged {
+interface ObjectCheck {
   readonly judge: ObjectJudge;
   malformed: MalformedOpError | undefined;
 }
@@ -64,7 +64,7 @@ export class Objects implements Checker {
   readonly #kind: ObjectKind;
   readonly #functions: ReadonlySet<string>;
   readonly #pairing = new Pairing();
-  readonly #objects = new Map<string, Judged>();
+  readonly #objects = new Map<string, ObjectCheck>();
   #finalReads: number | undefined;
   /** The reason why the history cannot be checked. */
   #unreadable: string | undefined;
@@ -91,12 +91,12 @@ export class Objects implements Checker {
     const found: Anomaly[] = [];
     const objects = [...this.#objects].map(([key, { judge, malformed }]) => {
       const { anomalies = [], ...result } = malformed
-        ? notUnderstood(malformed)
+        ? malformedJudgement(malformed)
         : judge.finish(this.#finalReads);
       for (const { kind, summary } of anomalies) found.push({ kind, summary: withKey(key, summary) });
       return { key, ...result };
     });
-    objects.sort((a, b) => ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict));
+    objects.sort((a, b) => VERDICTS_WORST_FIRST.indexOf(a.verdict) - VERDICTS_WORST_FIRST.indexOf(b.verdict));
     const verdict = composeVerdicts(objects.map((object) => object.verdict));
     const result = this.#result(verdict, summaryOf(objects), { objects });
     return found.length === 0 ? result : { ...result, anomalies: firstOfEachKind(found) };
@@ -111,7 +111,7 @@ export class Objects implements Checker {
     if (!this.#functions.has(invocation.f)) {
       throw new MalformedOpError(invocation, `expected ${this.#kind.functions.join(', ')}`);
     }
-    const object = this.#of(invocation.key ?? '');
+    const object = this.#checkForKey(invocation.key ?? '');
     if (object.malformed) return;
     try {
       if (paired.kind === 'invoked') object.judge.invoked(invocation);
@@ -122,7 +122,7 @@ export class Objects implements Checker {
     }
   }
 
-  #of(key: string): Judged {
+  #checkForKey(key: string): ObjectCheck {
     let object = this.#objects.get(key);
     if (!object) this.#objects.set(key, (object = { judge: this.#kind.judge(), malformed: undefined }));
     return object;
@@ -133,9 +133,9 @@ export class Objects implements Checker {
   }
 }
 
-const ORDER: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
+const VERDICTS_WORST_FIRST: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
-function notUnderstood(malformed: MalformedOpError): Judgement<null> {
+function malformedJudgement(malformed: MalformedOpError): Judgement<null> {
   return { verdict: 'unknown', summary: malformed.message, details: null };
 }
 

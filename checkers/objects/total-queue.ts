@@ -22,7 +22,7 @@ import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../anomalies.ts';
 import { identity } from '../identity.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const QUEUE_FUNCTIONS = ['enqueue', 'dequeue', 'drain'] as const;
@@ -34,18 +34,18 @@ export interface TotalQueueOptions {
   readonly duplicates?: 'violation' | 'report';
 }
 
-export type Several = { readonly element: Json; readonly times: number };
+export type ElementCount = { readonly element: Json; readonly times: number };
 
 export type TotalQueueDetails = {
   readonly attempted: number;
   readonly acknowledged: number;
   readonly dequeued: number;
-  readonly lost: Listed<Several>;
-  readonly remaining: Listed<Several>;
-  readonly unexpected: Listed<Several>;
-  readonly refused: Listed<Several>;
-  readonly duplicated: Listed<Several>;
-  readonly recovered: Listed<Several>;
+  readonly lost: TruncatedList<ElementCount>;
+  readonly remaining: TruncatedList<ElementCount>;
+  readonly unexpected: TruncatedList<ElementCount>;
+  readonly refused: TruncatedList<ElementCount>;
+  readonly duplicated: TruncatedList<ElementCount>;
+  readonly recovered: TruncatedList<ElementCount>;
   /** The number of elements that removals of unknown outcome may have taken, or null for any number. */
   readonly excused: number | null;
   /** The invocation index of the last successful drain, or of an equivalent empty dequeue. */
@@ -83,7 +83,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   #drains = 0;
   #drained: number | undefined;
   /** The invocation index of the last dequeue that found the queue empty. */
-  #empty: number | undefined;
+  #lastEmptyDequeue: number | undefined;
 
   constructor(options: TotalQueueOptions) {
     this.#options = options;
@@ -92,13 +92,13 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   invoked(invocation: Op): void {
     if (invocation.f === 'dequeue') this.#dequeues++;
     else if (invocation.f === 'drain') this.#drains++;
-    else this.#enqueued(invocation).attempted++;
+    else this.#tallyForEnqueue(invocation).attempted++;
   }
 
   completed(invocation: Op, completion: Op): void {
     const { f, type, index, value } = completion;
     if (f === 'enqueue') {
-      const tally = this.#enqueued(invocation);
+      const tally = this.#tallyForEnqueue(invocation);
       if (type === 'ok') tally.acknowledged.push(index);
       else if (type === 'fail') tally.failed++;
       return;
@@ -108,18 +108,22 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     else this.#drains--;
     if (type === 'fail') return;
     if (f === 'dequeue') {
-      if (value !== undefined && value !== null) this.#cameOut(value);
-      else this.#empty = Math.max(this.#empty ?? 0, invocation.index);
+      if (value !== undefined && value !== null) this.#recordDequeue(value);
+      else this.#lastEmptyDequeue = Math.max(this.#lastEmptyDequeue ?? 0, invocation.index);
       return;
     }
     if (!isList(value)) throw new MalformedOpError(completion, 'expected the list of drained elements');
-    for (const element of value) this.#cameOut(element);
+    for (const element of value) this.#recordDequeue(element);
     this.#drained = Math.max(this.#drained ?? 0, invocation.index);
   }
 
   finish(finalReads: number | undefined): Judgement<TotalQueueDetails> {
-    if (finalReads !== undefined && this.#empty !== undefined && this.#empty > finalReads) {
-      this.#drained = Math.max(this.#drained ?? 0, this.#empty);
+    if (
+      finalReads !== undefined &&
+      this.#lastEmptyDequeue !== undefined &&
+      this.#lastEmptyDequeue > finalReads
+    ) {
+      this.#drained = Math.max(this.#drained ?? 0, this.#lastEmptyDequeue);
     }
     const details = this.#details();
     const judgement = (verdict: Judgement['verdict'], summary: string): Judgement<TotalQueueDetails> => ({
@@ -127,14 +131,14 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
       summary,
       details,
     });
-    const lost = this.#times((tally) => this.#lost(tally));
+    const lost = this.#sumOverTallies((tally) => this.#lostCopies(tally));
     const violations = this.#violations(details, lost);
     if (violations.length > 0) return { ...violatedBy(violations), details };
     if (lost > 0) {
       const many = `${counted(lost, 'acknowledged element')} never dequeued`;
       return judgement('unknown', `${many}; dequeues with an unknown outcome may have removed them`);
     }
-    const remaining = this.#times((tally) => this.#remaining(tally));
+    const remaining = this.#sumOverTallies((tally) => this.#remainingCopies(tally));
     if (remaining > 0) {
       const many = `${counted(remaining, 'acknowledged element')} never dequeued`;
       return judgement('unknown', `${many}; no later drain shows whether they are still queued`);
@@ -143,19 +147,19 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     return judgement('valid', summaryOf(details));
   }
 
-  #enqueued(invocation: Op): Tally {
+  #tallyForEnqueue(invocation: Op): Tally {
     if (invocation.value === undefined) throw new MalformedOpError(invocation, 'expected an element');
-    return this.#of(invocation.value);
+    return this.#tallyFor(invocation.value);
   }
 
-  #cameOut(element: Json): void {
-    const tally = this.#of(element);
+  #recordDequeue(element: Json): void {
+    const tally = this.#tallyFor(element);
     tally.out++;
     if (tally.attempted === 0) tally.unexpected++;
     tally.ahead = Math.max(tally.ahead, tally.out - tally.attempted);
   }
 
-  #of(element: Json): Tally {
+  #tallyFor(element: Json): Tally {
     const id = identity(element);
     let tally = this.#tallies.get(id);
     if (!tally) {
@@ -166,16 +170,16 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   }
 
   /** Returns the minimum number of lost copies, by matching dequeues with the enqueues before the drain first. */
-  #lost({ acknowledged, out }: Tally): number {
+  #lostCopies({ acknowledged, out }: Tally): number {
     const drained = this.#drained ?? -1;
     return Math.max(0, acknowledged.filter((index) => index < drained).length - out);
   }
 
-  #remaining(tally: Tally): number {
-    return Math.max(0, tally.acknowledged.length - tally.out) - this.#lost(tally);
+  #remainingCopies(tally: Tally): number {
+    return Math.max(0, tally.acknowledged.length - tally.out) - this.#lostCopies(tally);
   }
 
-  #times(count: (tally: Tally) => number): number {
+  #sumOverTallies(count: (tally: Tally) => number): number {
     return [...this.#tallies.values()].reduce((sum, tally) => sum + count(tally), 0);
   }
 
@@ -193,16 +197,16 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
 
   #details(): TotalQueueDetails {
     const tallies = [...this.#tallies.values()];
-    const those = (count: (tally: Tally) => number): Listed<Several> => {
+    const those = (count: (tally: Tally) => number): TruncatedList<ElementCount> => {
       const found = tallies.filter((tally) => count(tally) > 0);
       return listed(found, (tally) => ({ element: tally.element, times: count(tally) }));
     };
     return {
-      attempted: this.#times(({ attempted }) => attempted),
-      acknowledged: this.#times(({ acknowledged }) => acknowledged.length),
-      dequeued: this.#times(({ out }) => out),
-      lost: those((tally) => this.#lost(tally)),
-      remaining: those((tally) => this.#remaining(tally)),
+      attempted: this.#sumOverTallies(({ attempted }) => attempted),
+      acknowledged: this.#sumOverTallies(({ acknowledged }) => acknowledged.length),
+      dequeued: this.#sumOverTallies(({ out }) => out),
+      lost: those((tally) => this.#lostCopies(tally)),
+      remaining: those((tally) => this.#remainingCopies(tally)),
       unexpected: those(({ unexpected }) => unexpected),
       refused: those(refusedTimes),
       duplicated: those(duplicatedTimes),

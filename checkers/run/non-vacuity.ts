@@ -13,18 +13,20 @@
  * `details`: `NonVacuityDetails`.
  */
 import { isClientOp, MISMATCH, type Op } from '../../history/op.ts';
-import { bystanderWarnings, reaches } from './bystanders.ts';
-import { FaultLog, isForeign, startOf, wasOn, type Fault } from './faults.ts';
+import { bystanderWarnings, mayAffect } from './bystanders.ts';
+import { Diagnosis } from './diagnosis.ts';
+import { FaultLog, isForeign, startOf, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
+import type { LogLines } from './log-lines.ts';
 import { NodeUse } from './node-use.ts';
-import { neverOnText, otherMomentsText, withoutEffectText } from './too-little.ts';
+import { killedByShutdown, whyNeverActive, otherMomentsText, withoutEffectText } from './vacuity-advice.ts';
 import { machineIn, neverSucceededText, trafficText, type Machine } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
 /** A compare-and-set that always mismatches is reported only if it was invoked at least this often. */
-const FEW_MISMATCHES = 10;
-const NOT_BEGUN = 'the run ended first; lower `after` or raise `time`';
+const MIN_CAS_ATTEMPTS = 10;
+const NEVER_STARTED_ADVICE = 'the run ended first; lower `after` or raise `time`';
 
 export interface Requirements {
   readonly okOps: number;
@@ -62,26 +64,30 @@ export type NonVacuityDetails = {
   };
   /** The reasons why the run proves too little; empty if the result is valid. */
   readonly lacks: readonly string[];
+  /** What the statuses and logs show, if no operation succeeded, or none of one function. */
+  readonly diagnosis?: readonly string[];
 };
 
 export class NonVacuity implements Checker {
   readonly #require: Requirements;
+  readonly #logs: () => Iterable<LogLines>;
+  readonly #diagnosis = new Diagnosis();
   readonly #log = new FaultLog();
   readonly #pauses = new WorkloadPauses();
-  readonly #reached = new Set<string>();
+  readonly #reachedMarks = new Set<string>();
   readonly #functions = new FunctionOutcomes();
   readonly #nodes = new NodeUse();
   /** Errors before the final reads, without compare-and-set mismatches. */
   readonly #errors = new ErrorCounts();
   /** The nodes that clients depend on, if the run has others. */
-  #needed: readonly string[] | undefined;
+  #neededNodes: readonly string[] | undefined;
   #okOps = 0;
   #okFinalReads = 0;
   #endedEarly: number | undefined;
   #last = 0;
   /** Times of the first and the last client operation before the final reads. */
   #first: number | undefined;
-  #until = 0;
+  #endTime = 0;
   #isFinal = false;
   #hasLostNode = false;
   #machine: Machine | undefined;
@@ -90,8 +96,9 @@ export class NonVacuity implements Checker {
   /** Connections from other programs that were closed. */
   #foreignConnections = 0;
 
-  constructor(require: Requirements) {
+  constructor(require: Requirements, logs: () => Iterable<LogLines> = () => []) {
     this.#require = require;
+    this.#logs = logs;
   }
 
   push(op: Op): void {
@@ -104,39 +111,44 @@ export class NonVacuity implements Checker {
       if (this.#require.workload) this.#functions.push(op);
       if (this.#require.workload?.nodes) this.#nodes.push(op);
       this.#first ??= op.time;
-      if (!this.#isFinal) this.#until = op.time;
+      if (!this.#isFinal) this.#endTime = op.time;
     } else {
       this.#log.push(op);
       this.#pauses.push(op);
+      this.#diagnosis.push(op);
       if (op.process === 'runner' && op.f === 'ended-early') this.#endedEarly = op.time;
       if (op.process === 'runner' && op.f === 'final-reads') this.#isFinal = true;
       if (op.process === 'host' && (op.f === 'node.exited' || op.f === 'node.halted'))
         this.#hasLostNode = true;
       if (op.process === 'host' && op.f === 'lost') this.#lostControl = op.error ?? 'lost control of a node';
       if (op.process === 'host' && op.f === 'needed' && Array.isArray(op.value))
-        this.#needed = op.value.map(String);
+        this.#neededNodes = op.value.map(String);
       if (op.process === 'host' && op.f === 'machine') this.#machine = machineIn(op);
       if (op.process === 'host' && op.f === 'strangers' && typeof op.value === 'number')
         this.#foreignConnections = op.value;
       if (op.process === 'host' && op.f === 'reached' && typeof op.value === 'string')
-        this.#reached.add(op.value);
+        this.#reachedMarks.add(op.value);
     }
   }
 
   finish(): CheckResult {
     const { faults } = this.#log;
-    const on = faults.filter((fault) => wasOn(fault) && !fault.idle && !this.#wasDisturbed(fault));
+    const on = faults.filter((fault) => wasActive(fault) && !fault.idle && !this.#isExcused(fault));
     const observed = on.filter((fault) => fault.observed === true);
-    const needed = this.#needed;
+    const needed = this.#neededNodes;
     const failed = this.#functions.neverSucceeded();
     const untested = failed.filter((f) => !this.#isHarmless(f, on));
     const lacks = [
       ...(this.#lostControl === undefined ? [] : [this.#lostControl]),
       ...this.#traffic(untested),
       ...this.#idleLanes(on),
-      ...faults.filter((fault) => !this.#wasDisturbed(fault)).flatMap(unproven),
-      ...this.#missing(),
+      ...faults.filter((fault) => !this.#isExcused(fault)).flatMap(missingEffectProblems),
+      ...this.#missingMarks(),
     ];
+    const hasFailedAlways =
+      this.#okOps === this.#okFinalReads ||
+      (this.#isFinal && untested.some(({ error }) => error?.error !== MISMATCH));
+    const diagnosis = hasFailedAlways ? this.#diagnosis.sentences(this.#logs()) : [];
     const details: NonVacuityDetails = {
       okOps: this.#okOps,
       faults: {
@@ -145,9 +157,10 @@ export class NonVacuity implements Checker {
         skipped: faults.filter(({ outcome }) => outcome === 'skipped').length,
         idle: faults.filter(({ idle }) => idle).length,
         failed: faults.filter(({ outcome }) => outcome === 'failed').length,
-        ...(needed && { relevant: on.filter((fault) => reaches(fault, needed)).length }),
+        ...(needed && { relevant: on.filter((fault) => mayAffect(fault, needed)).length }),
       },
       lacks,
+      ...(diagnosis.length > 0 && { diagnosis }),
     };
     const more = lacks.length > 1 ? `, and ${lacks.length - 1} more` : '';
     const summary =
@@ -155,6 +168,10 @@ export class NonVacuity implements Checker {
         ? `inconclusive run: ${lacks[0]}${more}`
         : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#interventions()}`;
     const warnings = [
+      ...diagnosis,
+      ...faults
+        .filter((fault) => fault.name === 'shutdown' && this.#isExcused(fault))
+        .flatMap(missingEffectProblems),
       ...(needed ? bystanderWarnings(on, needed) : []),
       ...(lacks.length > 0 ? faults.flatMap(otherMomentsText) : []),
       ...failed.filter((f) => !untested.includes(f)).map(neverSucceededText),
@@ -165,14 +182,18 @@ export class NonVacuity implements Checker {
   }
 
   /**
-   * Returns whether a failed `do` action overlapped another fault. Randomly generated faults overlap, and an action
-   * may then fail because its node or the cluster is unavailable.
+   * Returns whether a randomly generated fault without effect leaves the run conclusive. An action may fail because
+   * another fault made its node unavailable, a program may need more than the time limit to shut down, and a short
+   * delay may meet no message.
    */
-  #wasDisturbed(fault: Fault): boolean {
-    if (this.#require.lanes !== 'some' || fault.name !== 'do' || fault.observed !== false) return false;
+  #isExcused(fault: Fault): boolean {
+    if (this.#require.lanes !== 'some' || fault.observed !== false) return false;
+    if (fault.name === 'delay') return true;
+    if (fault.name !== 'do') return killedByShutdown(fault).length > 0;
+    if (this.#log.faults.some(({ lane, observed }) => lane === fault.lane && observed === true)) return true;
     const overlaps = ({ from, until = Infinity }: Fault): boolean =>
       from <= fault.until! && until >= fault.from;
-    return this.#log.faults.some((other) => other.name !== 'do' && wasOn(other) && overlaps(other));
+    return this.#log.faults.some((other) => other.name !== 'do' && wasActive(other) && overlaps(other));
   }
 
   /**
@@ -180,7 +201,7 @@ export class NonVacuity implements Checker {
    * chance, and an operation that the plan lists may be meant to mismatch, or to fail after a fault.
    */
   #isHarmless({ error, invoked, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
-    if (error?.error === MISMATCH && invoked < FEW_MISMATCHES) return true;
+    if (error?.error === MISMATCH && invoked < MIN_CAS_ATTEMPTS) return true;
     if (this.#require.workload?.isScripted !== true || error === undefined) return false;
     return firstFailure === undefined || faults.some(({ from }) => from <= firstFailure);
   }
@@ -213,7 +234,7 @@ export class NonVacuity implements Checker {
       ok,
       finalReads: this.#okFinalReads,
       needed,
-      nanoseconds: this.#until - (this.#first ?? 0),
+      nanoseconds: this.#endTime - (this.#first ?? 0),
       planned: workload?.operations ?? Infinity,
       errors: this.#errors,
       isStopped,
@@ -226,8 +247,8 @@ export class NonVacuity implements Checker {
     return lacks.map((lack, i) => (i === 0 && (functions.length > 0 || ok === 0) ? `${lack}${hint}` : lack));
   }
 
-  #missing(): string[] {
-    const missing = (this.#require.marks ?? []).filter((mark) => !this.#reached.has(mark));
+  #missingMarks(): string[] {
+    const missing = (this.#require.marks ?? []).filter((mark) => !this.#reachedMarks.has(mark));
     return missing.map((mark) => `no node reached the required mark ${mark}`);
   }
 
@@ -239,14 +260,14 @@ export class NonVacuity implements Checker {
       const lane = `nemesis-${i}`;
       if (lanes.has(lane)) continue;
       const tried = this.#log.faults.findLast((fault) => fault.lane === lane);
-      const why = tried === undefined ? NOT_BEGUN : this.#whyNot(tried);
+      const why = tried === undefined ? NEVER_STARTED_ADVICE : this.#whyNoEffect(tried);
       idle.push(`${lane} never injected a fault: ${why}`);
     }
     return idle;
   }
 
-  #whyNot(fault: Fault): string {
-    return this.#wasPaused(fault) ? 'the workload was paused for the whole fault' : neverOnText(fault);
+  #whyNoEffect(fault: Fault): string {
+    return this.#wasPaused(fault) ? 'the workload was paused for the whole fault' : whyNeverActive(fault);
   }
 
   /** Whether the workload was paused for the whole duration of the fault. */
@@ -263,7 +284,7 @@ function faultsText(on: readonly Fault[], observed: number): string {
   return `, ${count} ${count === 1 ? 'fault' : 'faults'} ${how}`;
 }
 
-function unproven(fault: Fault): string[] {
+function missingEffectProblems(fault: Fault): string[] {
   if (isForeign(fault)) return [];
   const { name, lane, outcome, observed, idle, problem } = fault;
   const which = `${name} of ${lane} at ${(startOf(fault) / 1e9).toFixed(1)} s`;

@@ -17,6 +17,7 @@ import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { FaultLog } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
+import type { Unreadable } from './unreadable.ts';
 
 export type RecoveryDetails = {
   readonly finalReads: number;
@@ -30,10 +31,17 @@ export type RecoveryDetails = {
   readonly stuck: { readonly within: Json; readonly nodes: { readonly [node: string]: Json } } | null;
 };
 
+interface RecoveryOptions {
+  readonly isViolationExpected?: boolean;
+  /** The run's check for unreadable data. A system that answers with an error for lost data is not stuck. */
+  readonly unreadable?: Pick<Unreadable, 'keys'>;
+}
+
 export class Recovery implements Checker {
   readonly #isViolationExpected: boolean;
+  readonly #unreadable: Pick<Unreadable, 'keys'> | undefined;
   #isServing = false;
-  #since: number | undefined;
+  #startTime: number | undefined;
   #lastOk: number | undefined;
   /** Whether each final read succeeded, keyed by function, key and requested node. */
   readonly #reads = new Map<string, { readonly key: string; answered: boolean }>();
@@ -45,7 +53,8 @@ export class Recovery implements Checker {
   #write: Op | undefined;
   #stuck: Op | undefined;
 
-  constructor({ isViolationExpected = false } = {}) {
+  constructor({ isViolationExpected = false, unreadable }: RecoveryOptions = {}) {
+    this.#unreadable = unreadable;
     this.#isViolationExpected = isViolationExpected;
   }
 
@@ -55,8 +64,8 @@ export class Recovery implements Checker {
     if (op.process === 'runner' && op.f === 'final-write') this.#write = op;
     this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'stuck') this.#stuck = op;
-    if (op.process === 'runner' && op.f === 'final-reads') this.#since = op.time;
-    if (this.#since === undefined || typeof op.process !== 'number') return;
+    if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
+    if (this.#startTime === undefined || typeof op.process !== 'number') return;
     if (op.type === 'invoke') {
       const key = op.key ?? keysOf(op);
       const name = `${op.f} ${key} ${op.node ?? ''}`;
@@ -75,7 +84,9 @@ export class Recovery implements Checker {
   finish(): CheckResult {
     const unanswered = [...this.#reads.values()].filter(({ answered }) => !answered).map(({ key }) => key);
     const seconds =
-      this.#since === undefined || this.#lastOk === undefined ? null : (this.#lastOk - this.#since) / 1e9;
+      this.#startTime === undefined || this.#lastOk === undefined
+        ? null
+        : (this.#lastOk - this.#startTime) / 1e9;
     const within = fieldOf(this.#stuck?.value, 'within');
     const details: RecoveryDetails = {
       finalReads: this.#reads.size,
@@ -90,7 +101,7 @@ export class Recovery implements Checker {
       summary,
       details,
     });
-    if (this.#since === undefined) return result('unknown', 'the run ended before its final reads');
+    if (this.#startTime === undefined) return result('unknown', 'the run ended before its final reads');
     const writeFailure = this.#writeFailure();
     const limit = `within ${Number(within) / 1000} s of virtual time after all faults were healed`;
     if (this.#stuck !== undefined && writeFailure !== undefined) {
@@ -104,6 +115,13 @@ export class Recovery implements Checker {
         'no client request was ever answered, which is not the violation that the plan expects; check nodes/*/node.log for the cause, and run the plan without faults and bugs first',
       );
     }
+    const lost = new Set(this.#unreadable?.keys().map(({ key }) => key));
+    const isLost = (keys: string): boolean => lost.has(keys) || keys.split(' ').some((key) => lost.has(key));
+    if (unanswered.length > 0 && unanswered.every(isLost))
+      return result(
+        'unknown',
+        `${unanswered.length} of ${this.#reads.size} final reads failed on unreadable data`,
+      );
     if (this.#stuck !== undefined) {
       const summary = `stuck: ${unanswered.length} of ${this.#reads.size} final reads were not answered ${limit}`;
       const error = this.#readErrors.mostCommon()?.error;

@@ -15,15 +15,15 @@
  */
 import { isList, memberOf } from '../../history/json.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { errorKind } from './error-kind.ts';
 import { FaultLog } from './faults.ts';
 
 /** The number of last attempts that decide, and the least number. */
-const LAST_ATTEMPTS = 10;
+const DECIDING_ATTEMPTS = 10;
 const MIN_ATTEMPTS = 3;
-const NOT_WRITES = ['get', 'read', 'open', 'poll', 'close'];
+const NON_WRITE_FUNCTIONS = ['get', 'read', 'open', 'poll', 'close'];
 const READ_STEPS = ['r', 'read', 'select'];
 
 export type UnreadableKey = {
@@ -35,7 +35,7 @@ export type UnreadableKey = {
   readonly failed: number;
 };
 
-export type UnreadableDetails = { readonly unreadable: Listed<UnreadableKey> };
+export type UnreadableDetails = { readonly unreadable: TruncatedList<UnreadableKey> };
 
 interface FinalRead {
   readonly f: string;
@@ -53,7 +53,7 @@ export class Unreadable implements Checker {
   readonly #deleted = new Map<string, number>();
   readonly #workingFunctions = new Set<string>();
   /** The nodes that have completed an operation since the heal. */
-  readonly #answering = new Set<string | undefined>();
+  readonly #answeringNodes = new Set<string | undefined>();
   readonly #reads = new Map<string, FinalRead>();
   #isHealed = false;
   #isInconclusive = false;
@@ -69,13 +69,18 @@ export class Unreadable implements Checker {
     else if (op.type !== 'fail') this.#write(invocation, op);
   }
 
-  finish(): CheckResult {
+  /** Returns the keys that are unreadable. Call after the last op. */
+  keys(): readonly UnreadableKey[] {
     const isExcused =
       this.#isInconclusive ||
       this.#faults.faults.some(
         ({ mayHalt, outcome, undone }) => mayHalt.length > 0 || (outcome === 'stopped' && !undone),
       );
-    const found = isExcused ? [] : [...this.#reads.values()].flatMap((read) => this.#unreadable(read) ?? []);
+    return isExcused ? [] : [...this.#reads.values()].flatMap((read) => this.#unreadable(read) ?? []);
+  }
+
+  finish(): CheckResult {
+    const found = this.keys();
     const details: UnreadableDetails = { unreadable: listed(found, (one) => one) };
     const [first] = found;
     if (first === undefined)
@@ -88,14 +93,20 @@ export class Unreadable implements Checker {
     const { key, error, failed } = first;
     const others = found.length > 1 ? ` and ${counted(found.length - 1, 'other key')}` : '';
     const summary = `unreadable data: ${key || 'the object'}${others} had acknowledged writes, but could not be read after the heal although the system answered; op ${failed} got “${error}”`;
-    return { checker: 'unreadable', verdict: 'invalid', summary, details };
+    return {
+      checker: 'unreadable',
+      verdict: 'invalid',
+      summary,
+      anomalies: [{ kind: 'unreadable data', summary }],
+      details,
+    };
   }
 
   #note(op: Op): void {
     this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'final-reads') this.#isHealed = true;
     if (op.process === 'runner' && op.f === 'final-write' && memberOf(op.value, 'outcome') === 'ok')
-      this.#answering.add(op.node);
+      this.#answeringNodes.add(op.node);
     if (op.process === 'runner' && op.f === 'interrupted') this.#isInconclusive = true;
     if (op.process === 'host' && ['node.exited', 'node.halted', 'lost'].includes(op.f))
       this.#isInconclusive = true;
@@ -103,7 +114,7 @@ export class Unreadable implements Checker {
 
   #write(invocation: Op, { type, index }: Op): void {
     const { f, key = '', value = null } = invocation;
-    if (NOT_WRITES.includes(f)) return;
+    if (NON_WRITE_FUNCTIONS.includes(f)) return;
     if (f === 'delete' || (f === 'put' && value === null))
       this.#deleted.set(key, Math.max(type === 'ok' ? index : Infinity, this.#deleted.get(key) ?? 0));
     else if (type === 'ok')
@@ -113,7 +124,7 @@ export class Unreadable implements Checker {
 
   #afterHeal(invocation: Op, completion: Op): void {
     const { f, node = '' } = invocation;
-    if (completion.type === 'ok') this.#answering.add(completion.node);
+    if (completion.type === 'ok') this.#answeringNodes.add(completion.node);
     if (!isFinalRead(invocation)) return;
     const keys = keysOf(invocation, false);
     const name = JSON.stringify([f, keys, node]);
@@ -122,7 +133,7 @@ export class Unreadable implements Checker {
     read.failures =
       completion.type === 'ok'
         ? undefined
-        : read.failures && [...read.failures, completion].slice(-LAST_ATTEMPTS);
+        : read.failures && [...read.failures, completion].slice(-DECIDING_ATTEMPTS);
   }
 
   #unreadable({ f, keys, failures = [] }: FinalRead): UnreadableKey | undefined {
@@ -140,8 +151,8 @@ export class Unreadable implements Checker {
 
   #isAnswering(node: string | undefined): boolean {
     return node === undefined
-      ? this.#answering.size > 0
-      : this.#answering.has(node) || this.#answering.has(undefined);
+      ? this.#answeringNodes.size > 0
+      : this.#answeringNodes.has(node) || this.#answeringNodes.has(undefined);
   }
 }
 

@@ -11,7 +11,7 @@ import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { keyOf, type RawStep } from './steps.ts';
@@ -30,7 +30,7 @@ export type DurabilityDetails = {
   readonly acknowledged: number;
   /** Acknowledged appends to keys without a final read. */
   readonly unread: number;
-  readonly lost: Listed<LostAppend>;
+  readonly lost: TruncatedList<LostAppend>;
 };
 
 interface FinalReads {
@@ -55,7 +55,7 @@ export class Durability implements Checker {
   readonly #appends: Pick<LostAppend, 'key' | 'element' | 'op'>[] = [];
   readonly #final = new Map<string, FinalReads>();
   /** Reads that begin after this op are final. */
-  #since = -1;
+  #finalReadsAfter = -1;
   #isMarked = false;
   #isRun = false;
   #isInterrupted = false;
@@ -75,7 +75,7 @@ export class Durability implements Checker {
         this.#appends.push({ key: keyOf(step), element: step[2] ?? null, op: began });
       if (appends.length > 0) this.#restart(op.index, false);
     }
-    if (began > this.#since) for (const step of reads) this.#read(step, began);
+    if (began > this.#finalReadsAfter) for (const step of reads) this.#read(step, began);
   }
 
   finish(): CheckResult {
@@ -115,7 +115,7 @@ export class Durability implements Checker {
   }
 
   #restart(index: number, isMarked: boolean): void {
-    this.#since = index;
+    this.#finalReadsAfter = index;
     this.#isMarked = isMarked;
     this.#final.clear();
   }

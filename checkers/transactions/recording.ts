@@ -64,7 +64,7 @@ export class Recording {
   readonly #originals = new Map<number, number>();
   readonly #initial: Json;
   /** By transaction: the first step of its invocation. */
-  readonly #asked = new Integers();
+  readonly #invocationSteps = new Integers();
   readonly #keysByName = new Map<string, number>();
   /** By key number: the key's JSON value, as written in the first step that used the key. */
   readonly #writtenKeys: Json[] = [];
@@ -97,7 +97,7 @@ export class Recording {
     this.ends.push(-1);
     this.outcomes.push(UNKNOWN);
     this.firsts.push(this.stepKeys.length);
-    this.#asked.push(this.stepKeys.length);
+    this.#invocationSteps.push(this.stepKeys.length);
     for (const step of stepsOf(op, value)) {
       const f = functionOf(op, step);
       const key = this.#keyIn(op, step);
@@ -106,7 +106,7 @@ export class Recording {
         this.stepValues.push(UNANSWERED);
         continue;
       }
-      this.#on(f === 'append' ? 'lists' : 'registers', op);
+      this.#recordObjectType(f === 'append' ? 'lists' : 'registers', op);
       if (f === 'append') this.#prefixOf(key);
       const first = this.#element(key, step[2] ?? null);
       if (f === 'write' && step[2] === null && this.keys[key]!.initialValue === null) {
@@ -126,7 +126,7 @@ export class Recording {
   /** Records a commit. Its steps must match those of the invocation. */
   succeed(transaction: number, op: number, value: Json | undefined): void {
     const steps = stepsOf(op, value);
-    const first = this.#asked.at(transaction);
+    const first = this.#invocationSteps.at(transaction);
     let at = first;
     for (const step of steps) {
       const key = this.stepKeys.at(at);
@@ -151,7 +151,7 @@ export class Recording {
     this.ends.set(transaction, op);
     this.outcomes.set(transaction, outcome);
     const first = stepKeys.length;
-    let at = this.#asked.at(transaction);
+    let at = this.#invocationSteps.at(transaction);
     for (; stepKeys.at(at) >= 0; at++) {
       if (stepValues.at(at) < 0) continue;
       stepKeys.push(stepKeys.at(at));
@@ -197,7 +197,8 @@ export class Recording {
   #read(reader: number, key: number, value: Json, op: number): number {
     const { name, initialValue } = this.keys[key]!;
     const sample = value ?? initialValue;
-    if (sample !== null && this.#holds === undefined) this.#on(isList(sample) ? 'lists' : 'registers', op);
+    if (sample !== null && this.#holds === undefined)
+      this.#recordObjectType(isList(sample) ? 'lists' : 'registers', op);
     if (sample === null) this.reads.push(0);
     else if (this.isOfRegisters) this.reads.push(1 + this.#element(key, value));
     else if (value === null || isList(value))
@@ -251,7 +252,7 @@ export class Recording {
    * Records whether the history is on lists or registers. The first step that shows the data type fixes it for the
    * whole history.
    */
-  #on(what: 'lists' | 'registers', op: number): void {
+  #recordObjectType(what: 'lists' | 'registers', op: number): void {
     this.#holds ??= what;
     if (this.#holds !== what) {
       throw new MalformedTransactionError(
@@ -329,7 +330,7 @@ export class Recording {
 
 /** Whether the value is small enough to index the array. */
 function isNear(value: Json, { length }: readonly unknown[]): value is number {
-  return Number.isInteger(value) && (value as number) >= 0 && (value as number) < length + GAP;
+  return Number.isInteger(value) && (value as number) >= 0 && (value as number) < length + MAX_GAP;
 }
-const GAP = 64;
+const MAX_GAP = 64;
 const NO_PREFIX: readonly Json[] = [];

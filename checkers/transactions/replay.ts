@@ -10,7 +10,7 @@ import { FAILED, OK, type Recording, UNKNOWN } from './recording.ts';
  * The conditions that a step can place on its list before its transaction may run. Only a transaction's first step on
  * each list has one.
  */
-const NOTHING = 0;
+const NO_CONDITION = 0;
 const READ = 1;
 const APPEND = 2;
 const APPEND_TO_READ = 3;
@@ -37,23 +37,23 @@ class Replay {
    */
   readonly #appendedTo: Int32Array;
   /** By list: its first state and its current state. */
-  readonly #empty: Int32Array;
+  readonly #initialStates: Int32Array;
   readonly #now: Int32Array;
   /** By state: the number of remaining readers, and the head of the list of waiting transactions. */
   readonly #readers: Int32Array;
   readonly #waiting: Int32Array;
   /** By step: its requirement and the state that it refers to. */
-  readonly #asks: Uint8Array;
+  readonly #stepRequirements: Uint8Array;
   readonly #states: Int32Array;
   /** By transaction: its current step, how many completions precede it, and the next transaction in its wait list. */
   readonly #steps: Int32Array;
-  readonly #after: Int32Array;
+  readonly #requiredStates: Int32Array;
   readonly #next: Int32Array;
   readonly #isDone: Uint8Array;
   /** By n: the head of the list of transactions that wait for the first n completed transactions to run. */
   readonly #waitingForTime: Int32Array;
   #ended = 0;
-  #left = 0;
+  #remaining = 0;
   readonly #ready: Int32Array;
   #readyCount = 0;
 
@@ -61,12 +61,12 @@ class Replay {
     this.#recording = recording;
     const { keys, values, length, stepKeys, finished } = recording;
     this.#appendedTo = new Int32Array(values.length).fill(-1);
-    this.#empty = new Int32Array(keys.length);
+    this.#initialStates = new Int32Array(keys.length);
     let states = 0;
     let isRead = true;
     for (let key = 0; key < keys.length; key++) {
       const { spine } = keys[key]!;
-      this.#empty[key] = states;
+      this.#initialStates[key] = states;
       for (const element of spine) {
         const writer = recording.writers.at(element);
         if (writer < 0 || recording.outcomes.at(writer) === FAILED || this.#appendedTo[element]! >= 0)
@@ -76,13 +76,13 @@ class Replay {
       states++;
     }
     this.isRead = isRead;
-    this.#now = this.#empty.slice();
+    this.#now = this.#initialStates.slice();
     this.#readers = new Int32Array(states);
     this.#waiting = new Int32Array(states).fill(-1);
-    this.#asks = new Uint8Array(stepKeys.length);
+    this.#stepRequirements = new Uint8Array(stepKeys.length);
     this.#states = new Int32Array(stepKeys.length);
     this.#steps = new Int32Array(length);
-    this.#after = new Int32Array(length);
+    this.#requiredStates = new Int32Array(length);
     this.#next = new Int32Array(length);
     this.#isDone = new Uint8Array(length);
     this.#ready = new Int32Array(length);
@@ -97,24 +97,24 @@ class Replay {
     for (let one = 0; one < length; one++) {
       const begin = begins.at(one);
       while (ended < finished.length && ends.at(finished.at(ended)) < begin) ended++;
-      this.#after[one] = ended;
+      this.#requiredStates[one] = ended;
     }
   }
 
   /** Whether every transaction has run. */
   get isOver(): boolean {
-    return this.#left === 0;
+    return this.#remaining === 0;
   }
 
   /** Returns false if a transaction needs a state that its list has already passed. */
   run(): boolean {
     const { outcomes, finished, length } = this.#recording;
     const unknown = this.#seenUnknown();
-    const read = new Int32Array(this.#empty.length).fill(-1);
-    const appended = new Int32Array(this.#empty.length).fill(-1);
+    const read = new Int32Array(this.#initialStates.length).fill(-1);
+    const appended = new Int32Array(this.#initialStates.length).fill(-1);
     for (let one = 0; one < length; one++) {
       if (outcomes.at(one) !== OK && unknown[one] !== 1) continue;
-      this.#left++;
+      this.#remaining++;
       if (!this.#prepare(one, read, appended)) return false;
     }
     // Most stores commit in response order.
@@ -158,19 +158,19 @@ class Replay {
       if (value < 0) {
         // Give up: this read would have to return an append of its own transaction, but no read returned that append.
         if (appended[key] === -2 - one) return false;
-        const state = this.#empty[key]! + reads.at(-1 - value);
+        const state = this.#initialStates[key]! + reads.at(-1 - value);
         this.#states[step] = state;
         if (!isFirst || read[key] === one) continue;
         read[key] = one;
-        this.#asks[step] = READ;
+        this.#stepRequirements[step] = READ;
         this.#readers[state]!++;
         continue;
       }
       const state = this.#appendedTo[value]!;
       // Unread appends follow all appends that were read.
-      this.#states[step] = state < 0 ? -1 - (this.#empty[key]! + keys[key]!.spine.length) : state;
+      this.#states[step] = state < 0 ? -1 - (this.#initialStates[key]! + keys[key]!.spine.length) : state;
       if (isFirst && appended[key] !== -2 - one)
-        this.#asks[step] = read[key] === one ? APPEND_TO_READ : APPEND;
+        this.#stepRequirements[step] = read[key] === one ? APPEND_TO_READ : APPEND;
       appended[key] = state < 0 ? -2 - one : one;
     }
   }
@@ -184,31 +184,31 @@ class Replay {
   #proceed(): boolean {
     while (this.#readyCount > 0) {
       const one = this.#ready[--this.#readyCount]!;
-      if (this.#after[one]! > this.#ended) {
-        this.#next[one] = this.#waitingForTime[this.#after[one]!]!;
-        this.#waitingForTime[this.#after[one]!] = one;
+      if (this.#requiredStates[one]! > this.#ended) {
+        this.#next[one] = this.#waitingForTime[this.#requiredStates[one]!]!;
+        this.#waitingForTime[this.#requiredStates[one]!] = one;
         continue;
       }
-      const state = this.#awaited(one);
-      if (state === LATE) return false;
+      const state = this.#awaitedState(one);
+      if (state === TOO_LATE) return false;
       if (state >= 0) {
         this.#next[one] = this.#waiting[state]!;
         this.#waiting[state] = one;
-      } else if (!this.#take(one)) return false;
+      } else if (!this.#runTransaction(one)) return false;
     }
     return true;
   }
 
-  /** Returns the state that the transaction waits for, -1 if the transaction can run, or `LATE`. */
-  #awaited(one: number): number {
+  /** Returns the state that the transaction waits for, -1 if the transaction can run, or `TOO_LATE`. */
+  #awaitedState(one: number): number {
     const { stepKeys } = this.#recording;
     for (let step = this.#steps[one]!; ; step++) {
       const key = stepKeys.at(step);
       if (key < 0) return -1;
-      const asks = this.#asks[step]!;
-      if (asks === NOTHING) continue;
+      const asks = this.#stepRequirements[step]!;
+      if (asks === NO_CONDITION) continue;
       const state = this.#states[step]! < 0 ? -1 - this.#states[step]! : this.#states[step]!;
-      if (this.#now[key]! > state) return LATE;
+      if (this.#now[key]! > state) return TOO_LATE;
       const others = asks === READ ? 0 : this.#readers[state]! - (asks === APPEND_TO_READ ? 1 : 0);
       if (this.#now[key] === state && others === 0) continue;
       // Resume here next time: the earlier steps stay satisfied until the transaction runs.
@@ -217,7 +217,7 @@ class Replay {
     }
   }
 
-  #take(one: number): boolean {
+  #runTransaction(one: number): boolean {
     const { firsts, stepKeys, stepValues, finished } = this.#recording;
     for (let step = firsts.at(one); ; step++) {
       const key = stepKeys.at(step);
@@ -232,10 +232,11 @@ class Replay {
       if (stepValues.at(step) >= 0) {
         this.#now[key] = state + 1;
         this.#wake(this.#waiting, state + 1);
-      } else if (this.#asks[step] === READ && --this.#readers[state]! <= 1) this.#wake(this.#waiting, state);
+      } else if (this.#stepRequirements[step] === READ && --this.#readers[state]! <= 1)
+        this.#wake(this.#waiting, state);
     }
     this.#isDone[one] = 1;
-    this.#left--;
+    this.#remaining--;
     while (this.#ended < finished.length && this.#isDone[finished.at(this.#ended)] === 1) {
       this.#wake(this.#waitingForTime, ++this.#ended);
     }
@@ -249,4 +250,4 @@ class Replay {
   }
 }
 
-const LATE = -2;
+const TOO_LATE = -2;

@@ -8,9 +8,9 @@ import { formatProblems, loadCatalogue, loadPlan, resolvePlan, type Overrides } 
 import { runPlan as runResolved, type RunOutcome } from '../runner/run.ts';
 import type { RunEvent } from '../runner/events.ts';
 import { Failed } from './failed.ts';
-import { checkOptions, isPlainObject, TEXT, type OptionRule, type OptionRules } from './options.ts';
+import { checkOptions, isPlainObject, STRING_RULE, type OptionRule, type OptionRules } from './options.ts';
 
-/** The fields of a plan, as in its YAML (docs/plan.md). Paths are relative to the working directory. */
+/** The fields of a plan, as in its YAML (docs/reference/plan.md). Paths are relative to the working directory. */
 export type PlanFields = { readonly [field: string]: unknown };
 
 /** `set`, `seed`, `time` and `host` match the options of `faultline run`. */
@@ -24,20 +24,20 @@ export interface RunPlanOptions extends Omit<Overrides, 'set'> {
   readonly onEvent?: (event: RunEvent) => void;
 }
 
-const SCALAR: OptionRule = {
+const SCALAR_RULE: OptionRule = {
   expected: 'a string or a number',
   accepts: (value) => ['string', 'number'].includes(typeof value),
 };
 const RULES: OptionRules<RunPlanOptions> = {
   set: {
     expected: `a list such as ['system.nodes=1'], or an object such as { 'system.nodes': 1 }`,
-    accepts: (value) => (Array.isArray(value) ? value.every(TEXT.accepts) : isPlainObject(value)),
+    accepts: (value) => (Array.isArray(value) ? value.every(STRING_RULE.accepts) : isPlainObject(value)),
   },
-  seed: SCALAR,
-  time: SCALAR,
-  host: TEXT,
-  bin: TEXT,
-  out: TEXT,
+  seed: SCALAR_RULE,
+  time: SCALAR_RULE,
+  host: STRING_RULE,
+  bin: STRING_RULE,
+  out: STRING_RULE,
   signal: {
     expected: 'an AbortSignal',
     accepts: (value) => typeof (value as AbortSignal | null)?.aborted === 'boolean',

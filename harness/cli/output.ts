@@ -30,7 +30,7 @@ export interface Output {
 }
 
 /** Calls `listener` on the first write error on stdout. A closed pipe (`| head`) is not an error. */
-export function onUnwritten(listener: (error: Error) => void): void {
+export function onWriteError(listener: (error: Error) => void): void {
   let isTold = false;
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE' || isTold) return;
@@ -44,17 +44,17 @@ export const stdout = outputTo(process.stdout);
 export const stderr = outputTo(process.stderr);
 
 /** Returns the stream for human-readable output: stderr if stdout is reserved for JSON. */
-export function besideJson(json: boolean | undefined): Output {
+export function humanOutput(json: boolean | undefined): Output {
   return json === true ? stderr : stdout;
 }
 
 /** Prints a one-line error message to stderr. */
-export function complain(problem: string): void {
+export function printError(problem: string): void {
   stderr.line(`faultline: ${printableLine(problem)}`);
 }
 
 /** Escapes a line and rewrites any `faultline` commands in it so that they can be pasted into a shell. */
-const shown = (line: string): string => typeable(styledLine(line));
+const displayLine = (line: string): string => typeable(styledLine(line));
 
 /** The parts of a process stream that `outputTo` uses. */
 type Stream = Pick<NodeJS.WriteStream, 'write' | 'isTTY' | 'columns'> & { readonly destroyed?: boolean };
@@ -70,9 +70,9 @@ export function outputTo(stream: Stream): Output {
     get isLeft() {
       return stream.destroyed === true;
     },
-    line: (text) => write([shown(text)]),
-    lines: (texts) => write(texts.map(shown)),
-    block: (text) => write(text.replace(/\n$/, '').split('\n').map(shown)),
+    line: (text) => write([displayLine(text)]),
+    lines: (texts) => write(texts.map(displayLine)),
+    block: (text) => write(text.replace(/\n$/, '').split('\n').map(displayLine)),
     program: (text) => write(text.replace(/\n$/, '').split('\n').map(programLine)),
     help: (text) => write(text.replace(/\n$/, '').split('\n').map(styledLine)),
     json: (value) => write([printableJson(JSON.stringify(value, null, 2))]),

@@ -1,10 +1,10 @@
 /** Checks the terminal's capabilities. None is required, because the output falls back to plain lines. */
-import type { Finding } from './finding.ts';
+import type { Diagnostic } from './finding.ts';
 
 /** Minimum terminal size for the dashboard. */
-const LEAST = { columns: 80, rows: 24 };
+const MIN_TERMINAL_SIZE = { columns: 80, rows: 24 };
 
-export async function terminal(): Promise<readonly Finding[]> {
+export async function terminal(): Promise<readonly Diagnostic[]> {
   const { stdout, env } = process;
   const name = 'terminal';
   if (!stdout.isTTY) return [{ name, state: 'note', found: 'none; output is plain text' }, unicode()];
@@ -17,12 +17,12 @@ export async function terminal(): Promise<readonly Finding[]> {
         ? 'all'
         : String(2 ** depth);
   const found = `${stdout.columns} × ${stdout.rows}; colours: ${colours}${env['CI'] ? '; CI is set, so output is plain text' : ''}`;
-  const small = stdout.columns < LEAST.columns || stdout.rows < LEAST.rows;
-  const hint = `the terminal is small; ${LEAST.columns} × ${LEAST.rows} or larger shows everything`;
+  const small = stdout.columns < MIN_TERMINAL_SIZE.columns || stdout.rows < MIN_TERMINAL_SIZE.rows;
+  const hint = `the terminal is small; ${MIN_TERMINAL_SIZE.columns} × ${MIN_TERMINAL_SIZE.rows} or larger shows everything`;
   return [{ name, state: small ? 'poor' : 'ok', found, ...(small && { hint }) }, unicode()];
 }
 
-function unicode(): Finding {
+function unicode(): Diagnostic {
   const locale = process.env['LC_ALL'] || process.env['LC_CTYPE'] || process.env['LANG'] || '';
   if (process.platform === 'win32' || process.platform === 'darwin' || /utf-?8/i.test(locale)) {
     return { name: 'characters', state: 'ok', found: locale === '' ? 'Unicode' : locale };

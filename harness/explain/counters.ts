@@ -1,11 +1,11 @@
 /** Explains why a counter cannot have had the value that was read. */
 import type { Json } from '../../history/op.ts';
-import type { Subject } from './about.ts';
-import { isBefore, mayCount, type Act } from './act.ts';
-import { who, type Finding } from './say.ts';
+import type { ViolationInput } from './object-context.ts';
+import { isBefore, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { describeProcess, type ViolationText } from './phrases.ts';
 import { kindOf } from './value.ts';
 
-export function counterIn({ last, acts, about }: Subject): Finding | undefined {
+export function explainCounter({ last, acts, about }: ViolationInput): ViolationText | undefined {
   const read = last.result;
   if (last.f !== 'read') return wrongResult({ last, acts, about });
   if (typeof read !== 'number') {
@@ -21,20 +21,21 @@ export function counterIn({ last, acts, about }: Subject): Finding | undefined {
     };
   }
   const initial = typeof about.initial === 'number' ? about.initial : 0;
-  const changes = acts.filter((act) => amountOf(act) !== 0 && mayCount(act) && act.op < last.end);
+  const changes = acts.filter((act) => amountOf(act) !== 0 && mayTakeEffect(act) && act.op < last.end);
   const over = changes.filter((act) => isBefore(act, last));
   const open = changes.filter((act) => !isBefore(act, last));
   const sure = initial + sum(over);
   const [low, high] = [sure + sum(open.filter(isDown)), sure + sum(open.filter((act) => !isDown(act)))];
-  if (read < low || read > high) return outside(read, [low, high], over, open, initial, about.isOurs);
-  return jumped(read, last, acts, changes);
+  if (read < low || read > high)
+    return explainOutOfBounds(read, [low, high], over, open, initial, about.isOurs);
+  return explainCounterJump(read, last, acts, changes);
 }
 
 /** Detects an update that returned a value that the counter cannot have had, either before or after the update. */
-function wrongResult({ last, acts, about }: Subject): Finding | undefined {
+function wrongResult({ last, acts, about }: ViolationInput): ViolationText | undefined {
   const { result } = last;
   if (typeof result !== 'number') return undefined;
-  const changes = acts.filter((act) => act !== last && mayCount(act) && act.op < last.end);
+  const changes = acts.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
   const open = changes.filter((act) => !isBefore(act, last));
   const sure = (typeof about.initial === 'number' ? about.initial : 0) + sum(changes) - sum(open);
   const [low, high] = [sure + sum(open.filter(isDown)), sure + sum(open.filter((act) => !isDown(act)))];
@@ -48,24 +49,24 @@ function wrongResult({ last, acts, about }: Subject): Finding | undefined {
   };
 }
 
-function outside(
+function explainOutOfBounds(
   read: number,
   [low, high]: readonly [number, number],
-  over: readonly Act[],
-  open: readonly Act[],
+  over: readonly ObservedOperation[],
+  open: readonly ObservedOperation[],
   initial: number,
   isOurs: boolean,
-): Finding {
+): ViolationText {
   const could = low === high ? `${low}` : `between ${low} and ${high}`;
   const before =
     over.length === 0
-      ? 'nothing had been added to it when the read began'
+      ? 'no addition had completed when the read began'
       : `the additions before the read began total ${sum(over)}`;
   const meanwhile =
     open.length === 0
       ? ''
-      : `, and ${open.length === 1 ? 'one more change' : `${open.length} more changes`} may have taken effect in time`;
-  const start = initial === 0 ? '' : `It started at ${initial}; `;
+      : `, and ${open.length === 1 ? 'one more change' : `${open.length} more changes`} may have taken effect before it ended`;
+  const start = initial === 0 ? '' : `it started at ${initial}; `;
   const from = read - (low - initial);
   return {
     pattern: read < low ? 'count too low' : 'count too high',
@@ -79,7 +80,12 @@ function outside(
 }
 
 /** Detects a change between two reads that the updates in between cannot account for. */
-function jumped(read: number, last: Act, acts: readonly Act[], changes: readonly Act[]): Finding | undefined {
+function explainCounterJump(
+  read: number,
+  last: ObservedOperation,
+  acts: readonly ObservedOperation[],
+  changes: readonly ObservedOperation[],
+): ViolationText | undefined {
   for (const act of acts.toReversed()) {
     const before: Json = act.result;
     if (act.f !== 'read' || act.outcome !== 'ok' || !isBefore(act, last) || typeof before !== 'number')
@@ -95,17 +101,20 @@ function jumped(read: number, last: Act, acts: readonly Act[], changes: readonly
       between.length === 0 ? 'nothing changed it after that' : `the later changes allow ${allowed}`;
     return {
       pattern: read < low ? 'count went back' : 'count jumped',
-      sentences: [`${before} had been read before this operation began, by ${who(act)}, and ${since}.`],
+      sentences: [
+        `${before} had been read before this operation began, by ${describeProcess(act)}, and ${since}.`,
+      ],
     };
   }
   return undefined;
 }
 
-function amountOf({ f, value }: Act): number {
+function amountOf({ f, value }: ObservedOperation): number {
   if (f === 'inc') return 1;
   if (f === 'dec') return -1;
   return f === 'add' && typeof value === 'number' ? value : 0;
 }
 
-const isDown = (act: Act): boolean => amountOf(act) < 0;
-const sum = (acts: readonly Act[]): number => acts.reduce((total, act) => total + amountOf(act), 0);
+const isDown = (act: ObservedOperation): boolean => amountOf(act) < 0;
+const sum = (acts: readonly ObservedOperation[]): number =>
+  acts.reduce((total, act) => total + amountOf(act), 0);

@@ -8,15 +8,15 @@ import type { CheckResult } from '../../checkers/types.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 
-interface Kept {
+interface RetainedOperation {
   readonly invocation: Op;
   completion?: Op;
 }
 
 /** Operations kept on each side of the violation. */
-const AROUND = 20_000;
+const NEARBY_OPERATIONS = 20_000;
 /** Earlier operations kept of each kind: possible writers, and operations of unknown outcome. */
-const EARLIER = 10_000;
+const EARLIER_OPERATIONS = 10_000;
 /** A node's status is kept if it was recorded at most this long before the violation; nanoseconds. */
 const STATUS_AGE = 2e9;
 
@@ -27,14 +27,14 @@ export class Excerpt {
   readonly #members: ReadonlySet<number>;
   /** The values that the counterexample's operations observed. */
   readonly #values: readonly Json[];
-  readonly #around: number;
-  readonly #others: Op[] = [];
-  readonly #open = new Map<ProcessId, Kept>();
-  readonly #required: Kept[] = [];
-  #writers: Kept[] = [];
-  #unknown: Kept[] = [];
-  #recent: Kept[] = [];
-  #after = 0;
+  readonly #contextSize: number;
+  readonly #otherOps: Op[] = [];
+  readonly #open = new Map<ProcessId, RetainedOperation>();
+  readonly #requiredOperations: RetainedOperation[] = [];
+  #writers: RetainedOperation[] = [];
+  #unknown: RetainedOperation[] = [];
+  #recent: RetainedOperation[] = [];
+  #countAfter = 0;
   #elsewhere = 0;
 
   constructor(key: string, { operations, blocked }: CounterexampleDetails, around: number) {
@@ -46,11 +46,11 @@ export class Excerpt {
     this.#values = operations.map(({ f, value, result }) =>
       f === 'cas' && isList(value) ? value[0]! : result,
     );
-    this.#around = around;
+    this.#contextSize = around;
   }
 
   /** Returns undefined unless a segmented check found a counterexample. */
-  static of(checks: readonly CheckResult[], around = AROUND): Excerpt | undefined {
+  static of(checks: readonly CheckResult[], around = NEARBY_OPERATIONS): Excerpt | undefined {
     const found = checks.find(({ checker }) => checker === 'linearizable');
     const details = found?.details as unknown as LinearizableDetails | null | undefined;
     const first = details?.segmented && details.keys[0];
@@ -59,37 +59,37 @@ export class Excerpt {
 
   push(op: Op): void {
     if (!isClientOp(op)) {
-      if (op.f !== 'node.status' || Math.abs(op.time - this.#time) <= STATUS_AGE) this.#others.push(op);
+      if (op.f !== 'node.status' || Math.abs(op.time - this.#time) <= STATUS_AGE) this.#otherOps.push(op);
     } else if (op.type !== 'invoke') {
       const kept = this.#open.get(op.process);
       if (kept === undefined) return;
       kept.completion = op;
       this.#open.delete(op.process);
-    } else if ((op.key ?? '') === this.#key) this.#invoked(op);
-    else if (this.#elsewhere < EARLIER && this.#values.includes(writtenBy(op) ?? NaN)) {
+    } else if ((op.key ?? '') === this.#key) this.#onInvocation(op);
+    else if (this.#elsewhere < EARLIER_OPERATIONS && this.#values.includes(writtenBy(op) ?? NaN)) {
       this.#elsewhere++;
-      this.#others.push(op);
+      this.#otherOps.push(op);
     }
   }
 
   /** The selected ops, in history order. */
   ops(): readonly Op[] {
-    return [this.#required, this.#writers, this.#unknown, this.#recent]
+    return [this.#requiredOperations, this.#writers, this.#unknown, this.#recent]
       .flat()
       .flatMap(({ invocation, completion }) => (completion ? [invocation, completion] : [invocation]))
-      .concat(this.#others)
+      .concat(this.#otherOps)
       .sort((a, b) => a.index - b.index);
   }
 
-  #invoked(invocation: Op): void {
+  #onInvocation(invocation: Op): void {
     const kept = { invocation };
     if (invocation.index < this.#blocked) {
-      if (this.#recent.length >= 2 * this.#around) this.#thinOut();
-    } else if (this.#after++ >= this.#around) {
+      if (this.#recent.length >= 2 * this.#contextSize) this.#dropOldOperations();
+    } else if (this.#countAfter++ >= this.#contextSize) {
       // Far from the violation, keep only possible writers. Keeping some reads but not others could hide a read that
       // contradicts the explanation.
-      if (!this.#mayHaveWritten(invocation) || this.#required.length >= EARLIER) return;
-      this.#required.push(kept);
+      if (!this.#mayHaveWritten(invocation) || this.#requiredOperations.length >= EARLIER_OPERATIONS) return;
+      this.#requiredOperations.push(kept);
       this.#open.set(invocation.process, kept);
       return;
     }
@@ -97,14 +97,14 @@ export class Excerpt {
     this.#open.set(invocation.process, kept);
   }
 
-  #thinOut(): void {
-    for (const kept of this.#recent.splice(0, this.#around)) {
-      if (this.#members.has(kept.invocation.index)) this.#required.push(kept);
+  #dropOldOperations(): void {
+    for (const kept of this.#recent.splice(0, this.#contextSize)) {
+      if (this.#members.has(kept.invocation.index)) this.#requiredOperations.push(kept);
       else if (this.#mayHaveWritten(kept.invocation)) this.#writers.push(kept);
       else if ((kept.completion?.type ?? 'info') === 'info') this.#unknown.push(kept);
     }
-    this.#writers = this.#writers.slice(-EARLIER);
-    this.#unknown = this.#unknown.slice(-EARLIER);
+    this.#writers = this.#writers.slice(-EARLIER_OPERATIONS);
+    this.#unknown = this.#unknown.slice(-EARLIER_OPERATIONS);
   }
 
   /** Matches substrings too, because a string built by appends contains the argument of each append. */

@@ -1,9 +1,9 @@
 /** Explains a duplicate id from an id generator. */
-import type { Subject } from './about.ts';
-import { who, type Finding } from './say.ts';
-import { isSame, shown } from './value.ts';
+import type { ViolationInput } from './object-context.ts';
+import { describeProcess, type ViolationText } from './phrases.ts';
+import { isSame, displayValue } from './value.ts';
 
-export function idIn({ last, acts }: Subject): Finding | undefined {
+export function explainDuplicateId({ last, acts }: ViolationInput): ViolationText | undefined {
   const other = acts.find(
     (act) =>
       act !== last &&
@@ -15,6 +15,6 @@ export function idIn({ last, acts }: Subject): Finding | undefined {
   if (other === undefined) return undefined;
   return {
     pattern: 'duplicate id',
-    sentences: [`${shown(last.result)} was given to ${who(other)} as well.`],
+    sentences: [`${displayValue(last.result)} was also returned to ${describeProcess(other)}.`],
   };
 }

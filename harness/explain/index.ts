@@ -10,19 +10,19 @@ import { explanationOf } from '../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { readMeant, type Reading } from '../interpret/read-meant.ts';
-import { actOf, type Act } from './act.ts';
+import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/read-translated.ts';
+import { observedOperationOf, type ObservedOperation } from './operation.ts';
 import { CheckExplainer } from './checks/index.ts';
 import { Excerpt } from './excerpt.ts';
 import { explainFailedRestart } from './failed-restart.ts';
 import { LostExplainer } from './lost/index.ts';
 import { LostUpdates } from './lost/updates.ts';
-import { familyOf, whereAndWhen } from './families.ts';
+import { familyOf, formatNodeAndTime } from './families.ts';
 import { periodOf, powerLossSentences, WHOLE_RUN, type Period } from './power-losses.ts';
-import type { Finding } from './say.ts';
-import { Scene } from './scene.ts';
-import { surroundingsOf } from './surroundings.ts';
-import { shown } from './value.ts';
+import type { ViolationText } from './phrases.ts';
+import { ViolationContext } from './violation-context.ts';
+import { faultContextOf } from './surroundings.ts';
+import { displayValue } from './value.ts';
 
 export interface Explanation {
   /**
@@ -38,17 +38,17 @@ export interface ExplainOptions {
   readonly leaderRole?: string;
 }
 
-const GENERAL: Finding = {
+const GENERAL_EXPLANATION: ViolationText = {
   pattern: 'no order explains it',
   sentences: ['No order of the operations that respects real time produces this result.'],
 };
 
 /** The model whose registers form one object, regardless of an op's key. */
-const WITHOUT_KEYS = 'multi-register';
+const KEYLESS_MODEL = 'multi-register';
 
 /** Explains a linearizability violation in a second pass over the history. */
 export class Explainer {
-  readonly #scene: Scene;
+  readonly #violationContext: ViolationContext;
   readonly #details: LinearizableDetails;
   readonly #key: KeyDetails;
   readonly #options: ExplainOptions;
@@ -56,7 +56,7 @@ export class Explainer {
   private constructor(details: LinearizableDetails, key: KeyDetails, options: ExplainOptions) {
     this.#details = details;
     this.#key = key;
-    this.#scene = new Scene(objectOf(key, details));
+    this.#violationContext = new ViolationContext(objectOf(key, details));
     this.#options = options;
   }
 
@@ -81,31 +81,33 @@ export class Explainer {
   }
 
   push(op: Op): void {
-    this.#scene.push(op);
+    this.#violationContext.push(op);
   }
 
   finish(): Explanation {
     const { blocked, operations } = this.#key.counterexample!;
-    const scene = this.#scene;
+    const scene = this.#violationContext;
     const proof = new Set(operations.map(({ invoke }) => invoke));
-    const acts = scene.happenings.map(actOf).map((act) => ({ ...act, isInProof: proof.has(act.op) }));
+    const acts = scene.happenings
+      .map(observedOperationOf)
+      .map((act) => ({ ...act, isInProof: proof.has(act.op) }));
     const last = acts.find(({ op }) => op === blocked)!;
     const family = familyOf(this.#details.model);
-    const at = whereAndWhen(last);
+    const at = formatNodeAndTime(last);
     const { description } = operations.find(({ invoke }) => invoke === blocked)!;
     const did = family?.did(last, at) ?? `process ${last.process} got the result ${description}${at}`;
     const about = {
       initial: initialOf(this.#details.initial),
       isOurs: scene.isOurs,
       finalReads: scene.finalReads,
-      crashBetween: (write: Act, read: Act) =>
+      crashBetween: (write: ObservedOperation, read: ObservedOperation) =>
         stopBetween(scene.faults, write.node, write.end, read.end)?.index,
       elsewhere: (value: Json) => scene.elsewhere(value),
     };
-    const { pattern, sentences } = family?.find({ last, acts, about }) ?? GENERAL;
+    const { pattern, sentences } = family?.find({ last, acts, about }) ?? GENERAL_EXPLANATION;
     const key = objectOf(this.#key, this.#details) ?? '';
-    const where = key === '' ? '' : `key ${shown(key)}: `;
-    const around = surroundingsOf(this.#key.counterexample!, scene, this.#options.leaderRole);
+    const where = key === '' ? '' : `key ${displayValue(key)}: `;
+    const around = faultContextOf(this.#key.counterexample!, scene, this.#options.leaderRole);
     return {
       pattern: around.isSplit ? `split brain: ${pattern}` : pattern,
       sentences: [`${where}${did} (op ${last.op}).`, ...sentences, ...around.sentences],
@@ -121,7 +123,7 @@ export function objectOf(
   { key, counterexample }: KeyDetails,
   { model }: LinearizableDetails,
 ): string | undefined {
-  if (model === WITHOUT_KEYS) return undefined;
+  if (model === KEYLESS_MODEL) return undefined;
   const last = counterexample?.operations.find(({ invoke }) => invoke === counterexample.blocked);
   return last?.key === undefined ? key : (last.key ?? '');
 }
@@ -148,28 +150,32 @@ export async function explainFile(
   return { pattern, sentences: [...sentences, ...powerLossSentences(checks, period)] };
 }
 
-type Placed = Explanation & { readonly period?: Period };
+type TimedExplanation = Explanation & { readonly period?: Period };
 
 /** Rereads the history with the options that the judge used, and explains the violation. */
 async function explainViolation(
   file: string,
   checks: readonly CheckResult[],
-  reading: Reading = {},
+  reading: TranslatedReadOptions = {},
   options: ExplainOptions = {},
-): Promise<Placed | undefined> {
+): Promise<TimedExplanation | undefined> {
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   const check = invalid.find(({ checker }) => checker === 'durability') ?? invalid[0];
   if (check === undefined) return undefined;
   const explainer = Explainer.of(checks, options) ?? LostExplainer.of(checks);
   if (explainer === undefined) return explainCheck(file, check, reading);
   const excerpt = Excerpt.of(checks);
-  await readMeant(file, (op) => (excerpt ?? explainer).push(op), reading);
+  await readTranslatedOps(file, (op) => (excerpt ?? explainer).push(op), reading);
   for (const op of excerpt?.ops() ?? []) explainer.push(op);
   if (explainer instanceof LostExplainer) return explainer.finish(file);
   return { ...explainer.finish(), period: explainer.period };
 }
 
-async function explainCheck(file: string, check: CheckResult, reading: Reading): Promise<Placed> {
+async function explainCheck(
+  file: string,
+  check: CheckResult,
+  reading: TranslatedReadOptions,
+): Promise<TimedExplanation> {
   if (check.checker === 'transactions') {
     const anomaly = (check.details as TransactionsDetails).broken[0]!;
     return { ...explanationOf(anomaly), period: periodOf(anomaly.transactions) };
@@ -177,6 +183,6 @@ async function explainCheck(file: string, check: CheckResult, reading: Reading):
   const specific = explainFailedRestart([check]) ?? (await LostUpdates.of([check])?.finish(file));
   if (specific !== undefined) return specific;
   const explainer = new CheckExplainer(check);
-  await readMeant(file, (op) => explainer.push(op), reading);
+  await readTranslatedOps(file, (op) => explainer.push(op), reading);
   return { ...explainer.finish(), period: explainer.period };
 }

@@ -6,51 +6,65 @@
  */
 import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
-import type { About } from './about.ts';
-import { endOf, isBefore, isUnderWay, latest, mayCount, type Act } from './act.ts';
-import { overlapping } from './lifetimes.ts';
+import type { ObjectContext } from './object-context.ts';
+import { endOf, isBefore, isInProgress, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { explainOverlappingValues } from './lifetimes.ts';
 import { lostWriteSentence } from './lost-write.ts';
-import { invokedAt, refused, since, typeHint, who, whose, type Finding } from './say.ts';
-import { isSame, shown, textOf } from './value.ts';
-import { makersOf, seenBy, type Change, type ValueObservation, type Versions } from './versions.ts';
+import {
+  invokedAt,
+  describeFailedWithEffect,
+  describeAcknowledgement,
+  typeHint,
+  describeProcess,
+  describeOperation,
+  type ViolationText,
+} from './phrases.ts';
+import { isSame, displayValue, textOf } from './value.ts';
+import { possibleWriters, seenBy, type Change, type ValueObservation, type Versions } from './versions.ts';
 import { shellWord } from '../words/shell-words.ts';
 
-export function sightIn(last: ValueObservation, versions: Versions, about: About): Finding | undefined {
+export function explainObservation(
+  last: ValueObservation,
+  versions: Versions,
+  about: ObjectContext,
+): ViolationText | undefined {
   return (
-    outOfNowhere(last, versions, about) ??
-    replaced(last, versions, about) ??
-    comeBack(last, versions) ??
-    usedTwice(last, versions) ??
-    disagreement(last, versions) ??
-    overlapping(last, versions)
+    explainImpossibleValue(last, versions, about) ??
+    explainOverwrittenValue(last, versions, about) ??
+    explainReappearingValue(last, versions) ??
+    explainDoubleReplacement(last, versions) ??
+    explainDisagreement(last, versions) ??
+    explainOverlappingValues(last, versions)
   );
 }
 
-function outOfNowhere(
+function explainImpossibleValue(
   { act: last, saw }: ValueObservation,
   { changes, initial }: Versions,
-  about: About,
-): Finding | undefined {
+  about: ObjectContext,
+): ViolationText | undefined {
   if (initial === undefined || isSame(saw, initial)) return undefined;
   const attempts = changes.filter(({ to, act }) => isSame(to, saw) && act !== last).map(({ act }) => act);
   // Ignore failed writes that began after `last` completed, because they cannot have written the value.
-  const writers = attempts.filter((act) => act.op < last.end || mayCount(act));
+  const writers = attempts.filter((act) => act.op < last.end || mayTakeEffect(act));
   const inTime = writers.filter(({ op }) => op < last.end);
   if (writers.length === 0) {
     const elsewhere = about.elsewhere(saw);
     const never =
-      saw === null ? 'No operation ever emptied it' : `No operation ever wrote ${shown(saw)} to it`;
+      saw === null
+        ? 'No operation ever cleared the value'
+        : `No operation ever wrote ${displayValue(saw)} to it`;
     const hints = typeHint(saw, [...changes.map(({ to }) => to), initial]);
     const mayBeFirst =
       !about.isOurs && !changes.some(({ act }) => act.outcome === 'ok' && isBefore(act, last));
     return {
       pattern: 'phantom value',
       sentences: [
-        elsewhere === undefined ? `${never}.` : `${never}; it was written to key ${shown(elsewhere)}.`,
+        elsewhere === undefined ? `${never}.` : `${never}; it was written to key ${displayValue(elsewhere)}.`,
         ...hints,
         ...(mayBeFirst && hints.length === 0 && elsewhere === undefined
           ? [
-              `If its initial value was ${saw === null ? 'null' : shown(saw)}, pass --init ${shellWord(formatValue(saw))}.`,
+              `If its initial value was ${saw === null ? 'null' : displayValue(saw)}, pass --init ${shellWord(formatValue(saw))}.`,
             ]
           : []),
       ],
@@ -60,22 +74,28 @@ function outOfNowhere(
     const [first] = writers;
     return {
       pattern: 'early value',
-      sentences: [`${shown(saw)} was written only after that: ${whose(first!)}${invokedAt(first!)}.`],
+      sentences: [
+        `${displayValue(saw)} was written only after this operation had completed, by ${describeOperation(first!)}${invokedAt(first!)}.`,
+      ],
     };
   }
-  if (inTime.some(mayCount)) return undefined;
+  if (inTime.some(mayTakeEffect)) return undefined;
   const only =
     writers.length === 1
       ? 'The only operation that would have written it'
       : 'Every attempt to write it before this answer failed. The first';
-  return { pattern: 'dirty read', sentences: refused(inTime[0]!, only) };
+  return { pattern: 'dirty read', sentences: describeFailedWithEffect(inTime[0]!, only) };
 }
 
 /** Formats a value as a shell argument. */
 /** Detects that a later write, acknowledged before `last` began, had overwritten the observed value. */
-function replaced(last: ValueObservation, versions: Versions, about: About): Finding | undefined {
+function explainOverwrittenValue(
+  last: ValueObservation,
+  versions: Versions,
+  about: ObjectContext,
+): ViolationText | undefined {
   const { act, saw } = last;
-  const makers = makersOf(saw, versions, act).map((maker) => maker.act);
+  const makers = possibleWriters(saw, versions, act).map((maker) => maker.act);
   const made = endOf(makers);
   const later = versions.changes.filter(
     (change) =>
@@ -92,25 +112,25 @@ function replaced(last: ValueObservation, versions: Versions, about: About): Fin
   const isOnly = versions.changes.every(
     ({ act: other, to }) =>
       other === over ||
-      !mayCount(other) ||
+      !mayTakeEffect(other) ||
       isSame(to, saw) ||
       other.op > over.end ||
       other.end < (writer?.op ?? -1),
   );
   const how =
     saw === null
-      ? 'It already had a value:'
+      ? 'A value had already been written by'
       : replacing.length === 0
-        ? `${shown(saw)} had been overwritten before`
-        : `${shown(saw)} had been overwritten${isOnly ? '' : ', at the latest'} by`;
-  const loss = lossOf(over, later, last, versions, about);
+        ? `${displayValue(saw)} had been overwritten before`
+        : `${displayValue(saw)} had been overwritten${isOnly ? '' : ', at the latest'} by`;
+  const loss = lostWriteText(over, later, last, versions, about);
   return {
     pattern: loss === undefined ? 'stale read' : 'lost write',
     sentences: [
-      `${how} ${whose(over)}, ${since(over, act)}.`,
+      `${how} ${describeOperation(over)}, ${describeAcknowledgement(over, act)}.`,
       ...(writer === undefined || saw === null
         ? []
-        : [`That operation began after ${shown(saw)} had been written (op ${writer.op}).`]),
+        : [`That write began after ${displayValue(saw)} had been written (op ${writer.op}).`]),
       ...(loss === undefined ? [] : [loss]),
     ],
   };
@@ -120,12 +140,12 @@ function replaced(last: ValueObservation, versions: Versions, about: About): Fin
  * Returns a sentence if the write `over` was lost. The write counts as not lost if any read returns the value of one of
  * the `later` writes.
  */
-function lossOf(
-  over: Act,
+function lostWriteText(
+  over: ObservedOperation,
   later: readonly Change[],
   last: ValueObservation,
   { sights }: Versions,
-  about: About,
+  about: ObjectContext,
 ): string | undefined {
   const written = new Set(later.map(({ to }) => textOf(to)));
   const appended = later.flatMap(({ act }) => (act.f === 'append' ? [String(act.value)] : []));
@@ -136,10 +156,13 @@ function lossOf(
 }
 
 /** Detects a value that reappeared: another value was observed after all possible writes of this one had ended. */
-function comeBack({ act: last, saw }: ValueObservation, versions: Versions): Finding | undefined {
-  const makers = makersOf(saw, versions, last).map(({ act }) => act);
+function explainReappearingValue(
+  { act: last, saw }: ValueObservation,
+  versions: Versions,
+): ViolationText | undefined {
+  const makers = possibleWriters(saw, versions, last).map(({ act }) => act);
   const made = endOf(makers);
-  const begun = beginnings(versions, last);
+  const begun = firstWriteIndices(versions, last);
   let first: ValueObservation | undefined;
   for (const sight of versions.sights) {
     const { act } = sight;
@@ -150,15 +173,15 @@ function comeBack({ act: last, saw }: ValueObservation, versions: Versions): Fin
   }
   if (first === undefined) return undefined;
   const changes = versions.changes.map((change) => change.act);
-  const others = makersOf(first.saw, versions, last);
-  const isQuiet = first.act.f !== 'cas' && !isUnderWay(changes, first.act, last);
-  const [seen, back] = [shown(first.saw), shown(saw)];
-  const when = `That was ${who(first.act)}, before this operation began.`;
+  const others = possibleWriters(first.saw, versions, last);
+  const isQuiet = first.act.f !== 'cas' && !isInProgress(changes, first.act, last);
+  const [seen, back] = [displayValue(first.saw), displayValue(saw)];
+  const when = `${displayValue(first.saw)} was seen by ${describeProcess(first.act)}, before this operation began.`;
   if (isQuiet && makers.length === 1 && others.length === 1) {
     return {
       pattern: 'stale read',
       sentences: [
-        `${seen} was read after both writes had completed, so ${back} could not come back.`,
+        `${seen} was read after both writes had completed, so no later operation can see ${back}.`,
         when,
         NO_WRITE,
       ],
@@ -168,7 +191,7 @@ function comeBack({ act: last, saw }: ValueObservation, versions: Versions): Fin
     return {
       pattern: 'stale read',
       sentences: [
-        `${seen} was read after all earlier writes had completed, so ${back} could not come back.`,
+        `${seen} was read after all earlier writes had completed, so no later operation can see ${back}.`,
         when,
         NO_WRITE,
       ],
@@ -177,20 +200,23 @@ function comeBack({ act: last, saw }: ValueObservation, versions: Versions): Fin
   const over =
     made < first.act.op
       ? makers.length === 0
-        ? `${seen} was read by then, and no operation wrote ${back} again, so it could not come back.`
-        : `${seen} was read after ${makers.length === 1 ? 'the only write' : 'every write'} of ${back} had completed, so ${back} could not come back.`
-      : `${seen} was read before that, and it was written after ${back}, which therefore can't come back.`;
+        ? `${seen} had already been read, and no operation wrote ${back} again, so no later operation can see it.`
+        : `${seen} was read after ${makers.length === 1 ? 'the only write' : 'every write'} of ${back} had completed, so no later operation can see ${back}.`
+      : `${seen} had already been read, and it was written after ${back}, so no later operation can see ${back}.`;
   return { pattern: 'order flip', sentences: [over, when] };
 }
 
 const NO_WRITE = 'No write was in progress between the two reads.';
 
 /** Maps each value except the initial one to its first write's invocation index. Empty if `initial` is unknown. */
-function beginnings({ changes, initial }: Versions, last: Act): ReadonlyMap<string, number> {
+function firstWriteIndices(
+  { changes, initial }: Versions,
+  last: ObservedOperation,
+): ReadonlyMap<string, number> {
   const begun = new Map<string, number>();
   for (const { act, to } of changes) {
     const value = textOf(to);
-    if (mayCount(act) && act.op < last.end && !begun.has(value)) begun.set(value, act.op);
+    if (mayTakeEffect(act) && act.op < last.end && !begun.has(value)) begun.set(value, act.op);
   }
   if (initial === undefined) return new Map();
   begun.delete(textOf(initial));
@@ -198,51 +224,54 @@ function beginnings({ changes, initial }: Versions, last: Act): ReadonlyMap<stri
 }
 
 /** Detects that a compare-and-set had already replaced the observed value, which was present only once. */
-function usedTwice({ act: last, saw }: ValueObservation, versions: Versions): Finding | undefined {
-  if (!isMadeOnce(saw, versions, last)) return undefined;
+function explainDoubleReplacement(
+  { act: last, saw }: ValueObservation,
+  versions: Versions,
+): ViolationText | undefined {
+  if (!hasSingleOrigin(saw, versions, last)) return undefined;
   const other = versions.sights.find(
     ({ act, saw: found }) =>
       act !== last &&
       act.end < last.end &&
       act.f === 'cas' &&
       isSame(found, saw) &&
-      !isSame(leftBy(act, versions), saw) &&
-      (isBefore(act, last) || (last.f === 'cas' && !isSame(leftBy(last, versions), saw))),
+      !isSame(valueWrittenBy(act, versions), saw) &&
+      (isBefore(act, last) || (last.f === 'cas' && !isSame(valueWrittenBy(last, versions), saw))),
   );
   if (other === undefined) return undefined;
   if (last.f !== 'cas') {
     return {
       pattern: 'stale read',
       sentences: [
-        `${shown(saw)} was there once, and ${whose(other.act)} had replaced it, ${since(other.act, last)}.`,
+        `${displayValue(saw)} was stored only once, and had been replaced by ${describeOperation(other.act)}, ${describeAcknowledgement(other.act, last)}.`,
       ],
     };
   }
   return {
     pattern: 'lost update',
     sentences: [
-      `So did ${whose(other.act)}. ${shown(saw)} was there once, and whichever came first had replaced it: one of the two updates is lost.`,
+      `${displayValue(saw)} was also found by ${describeOperation(other.act)}. It was stored only once, and the first of the two operations replaced it, so one update is lost.`,
     ],
   };
 }
 
-function leftBy(act: Act, { changes }: Versions): Json {
+function valueWrittenBy(act: ObservedOperation, { changes }: Versions): Json {
   return changes.find((change) => change.act === act)!.to;
 }
 
 /** Returns whether `value` has exactly one origin: a single write, or the initial state. */
-function isMadeOnce(value: Json, versions: Versions, last: Act): boolean {
+function hasSingleOrigin(value: Json, versions: Versions, last: ObservedOperation): boolean {
   if (versions.initial === undefined) return false;
-  return makersOf(value, versions, last).length === (isSame(value, versions.initial) ? 0 : 1);
+  return possibleWriters(value, versions, last).length === (isSame(value, versions.initial) ? 0 : 1);
 }
 
 /** Detects two values that were observed in both orders. */
-function disagreement({ act: last }: ValueObservation, versions: Versions): Finding | undefined {
+function explainDisagreement({ act: last }: ValueObservation, versions: Versions): ViolationText | undefined {
   // Limit the search to recent observations, because all pairs are compared.
   const some = versions.sights
     .filter(({ act }) => act.end <= last.end)
-    .slice(-MAX_SIGHTS)
-    .filter(({ saw }) => isMadeOnce(saw, versions, last));
+    .slice(-MAX_OBSERVATIONS)
+    .filter(({ saw }) => hasSingleOrigin(saw, versions, last));
   for (const first of some) {
     for (const second of some) {
       if (isSame(first.saw, second.saw) || !isBefore(first.act, second.act)) continue;
@@ -254,7 +283,7 @@ function disagreement({ act: last }: ValueObservation, versions: Versions): Find
   return undefined;
 }
 
-const MAX_SIGHTS = 60;
+const MAX_OBSERVATIONS = 60;
 
 function* pairs(
   sights: readonly ValueObservation[],
@@ -274,14 +303,18 @@ function ordersText(
   other: readonly [ValueObservation, ValueObservation],
 ): string {
   const text = ([a, b]: readonly [ValueObservation, ValueObservation]): string =>
-    `process ${a.act.process} saw ${shown(a.saw)} (op ${a.act.op}) before process ${b.act.process} saw ${shown(b.saw)} (op ${b.act.op})`;
+    `process ${a.act.process} saw ${displayValue(a.saw)} (op ${a.act.op}) before process ${b.act.process} saw ${displayValue(b.saw)} (op ${b.act.op})`;
   return `Two contradictory orders were seen: ${text(one)}, and ${text(other)}. Neither value was written more than once.`;
 }
 
 /** Explains why a compare-and-set cannot have found a value other than the expected one. */
-export function mismatchIn(last: Act, expected: Json, versions: Versions): Finding | undefined {
+export function explainMismatch(
+  last: ObservedOperation,
+  expected: Json,
+  versions: Versions,
+): ViolationText | undefined {
   const others = versions.changes.filter(
-    ({ to, act }) => !isSame(to, expected) && mayCount(act) && act !== last,
+    ({ to, act }) => !isSame(to, expected) && mayTakeEffect(act) && act !== last,
   );
   const isThere = (from: number): boolean => others.every(({ act }) => act.end < from || act.op > last.end);
   const writers = versions.changes.filter(
@@ -296,13 +329,15 @@ export function mismatchIn(last: Act, expected: Json, versions: Versions): Findi
     return {
       pattern: 'wrong mismatch',
       sentences: [
-        `${shown(expected)} was there: ${whose(writer)}, ${since(writer, last)}, and no other write was in progress after that.`,
+        `The value was ${displayValue(expected)} after ${describeOperation(writer)}, ${describeAcknowledgement(writer, last)}, and no other write was in progress after that.`,
       ],
     };
   }
   if (versions.initial === undefined || !isSame(versions.initial, expected) || !isThere(0)) return undefined;
   return {
     pattern: 'wrong mismatch',
-    sentences: [`${shown(expected)} was there from the start, and nothing else had been written.`],
+    sentences: [
+      `The value was ${displayValue(expected)}: that is the initial value, and no other value had been written.`,
+    ],
   };
 }

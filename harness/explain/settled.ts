@@ -1,49 +1,66 @@
 /** Explains an impossible read of a string by the last operation that could have changed it, or by an earlier read. */
 import type { Json } from '../../history/op.ts';
-import type { Subject } from './about.ts';
-import { isBefore, latest, mayCount, type Act } from './act.ts';
-import { since, who, whose, type Finding } from './say.ts';
-import { isSame, shown } from './value.ts';
+import type { ViolationInput } from './object-context.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import {
+  describeAcknowledgement,
+  describeProcess,
+  describeOperation,
+  type ViolationText,
+} from './phrases.ts';
+import { isSame, displayValue } from './value.ts';
 import { seenBy } from './versions.ts';
 
 /** `changes` are all operations that may have changed the string. `resets` are those that replace the whole string. */
-export function settledIn(
+export function explainSettledValue(
   saw: Json,
-  { last, acts }: Subject,
-  changes: readonly Act[],
-  resets: readonly Act[],
-): Finding | undefined {
+  { last, acts }: ViolationInput,
+  changes: readonly ObservedOperation[],
+  resets: readonly ObservedOperation[],
+): ViolationText | undefined {
   return (
-    seenSince(saw, last, acts, changes) ??
-    leftByLast(saw, last, latest(settled(changes, last))) ??
-    begunByLast(saw, last, latest(settled(resets, last)))
+    explainByEarlierRead(saw, last, acts, changes) ??
+    explainByLastChange(saw, last, latest(settledWrites(changes, last))) ??
+    explainByLastOverwrite(saw, last, latest(settledWrites(resets, last)))
   );
 }
 
 /** Returns the successful operations that began after all others in `all` had ended, and ended before `last` began. */
-function settled(all: readonly Act[], last: Act): readonly Act[] {
-  const some = all.filter((act) => act !== last && mayCount(act) && act.op < last.end);
+function settledWrites(
+  all: readonly ObservedOperation[],
+  last: ObservedOperation,
+): readonly ObservedOperation[] {
+  const some = all.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
   return some.filter(
     (act) =>
       act.outcome === 'ok' && isBefore(act, last) && some.every((one) => one === act || isBefore(one, act)),
   );
 }
 
-function seenSince(saw: Json, last: Act, acts: readonly Act[], changes: readonly Act[]): Finding | undefined {
+function explainByEarlierRead(
+  saw: Json,
+  last: ObservedOperation,
+  acts: readonly ObservedOperation[],
+  changes: readonly ObservedOperation[],
+): ViolationText | undefined {
   const other = acts.findLast((act) => {
     const seen = isBefore(act, last) && act.f !== 'cas' ? seenBy(act) : undefined;
     return (
       seen !== undefined &&
       !isSame(seen, saw) &&
-      changes.every((one) => !mayCount(one) || isBefore(one, act) || one.op > last.end)
+      changes.every((one) => !mayTakeEffect(one) || isBefore(one, act) || one.op > last.end)
     );
   });
   if (other === undefined) return undefined;
-  const sentence = `${shown(seenBy(other)!)} had been read by ${who(other)}, and no operation that could change it was in progress after that.`;
+  const sentence = `${displayValue(seenBy(other)!)} had been read by ${describeProcess(other)}, and no operation that could change it was in progress after that.`;
   return { pattern: 'stale read', sentences: [sentence] };
 }
 
-function leftByLast(saw: Json, last: Act, change: Act | undefined): Finding | undefined {
+function explainByLastChange(
+  saw: Json,
+  last: ObservedOperation,
+  change: ObservedOperation | undefined,
+): ViolationText | undefined {
   if (change === undefined || change.f === 'cas') return undefined;
   const { f, value } = change;
   const isLeft =
@@ -53,19 +70,25 @@ function leftByLast(saw: Json, last: Act, change: Act | undefined): Finding | un
   if (isLeft) return undefined;
   const left =
     f === 'append'
-      ? `it ended with ${shown(value)}`
+      ? `the value then ended with ${displayValue(value)}`
       : f === 'delete'
-        ? 'nothing was there'
-        : `it was ${shown(value)}`;
+        ? 'the key was then absent'
+        : `the value was then ${displayValue(value)}`;
   return {
     pattern: 'stale read',
-    sentences: [`${whose(change)} was the last to change it, ${since(change, last)}: ${left}.`],
+    sentences: [
+      `The last change was ${describeOperation(change)}, ${describeAcknowledgement(change, last)}; ${left}.`,
+    ],
   };
 }
 
-function begunByLast(saw: Json, last: Act, reset: Act | undefined): Finding | undefined {
+function explainByLastOverwrite(
+  saw: Json,
+  last: ObservedOperation,
+  reset: ObservedOperation | undefined,
+): ViolationText | undefined {
   if (reset?.f !== 'put' || typeof reset.value !== 'string') return undefined;
   if (typeof saw === 'string' && saw.startsWith(reset.value)) return undefined;
-  const sentence = `${whose(reset)} was the last to replace it, ${since(reset, last)}: it began with ${shown(reset.value)}.`;
+  const sentence = `The last overwrite was ${describeOperation(reset)}, ${describeAcknowledgement(reset, last)}, so the value must start with ${displayValue(reset.value)}.`;
   return { pattern: 'stale read', sentences: [sentence] };
 }

@@ -1,9 +1,9 @@
 /** Structural comparison and human-readable formatting of values in explanations. */
 import { formatValue } from '../../history/notation.ts';
-import { isList, tagged } from '../../history/json.ts';
+import { isList, unwrapTag } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 
-const MAX_VALUE = 80;
+const MAX_VALUE_LENGTH = 80;
 
 /** Returns a canonical string for a value, independent of property order. */
 export function textOf(value: Json): string {
@@ -21,32 +21,32 @@ export function isSame(a: Json, b: Json): boolean {
 
 /** Returns whether two values differ only in type: `5` and `"5"`, `:a` and `"a"`. */
 export function isAlike(a: Json, b: Json): boolean {
-  return !isSame(a, b) && a !== null && b !== null && bare(a) === bare(b);
+  return !isSame(a, b) && a !== null && b !== null && untypedText(a) === untypedText(b);
 }
 
-function bare(value: Json): string {
-  if (Array.isArray(value)) return `[${(value as readonly Json[]).map(bare).join(',')}]`;
-  const word = tagged(value, '#keyword') ?? value;
+function untypedText(value: Json): string {
+  if (Array.isArray(value)) return `[${(value as readonly Json[]).map(untypedText).join(',')}]`;
+  const word = unwrapTag(value, '#keyword') ?? value;
   return typeof word === 'object' ? textOf(word) : String(word).trim();
 }
 
 /** Formats a value for a sentence, truncated if long. EDN values that JSON lacks use EDN syntax. */
-export function shown(value: Json): string {
+export function displayValue(value: Json): string {
   if (value === null) return 'nothing';
   const text = formatValue(value);
-  return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE)}…` : text;
+  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text;
 }
 
 /** Formats a list as `2, 3 and 4`. Beyond three values, only the number of the others is given. */
 export function listed(values: readonly Json[]): string {
-  const texts = values.slice(0, 3).map(shown);
+  const texts = values.slice(0, 3).map(displayValue);
   if (values.length > 3) return `${texts.join(', ')} and ${values.length - 3} more`;
   return texts.length < 2 ? texts.join('') : `${texts.slice(0, -1).join(', ')} and ${texts.at(-1)}`;
 }
 
 /** Names the type of a value, such as `a number`. */
 export function kindOf(value: Json): string {
-  if (tagged(value, '#keyword') !== undefined) return 'a keyword';
+  if (unwrapTag(value, '#keyword') !== undefined) return 'a keyword';
   if (typeof value === 'object') return isList(value) ? 'a list' : 'an object';
-  return typeof value === 'string' ? 'a text' : `a ${typeof value}`;
+  return typeof value === 'string' ? 'a string' : `a ${typeof value}`;
 }

@@ -6,22 +6,25 @@
  * seed order: seed n is generated from the outcomes of exactly the seeds up to n - `lag`, a distance that keeps the
  * threads busy. After a failure, earlier seeds still run to completion, and only the earliest failing seed is reported.
  */
-import { AHEAD } from './ahead.ts';
-import { WHOLE, type Shard } from './shard.ts';
+import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
+import { WHOLE_CAMPAIGN, type Shard } from './shard.ts';
+import { ReachedCode } from '../coverage/reached-code.ts';
 import { isExpected } from '../findings/expectation.ts';
 import type { Finding } from '../findings/finding.ts';
-import type { Known } from '../findings/known.ts';
+import type { KnownSignatures } from '../findings/known.ts';
 import type { Plan } from '../plan/index.ts';
 import { Coverage } from './coverage.ts';
 import { Failures } from './failures.ts';
 import { onFallback } from './fallback.ts';
-import { Meetings } from './met.ts';
+import { VariationCoverage } from './variation-coverage.ts';
+import { withoutPart } from './omissions.ts';
 import { folderOf, type JudgedSeed, type SeedOutcome } from './outcome.ts';
-import { ProgramSteering } from './program-steering.ts';
+import { Search, type MutatorResult } from './search/search.ts';
 import type { Space } from './space.ts';
-import { Steering } from './steering.ts';
 import { freshCandidate, type Candidate, type Strategy } from './strategy.ts';
-import { counted, NOTHING, type Tally } from './tally.ts';
+import { addToTally, EMPTY_TALLY, type Tally } from './tally.ts';
+import { TraitCounts } from './traits/trait-counts.ts';
+import { traitsIn } from './traits/traits-of.ts';
 import { triage, type FinishedSeed, type Triage } from './triage.ts';
 
 const SEEDS = 2 ** 32;
@@ -53,10 +56,10 @@ export interface ExploreOptions {
   readonly steer: boolean;
   /** Replaces the default steering. */
   readonly strategy?: Strategy;
-  /** Number of seeds that may start before steering has learned from the first of them. Defaults to `AHEAD`. */
+  /** Number of seeds that may start before steering has learned from the first of them. Defaults to `MAX_SEEDS_IN_FLIGHT`. */
   readonly lag?: number;
   /** Signatures of the findings that do not fail the exploration. */
-  readonly known?: Known;
+  readonly known?: KnownSignatures;
   /** Removes a run folder that the results do not refer to. */
   readonly discard?: (folder: string) => void;
   /** Continue after a failure. */
@@ -65,9 +68,11 @@ export interface ExploreOptions {
   /** Marks that the system declares, with their descriptions. */
   readonly marks: { readonly [mark: string]: string };
   /** Called after each finished seed. */
-  readonly onSeed?: (progress: Explored) => void;
+  readonly onSeed?: (progress: ExplorationResult) => void;
   /** Called for each seed that ran on another host than its plan's. */
   readonly onFallback?: (fallback: NonNullable<JudgedSeed['fallback']>) => void;
+  /** Called for each seed that ran without its `startup` faults, because its nodes did not become ready with them. */
+  readonly onFailedStart?: (seed: number, why: string) => void;
   /** Saves the plan of a failing seed and returns the file's path. */
   readonly save: (plan: Plan) => string;
   /** Returns the current time in ms. */
@@ -75,53 +80,60 @@ export interface ExploreOptions {
 }
 
 /** Intermediate or final results of an exploration. */
-export interface Explored {
+export interface ExplorationResult {
   readonly tally: Tally;
   readonly coverage: Coverage;
-  readonly meetings: Meetings;
+  readonly code: ReachedCode;
+  readonly meetings: VariationCoverage;
+  /** Covers the seeds that steering has learned from. */
+  readonly mutators: readonly MutatorResult[];
   readonly failures: Failures;
   /** Seeds with an `unknown` verdict, grouped by reason. */
   readonly unknowns: Failures;
   /** Seeds with a finding that is known, or that the seed's variant expects. */
   readonly known: Failures;
+  readonly traits: TraitCounts;
 }
 
 /** A failing seed that ends the exploration. */
-interface Ending {
+interface FinalFailure {
   readonly place: number;
   readonly candidate: Candidate;
   readonly outcome: FinishedSeed;
   readonly triaged: Triage;
 }
 
-interface Begun {
+interface StartedSeed {
   readonly candidate: Candidate;
   /** Undefined while the seed is running. */
   outcome: SeedOutcome | undefined;
 }
 
 /** Rejects with `UnexplorableError` if a seed has no valid plan. */
-export async function explore(space: Space, options: ExploreOptions): Promise<Explored> {
+export async function explore(space: Space, options: ExploreOptions): Promise<ExplorationResult> {
   const { runner, first, seeds, duration, jobs, steer, keepGoing, now = () => performance.now() } = options;
-  const { index, of } = options.shard ?? WHOLE;
+  const { index, of } = options.shard ?? WHOLE_CAMPAIGN;
   const coverage = new Coverage(options.marks);
-  const meetings = new Meetings(space);
+  const code = new ReachedCode();
+  const meetings = new VariationCoverage(space);
   const failures = new Failures();
   const unknowns = new Failures(MAX_UNKNOWN);
   const known = new Failures(MAX_UNKNOWN);
-  const strategy = options.strategy ?? (space.isProgram ? new ProgramSteering(space) : new Steering(space));
-  const { lag = AHEAD, known: signatures = new Set() } = options;
+  const traits = new TraitCounts(await traitsIn(space, meetings), first, of);
+  const { lag = MAX_SEEDS_IN_FLIGHT, known: signatures = new Set() } = options;
+  const search = new Search(space, signatures);
+  const strategy = options.strategy ?? search;
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
   /** Running seeds, keyed by their index among all seeds. */
   const running = new Map<number, AbortController>();
-  const endings: Ending[] = [];
+  const endings: FinalFailure[] = [];
   const deadline = now() + duration;
-  let tally: Tally = NOTHING;
+  let tally: Tally = EMPTY_TALLY;
   /** Index of the next seed among all seeds. */
   let next = index - 1;
   /** Started seeds that steering has not learned from yet, in seed order. */
-  const begun: Begun[] = [];
+  const begun: StartedSeed[] = [];
   let waiting: (() => void)[] = [];
   const wake = (): void => {
     const woken = waiting;
@@ -143,7 +155,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       const seed = (first + place) % SEEDS;
       next += of;
       const candidate = steer ? strategy.candidateFor(seed) : freshCandidate(space, seed);
-      const entry: Begun = { candidate, outcome: undefined };
+      const entry: StartedSeed = { candidate, outcome: undefined };
       if (steer) begun.push(entry);
       const own = new AbortController();
       running.set(place, own);
@@ -159,6 +171,10 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   options.signal.removeEventListener('abort', abortRunning);
   const [ending, ...later] = endings.sort((a, b) => a.place - b.place);
   for (const { outcome } of later) discard(outcome);
+  // Which seeds after a failure have finished depends on timing.
+  const last =
+    ending === undefined ? Infinity : begun.findIndex(({ candidate }) => candidate === ending.candidate);
+  begun.slice(0, last + 1).forEach(learn);
   if (ending !== undefined) {
     record(ending.candidate, ending.outcome, ending.triaged);
     options.onSeed?.(results());
@@ -197,16 +213,20 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       space: { variants },
     } = candidate;
     const judged = outcome.kind === 'judged' ? outcome : undefined;
-    tally = counted(tally, outcome, triaged.status);
+    tally = addToTally(tally, outcome, triaged.status);
     if (judged !== undefined) {
       if (judged.fallback !== undefined) options.onFallback?.(judged.fallback);
+      if (judged.omitted?.part === 'startup') options.onFailedStart?.(plan.seed, judged.omitted.why);
       coverage.add(judged.marks);
+      traits.addBlocks(code.add(judged.code ?? []));
       meetings.add(plan, judged.faults ?? [], variants);
+      traits.add(candidate, judged, triaged);
     }
     const seed = { seed: plan.seed, folder: folderOf(outcome), ...(variants && { variants }) };
     const add = (groups: Failures, causes: readonly Finding[], saved?: string): boolean =>
       causes.length > 0 && groups.add(causes, { ...seed, plan: saved });
-    const ran = judged?.fallback === undefined ? plan : onFallback(plan, judged.fallback.host);
+    const hosted = judged?.fallback === undefined ? plan : onFallback(plan, judged.fallback.host);
+    const ran = judged?.omitted === undefined ? hosted : withoutPart(hosted, judged.omitted.part);
     const isFirst = [
       add(failures, triaged.failures, triaged.failures.length > 0 ? options.save(ran) : undefined),
       add(known, triaged.known),
@@ -220,11 +240,11 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     if (folder !== undefined) options.discard?.(folder);
   }
 
-  function learn({ candidate, outcome }: Begun): void {
+  function learn({ candidate, outcome }: StartedSeed): void {
     if (outcome?.kind === 'judged') strategy.learn(candidate, outcome);
   }
 
-  function results(): Explored {
-    return { tally, coverage, meetings, failures, unknowns, known };
+  function results(): ExplorationResult {
+    return { tally, coverage, code, meetings, mutators: search.results, failures, unknowns, known, traits };
   }
 }

@@ -1,4 +1,6 @@
 /** Runs a seed again in real time if the deterministic host cannot run its program. */
+import type { NemesisEntry } from '../../nemesis/faults.ts';
+import { isThreadMoment } from '../../nemesis/moments/moment.ts';
 import type { Plan } from '../plan/index.ts';
 import type { SeedOutcome } from './outcome.ts';
 import { spinPredictor } from './spinning.ts';
@@ -6,7 +8,7 @@ import { spinPredictor } from './spinning.ts';
 type Run = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
 
 /** If the deterministic host cannot run this many seeds at the start, it is no longer tried. */
-const MAX_AT_START = 3;
+const MAX_INITIAL_FALLBACKS = 3;
 
 /** `discard` removes what the abandoned run left. */
 export function withFallback(run: Run, host: Plan['host'], discard: (outcome: SeedOutcome) => void): Run {
@@ -16,7 +18,7 @@ export function withFallback(run: Run, host: Plan['host'], discard: (outcome: Se
   const whySpins = spinPredictor();
   return async (plan, signal) => {
     const predicted = await whySpins(plan);
-    if (predicted === undefined && (hasWorked || failures < MAX_AT_START)) {
+    if (predicted === undefined && (hasWorked || failures < MAX_INITIAL_FALLBACKS)) {
       const outcome = await run(plan, signal);
       // A finding stands, whatever the program did afterwards.
       if (outcome.kind === 'judged' && outcome.findings.length > 0) return outcome;
@@ -32,9 +34,19 @@ export function withFallback(run: Run, host: Plan['host'], discard: (outcome: Se
   };
 }
 
-/** Returns the plan as it runs on `host`, where threads cannot be held. */
-export function onFallback({ holds: _, ...plan }: Plan, host: Plan['host']): Plan {
-  return { ...plan, host };
+/** Returns the plan as it runs on `host`, which has no tracer. */
+export function onFallback({ holds: _, cpus: __, ...plan }: Plan, host: Plan['host']): Plan {
+  const possible = (entries: readonly NemesisEntry[]): NemesisEntry[] =>
+    entries.filter(({ timing }) => timing.kind !== 'moment' || !isThreadMoment(timing.moment));
+  const { startup } = plan;
+  // A fault that the plan itself requires must not be dropped silently.
+  if (plan.require.faults !== 'some') return { ...plan, host };
+  return {
+    ...plan,
+    host,
+    nemesis: possible(plan.nemesis),
+    ...(startup?.forming && { startup: { ...startup, forming: possible(startup.forming) } }),
+  };
 }
 
 /** Returns why the host could not run the seed. A host reports unsupported behavior as a check named after the host. */

@@ -1,10 +1,12 @@
 /** Merges the reports of explorations with disjoint seeds. */
 import { rarestFirst, type MarkCoverage } from './coverage.ts';
 import type { FailureGroup } from './failures.ts';
-import type { Met } from './met.ts';
-import type { Reach } from './reach.ts';
+import type { CoveredItem } from './variation-coverage.ts';
+import type { MarkSearchResult } from './reach.ts';
 import { speedOf, type ExplorationReport } from './report.ts';
+import type { MutatorResult } from './search/search.ts';
 import type { Tally } from './tally.ts';
+import { mergedTraits } from './traits/trait-report.ts';
 
 /** Requires at least one report. The explorations ran in parallel, so the elapsed time is the maximum. */
 export function mergedReport(reports: readonly ExplorationReport[]): ExplorationReport {
@@ -21,12 +23,14 @@ export function mergedReport(reports: readonly ExplorationReport[]): Exploration
     ...speedOf(tally, elapsed),
     peakMemory: Math.max(...reports.map((report) => report.peakMemory)),
     marks,
-    reach: mergedReach(reports, marks),
-    met: mergedMet(reports.flatMap(({ met }) => met)),
+    reach: mergeMarkSearches(reports, marks),
+    met: mergeCoveredItems(reports.flatMap(({ met }) => met)),
+    mutators: reports[0]!.mutators && mergedMutators(reports.flatMap(({ mutators }) => mutators ?? [])),
     unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),
     failures: mergedGroups(reports.flatMap(({ failures }) => failures)),
     known: known.length > 0 ? known : undefined,
     recorded: reports.flatMap(({ recorded }) => recorded),
+    traits: mergedTraits(reports.map(({ traits }) => traits)),
   };
 }
 
@@ -46,10 +50,10 @@ function mergedMarks(marks: readonly MarkCoverage[]): readonly MarkCoverage[] {
 }
 
 /** Returns, for each mark that no shard reached, the most successful options that any shard found. */
-function mergedReach(
+function mergeMarkSearches(
   reports: readonly ExplorationReport[],
   marks: readonly MarkCoverage[],
-): readonly Reach[] | undefined {
+): readonly MarkSearchResult[] | undefined {
   const bestFirst = reports.flatMap(({ reach }) => reach ?? []).sort((a, b) => b.seeds - a.seeds);
   const reach = marks
     .filter(({ seeds }) => seeds === 0)
@@ -57,10 +61,19 @@ function mergedReach(
   return reach.length > 0 ? reach : undefined;
 }
 
-function mergedMet(all: readonly Met[]): readonly Met[] {
-  const sums = new Map<string, Met>();
+function mergeCoveredItems(all: readonly CoveredItem[]): readonly CoveredItem[] {
+  const sums = new Map<string, CoveredItem>();
   for (const met of all) sums.set(met.name, { ...met, seeds: met.seeds + (sums.get(met.name)?.seeds ?? 0) });
   return [...sums.values()].sort((a, b) => a.seeds - b.seeds);
+}
+
+function mergedMutators(all: readonly MutatorResult[]): readonly MutatorResult[] {
+  const sums = new Map<string, MutatorResult>();
+  for (const { name, seeds, gain, cost } of all) {
+    const sum = sums.get(name) ?? { seeds: 0, gain: 0, cost: 0 };
+    sums.set(name, { name, seeds: sum.seeds + seeds, gain: sum.gain + gain, cost: sum.cost + cost });
+  }
+  return [...sums.values()];
 }
 
 function mergedGroups(groups: readonly FailureGroup[]): readonly FailureGroup[] {

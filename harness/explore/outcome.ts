@@ -2,12 +2,13 @@
 import type { NonVacuityDetails } from '../../checkers/run/non-vacuity.ts';
 import type { Verdict } from '../../checkers/types.ts';
 import { kindOf, type Finding } from '../findings/finding.ts';
+import type { RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import { findingsOf } from '../judge/findings.ts';
-import { failureIn } from '../judge/failed-check.ts';
+import { firstCheckCrash } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
-import { faultsIn } from './met.ts';
-import { observedIn, type Observed } from './observed.ts';
+import { faultsIn } from './variation-coverage.ts';
+import { observeRun, type RunObservations } from './observed.ts';
 
 export type SeedOutcome =
   | JudgedSeed
@@ -26,6 +27,8 @@ export interface JudgedSeed {
   readonly undecided: readonly Finding[];
   readonly ops: number;
   readonly marks: { readonly [mark: string]: number };
+  /** When each mark was first reached, in ms. Only simulations record this. */
+  readonly markTimes?: TrialRun['markTimes'];
   /** Faults and overlapping pairs, as returned by `faultsIn`. */
   readonly faults?: readonly string[];
   /** Set if faults were injected, but none reached a node that clients depend on. */
@@ -35,28 +38,36 @@ export interface JudgedSeed {
   readonly events: number;
   /** The folder of a run on processes that was not valid. Such a run is kept, since it is slow or impossible to repeat. */
   readonly folder?: string;
-  readonly observed?: Observed;
+  readonly observed?: RunObservations;
+  /** The program's blocks that earlier seeds had not reached, and its functions that fewer than `COMMON_SEEDS` had. */
+  readonly code?: RunCoverage;
   /** The host on which the seed ran instead of its plan's host, and the reason. */
   readonly fallback?: { readonly host: Plan['host']; readonly why: string };
+  /** The faults without which the seed ran, because it did not start with them, and the error. */
+  readonly omitted?: { readonly part: 'startup' | 'functions'; readonly why: string };
 }
 
 /** Checks that are often unknown only because another is. */
-const SECONDARY = ['non-vacuity', 'recovery'];
+const SECONDARY_CHECKS = ['non-vacuity', 'recovery'];
 
 export function outcomeOf(run: TrialRun): SeedOutcome {
   const { verdict, checks, ops, marks, virtual, events, recording } = run;
-  const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
+  const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
   const rank = ({ checker }: Finding): number =>
-    checker === 'nodes' || checker === 'lockstep' ? -1 : Number(SECONDARY.includes(checker));
-  const undecided = checks
-    .filter((check) => check.verdict === 'unknown')
-    .map(({ checker, summary }) => ({ checker, kind: kindOf(summary), summary }))
-    .sort((a, b) => rank(a) - rank(b));
+    checker === 'nodes' || checker === 'lockstep' ? -1 : Number(SECONDARY_CHECKS.includes(checker));
   const load = checks.find(({ checker }) => checker === 'non-vacuity')?.details as
     | NonVacuityDetails
     | null
     | undefined;
+  const undecided = checks
+    .filter((check) => check.verdict === 'unknown')
+    .map(({ checker, summary }) => ({
+      checker,
+      kind: kindOf(summary),
+      summary: [summary, ...(checker === 'non-vacuity' ? (load?.diagnosis ?? []) : [])].join('; '),
+    }))
+    .sort((a, b) => rank(a) - rank(b));
   return {
     kind: 'judged',
     verdict,
@@ -64,11 +75,13 @@ export function outcomeOf(run: TrialRun): SeedOutcome {
     undecided,
     ops,
     marks,
+    ...(run.markTimes && { markTimes: run.markTimes }),
     virtual,
     events,
     faults: faultsIn(run.schedule),
     ...(load?.faults.relevant === 0 && load.faults.on > 0 && { hitOnlyBystanders: true }),
-    ...(recording && { observed: observedIn(recording.folder, run) }),
+    ...(run.code && { code: run.code }),
+    ...(recording && { observed: observeRun(recording.folder, run) }),
   };
 }
 

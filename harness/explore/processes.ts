@@ -6,9 +6,10 @@ import { rmSync } from 'node:fs';
 import pLimit from 'p-limit';
 import { keepTracers } from '../hosts/lockstep/index.ts';
 import type { Plan } from '../plan/index.ts';
-import { trialOf } from '../trial/index.ts';
+import { coveringTrials } from '../trial/covering.ts';
 import { userErrorText } from '../user-error.ts';
 import { withFallback } from './fallback.ts';
+import { withOmissions } from './omissions.ts';
 import { folderOf, outcomeOf, type SeedOutcome } from './outcome.ts';
 import type { Threads } from './threads.ts';
 
@@ -29,11 +30,11 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
   const whenFree = pLimit(jobs);
   const running = new Map<AbortController, Promise<SeedOutcome>>();
   const closeTracers = keepTracers();
+  const covering = coveringTrials();
   let isClosed = false;
-  const runSeed =
-    fallback === undefined
-      ? runLimited
-      : withFallback(runLimited, fallback, (outcome) => remove(folderOf(outcome)));
+  const discard = (outcome: SeedOutcome): void => remove(folderOf(outcome));
+  const runOnHost = withOmissions(runLimited, discard);
+  const runSeed = fallback === undefined ? runOnHost : withFallback(runOnHost, fallback, discard);
   return {
     run: (plan, signal) => whenFree(runSeed, plan, signal),
     async close() {
@@ -68,7 +69,7 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
   async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
     let folder: string | undefined;
     const keep = { out, reproduce, onFolder: (path: string) => void (folder = path) };
-    const outcome = await trialOf(plan).run(plan, { signal, keep }).then(outcomeOf).catch(crashed);
+    const outcome = await covering(plan, { signal, keep }).then(outcomeOf).catch(crashOutcome);
     if (outcome.kind !== 'judged' || outcome.verdict !== 'valid')
       return { ...outcome, ...(folder && { folder }) };
     remove(folder);
@@ -80,7 +81,7 @@ function remove(folder: string | undefined): void {
   if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
 }
 
-function crashed(error: unknown): SeedOutcome {
+function crashOutcome(error: unknown): SeedOutcome {
   const text = userErrorText(error);
   if (text !== undefined) return { kind: 'crashed', error: text, isUsers: true };
   return { kind: 'crashed', error: error instanceof Error ? (error.stack ?? error.message) : String(error) };

@@ -9,13 +9,13 @@ import { pointLatest, RunFolder } from '../store/run-folder.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 import type { RunEvent } from '../runner/events.ts';
 import type { RunOutcome } from '../runner/run.ts';
-import type { RunOptions } from '../runner/running.ts';
+import type { RunOptions } from '../runner/executor.ts';
 import type { Plan } from '../plan/index.ts';
 import { hasVerdict, type FailureGroup } from './failures.ts';
-import type { Recorded } from './report.ts';
+import type { RecordedFailure } from './report.ts';
 
 /** Maximum number of violation kinds to record, since run folders can be large. */
-const MAX_RECORDED = 5;
+const MAX_RECORDED_KINDS = 5;
 
 export interface RecordOptions {
   readonly out: string;
@@ -31,8 +31,8 @@ export interface RecordOptions {
 export async function recordFailures(
   groups: readonly FailureGroup[],
   { out, signal, onEvent, planOf, run, reproduce }: RecordOptions,
-): Promise<readonly Recorded[]> {
-  const recorded: Recorded[] = [];
+): Promise<readonly RecordedFailure[]> {
+  const recorded: RecordedFailure[] = [];
   const found = groups.filter(({ checker }) => hasVerdict(checker));
   for (const group of found) {
     const { seed, plan, folder: kept } = group.failures[0]!;
@@ -46,7 +46,7 @@ export async function recordFailures(
       recorded.push({ seed, signature, folder: folder.path, verdict: verdict.verdict, confirmed: true });
       continue;
     }
-    if (signal.aborted || plan === undefined || recorded.length >= MAX_RECORDED) continue;
+    if (signal.aborted || plan === undefined || recorded.length >= MAX_RECORDED_KINDS) continue;
     const { folder, verdict } = await run(planOf(plan), {
       out,
       signal,

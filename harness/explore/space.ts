@@ -16,9 +16,9 @@ import { formatDuration, type Catalogue, type Choice, type Exploration, type Pla
 import { clamp, isRange, threeDigits } from '../faults/draw.ts';
 import type { FaultSpace } from '../faults/drawing.ts';
 import { faultDefinitions } from '../faults/index.ts';
-import { fits } from './draw-faults.ts';
-import { programDefaults } from './program-defaults.ts';
-import { revalidated } from './revalidate.ts';
+import { fitsRun } from './draw-faults.ts';
+import { programDefaults, programFaults } from './program-defaults.ts';
+import { revalidate } from './revalidate.ts';
 
 export interface Space {
   readonly base: Plan;
@@ -36,6 +36,8 @@ export interface Space {
   readonly ops: { readonly [f: string]: Choice<number> };
   readonly sim: Required<NonNullable<Exploration['sim']>>;
   readonly lanes: Choice<number>;
+  /** The marks that can trigger faults, if the system declares any. */
+  readonly marks: readonly string[];
   /** Undefined if every seed uses the plan's own faults. */
   readonly faults: FaultSpace | undefined;
   /** Entries of `explore.nemesis` that are added to every variation of this space. */
@@ -56,12 +58,12 @@ export interface Space {
 
 /** Cluster sizes with different majorities, including an even size. */
 const NODES = [3, 4, 5] as const;
-const LANES: Choice<number> = [1, 2, 3, 4, 5];
+const LANE_COUNTS: Choice<number> = [1, 2, 3, 4, 5];
 /** Probabilities of message loss, duplication and reordering. Mostly low, so that the system makes progress. */
-const SHARES = [0, 0, 0.001, 0.01, 0.05] as const;
-/** Weights to choose from for read operations. `WEIGHTS` is for other operations, which may be omitted (weight 0). */
+const MESSAGE_FAULT_RATES = [0, 0, 0.001, 0.01, 0.05] as const;
+/** Weights to choose from for read operations. `FUNCTION_WEIGHTS` is for other operations, which may be omitted (weight 0). */
 const READ_WEIGHTS: Choice<number> = [1, 3, 10];
-const WEIGHTS: Choice<number> = [0, 0, 1, 3, 10];
+const FUNCTION_WEIGHTS: Choice<number> = [0, 0, 1, 3, 10];
 
 /** Thrown if the plan's own faults are impossible in part of the space to explore. */
 export class UnexplorableError extends Error {
@@ -82,13 +84,21 @@ export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 
   const system = systemEntryOf(given, catalogue);
   const isProgram = system.isProgram === true;
   const able = catalogue.hosts[host]!;
-  const plan = isProgram ? { ...given, explore: programDefaults(given, system, able) } : given;
+  const plan = isProgram ? { ...given, explore: programDefaults({ ...given, host }, system, able) } : given;
   const { explore = {}, ...rest } = plan;
   // An empty `explore.faults` removes the plan's own faults.
-  const base: Plan = { ...rest, host, ...(explore.faults?.length === 0 && { nemesis: [] }) };
+  const base: Plan = {
+    ...rest,
+    host,
+    ...(explore.faults?.length === 0 && { nemesis: [] }),
+    // Whoever runs a seed has only its plan.
+    ...(explore.coverage === false && { explore: { coverage: false } }),
+  };
   const { workload } = plan;
   const time = explore.time ?? [plan.time];
-  const faults = faultSpaceOf(plan, system, able);
+  const families = faultSpaceOf(plan, system, able);
+  const faults =
+    families && isProgram ? { ...families, program: programFaults({ ...given, host }, system) } : families;
   const { min, max } = system.nodes;
   const sizes = [...new Set([...NODES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
     (a, b) => a - b,
@@ -109,29 +119,30 @@ export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 
     counts: Object.entries(system.options).flatMap(([name, { kind }]) => (kind === 'count' ? [name] : [])),
     ops: explore.ops ?? opsOf(plan, system, entryOfPlan(workload, catalogue)),
     sim: {
-      latency: around(plan.sim.latency),
-      fsync: around(plan.sim.fsync),
-      loss: [plan.sim.loss, ...SHARES],
-      duplicate: [plan.sim.duplicate, ...SHARES],
-      reorder: [plan.sim.reorder, ...SHARES],
+      latency: widenSpan(plan.sim.latency),
+      fsync: widenSpan(plan.sim.fsync),
+      loss: [plan.sim.loss, ...MESSAGE_FAULT_RATES],
+      duplicate: [plan.sim.duplicate, ...MESSAGE_FAULT_RATES],
+      reorder: [plan.sim.reorder, ...MESSAGE_FAULT_RATES],
       ...explore.sim,
     },
-    lanes: explore.lanes ?? LANES,
+    lanes: explore.lanes ?? LANE_COUNTS,
+    marks: Object.keys(system.marks ?? {}),
     faults,
     ...(isProgram && {
-      sim: unvaried(plan.sim),
-      whyInvalid: (candidate) => revalidated(candidate, catalogue).problem,
+      sim: fixedSimChoices(plan.sim),
+      whyInvalid: (candidate) => revalidate(candidate, catalogue).problem,
     }),
   };
 }
 
 /** The `sim` section has no effect on programs. */
-function unvaried({ latency, fsync, loss, duplicate, reorder }: Plan['sim']): Space['sim'] {
+function fixedSimChoices({ latency, fsync, loss, duplicate, reorder }: Plan['sim']): Space['sim'] {
   return { latency, fsync, loss: [loss], duplicate: [duplicate], reorder: [reorder] };
 }
 
 /** Widens a span to a quarter of its minimum and four times its maximum. */
-function around({ min, max }: Span): Span {
+function widenSpan({ min, max }: Span): Span {
   return { min: threeDigits(min / 4), max: threeDigits(max * 4) };
 }
 
@@ -152,7 +163,6 @@ function faultSpaceOf(plan: Plan, system: SystemEntry, host: HostEntry): FaultSp
     families,
     modes: system.protocol === undefined ? host.modes : messageCutModes(plan),
     triggers: plan.explore?.triggers ?? [],
-    ...(system.isProgram === true && { program: { hasRoles: system.roles?.length !== 0 } }),
   };
 }
 
@@ -167,7 +177,7 @@ function checkKept({ nemesis, explore, system, time }: Plan): void {
   const least = (choice: Choice<number> | undefined, own: number): number =>
     choice === undefined ? own : isRange(choice) ? choice.min : Math.min(...choice);
   const scene = { nodes: least(explore?.nodes, system.nodes), time: least(explore?.time, time) };
-  const lane = nemesis.findIndex((entry) => !fits(entry, scene));
+  const lane = nemesis.findIndex((entry) => !fitsRun(entry, scene));
   if (lane < 0) return;
   throw new UnexplorableError(
     `nemesis.${lane} can't happen with ${scene.nodes} nodes in ${formatDuration(scene.time)}, which explore may draw; set explore.faults to draw faults that fit, or narrow explore.nodes and explore.time`,
@@ -177,7 +187,7 @@ function checkKept({ nemesis, explore, system, time }: Plan): void {
 /** Filters cluster sizes to those that support all of the plan's own faults. */
 function sizesFor(plan: Plan, sizes: readonly number[]): readonly number[] {
   const able = sizes.filter((nodes) =>
-    plan.nemesis.every((entry) => fits(entry, { nodes, time: plan.time })),
+    plan.nemesis.every((entry) => fitsRun(entry, { nodes, time: plan.time })),
   );
   return able.length > 0 ? able : [plan.system.nodes];
 }
@@ -199,7 +209,7 @@ function opsOf(
     checks.every((check) => unsupportedFunctions(check, [f]).length === 0);
   const fitting = Object.keys(workload.functions).filter((f) => (ops[f] ?? 0) > 0 || more(f));
   return Object.fromEntries(
-    fitting.map((f) => [f, workload.finalReads.includes(f) ? READ_WEIGHTS : WEIGHTS]),
+    fitting.map((f) => [f, workload.finalReads.includes(f) ? READ_WEIGHTS : FUNCTION_WEIGHTS]),
   );
 }
 

@@ -11,6 +11,8 @@ export interface Candidate {
   readonly space: Space;
   readonly variation: Variation;
   readonly plan: Plan;
+  /** The seed for which `freshCandidate` drew it. Equals the plan's seed unless it was derived from another candidate. */
+  readonly drawnFor?: number;
 }
 
 export interface Strategy {
@@ -25,7 +27,15 @@ const ATTEMPTS = 50;
 /** Returns the candidate that `seed` alone determines. `source` selects other candidates for the same seed. */
 export function freshCandidate(root: Space, seed: number, source = seed): Candidate {
   const space = root.configure?.(source) ?? root;
-  return validCandidate(space, seed, (salted) => drawVariation(space, salted === seed ? source : salted));
+  const vary = (salted: number): Variation => drawVariation(space, salted === seed ? source : salted);
+  return { ...validCandidate(space, seed, vary), drawnFor: seed };
+}
+
+/** Returns a plan that has the number `seed`, but runs like `plan`. */
+export function repetitionOf(plan: Plan, seed: number): Plan {
+  const same = plan.seed;
+  const seeds = { workload: same, faults: same, network: same, disks: same, nodes: same, ...plan.seeds };
+  return { ...plan, seed, seeds };
 }
 
 /** Calls `vary` with `seed`, and again with other numbers while the plan is invalid. Throws `UnexplorableError`. */

@@ -2,36 +2,36 @@ import { z } from 'zod';
 import { isObject, memberOf } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { SLOW_DISK } from '../../nemesis/disk.ts';
-import { TROUBLES } from '../../nemesis/entry.ts';
+import { DISK_FAULT_KINDS } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { magnitude, pick } from './draw.ts';
 import { duration, fields } from '../fields/fields.ts';
-import { own, quoted, type Diagnostic } from '../fields/diagnostic.ts';
+import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration } from '../fields/units.ts';
 import { count, milliseconds } from '../words/text.ts';
-import { BY_HAND, forTargets } from './by-hand.ts';
+import { MANUAL_TIMING, forTargets } from './manual.ts';
 import { drawTarget, duration as drawnDuration } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { belongsTo, faultField, nodes, target, timing, when, WHO } from './fields.ts';
+import { belongsTo, faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const { defaults } = faults.disk;
 const KINDS = '`slow` delays every sync, `fail` makes every sync fail, and `full` leaves no free space.';
-const LONGER = `Latency added to each sync on a slow disk. Defaults to ${formatDuration(SLOW_DISK)}.`;
+const DELAY_HELP = `Latency added to each sync on a slow disk. Defaults to ${formatDuration(SLOW_DISK)}.`;
 
 const written = fields({
   fault: faultField('disk'),
-  target: target.prefault(defaults.target).describe(WHO),
-  trouble: z.enum(TROUBLES).prefault(defaults.trouble).describe(KINDS),
-  delay: duration({ positive: true }).optional().describe(LONGER),
-  ...timing('disk'),
+  target: target.prefault(defaults.target).describe(TARGET_HELP),
+  trouble: z.enum(DISK_FAULT_KINDS).prefault(defaults.trouble).describe(KINDS),
+  delay: duration({ positive: true }).optional().describe(DELAY_HELP),
+  ...timingFields('disk'),
 });
 
 const scheduled = fields({
   ...when('disk'),
   nodes,
-  trouble: z.enum(TROUBLES).describe(KINDS),
-  delay: duration({ positive: true }).optional().describe(LONGER),
+  trouble: z.enum(DISK_FAULT_KINDS).describe(KINDS),
+  delay: duration({ positive: true }).optional().describe(DELAY_HELP),
 });
 
 export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<typeof scheduled>> = {
@@ -68,8 +68,14 @@ export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<ty
 
   exploration: {
     draw(drawing) {
-      const { scene, random } = drawing;
-      const trouble = pick(TROUBLES, random);
+      const { space, scene, random } = drawing;
+      if (space.program?.isMild === true)
+        return {
+          target: drawTarget(drawing),
+          trouble: 'slow',
+          delay: drawnDuration(magnitude(5, 1500, random)),
+        };
+      const trouble = pick(DISK_FAULT_KINDS, random);
       const delay = drawnDuration(magnitude(1, Math.min(300, scene.time / 20), random));
       return { target: drawTarget(drawing), trouble, ...(trouble === 'slow' && { delay }) };
     },
@@ -82,12 +88,17 @@ export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<ty
         trouble: 'slow',
         delay: 100,
         target,
-        timing: BY_HAND,
+        timing: MANUAL_TIMING,
       })),
     },
     {
       label: 'disk: fails',
-      choices: forTargets(offer, (target) => ({ fault: 'disk', trouble: 'fail', target, timing: BY_HAND })),
+      choices: forTargets(offer, (target) => ({
+        fault: 'disk',
+        trouble: 'fail',
+        target,
+        timing: MANUAL_TIMING,
+      })),
     },
   ],
 };
@@ -100,7 +111,7 @@ function total(disks: { readonly [node: string]: Json }, name: string): number {
 }
 
 function checkDelay(entry: object, around: ValidationContext): Diagnostic[] {
-  const trouble = own(entry, 'trouble') ?? defaults.trouble;
+  const trouble = ownProperty(entry, 'trouble') ?? defaults.trouble;
   if (trouble !== 'fail' && trouble !== 'full') return [];
-  return belongsTo(entry, around, 'delay', { what: `trouble ${quoted(trouble)}`, only: 'trouble slow' });
+  return belongsTo(entry, around, 'delay', { what: `trouble ${inBackticks(trouble)}`, only: 'trouble slow' });
 }

@@ -13,10 +13,12 @@ import { chance, pick, threeDigits } from './draw.ts';
 import { formatDuration } from '../fields/units.ts';
 
 /** The run for which faults are generated. */
-export interface Scene {
+export interface RunDimensions {
   readonly nodes: number;
   /** The run's duration in ms. */
   readonly time: number;
+  /** The timeout of the run's clients in ms, if it is known. */
+  readonly opTimeout?: number;
 }
 
 export interface FaultSpace {
@@ -24,13 +26,31 @@ export interface FaultSpace {
   readonly modes: readonly CutMode[];
   /** Marks that a fault may wait for. */
   readonly triggers: readonly string[];
-  /** Present for an external program. `hasRoles` is false if no fault can find its leader. */
-  readonly program?: { readonly hasRoles: boolean };
+  /** Present for an external program. */
+  readonly program?: {
+    /** False if no fault can find the leader. */
+    readonly hasRoles: boolean;
+    /** Whether the plan has not asked for its faults. Disks are then only slow, and clocks jump only a little. */
+    readonly isMild?: boolean;
+    /** Present unless each seed is to have only a few faults. */
+    readonly dense?: DenseSpace;
+  };
 }
 
-export interface Drawing {
+/** What seeds with dense faults may contain besides faults of the families. */
+interface DenseSpace {
+  readonly actions: readonly string[];
+  /** Whether `explore.nemesis` runs actions. */
+  readonly hasOwnActions: boolean;
+  /** Whether the host has the network moments. */
+  readonly stopsThreads: boolean;
+  readonly hasStartup: boolean;
+  readonly hasBursts: boolean;
+}
+
+export interface FaultDrawContext {
   readonly space: FaultSpace;
-  readonly scene: Scene;
+  readonly scene: RunDimensions;
   /** Whether a mark triggers the fault. */
   readonly triggered: boolean;
   /** Whether the fault is active during the whole run. */
@@ -43,7 +63,7 @@ export type DrawnFields = {
   readonly [field: string]: string | boolean | { readonly [part: string]: string | number };
 };
 
-export function drawTarget({ scene, triggered, random }: Drawing): NamedTarget {
+export function drawTarget({ scene, triggered, random }: FaultDrawContext): NamedTarget {
   if (triggered && chance(60, random)) return 'trigger';
   return pick(
     NAMED_TARGETS.filter((name) => name !== 'trigger' && (NODES_FOR_TARGET[name] ?? 1) <= scene.nodes),
@@ -51,12 +71,12 @@ export function drawTarget({ scene, triggered, random }: Drawing): NamedTarget {
   );
 }
 
-export function drawLinks({ random }: Drawing): LinkSet {
+export function drawLinks({ random }: FaultDrawContext): LinkSet {
   return pick<LinkSet>(LINK_SETS, random);
 }
 
 /** Returns the longest delay to generate, in ms. */
-export function longestDelay({ time }: Scene): number {
+export function longestDelay({ time }: RunDimensions): number {
   return Math.min(75, time / 32);
 }
 

@@ -2,20 +2,20 @@ import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
-import { drawStruck, struck } from './struck.ts';
+import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
+import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { targetWords } from './words.ts';
 
 const written = fields({
   fault: faultField('shutdown'),
-  target: target.prefault(faults.shutdown.defaults.target).describe(WHO),
-  ...timing('shutdown', {}),
+  target: target.prefault(faults.shutdown.defaults.target).describe(TARGET_HELP),
+  ...timingFields('shutdown', {}),
 });
 
 const scheduled = fields({ ...when('shutdown', false), nodes });
 
 export const shutdown: FaultDefinition<'shutdown', z.output<typeof written>, z.output<typeof scheduled>> = {
-  ...struck,
+  ...nodeFaultEffect,
   written,
   toWritten: ({ timing: _, ...entry }) => entry,
 
@@ -25,6 +25,6 @@ export const shutdown: FaultDefinition<'shutdown', z.output<typeof written>, z.o
   evidence: ({ killed }) =>
     Array.isArray(killed) ? ` (${killed.join(' ')} ignored the signal and had to be killed)` : '',
 
-  exploration: { isAtOnce: true, mayBeInstant: true, draw: drawStruck },
+  exploration: { isAtOnce: true, mayBeInstant: true, draw: drawNodeFault },
   byHand: () => [],
 };

@@ -2,6 +2,7 @@
  * The interface that every host implements in its `definition.ts`. Definitions are loaded at every start of the
  * command, so they import their implementation lazily.
  */
+import type { Branch } from '../../nemesis/branching.ts';
 import type { Readable } from 'node:stream';
 import type { Effect, FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import type { CutMode } from '../../nemesis/host.ts';
@@ -14,8 +15,10 @@ import type { Host, HostOptions } from './host.ts';
 import type { NodeIdentities } from './sandbox/addresses.ts';
 import type { Backend } from './program/backend.ts';
 import type { AttachSettings } from './settings/attach.ts';
+import type { CoverageOptions } from './settings/coverage.ts';
 import type { HoldOptions } from './settings/holds.ts';
 import type { SshSettings } from './settings/machines.ts';
+import type { ToolOptions } from './settings/tools.ts';
 
 export interface HostDefinition {
   /**
@@ -48,18 +51,18 @@ export interface HostDefinition {
 
 export type SystemKind = 'modules' | 'programs' | 'maelstrom' | 'running';
 
-/** How a run starts. `runner/run.ts` has one driver for each value of `driver`. */
+/** How a run starts. `runner/run.ts` has one executor for each `kind`. */
 export type HostStart =
   /** The simulator runs the nodes in the harness's thread. */
-  | { readonly driver: 'simulation' }
-  /** The Maelstrom driver starts the nodes and routes their messages. */
-  | { readonly driver: 'maelstrom' }
+  | { readonly kind: 'simulation' }
+  /** The Maelstrom executor starts the nodes and routes their messages. */
+  | { readonly kind: 'maelstrom' }
   /** The experiment runs in the harness's process, in real time. */
-  | { readonly driver: 'direct'; host(options: HostOptions): Promise<Host> }
+  | { readonly kind: 'direct'; host(options: HostOptions): Promise<Host> }
   | SandboxStart;
 
 /** The experiment runs in a child process, the sandbox. `backend` or `attach` is called there. */
-export type SandboxStart = { readonly driver: 'sandbox' } & (
+export type SandboxStart = { readonly kind: 'sandbox' } & (
   | {
       /** Called in the harness. Returns the command that runs `argv`, the sandbox process; see `sandbox/enter.ts`. */
       launch(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch>;
@@ -116,6 +119,7 @@ export interface SandboxRun {
   /** The run folder. */
   readonly folder: string;
   readonly seeds: { readonly nodes: number; readonly network: number };
+  readonly branches?: readonly Branch[] | undefined;
   /** The number of processors that programs see, if the plan fixes it. */
   readonly cpus?: number | undefined;
   /** Whether the sandbox process may serve other runs before and after this one. */
@@ -124,6 +128,9 @@ export interface SandboxRun {
   readonly alias?: { readonly path: string; readonly shownAs: string } | undefined;
   /** Set if threads of the nodes are to be held. */
   readonly holds?: HoldOptions | undefined;
+  /** Set if the code that the nodes execute is to be recorded. */
+  readonly coverage?: CoverageOptions | undefined;
+  readonly tools?: ToolOptions | undefined;
   /** Every fault that the plan or the replayed schedule may start. */
   readonly faults: readonly (Effect | NemesisEntry)[];
   /** Paths that a program or client may use, which the sandbox must not hide. */

@@ -2,9 +2,21 @@
  * A host runs a system's nodes and carries the messages of nodes and clients. The runner uses hosts only through this
  * interface.
  */
-import type { ClientEnv, Json, NodeId, OptionValues } from '../../systems/contract.ts';
+import type { Branching } from '../../nemesis/branching.ts';
+import type {
+  ClientEnv,
+  Json,
+  NodeId,
+  NodeSample,
+  OptionValues,
+  ProgramStatus,
+} from '../../systems/contract.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
-import type { NemesisHost, NodeState, Onset } from '../../nemesis/host.ts';
+import type { NemesisHost, NodeState, PastPoint } from '../../nemesis/host.ts';
+
+/** `forming` lasts from the start of a program's nodes until they are ready, and `preparing` while `prepare` runs. */
+export const STARTUP_PHASES = ['forming', 'preparing'] as const;
+export type StartupPhase = (typeof STARTUP_PHASES)[number];
 
 export interface HostOptions {
   /** Name of the system in `systems/index.ts`; or the path (`/…`, `./…`) or `file:` URL of a module that exports `system`. */
@@ -16,6 +28,7 @@ export interface HostOptions {
   readonly directory: string;
   /** Seed from which the nodes' random streams are derived. */
   readonly seed: number;
+  readonly branching?: Branching | undefined;
   /** Called when a node ends by itself. */
   readonly onEvent: (event: HostEvent) => void;
   /** Called with the versions of the external programs that the nodes run, and again if a fault changes them. */
@@ -25,6 +38,8 @@ export interface HostOptions {
   /** Marks to watch from startup. `onMark` is called once for each, with the first node to reach it. */
   readonly marks?: readonly string[];
   readonly onMark?: (mark: string, node: NodeId) => void;
+  /** Called with each status that a node prints. */
+  readonly onStatus?: ((node: NodeId, status: HostStatus) => void) | undefined;
   /** Called after closing a connection from outside this run to `node` or to one of its links. */
   readonly onForeignConnection?: (node: NodeId) => void;
   /**
@@ -32,11 +47,15 @@ export interface HostOptions {
    */
   readonly onAttached?: (prefix: string) => void;
   /** Returns the current position in the history. */
-  readonly position?: () => Onset['position'];
+  readonly position?: () => PastPoint['position'];
   /** Called if the host loses control of a node, such as its connection to the node's machine. The run must end. */
   readonly onLost?: (reason: string) => void;
   /** Fires when the run is interrupted; the host then stops waiting for nodes to become ready. */
   readonly signal?: AbortSignal;
+  /** Runs `work`, a phase of the start of a program, and may inject faults meanwhile. */
+  readonly during?:
+    | ((phase: StartupPhase, host: NemesisHost, work: () => Promise<void>) => Promise<void>)
+    | undefined;
   /** Returns the time in ms since the start of the run. */
   readonly now?: () => number;
   /** Called for a node's first protocol error of each kind. */
@@ -81,3 +100,6 @@ export interface Host extends NemesisHost {
   /** Ends every node and everything else the host started; resolves when all of it is gone. Never rejects. */
   stop(): Promise<void>;
 }
+
+/** A status with what the host knows about its origin. */
+export type HostStatus = ProgramStatus & Pick<NodeSample, 'incarnation' | 'isPrinted'>;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { breached } from '../../checkers/breaches.ts';
+import { resultForBreaches } from '../../checkers/breaches.ts';
 import type { CheckerName } from '../../checkers/catalogue.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { workloads } from '../../workloads/index.ts';
@@ -84,6 +84,12 @@ test.each<[string, CheckerName, readonly Step[], readonly string[]]>([
 
 test.each<[string, CheckerName, readonly Step[], readonly boolean[]]>([
   ['linearizable: not linearizable on key …', 'linearizable', STALE, [true]],
+  [
+    'linearizable: not linearizable on key …: nothing explains get a → … (op #)',
+    'linearizable',
+    STALE,
+    [true],
+  ],
   ['set-full: …: # lost element (#)', 'set-full', LOST, [true]],
   ['set-full: …: # lost element (#)', 'set-full', [...LOST, ['read', 'b', [9]]], [true, false]],
   [
@@ -93,7 +99,7 @@ test.each<[string, CheckerName, readonly Step[], readonly boolean[]]>([
     [true, true],
   ],
 ])(
-  'the former signature %j covers only the findings that it described',
+  'the signature %j of an earlier release matches only the findings that it described',
   async (signature, check, steps, listed) => {
     const findings = await findingsIn(check, steps);
     expect(
@@ -112,7 +118,7 @@ test('a verdict of an earlier release has the finding that its explanation names
 });
 
 test('a run passes only if all of its findings are known and its other checks are decided', () => {
-  const watch = breached('watch', [
+  const watch = resultForBreaches('watch', [
     { kind: 'missed event', what: 'a', ops: [1] },
     { kind: 'phantom event', what: 'b', ops: [2] },
   ]);

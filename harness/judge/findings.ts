@@ -4,27 +4,27 @@ import { kindOfQuote } from '../../checkers/run/log-template.ts';
 import { GENERAL_PATTERNS } from '../explain/checks/cited.ts';
 import { explainsUnknown, fulfils, type Expectation } from '../findings/expectation.ts';
 import { isListed, kindOf, signatureOf, type Finding } from '../findings/finding.ts';
-import type { Known } from '../findings/known.ts';
+import type { KnownSignatures } from '../findings/known.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 type Check = Pick<RunVerdict['checks'][number], 'checker' | 'verdict' | 'summary' | 'anomalies'>;
 
-export interface Checked {
+export interface CheckedRun {
   readonly checks: readonly Check[];
   readonly explanation?: Pick<NonNullable<RunVerdict['explanation']>, 'pattern'> | null | undefined;
 }
 
 /** Checks whose summary quotes the program's output. */
-const QUOTING = ['nodes', 'log-pattern', 'assertions'];
+const QUOTING_CHECKS = ['nodes', 'log-pattern', 'assertions'];
 
 /** Returns one finding for each anomaly of each invalid check, in the order of the checks. */
-export function findingsOf({ checks, explanation }: Checked): readonly Finding[] {
+export function findingsOf({ checks, explanation }: CheckedRun): readonly Finding[] {
   return checks
     .filter(({ verdict }) => verdict === 'invalid')
     .flatMap((check, index) => {
       const { checker, summary } = check;
       // The explanation describes only the first invalid check.
-      const pattern = index === 0 && !QUOTING.includes(checker) ? explanation?.pattern : undefined;
+      const pattern = index === 0 && !QUOTING_CHECKS.includes(checker) ? explanation?.pattern : undefined;
       const anomalies = check.anomalies?.length
         ? check.anomalies
         : [{ kind: onlyKindOf(check, pattern), summary }];
@@ -32,8 +32,8 @@ export function findingsOf({ checks, explanation }: Checked): readonly Finding[]
         const isNamed = place === 0 || summary.includes(anomaly.summary.replace(/^".*?": /, ''));
         const isPattern = place === 0 && !anomalies.some(({ kind }) => kind === pattern);
         const former = [
-          ...kindlessNames(check),
-          ...(isNamed ? [kindOf(summary)] : []),
+          ...formerGeneralKinds(check),
+          ...(isNamed ? [kindOf(releasedSummary(summary))] : []),
           ...(isPattern && pattern !== undefined ? [pattern] : []),
           ...(['watch', 'lease', 'assertions'].includes(checker) ? [kindOf(anomaly.summary)] : []),
         ];
@@ -43,9 +43,17 @@ export function findingsOf({ checks, explanation }: Checked): readonly Finding[]
     });
 }
 
+/** Returns a summary in the words of the releases that derived signatures from it. */
+function releasedSummary(summary: string): string {
+  return summary
+    .replace(/^(not linearizable.*?): no valid order allows /s, '$1: nothing explains ')
+    .replace(/( generated more than once): id (.*) was returned /s, '$1: $2 ');
+}
+
 /** Returns the kind of a check without `anomalies`: it knows only one kind, or an earlier release recorded it. */
 function onlyKindOf({ checker, summary }: Check, pattern: string | undefined): string {
-  if (QUOTING.includes(checker)) return kindOfQuote(summary.replace(/(; see \S+)?(, and \d+ more.*)?$/s, ''));
+  if (QUOTING_CHECKS.includes(checker))
+    return kindOfQuote(summary.replace(/(; see \S+)?(, and \d+ more.*)?$/s, ''));
   if (checker === 'linearizable' && pattern !== undefined) return pattern.replace(/^split brain: /, '');
   if (checker === 'workload') return kindOf(summary);
   const entry = Object.hasOwn(checkersByName, checker) ? checkersByName[checker as CheckerName] : undefined;
@@ -53,19 +61,19 @@ function onlyKindOf({ checker, summary }: Check, pattern: string | undefined): s
 }
 
 /** Returns the former signatures of a check that named no kind of violation, and so stand for all of its kinds. */
-function kindlessNames({ checker, summary }: Check): readonly string[] {
+function formerGeneralKinds({ checker, summary }: Check): readonly string[] {
   if (checker === 'linearizable')
     return [/^not linearizable( on key …)?/.exec(kindOf(summary))?.[0] ?? []].flat();
   if (checker === 'workload') return ['workload violation'];
   const general = GENERAL_PATTERNS[checker];
-  return general === undefined || QUOTING.includes(checker) || checker === 'recovery' ? [] : [general];
+  return general === undefined || QUOTING_CHECKS.includes(checker) || checker === 'recovery' ? [] : [general];
 }
 
 /** Returns whether a run passes: its findings are those that the plan expects, apart from the known ones. */
 export function meetsExpectation(
-  run: Checked & Pick<RunVerdict, 'verdict'>,
+  run: CheckedRun & Pick<RunVerdict, 'verdict'>,
   expectation: Expectation,
-  known: Known = new Set(),
+  known: KnownSignatures = new Set(),
 ): boolean {
   const findings = findingsOf(run);
   const fresh = findings.filter((finding) => !isListed(finding, known));
@@ -75,7 +83,10 @@ export function meetsExpectation(
 }
 
 /** Returns the findings as `verdict.json` stores them. */
-export function storedFindings(run: Checked, known: Known = new Set()): NonNullable<RunVerdict['findings']> {
+export function storedFindings(
+  run: CheckedRun,
+  known: KnownSignatures = new Set(),
+): NonNullable<RunVerdict['findings']> {
   return findingsOf(run).map((finding) => ({
     signature: signatureOf(finding),
     summary: finding.summary,

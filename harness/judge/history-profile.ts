@@ -1,13 +1,13 @@
 /** Profiles the operations of a history, as input to its interpretation. */
-import { isOurs } from '../../checkers/run/faults.ts';
+import { isFaultlineFault } from '../../checkers/run/faults.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
-import { asksForArgument, wordFor } from '../interpret/function-names.ts';
+import { asksForArgument, matchingFunction } from '../interpret/function-names.ts';
 import { stepsOf } from '../../history/steps.ts';
 import { keyedCas, pairOf, shapeOf, type Shape } from '../interpret/shapes.ts';
 
 /** The argument shapes (`asked`) and result shapes (`answered`) of a function. */
-export interface Use {
+export interface FunctionShapes {
   readonly asked: ReadonlySet<Shape>;
   /** The shapes of `ok` values that differ from the invocation's value. */
   readonly answered: ReadonlySet<Shape>;
@@ -16,7 +16,7 @@ export interface Use {
 }
 
 export interface HistoryProfile {
-  readonly functions: ReadonlyMap<string, Use>;
+  readonly functions: ReadonlyMap<string, FunctionShapes>;
   /** The functions that returned a number other than their argument. */
   readonly returnNumbers: ReadonlySet<string>;
   /** Whether any op has a key field. */
@@ -39,7 +39,7 @@ export interface HistoryProfile {
   readonly hasOtherSteps: boolean;
 }
 
-type Shapes = { readonly [name in keyof Use]-?: Set<Shape> };
+type Shapes = { readonly [name in keyof FunctionShapes]-?: Set<Shape> };
 
 export class HistoryProfiler {
   readonly #functions = new Map<string, Shapes>();
@@ -48,11 +48,11 @@ export class HistoryProfiler {
   #hasKeys = false;
   #pairs = true;
   /**
-   * Evidence on whether values contain keys. `#telling`: an invocation looks like `[key nil]` or a keyed cas. `#odd`: a
+   * Evidence on whether values contain keys. `#hasKeyEvidence`: an invocation looks like `[key nil]` or a keyed cas. `#hasCounterEvidence`: a
    * pair appears as a result or as an unneeded argument. `#empty`: an invocation has no value.
    */
-  #telling = false;
-  #odd = false;
+  #hasKeyEvidence = false;
+  #hasCounterEvidence = false;
   #empty = false;
   #transactions: HistoryProfile['transactions'] = 'none';
   #hasAppends = false;
@@ -67,7 +67,7 @@ export class HistoryProfiler {
 
   push(op: Op): void {
     if (!isClientOp(op)) {
-      this.#isFaultlineRun ||= isOurs(op);
+      this.#isFaultlineRun ||= isFaultlineFault(op);
       return;
     }
     this.ops++;
@@ -88,19 +88,19 @@ export class HistoryProfiler {
     }
     const asked = this.#open.get(process)?.value;
     if (type !== 'ok') {
-      this.#hasUnansweredReads ||= wordFor(op.f, ['read']) !== undefined;
+      this.#hasUnansweredReads ||= matchingFunction(op.f, ['read']) !== undefined;
       return;
     }
     this.#hasNilAnswers ||= value === null && (asked ?? null) === null;
     if (!this.#hasNilReads && (pairOf(value) ?? [null, value])[1] === null)
-      this.#hasNilReads = wordFor(op.f, ['read']) !== undefined;
+      this.#hasNilReads = matchingFunction(op.f, ['read']) !== undefined;
     if (isSame(asked, value)) return;
     if (typeof (pairOf(value)?.[1] ?? value) === 'number') this.#returnNumbers.add(op.f);
     use.answered.add(shapeOf(value));
     const pair = pairOf(value);
     if (pair !== undefined) {
       use.answeredInPairs.add(shapeOf(pair[1]));
-      this.#odd = true;
+      this.#hasCounterEvidence = true;
     } else if (value !== undefined && value !== null) this.#pairs = false;
   }
 
@@ -122,8 +122,8 @@ export class HistoryProfiler {
 
   #keysInValues(): HistoryProfile['keysInValues'] {
     if (!this.#pairs || this.#hasKeys || this.#transactions !== 'none') return 'no';
-    if (this.#telling && !this.#empty) return 'yes';
-    return this.#odd || this.#telling ? 'perhaps' : 'no';
+    if (this.#hasKeyEvidence && !this.#empty) return 'yes';
+    return this.#hasCounterEvidence || this.#hasKeyEvidence ? 'perhaps' : 'no';
   }
 
   #use(f: string): Shapes {
@@ -136,14 +136,14 @@ export class HistoryProfiler {
   /** A keyed read is invoked with `[key nil]`, and a keyed cas with `[key [expected new]]`. */
   #lookForKey({ f, value }: Op): void {
     const pair = pairOf(value);
-    const isCas = wordFor(f, ['cas']) !== undefined;
-    if (isCas && keyedCas(value) !== undefined) this.#telling = true;
+    const isCas = matchingFunction(f, ['cas']) !== undefined;
+    if (isCas && keyedCas(value) !== undefined) this.#hasKeyEvidence = true;
     else if (pair === undefined) {
       if (value === undefined || value === null) this.#empty = true;
       else this.#pairs = false;
     } else if (isCas && !isList(pair[1])) this.#pairs = false;
-    else if (isCas || pair[1] === null) this.#telling = true;
-    else if (!asksForArgument(f)) this.#odd = true;
+    else if (isCas || pair[1] === null) this.#hasKeyEvidence = true;
+    else if (!asksForArgument(f)) this.#hasCounterEvidence = true;
   }
 }
 

@@ -7,7 +7,7 @@ import { SEGMENTED_MODELS } from '../../checkers/linearizable/long/supported.ts'
 import { isUserModel } from '../../checkers/user-model/user-model.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import type { Op } from '../../history/op.ts';
-import { readMeant, type Reading } from '../interpret/read-meant.ts';
+import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/read-translated.ts';
 
 /** Whether `linearizable` is among the checks and can work in segments with this model. */
 export function canSegment(checks: readonly CheckerName[], model: Model | undefined): boolean {
@@ -27,7 +27,7 @@ export function looksLong(file: string): boolean {
 /** Reads a long history in one or more passes, which share one time limit. */
 export class LongHistory implements LongOptions {
   readonly #file: string;
-  readonly #reading: Reading;
+  readonly #readOptions: TranslatedReadOptions;
   readonly #timeout: number;
   readonly #grows: boolean;
   readonly #start: number;
@@ -35,9 +35,15 @@ export class LongHistory implements LongOptions {
   #bytes = 0;
 
   /** If `grows` is set, `timeout` is granted anew for every `LONG_HISTORY_BYTES` that are read. */
-  constructor(file: string, reading: Reading, timeout: number, grows: boolean, deadline?: number) {
+  constructor(
+    file: string,
+    reading: TranslatedReadOptions,
+    timeout: number,
+    grows: boolean,
+    deadline?: number,
+  ) {
     this.#file = file;
-    this.#reading = reading;
+    this.#readOptions = reading;
     this.#timeout = timeout;
     this.#grows = grows;
     this.#start = deadline === undefined ? performance.now() : deadline - timeout;
@@ -55,15 +61,15 @@ export class LongHistory implements LongOptions {
   readonly reread = (
     push: (op: Op) => void,
     isDone: () => boolean,
-    listeners: Pick<Reading, 'onTorn' | 'onChange'> = {},
-  ): ReturnType<typeof readMeant> => {
+    listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange'> = {},
+  ): ReturnType<typeof readTranslatedOps> => {
     const before = this.#bytes;
-    return readMeant(this.#file, push, {
-      ...this.#reading,
+    return readTranslatedOps(this.#file, push, {
+      ...this.#readOptions,
       ...listeners,
       onProgress: (bytes) => {
         this.#bytes = before + bytes;
-        return this.#reading.onProgress?.(bytes) ?? (isDone() ? 'stop' : undefined);
+        return this.#readOptions.onProgress?.(bytes) ?? (isDone() ? 'stop' : undefined);
       },
     });
   };

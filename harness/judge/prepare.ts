@@ -12,10 +12,10 @@ import { findRunFolder } from '../store/run-folder.ts';
 import { historyJudgeOptions } from './history-options.ts';
 import type { Progress } from './check-progress.ts';
 import type { JudgeOptions } from './judge.ts';
-import { aboutOf } from './interpretation-text.ts';
+import { describeInterpretation } from './interpretation-text.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
 import { keySourceOf, interpretationOf } from './interpret.ts';
-import { readMeant } from '../interpret/read-meant.ts';
+import { readTranslatedOps } from '../interpret/read-translated.ts';
 import { HeapMonitor } from './heap-monitor.ts';
 import { HistoryProfiler, type HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
@@ -35,7 +35,7 @@ export interface CheckRequest extends UserOptions {
   readonly witness?: string;
 }
 
-export interface Prepared {
+export interface PreparedHistory {
   /** The path of the history file. */
   readonly history: string;
   readonly meaning: Interpretation;
@@ -49,7 +49,7 @@ export interface Prepared {
 }
 
 /** The minimum number of client ops sampled to interpret a history. */
-const SURVEYED = 1000;
+const MIN_SAMPLED_OPS = 1000;
 
 /** Samples the start of the history. With `whole`, reads and validates all of it. */
 export async function prepare(
@@ -57,10 +57,10 @@ export async function prepare(
   checkRequest: CheckRequest,
   whole: boolean,
   progress: Progress,
-): Promise<Prepared> {
+): Promise<PreparedHistory> {
   const history = historyAt(path);
   const plan = await planBeside(history, checkRequest);
-  const found = await understood(history, plan, checkRequest, whole, progress);
+  const found = await interpretFile(history, plan, checkRequest, whole, progress);
   const { format, meaning } = found;
   const invariants = meaning.checks.includes('invariants') ? await invariantsOf(history, plan) : undefined;
   const about = historyJudgeOptions(meaning, plan, checkRequest.timeout, checkRequest.ownModel, invariants);
@@ -68,7 +68,7 @@ export async function prepare(
     meaning.model?.from === 'plan' || (meaning.model === undefined && meaning.checks.includes('workload'));
   const module = meaning.model?.value ?? plan?.workload.name;
   const asked = needsModule && module !== undefined ? await withoutModules(about, history, module) : about;
-  if (whole) await readMeant(history, () => {}, asked.reading);
+  if (whole) await readTranslatedOps(history, () => {}, asked.reading);
   const { memory, witness, algorithm } = checkRequest;
   const room = new HeapMonitor();
   return {
@@ -76,7 +76,7 @@ export async function prepare(
     meaning,
     model: meaning.model?.value ?? 'register',
     initial: meaning.initial.value,
-    about: `${FORMATS[format]}, ${aboutOf(meaning)}`,
+    about: `${FORMATS[format]}, ${describeInterpretation(meaning)}`,
     isSure: found.isWhole,
     judgeOptions: (progress) => ({
       ...asked,
@@ -113,20 +113,20 @@ export function limitsOf(
   };
 }
 
-interface Understood {
+interface InterpretedFile {
   readonly format: FormatName;
   readonly meaning: Interpretation;
   readonly isWhole: boolean;
 }
 
 /** Interprets the history from a sample, and falls back to the whole file if the sample is ambiguous. */
-async function understood(
+async function interpretFile(
   history: string,
   plan: Plan | undefined,
   checkRequest: CheckRequest,
   whole: boolean,
   progress: Progress,
-): Promise<Understood> {
+): Promise<InterpretedFile> {
   const { format, profile, isWhole } = await surveyOf(history, checkRequest, whole, progress);
   const isEnough = isWhole || plan !== undefined || hasAnswers(profile);
   try {
@@ -135,7 +135,7 @@ async function understood(
     if (!(error instanceof AmbiguousHistoryError)) throw error;
     if (isWhole) throw new AmbiguousHistoryError(`${history}: ${error.message}`);
   }
-  return understood(history, plan, checkRequest, true, progress);
+  return interpretFile(history, plan, checkRequest, true, progress);
 }
 
 function hasAnswers({ functions }: HistoryProfile): boolean {
@@ -155,7 +155,7 @@ async function surveyOf(
     aliases: map,
     onProgress: (bytes) => {
       progress.read(history, bytes);
-      if (whole || surveyor.ops < SURVEYED) return undefined;
+      if (whole || surveyor.ops < MIN_SAMPLED_OPS) return undefined;
       isWhole = false;
       return 'stop';
     },

@@ -6,7 +6,7 @@ import type { FormatName } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
 import { startsWithValue } from './models.ts';
-import { WITHOUT_KEYS } from './suggestions.ts';
+import { KEYLESS_CHECKS } from './suggestions.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
@@ -18,7 +18,7 @@ export interface SearchOptions {
 }
 
 /** For these checks `--init` is an integer: the counter's first value, or the bank's total. */
-const WITH_INTEGER: readonly CheckerName[] = ['counter', 'final-sum', 'bank'];
+const INTEGER_INIT_CHECKS: readonly CheckerName[] = ['counter', 'final-sum', 'bank'];
 const FORMATS_WITH_OPERATIONS: readonly FormatName[] = ['jsonl', 'json', 'csv'];
 
 /** Throws `AmbiguousHistoryError` if the user gave an option that no selected check uses. */
@@ -57,7 +57,7 @@ export function refuseUnusedOptions(
   )
     refuse('--failed-cas', `${subject} has no compare-and-set`);
   if (userOptions.init !== undefined && userOptions.init !== null && !isTransactional) {
-    const takesInteger = checks.some((check) => WITH_INTEGER.includes(check));
+    const takesInteger = checks.some((check) => INTEGER_INIT_CHECKS.includes(check));
     if (takesInteger && !Number.isSafeInteger(userOptions.init))
       throw new AmbiguousHistoryError(`--init: ${subject} starts with an integer`);
     if (!takesInteger && !startsWithValue(name)) refuse('--init', `${subject} has no initial value to set`);
@@ -77,7 +77,7 @@ export function refuseUnusedOptions(
     if (outcome !== undefined && !FORMATS_WITH_OPERATIONS.includes(format))
       refuse(`--map ${outcome}=…`, 'it applies to records with a start and an end');
   }
-  const unkeyed = checks.find((check) => WITHOUT_KEYS.includes(check));
+  const unkeyed = checks.find((check) => KEYLESS_CHECKS.includes(check));
   if (unkeyed !== undefined && !hasPlan && meaning.hasKeys && userOptions.key !== 'none') {
     const other = unkeyed === 'everywhere' ? 'set-full' : 'counter';
     throw new AmbiguousHistoryError(

@@ -11,9 +11,9 @@ import { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { seedThreads } from '../explore/threads.ts';
 import { loadCatalogue, loadPlan } from '../plan/index.ts';
 import { simulate } from '../runner/run-in-memory.ts';
-import type { Aim } from './agenda.ts';
+import type { BugTarget } from './agenda.ts';
 import { correctSeeds } from './correct.ts';
-import { look, type SearchOptions } from './search.ts';
+import { searchForBug, type SearchOptions } from './search.ts';
 
 const catalogue = await loadCatalogue();
 const threads = seedThreads({ threads: 1, limit: 60_000, memory: 2 ** 30 });
@@ -30,7 +30,11 @@ time: 6s
 require: { okOps: 10 }
 `;
 
-function scene(options: Partial<SearchOptions> = {}): { aim: Aim; options: SearchOptions; file: string } {
+function scene(options: Partial<SearchOptions> = {}): {
+  aim: BugTarget;
+  options: SearchOptions;
+  file: string;
+} {
   const out = mkdtempSync(join(tmpdir(), 'matrix-'));
   onTestFinished(() => rmSync(out, { recursive: true }));
   const file = join(out, 'quick.yaml');
@@ -56,10 +60,10 @@ function scene(options: Partial<SearchOptions> = {}): { aim: Aim; options: Searc
 }
 
 test.each(['plan', 'swarm'] as const)(
-  'a bug is found, by its %s; the plan that is saved shows it',
+  'a bug is found with its %s, and the saved plan reproduces it',
   async (way) => {
     const { aim, options } = scene();
-    const row = await look(aim, way, 'sim', options);
+    const row = await searchForBug(aim, way, 'sim', options);
     expect(row).toMatchObject({ bug: 'ack-before-commit', way, host: 'sim', found: true });
     expect(row.checkers).toEqual(['linearizable']);
     expect(row.seeds).toBeGreaterThan(0);
@@ -69,10 +73,10 @@ test.each(['plan', 'swarm'] as const)(
   },
 );
 
-test('a bug that does not appear within the seed limit is not found', async () => {
+test('a bug that does not appear within the seed limit is reported as not found', async () => {
   const { aim, options } = scene({ seeds: 3 });
   const heard: number[] = [];
-  const row = await look({ ...aim, bug: 'snapshot-loses-tail' }, 'plan', 'sim', {
+  const row = await searchForBug({ ...aim, bug: 'snapshot-loses-tail' }, 'plan', 'sim', {
     ...options,
     onSeeds: (seeds) => heard.push(seeds),
   });
@@ -80,16 +84,16 @@ test('a bug that does not appear within the seed limit is not found', async () =
   expect(heard).toEqual([1, 2, 3]);
 });
 
-test('a bug without a plan is not found', async () => {
+test('a bug without a plan is reported as not found', async () => {
   const { aim, options } = scene();
-  expect(await look({ ...aim, own: undefined }, 'plan', 'sim', options)).toMatchObject({
+  expect(await searchForBug({ ...aim, own: undefined }, 'plan', 'sim', options)).toMatchObject({
     found: false,
     seeds: 0,
     plan: null,
   });
 });
 
-test('seeds of a correct system are clean', async () => {
+test('seeds of a correct system show no violation', async () => {
   const { file, options } = scene({ seeds: 5 });
   const row = await correctSeeds({ system: 'raft-kv', file }, options);
   expect(row).toMatchObject({ seeds: 5, invalid: 0, failed: 0, summaries: [] });

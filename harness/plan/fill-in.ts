@@ -5,7 +5,8 @@ import { basename } from 'node:path';
 import type { OptionSpec, OptionValues } from '../../systems/contract.ts';
 import { ownWorkload } from '../../workloads/own.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
-import { exploredFrom } from './exploration.ts';
+import { asksForInvariants, hasInvariants } from '../programs/chosen-invariants.ts';
+import { resolveExploration } from './exploration.ts';
 import { hostOf } from './host-of.ts';
 import { layoutOf } from './node-names.ts';
 import { entryOfSystem, programOf } from './program.ts';
@@ -16,21 +17,22 @@ import { usualWeights } from './offered.ts';
 import { optionValue } from './option-value.ts';
 import type { CheckName, Plan, PlanWorkload } from './plan.ts';
 import { faultOf } from './schedule-fields.ts';
+import { mapStartup } from './startup-field.ts';
 import { writtenSchema } from '../faults/index.ts';
 import { DEFAULTS, isPlanName, type WellFormed } from './schema.ts';
-import { describedIn, entryOf } from './workload-entry.ts';
+import { inlineWorkloadOf, entryOf } from './workload-entry.ts';
 
 /** Random seeds fit in 31 bits, so that they are short enough to retype. */
 const SEEDS = 2 ** 31;
 
 export function fillIn(wellFormed: WellFormed, file: string, { systems, workloads, hosts }: Catalogue): Plan {
-  const { schedule, extends: _, ...plan } = wellFormed;
+  const { schedule, startup, extends: _, ...plan } = wellFormed;
   const name = plan.name ?? nameOf(file);
   const { described, extension } = programOf(plan.system, plan.system.name ?? name);
   const known = entryOfSystem(plan.system, systems[plan.system.name ?? '']);
   const layout = layoutOf(plan.system, known);
   const system = known ?? asWritten(plan.system);
-  const ownOne = describedIn(plan.workload);
+  const ownOne = inlineWorkloadOf(plan.workload);
   const workload = ownOne
     ? entryOf(ownWorkload(ownOne))
     : (workloads[plan.workload.name!] ?? workloadAsWritten(plan));
@@ -62,14 +64,16 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
     },
     nemesis: plan.nemesis.map(fieldsToEntry),
     ...(isolation !== undefined && { isolation }),
-    checks: withSaid(checks ?? workload.checks, {
+    checks: withImpliedChecks(checks ?? workload.checks, {
       transactions: isolation,
       'log-pattern': plan.logPattern,
+      invariants: (checks ? asksForInvariants(plan.system) : hasInvariants(plan.system)) || undefined,
     }),
     ...(schedule !== undefined && { schedule: schedule.map(faultOf) }),
+    ...(startup && { startup: mapStartup(startup, fieldsToEntry) }),
     seed: plan.seed ?? randomInt(SEEDS),
     // Drop `explore` if the system's module is not loaded, because its option declarations are then unknown.
-    ...(explore && known && { explore: exploredFrom(explore, known.options) }),
+    ...(explore && known && { explore: resolveExploration(explore, known.options) }),
   };
 }
 
@@ -79,7 +83,10 @@ function levelIn(checks: WellFormed['checks']): Plan['isolation'] {
 }
 
 /** Adds the checks whose settings are present: `isolation` implies `transactions`, for example. */
-function withSaid(checks: Plan['checks'], said: { readonly [check in CheckName]?: unknown }): Plan['checks'] {
+function withImpliedChecks(
+  checks: Plan['checks'],
+  said: { readonly [check in CheckName]?: unknown },
+): Plan['checks'] {
   const more = (Object.keys(said) as CheckName[]).filter((check) => said[check] !== undefined);
   return [...checks, ...more.filter((check) => !checks.includes(check))];
 }

@@ -1,7 +1,10 @@
 /** The plan's `holds`, and the host that thread holds and failpoints need. */
 import { z } from 'zod';
-import { own } from '../fields/diagnostic.ts';
+import { isThreadMoment } from '../../nemesis/moments/moment.ts';
+import { operationIn } from '../faults/moment-fields.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import { fields, oneOrMore } from '../fields/fields.ts';
+import { STARTUP_PHASES } from '../hosts/host.ts';
 import { holdSchema } from '../hosts/lockstep/holds/hold-schema.ts';
 import type { Hold, HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import { hostNamed, HOSTS } from '../hosts/registry.ts';
@@ -11,7 +14,7 @@ export type PlanHolds =
   | { readonly in?: string | readonly string[] | undefined; readonly list?: readonly Hold[] | undefined };
 
 /** Looking up source lines takes time, and a longer list is not shown. */
-const MAX_LOCATED = 50;
+const MAX_LOCATED_HOLDS = 50;
 
 export const holdsSchema = z
   .union(
@@ -38,12 +41,19 @@ export const canHoldThreads = (host: string): boolean => hostNamed(host)?.faults
 /** The host that can hold threads. */
 export const holdingHost = HOSTS.find(canHoldThreads)!;
 
-/** Returns whether a raw plan has `holds`, a failpoint or the fault `hold`. */
+/** Returns whether a raw plan has `holds`, a moment that stops a thread, or the fault `hold`. */
 export function needsHoldingHost(data: unknown): boolean {
-  const entries: unknown[] = ['nemesis', 'schedule'].flatMap((field) => own(data, field) ?? []);
+  const entries: unknown[] = [
+    ...['nemesis', 'schedule'].flatMap((field) => ownProperty(data, field) ?? []),
+    ...STARTUP_PHASES.flatMap((phase) => ownProperty(ownProperty(data, 'startup'), phase) ?? []),
+  ];
   return (
-    Boolean(own(data, 'holds')) ||
-    entries.some((entry) => own(entry, 'fault') === 'hold' || own(own(entry, 'on'), 'enter') !== undefined)
+    Boolean(ownProperty(data, 'holds')) ||
+    entries.some(
+      (entry) =>
+        ownProperty(entry, 'fault') === 'hold' ||
+        isThreadMoment({ operation: operationIn(ownProperty(entry, 'on')) }),
+    )
   );
 }
 
@@ -61,6 +71,6 @@ export function holdOptionsOf(holds: PlanHolds | undefined): HoldOptions | undef
   return {
     only: only === undefined ? undefined : [only].flat(),
     list,
-    locates: list !== undefined && list.length <= MAX_LOCATED,
+    locates: list !== undefined && list.length <= MAX_LOCATED_HOLDS,
   };
 }

@@ -18,8 +18,11 @@ const resolve = (faults: string, system = 'etcd', host = 'netns') =>
 test.each([
   "nemesis: [{ fault: crash, on: { before: rename, file: '*.tmp', to: db, nth: 2, node: n2, following: ['sync a'] } }]",
   'nemesis: [{ fault: partition, on: { after: reply }, after: 5ms }]',
+  'nemesis: [{ fault: crash, on: { after: role-change, to: leader }, until: 5s }]',
+  'nemesis: [{ fault: crash, on: { during: action } }]',
+  'startup: { forming: [{ fault: partition, target: n1, after: 0s }], preparing: [] }',
   "schedule: [{ fault: crash, at: 0s, on: { after: sync, file: '#.wal' }, for: 1s, nodes: [n1] }]",
-])('%s is saved and read back unchanged', (faults) => {
+])('the moment %s is saved and read back unchanged', (faults) => {
   const resolved = resolve(faults);
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   for (const entry of resolved.plan.nemesis) expect(entry).toMatchObject({ target: 'trigger' });
@@ -27,7 +30,7 @@ test.each([
 });
 
 test.each([
-  ['{ file: a }', 'needs `before`, `after` or `enter`'],
+  ['{ file: a }', 'needs `before`, `after`, `during` or `enter`'],
   ['{ before: sync, after: sync }', 'mutually exclusive'],
   ['{ before: fsync }', 'fsync'],
   ['{ before: reply }', 'reply'],
@@ -37,14 +40,17 @@ test.each([
   ['{ before: sync, node: n9 }', 'no node `n9`'],
   ['{ before: sync, nth: 0 }', 'an integer from 1'],
   ["{ before: sync, following: ['write a'] }", 'other than write'],
+  ['{ after: connect }', 'cannot stop a thread that uses a connection'],
+  ['{ during: action, bytes: 9 }', 'takes no `bytes`'],
+  ['{ after: role-change, to: laeder }', 'did you mean `leader`'],
   ['{ before: sync, files: a }', 'unknown field `files`'],
-])('on: %s is refused', (moment, message) => {
+])('the moment `on: %s` is rejected', (moment, message) => {
   expect(JSON.stringify(resolve(`nemesis: [{ fault: crash, on: ${moment} }]`))).toMatch(
     new RegExp(`"problems".*${message}`),
   );
 });
 
-test('a host without disks has only the moment after a reply', () => {
+test('a host without disks supports only the moment after a reply', () => {
   const on = (moment: string) => resolve(`nemesis: [{ fault: crash, on: ${moment} }]`, 'raft-kv', 'sim');
   expect(on('{ after: reply }')).toHaveProperty('plan');
   expect(on('{ after: sync }')).toMatchObject({
@@ -55,5 +61,29 @@ test('a host without disks has only the moment after a reply', () => {
 test('a host without disks cannot start from a copy', () => {
   expect(resolve('fromCopy: true', 'raft-kv', 'sim')).toMatchObject({
     problems: [{ message: 'host `sim` cannot copy data folders' }],
+  });
+});
+
+test.each([
+  ['nemesis: [{ fault: crash, after: 3s, until: 2s }]', 'this fault never happens'],
+  ['startup: { forming: [{ fault: crash, after: 1s }] }', 'cannot be injected before the workload begins'],
+  [
+    'startup: { forming: [{ fault: partition, on: { after: reply } }] }',
+    'only for a mark or a network moment',
+  ],
+  ['startup: { preparing: [{ fault: partition, target: n9, after: 0s }] }', 'n9'],
+  ['explore: { actions: [defrg] }', 'did you mean `defrag`'],
+])('the fault timing %s is rejected', (fields, message) => {
+  expect(JSON.stringify(resolve(fields))).toMatch(new RegExp(`"problems".*${message}`));
+});
+
+test('`cpus` is refused on a host without the tracer, and selects lockstep if the plan names no host', () => {
+  expect(resolve('cpus: 2')).toMatchObject({
+    problems: [{ message: 'host `netns` cannot set the number of processors' }],
+  });
+  const hosts = { ...catalogue.hosts, lockstep: netns };
+  const plan = '{ system: { name: etcd }, workload: { name: kv }, cpus: 2 }';
+  expect(resolvePlan(plan, 'p.yaml', {}, { ...catalogue, hosts })).toMatchObject({
+    plan: { host: 'lockstep' },
   });
 });

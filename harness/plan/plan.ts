@@ -2,6 +2,7 @@
  * A resolved plan: validated, with all defaults applied and all durations in milliseconds. It can be run without
  * further checks.
  */
+import type { Branch } from '../../nemesis/branching.ts';
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { CHECKER_NAMES, type CheckerName } from '../../checkers/catalogue.ts';
 import type { Goals } from '../../checkers/run/goals.ts';
@@ -20,6 +21,7 @@ import type { Layout } from '../fields/topology.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import type { NetworkSettings } from '../hosts/stdio/settings.ts';
 import type { HostName } from '../hosts/registry.ts';
+import type { Startup } from './startup-field.ts';
 import type { SwarmFields } from './swarm-fields.ts';
 import type { PlanOperation } from './operation-fields.ts';
 import type { Choice } from '../faults/draw.ts';
@@ -45,6 +47,8 @@ export interface Plan {
   readonly nemesis: readonly NemesisEntry[];
   /** Faults at exact times. If present, `nemesis` is empty. */
   readonly schedule?: readonly ScheduledFault[];
+  /** Faults while the nodes start and while `prepare` runs. */
+  readonly startup?: Startup | undefined;
   /** Duration of the workload and fault injection, in ms. */
   readonly time: number;
   /** Time allowed for the final reads after all faults are healed, in ms. Defaults to `SETTLE_MS`. */
@@ -55,6 +59,8 @@ export interface Plan {
   readonly seed: number;
   /** Overrides `seed` for individual sources of randomness. */
   readonly seeds: { readonly [name in SeedName]?: number | undefined };
+  /** Times from which the run is drawn anew. `branched` in `nemesis/branching.ts` adds one. */
+  readonly branches?: readonly Branch[] | undefined;
   readonly checks: readonly CheckName[];
   /** The isolation level that the `transactions` check requires. */
   readonly isolation?: RequestedLevel | undefined;
@@ -65,6 +71,8 @@ export interface Plan {
   /** The number of processors that programs see in lockstep. Defaults to one that the seed picks. */
   readonly cpus?: number | undefined;
   readonly holds?: PlanHolds | undefined;
+  /** Patterns of the environment variables that programs inherit in lockstep. `inheritedBy` applies the default. */
+  readonly inherit?: readonly string[] | undefined;
   /** Whether to record each node's status every second. */
   readonly traceStatus?: boolean | undefined;
   /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */
@@ -129,6 +137,7 @@ export interface PlanWorkload {
   readonly clients: number;
   /** Total operations per second across all clients. Infinity means unthrottled. */
   readonly rate: number;
+  readonly burst?: Burst | undefined;
   readonly keys: number;
   /** Integer weight of each operation. Operations that are not listed are never invoked. */
   readonly ops: { readonly [f: string]: number };
@@ -142,6 +151,14 @@ export interface PlanWorkload {
   readonly openAhead?: number;
   /** An explicit list that replaces generated operations. `rate` and `ops` are then ignored. */
   readonly operations?: readonly PlanOperation[];
+}
+
+/** Periods with another rate of operations. Times are in ms. */
+export interface Burst {
+  readonly rate: number;
+  readonly after: number;
+  readonly every: number;
+  readonly for: number;
 }
 
 export type { Choice };
@@ -184,8 +201,14 @@ export interface Exploration {
   readonly triggers?: readonly string[];
   /** Seeded bugs that `npm run matrix` expects this plan to find. */
   readonly finds?: readonly string[];
+  /** The actions that generated faults may run. */
+  readonly actions?: readonly string[];
+  /** Whether the seeds of a program range up to frequent faults, bursts and faults at moments. Defaults to true. */
+  readonly dense?: boolean;
   readonly realTime?: boolean;
   readonly keepGoing?: boolean;
   /** The tolerated share of unknown seeds. */
   readonly maxUnknown?: number;
+  /** False turns off the code coverage of programs. */
+  readonly coverage?: boolean;
 }

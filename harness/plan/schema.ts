@@ -9,6 +9,9 @@ import { REQUESTABLE_LEVELS } from '../../checkers/transactions/levels.ts';
 import { commandLine } from '../programs/command-line.ts';
 import { scheduledSchema, writtenSchema } from '../faults/index.ts';
 import { programFields } from '../programs/fields.ts';
+import { branchesSchema } from './branches-field.ts';
+import { startupSchema } from './startup-field.ts';
+import { inheritSchema } from './inherit-field.ts';
 import { holdsSchema } from './holds-field.ts';
 import { exploreSchema } from './explore-fields.ts';
 import {
@@ -40,14 +43,14 @@ const MAX_SEED = 2 ** 32 - 1;
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
 const PLAN_NAME = 'a name made of letters, digits, ".", "_" and "-"';
 /** Names reserved in the results directory. */
-const TAKEN = ['latest', 'README.md'];
+const RESERVED_NAMES = ['latest', 'README.md'];
 
 /** Defaults that the second validation pass needs before the plan is resolved. */
 export const DEFAULTS = { time: '30s', clients: 10, rate: 500 } as const;
 
 /** Returns whether `name` is valid as a plan name, which is also used as a directory name. */
 export function isPlanName(name: string): boolean {
-  return NAME.test(name) && !TAKEN.includes(name);
+  return NAME.test(name) && !RESERVED_NAMES.includes(name);
 }
 
 /** A check name, or `{ transactions: LEVEL }`, which also sets the isolation level. */
@@ -58,7 +61,7 @@ const checkSchema = z.union([
 
 const ownSeed = (what: string) => count(0, MAX_SEED).optional().describe(`Seed for ${what}.`);
 
-const SIGNATURE = "a signature in quotes, such as 'set: lost element'";
+const SIGNATURE_EXPECTATION = "a signature in quotes, such as 'set: lost element'";
 
 export const planSchema = fields({
   extends: oneOrMore('a file or built-in plan')
@@ -104,7 +107,7 @@ export const planSchema = fields({
     .enum(HOSTS)
     .optional()
     .describe(
-      'Where the nodes run. Defaults to `process` for JavaScript systems, `stdio` for Maelstrom nodes, and `netns` for other programs (`proxies` if namespaces are unavailable).',
+      'Where the nodes run. Defaults to `process` for JavaScript systems, `stdio` for Maelstrom nodes, and `netns` for other programs (`proxies` if the machine has neither namespaces nor a container engine).',
     ),
   sim: simSchema,
   network: networkSchema,
@@ -126,6 +129,14 @@ export const planSchema = fields({
     rate: rate
       .optional()
       .describe('Total rate across all clients, or `max` for no limit. Defaults to 500/s.'),
+    burst: fields({
+      rate: rate.describe('Total rate during a burst.'),
+      after: duration().prefault('0s').describe('Start of the first burst.'),
+      every: duration({ positive: true }).describe('Time from one start to the next.'),
+      for: duration({ positive: true }).describe('Duration of each burst.'),
+    })
+      .optional()
+      .describe('Periods with another rate of operations.'),
     keys: count(1, MAX_KEYS).optional().describe('Number of keys. The default depends on the workload.'),
     ops: z
       .record(z.string(), count(0, MAX_WEIGHT), { error: 'a mapping of operations to weights' })
@@ -161,6 +172,7 @@ export const planSchema = fields({
     .array(scheduledSchema, { error: 'a list of faults with their times' })
     .optional()
     .describe('Faults at exact times on exact nodes and links. Replaces `nemesis`.'),
+  startup: startupSchema.optional(),
   time: duration({ positive: true })
     .prefault(DEFAULTS.time)
     .describe('Duration of the workload and fault injection.'),
@@ -181,6 +193,7 @@ export const planSchema = fields({
   } satisfies { [name in SeedName]: unknown })
     .prefault({})
     .describe('Overrides `seed` for one source of randomness while the others stay fixed.'),
+  branches: branchesSchema.optional(),
   checks: z
     .array(checkSchema, { error: 'a list of checks' })
     .min(1, { error: 'at least one check' })
@@ -218,9 +231,10 @@ export const planSchema = fields({
   cpus: count(1, MAX_CPUS)
     .optional()
     .describe(
-      'The number of processors that programs see in lockstep. By default, the seed picks 1, 2 or 4.',
+      'The number of processors that programs see. Needs lockstep, and selects it if no host is given. By default, the seed picks 1, 2 or 4.',
     ),
   holds: holdsSchema.optional(),
+  inherit: inheritSchema.optional(),
   durableAfter: duration({ positive: true })
     .optional()
     .describe(
@@ -281,10 +295,12 @@ export const planSchema = fields({
     .union(
       [
         z.enum(['valid', 'invalid']),
-        z.array(z.string().regex(/^[^:]+: ./, { error: SIGNATURE })).min(1, { error: SIGNATURE }),
+        z
+          .array(z.string().regex(/^[^:]+: ./, { error: SIGNATURE_EXPECTATION }))
+          .min(1, { error: SIGNATURE_EXPECTATION }),
       ],
       {
-        error: `valid, invalid, or a list with ${SIGNATURE}`,
+        error: `valid, invalid, or a list with ${SIGNATURE_EXPECTATION}`,
       },
     )
     .prefault('valid')

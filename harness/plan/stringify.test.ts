@@ -1,9 +1,9 @@
 /** @module-tag drawn */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LINK_SETS, MODES, NAMED_TARGETS, type Timing } from '../../nemesis/entry.ts';
+import { LINK_SETS, CUT_MODES, NAMED_TARGETS, type Timing } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/index.ts';
-import { QUIET } from '../hosts/sim/settings.ts';
+import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { formatProblems } from './format.ts';
 import type { Exploration, NemesisEntry, Plan } from './index.ts';
@@ -19,7 +19,7 @@ const catalogue: Catalogue = {
   ...small,
   hosts: {
     ...small.hosts,
-    process: { available: true, faults: faults.map(({ name }) => name), modes: MODES },
+    process: { available: true, faults: faults.map(({ name }) => name), modes: CUT_MODES },
   },
 };
 
@@ -227,7 +227,7 @@ onViolation: continue
 `);
 });
 
-test('a name like a number stays a name', () => {
+test('a name that looks like a number is written as a string', () => {
   expect(stringifyPlan({ ...plan, name: '42' })).toMatch(/^name: "42"$/m);
 });
 
@@ -426,7 +426,7 @@ const drawn: fc.Arbitrary<Plan> = fc.record({
   }),
   host: fc.constant('process' as const),
   sim: fc.oneof(
-    fc.constant(QUIET),
+    fc.constant(HEALTHY_SETTINGS),
     fc.record({ latency: lengths, loss: chance, duplicate: chance, reorder: chance, fsync: lengths }),
   ),
   workload: fc.record({
@@ -482,7 +482,7 @@ const plans: fc.Arbitrary<Plan> = fc
     }),
   }));
 
-test('every plan parses back to itself', () => {
+test('every printed plan parses back to an equal plan', () => {
   fc.assert(
     fc.property(plans, (plan) => {
       const text = stringifyPlan(plan);

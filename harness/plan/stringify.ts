@@ -4,8 +4,8 @@ import { Document, isCollection, isMap, isSeq, visit } from 'yaml';
 import { z } from 'zod';
 import type { Goals } from '../../checkers/run/goals.ts';
 import { isSimulator } from '../hosts/registry.ts';
-import { QUIET } from '../hosts/sim/settings.ts';
-import { writtenSystem } from '../hosts/system.ts';
+import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
+import { systemPathFor } from '../hosts/system.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { exploredAsWritten } from './exploration.ts';
 import { entryToFields } from './fault-fields.ts';
@@ -13,15 +13,28 @@ import { writtenHolds } from './holds-field.ts';
 import type { Plan } from './plan.ts';
 import { writtenFault } from './schedule-fields.ts';
 import { planSchema, type WellFormed } from './schema.ts';
+import { mapStartup } from './startup-field.ts';
 import { formatDuration } from '../fields/units.ts';
 
 /** Fields that are written in flow style, on one line. */
-const ON_ONE_LINE = ['bugs', 'ops', 'checks', 'require', 'seeds', 'latency', 'fsync', 'network', 'names'];
+const FLOW_STYLE_FIELDS = [
+  'bugs',
+  'ops',
+  'checks',
+  'require',
+  'seeds',
+  'latency',
+  'fsync',
+  'network',
+  'names',
+  'burst',
+  'inherit',
+];
 
 /** `folder` is the destination directory; module paths are made relative to it. */
 export function stringifyPlan(plan: Plan, folder?: string): string {
   const { durations, described, extension, layout, launches: _, ...given } = plan.system;
-  const placed = (path: string): string => (folder === undefined ? path : writtenSystem(path, folder));
+  const placed = (path: string): string => (folder === undefined ? path : systemPathFor(path, folder));
   const { compose } = described ?? extension ?? {};
   const system = {
     ...given,
@@ -40,7 +53,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
       typeof value === 'number' && durations.includes(name) ? formatDuration(value) : value,
     ]),
   );
-  const { name, own, ops, rate, operations, ...workload } = plan.workload;
+  const { name, own, ops, rate, burst, operations, ...workload } = plan.workload;
   // The key order here is the order in the output.
   const written: WellFormed = {
     name: plan.name,
@@ -51,14 +64,16 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     workload: {
       ...(own ? { model: own.model, functions: { ...own.functions } } : { name: placed(name) }),
       ...workload,
-      ...(operations ? { operations: [...operations] } : { rate, ops: { ...ops } }),
+      ...(operations ? { operations: [...operations] } : { rate, ...(burst && { burst }), ops: { ...ops } }),
     },
     nemesis: plan.nemesis.map(entryToFields).map(withPlacedRelease),
     ...(plan.schedule !== undefined && { schedule: plan.schedule.map(writtenFault).map(withPlacedRelease) }),
+    ...(plan.startup && { startup: mapStartup(plan.startup, entryToFields) }),
     time: plan.time,
     ...(plan.settle !== undefined && { settle: plan.settle }),
     seed: plan.seed,
     seeds: { ...plan.seeds },
+    ...(plan.branches?.[0] && { branches: [...plan.branches] }),
     checks: [...plan.checks],
     ...(plan.checkTimeout !== undefined && { checkTimeout: plan.checkTimeout }),
     ...(plan.isolation !== undefined && { isolation: plan.isolation }),
@@ -66,6 +81,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.fromCopy !== undefined && { fromCopy: plan.fromCopy }),
     ...(plan.cpus !== undefined && { cpus: plan.cpus }),
     ...(plan.holds !== undefined && { holds: writtenHolds(plan.holds) }),
+    ...(plan.inherit !== undefined && { inherit: [...plan.inherit] }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
     ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),
     ...(plan.delivery !== undefined && { delivery: plan.delivery }),
@@ -88,12 +104,12 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
   if (described?.at !== undefined || hasImages(described)) doc.deleteIn(['system', 'name']);
   if (layout?.kinds !== undefined) doc.deleteIn(['system', 'nodes']);
   if (Object.keys(plan.seeds).length === 0) doc.delete('seeds');
-  if (!isSimulator(plan.host) && isDeepStrictEqual(plan.sim, QUIET)) doc.delete('sim');
+  if (!isSimulator(plan.host) && isDeepStrictEqual(plan.sim, HEALTHY_SETTINGS)) doc.delete('sim');
   if (plan.schedule !== undefined) doc.delete('nemesis');
   visit(doc, {
     Pair: (_, { key, value }) => {
       if (!isCollection(value)) return;
-      if (ON_ONE_LINE.includes(String(key))) value.flow = true;
+      if (FLOW_STYLE_FIELDS.includes(String(key))) value.flow = true;
       // Write each list or range in these sections on one line.
       if (['explore', 'functions'].includes(String(key)) && isMap(value))
         for (const field of value.items) if (isCollection(field.value)) field.value.flow = true;

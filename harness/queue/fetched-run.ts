@@ -1,13 +1,13 @@
 /** Saves a worker's run as if it had run locally. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { isSystemPath, shownSystem, writtenSystem } from '../hosts/system.ts';
+import { isSystemPath, shownSystem, systemPathFor } from '../hosts/system.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
 import { version } from '../runner/environment.ts';
 import type { RunOutcome } from '../runner/run.ts';
 import { aboutText } from '../store/about-run.ts';
 import { createRunFolder, type RunFolder } from '../store/run-folder.ts';
-import { seeAgain } from '../store/see-again.ts';
+import { followUpCommands } from '../store/follow-up-commands.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 import { unpackFolder } from './packed-folder.ts';
 import { unpackedPlan, type PackedRun } from './wire.ts';
@@ -39,11 +39,11 @@ export function fetchedRun(
   const folder = createRunFolder(out, plan.name, plan.seed, new Date(), isLatest);
   unpackFolder(run.folder, folder.path);
   const module = isSystemPath(name)
-    ? { fromFolder: writtenSystem(name, folder.path), fromProject: shownSystem(name) }
+    ? { fromFolder: systemPathFor(name, folder.path), fromProject: shownSystem(name) }
     : undefined;
   folder.write(folder.about, aboutText(version(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
-  const verdict = { ...verdictIn(folder), reproduce: [...seeAgain(folder, reproduce(folder.path))] };
+  const verdict = { ...verdictIn(folder), reproduce: [...followUpCommands(folder, reproduce(folder.path))] };
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   return { folder: folder.path, verdict, plan };
 }

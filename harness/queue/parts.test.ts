@@ -7,9 +7,9 @@ import { catalogue, planFrom, SMALL } from '../explore/fixtures/plans.ts';
 import { spaceOf } from '../explore/space.ts';
 import { drawVariation, planOf } from '../explore/variation.ts';
 import type { Plan } from '../plan/index.ts';
-import { fittedPlan, whyUnfit } from './fitness.ts';
+import { fittedPlan, whyIneligible } from './eligibility.ts';
 import { digestOf } from './identity.ts';
-import { leftOut, packFolder, unpackFolder } from './packed-folder.ts';
+import { omittedFilesMessage, packFolder, unpackFolder } from './packed-folder.ts';
 import { reasonOf } from './redis.ts';
 import { packedPlan, unpackedPlan, type CampaignNotice } from './wire.ts';
 
@@ -21,7 +21,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const plan: Plan = { ...planFrom(SMALL), host: 'sim' };
 
-test('plans round-trip, including an unlimited rate', () => {
+test('plans round-trip through the queue, including an unlimited rate', () => {
   const space = spaceOf(plan, catalogue);
   for (let seed = 0; seed < 50; seed++) {
     const drawn = planOf(space, drawVariation(space, seed), seed);
@@ -36,12 +36,12 @@ describe('a run’s folder', () => {
     writeFileSync(join(folder, 'run', name), text);
   };
 
-  test('comes back whole', () => {
+  test('a packed run folder is unpacked completely', () => {
     write('plan.yaml', 'name: x');
     write('nodes/log', 'é\n'.repeat(1000));
     const packed = packFolder(join(folder, 'run'));
     unpackFolder(packed, join(folder, 'back'));
-    expect(leftOut(packed)).toBeUndefined();
+    expect(omittedFilesMessage(packed)).toBeUndefined();
     expect(readFileSync(join(folder, 'back/nodes/log'), 'utf8')).toBe('é\n'.repeat(1000));
   });
 
@@ -50,7 +50,7 @@ describe('a run’s folder', () => {
     write('history.jsonl', Array.from({ length: 5000 }, (_, at) => (at * 7919) % 10007).join());
     const packed = packFolder(join(folder, 'run'), 1000);
     expect(Object.keys(packed.files)).toEqual(['verdict.json']);
-    expect(leftOut(packed)).toMatch(/^came back without history.jsonl, as/);
+    expect(omittedFilesMessage(packed)).toMatch(/^came back without history.jsonl, as/);
   });
 
   test('smaller logs of the nodes do not displace the history', () => {
@@ -61,7 +61,7 @@ describe('a run’s folder', () => {
     expect(Object.keys(packFolder(join(folder, 'run'), room).files)).toEqual(['history.jsonl']);
   });
 
-  test('writes nowhere else', () => {
+  test('unpacking rejects paths outside the run folder', () => {
     const { files } = packFolder((write('a', 'x'), join(folder, 'run')));
     expect(() => unpackFolder({ files: { '../b': files['a']! }, left: {} }, join(folder, 'back'))).toThrow(
       /refusing to write/,
@@ -86,18 +86,18 @@ describe('worker eligibility', () => {
     return { ...campaign, module: { path: 'system', digest: digestOf(join(folder, 'project/system')) } };
   };
 
-  test('requires the same build, and names both versions', () => {
-    expect(whyUnfit(campaign, able)).toBeUndefined();
-    expect(whyUnfit(campaign, { ...able, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
+  test('a worker rejects a job from a different build, and names both versions', () => {
+    expect(whyIneligible(campaign, able)).toBeUndefined();
+    expect(whyIneligible(campaign, { ...able, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
   });
 
   test('a user module requires permission and an identical copy', () => {
     const modules = join(folder, 'project');
     const asked = own();
-    expect(whyUnfit(asked, able)).toMatch(/--allow-modules DIR/);
-    expect(whyUnfit(asked, { ...able, modules })).toBeUndefined();
+    expect(whyIneligible(asked, able)).toMatch(/--allow-modules DIR/);
+    expect(whyIneligible(asked, { ...able, modules })).toBeUndefined();
     writeFileSync(join(folder, 'project/system/index.js'), 'export const system = 2;');
-    expect(whyUnfit(asked, { ...able, modules })).toMatch(
+    expect(whyIneligible(asked, { ...able, modules })).toMatch(
       /is \w+ where the campaign was started and \w+ on the worker/,
     );
   });
@@ -119,30 +119,30 @@ describe('worker eligibility', () => {
     const asked: CampaignNotice = { ...campaign, host: 'netns', project: '/srv/app' };
     const system = { ...plan.system, program: '/srv/app/server', bin: '/srv/apple' };
     const program: Plan = { ...plan, host: 'netns', system };
-    expect(whyUnfit(asked, able)).toMatch(/--allow-programs DIR/);
+    expect(whyIneligible(asked, able)).toMatch(/--allow-programs DIR/);
     expect(() => fittedPlan({ ...plan, host: 'netns' }, asked, able)).toThrow(/invalid plan/);
     const allowing = { ...able, programs: '/copy' };
-    expect(whyUnfit(asked, allowing)).toBeUndefined();
+    expect(whyIneligible(asked, allowing)).toBeUndefined();
     expect(fittedPlan(program, asked, allowing).system).toMatchObject({
       program: '/copy/server',
       bin: '/srv/apple',
     });
   });
 
-  test('rejects paths outside the allowed folder, including through links', () => {
+  test('a worker rejects paths outside the allowed folder, including through links', () => {
     const asked = own();
     mkdirSync(join(folder, 'allowed'));
     symlinkSync(join(folder, 'project/system'), join(folder, 'allowed/system'));
     for (const path of ['../project/system', 'system'])
       expect(
-        whyUnfit(
+        whyIneligible(
           { ...asked, module: { ...asked.module!, path } },
           { ...able, modules: join(folder, 'allowed') },
         ),
       ).toMatch(/there is no/);
   });
 
-  test('a plan that names a program, a module or a folder of its own is not run', () => {
+  test('a worker does not run a plan that names its own program, module or folder without permission', () => {
     const odd: readonly Plan[] = [
       { ...plan, name: '../../x' },
       { ...plan, host: 'process' },
@@ -162,4 +162,6 @@ test.each([
   [Object.assign(new Error('self-signed certificate'), { code: 'X' }), /NODE_EXTRA_CA_CERTS/],
   [new Error("OOM command not allowed when used memory > 'maxmemory'."), /out of memory/],
   [new Error('something new'), /^Redis at h:1: something new$/],
-])('%s is reported with advice', (error, said) => expect(reasonOf(error, 'h:1')).toMatch(said));
+])('the connection error %s is reported with advice', (error, said) =>
+  expect(reasonOf(error, 'h:1')).toMatch(said),
+);

@@ -15,7 +15,7 @@ import { trialOf } from '../trial/index.ts';
 import { WorkerRegistry, pause } from './worker-registry.ts';
 import { QueueUnusable, reasonOf, type Server } from './redis.ts';
 import {
-  BATCH,
+  SEEDS_PER_BATCH,
   packedPlan,
   queueOf,
   type CampaignNotice,
@@ -36,7 +36,7 @@ export interface QueueClientOptions {
 }
 
 /** Polling interval for finished jobs, far shorter than a batch takes. */
-const LOOK_MS = 50;
+const POLL_INTERVAL_MS = 50;
 /** Interval at which to verify that a pending job still exists. */
 const ASK_MS = 5000;
 /** How long to retry adding a job while the server is full or busy. */
@@ -44,7 +44,7 @@ const FULL_MS = 15_000;
 
 type Answer = Result | Error | { readonly kind: 'aborted' };
 
-interface Out {
+interface OutstandingJob {
   readonly work: Work;
   readonly first: boolean;
   asked: number;
@@ -52,7 +52,7 @@ interface Out {
   readonly settle: (result: Answer) => void;
 }
 
-interface Waiting {
+interface WaitingSeed {
   readonly plan: Plan;
   readonly signal: AbortSignal;
   readonly done: (outcome: SeedOutcome) => void;
@@ -61,13 +61,13 @@ interface Waiting {
 export class QueueClient implements SeedRunner {
   readonly #options: QueueClientOptions;
   readonly #queue: Queue;
-  readonly #board: WorkerRegistry<WorkerNotice>;
+  readonly #workerRegistry: WorkerRegistry<WorkerNotice>;
   readonly #end = new AbortController();
-  readonly #broken = new AbortController();
-  readonly #out = new Map<string, Out>();
+  readonly #failureController = new AbortController();
+  readonly #outstandingJobs = new Map<string, OutstandingJob>();
   readonly #refused = new Set<string>();
   readonly #loops: readonly Promise<void>[];
-  #waiting: Waiting[] = [];
+  #waiting: WaitingSeed[] = [];
   #workers = 0;
   #cores = 0;
   #most = 0;
@@ -83,7 +83,7 @@ export class QueueClient implements SeedRunner {
     });
     this.#queue.on('error', () => undefined); // ignore: the queue's commands reject with the same errors
     server.lost.addEventListener('abort', () => this.#break(server.lost.reason), { once: true });
-    this.#board = new WorkerRegistry(server.client, 'workers');
+    this.#workerRegistry = new WorkerRegistry(server.client, 'workers');
     const notices = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
     this.#loops = [
       notices.keep(campaign.id, () => campaign, this.#end.signal),
@@ -94,7 +94,7 @@ export class QueueClient implements SeedRunner {
 
   /** Aborts, with the reason, when the queue becomes unusable. */
   get broken(): AbortSignal {
-    return this.#broken.signal;
+    return this.#failureController.signal;
   }
 
   /** Peak number of worker cores serving the campaign. */
@@ -123,7 +123,7 @@ export class QueueClient implements SeedRunner {
 
   /** Has a worker record or shrink a plan. Returns the run folder, or undefined if none was produced. */
   async folder(kind: 'record' | 'shrink', plan: Plan, signal: AbortSignal): Promise<PackedRun | undefined> {
-    const request = this.#ask(`${kind}-${plan.name}-${plan.seed}`, { kind, plan: packedPlan(plan) }, true);
+    const request = this.#submit(`${kind}-${plan.name}-${plan.seed}`, { kind, plan: packedPlan(plan) }, true);
     const result = await unlessAborted(request, AbortSignal.any([signal, this.broken]));
     if (result instanceof Error) throw result;
     return result?.kind === 'run' ? result.run : undefined;
@@ -131,13 +131,13 @@ export class QueueClient implements SeedRunner {
 
   /** Cancels the seeds requested so far, except those that a worker is running or has finished. */
   withdraw(): void {
-    for (const out of this.#out.values()) out.isWithdrawn = out.work.kind === 'seeds';
+    for (const out of this.#outstandingJobs.values()) out.isWithdrawn = out.work.kind === 'seeds';
   }
 
   /** If `isOver`, deletes the queue from Redis. Otherwise keeps it for a resume. */
   async close(isOver: boolean): Promise<void> {
     this.#end.abort();
-    if (this.#broken.signal.aborted) return;
+    if (this.#failureController.signal.aborted) return;
     const { lost } = this.#options.server;
     await unlessAborted(Promise.all(this.#loops), lost);
     if (isOver) await unlessAborted(this.#queue.obliterate({ force: true }), lost).catch(() => undefined);
@@ -146,25 +146,25 @@ export class QueueClient implements SeedRunner {
   #send(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    const size = trialOf(this.#options.campaign).cost === 'thread' ? BATCH : 1;
+    const size = trialOf(this.#options.campaign).cost === 'thread' ? SEEDS_PER_BATCH : 1;
     for (let at = 0; at < waiting.length; at += size) void this.#sendBatch(waiting.slice(at, at + size));
   }
 
-  async #sendBatch(batch: readonly Waiting[]): Promise<void> {
+  async #sendBatch(batch: readonly WaitingSeed[]): Promise<void> {
     const plans = batch.map(({ plan }) => packedPlan(plan));
     // Derive the id from the plans, so that a resumed campaign reuses a job that may already have finished.
     const id = createHash('sha256').update(plans.join()).digest('hex').slice(0, 16);
-    const answer = this.#ask(`seeds-${id}`, { kind: 'seeds', plans });
-    const out = this.#out.get(`seeds-${id}`)!;
+    const answer = this.#submit(`seeds-${id}`, { kind: 'seeds', plans });
+    const out = this.#outstandingJobs.get(`seeds-${id}`)!;
     // Withdraw an aborted batch of runs on processes, which would occupy a worker for many seconds and delay shrinking.
     if (trialOf(this.#options.campaign).cost === 'processes')
       batch[0]!.signal.addEventListener('abort', () => (out.isWithdrawn = true), { once: true });
     const result = await answer;
     for (const [at, { plan, signal, done }] of batch.entries())
-      if (!signal.aborted) done(this.#taken(plan, result, at));
+      if (!signal.aborted) done(this.#toOutcome(plan, result, at));
   }
 
-  #taken(plan: Plan, result: Answer, at: number): SeedOutcome {
+  #toOutcome(plan: Plan, result: Answer, at: number): SeedOutcome {
     if (result instanceof Error) return { kind: 'crashed', error: result.message };
     if (result.kind === 'aborted') return result;
     const one: SeedResult | undefined = result.kind === 'seeds' ? result.results[at] : undefined;
@@ -176,9 +176,9 @@ export class QueueClient implements SeedRunner {
     return run === undefined ? rest : { ...rest, folder: this.#options.onRun(plan, run) };
   }
 
-  #ask(id: string, work: Work, first = false): Promise<Answer> {
+  #submit(id: string, work: Work, first = false): Promise<Answer> {
     return new Promise((settle) => {
-      this.#out.set(id, { work, first, settle, asked: performance.now() });
+      this.#outstandingJobs.set(id, { work, first, settle, asked: performance.now() });
       void this.#add(id, work, first);
     });
   }
@@ -204,14 +204,14 @@ export class QueueClient implements SeedRunner {
       try {
         const done = await this.#queue.getRanges(['completed', 'failed'], 0, -1, true);
         // Fetch only the awaited results. After --resume, the seeds of other results may still be requested.
-        const awaited = done.filter((id) => this.#out.has(id));
+        const awaited = done.filter((id) => this.#outstandingJobs.has(id));
         if ((await Promise.all(awaited.map((id) => this.#fetch(id)))).includes(true)) continue;
         await this.#removeWithdrawn();
-        await this.#askWhere();
+        await this.#resubmitLostJobs();
       } catch (error) {
         if (!signal.aborted && !/LOADING|BUSY|Connection is closed/.test(String(error))) this.#break(error);
       }
-      await pause(LOOK_MS, signal);
+      await pause(POLL_INTERVAL_MS, signal);
     }
   }
 
@@ -219,8 +219,8 @@ export class QueueClient implements SeedRunner {
   async #fetch(id: string): Promise<boolean> {
     const job = (await this.#queue.getJob(id)) as Job<Work, Result | null> | undefined;
     if (job?.finishedOn === undefined) return false;
-    const out = this.#out.get(id);
-    this.#out.delete(id);
+    const out = this.#outstandingJobs.get(id);
+    this.#outstandingJobs.delete(id);
     // BullMQ keeps the reason of a failed attempt even when a later one succeeds.
     out?.settle(job.returnvalue ?? new Error(`a worker failed: ${job.failedReason}`));
     // Remove the job only after its result is in the journal, from which a resume reads it.
@@ -234,25 +234,25 @@ export class QueueClient implements SeedRunner {
    * consecutive.
    */
   async #removeWithdrawn(): Promise<void> {
-    for (const [id, out] of [...this.#out].reverse()) {
+    for (const [id, out] of [...this.#outstandingJobs].reverse()) {
       if (!out.isWithdrawn) continue;
       const state = await this.#queue.getJobState(id);
       // Without any live worker, an active job is abandoned: only workers detect stalled jobs.
       const isUnattended = state === 'waiting' || (state === 'active' && this.#workers === 0);
       // `remove` returns 0 if a worker has locked the job in the meantime.
       if (!isUnattended || (await this.#queue.remove(id)) === 0) continue;
-      this.#out.delete(id);
+      this.#outstandingJobs.delete(id);
       out.settle({ kind: 'aborted' });
     }
   }
 
   /** Resubmits pending jobs that the server has lost. */
-  async #askWhere(): Promise<void> {
+  async #resubmitLostJobs(): Promise<void> {
     const now = performance.now();
-    for (const [id, out] of this.#out) {
+    for (const [id, out] of this.#outstandingJobs) {
       if (now - out.asked < ASK_MS) continue;
       out.asked = now;
-      if ((await this.#queue.getJobState(id)) === 'unknown' && this.#out.has(id))
+      if ((await this.#queue.getJobState(id)) === 'unknown' && this.#outstandingJobs.has(id))
         await this.#add(id, out.work, out.first);
     }
   }
@@ -261,7 +261,7 @@ export class QueueClient implements SeedRunner {
     const { campaign, onRefusal } = this.#options;
     while (!this.#end.signal.aborted) {
       try {
-        const all = [...(await this.#board.read()).values()];
+        const all = [...(await this.#workerRegistry.read()).values()];
         const serving = all.filter(({ serves }) => serves.includes(campaign.id));
         this.#workers = serving.length;
         this.#cores = serving.reduce((sum, { cores }) => sum + cores, 0);
@@ -282,6 +282,8 @@ export class QueueClient implements SeedRunner {
   #break(error: unknown): void {
     if (this.#end.signal.aborted) return;
     const { shown } = this.#options.server;
-    this.#broken.abort(error instanceof QueueUnusable ? error : new QueueUnusable(reasonOf(error, shown)));
+    this.#failureController.abort(
+      error instanceof QueueUnusable ? error : new QueueUnusable(reasonOf(error, shown)),
+    );
   }
 }

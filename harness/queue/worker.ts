@@ -18,12 +18,12 @@ import { nodeNames, type Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
 import { trialOf } from '../trial/index.ts';
 import { WorkerRegistry, pause } from './worker-registry.ts';
-import { fittedPlan, whyUnfit, type WorkerAbilities } from './fitness.ts';
+import { fittedPlan, whyIneligible, type WorkerAbilities } from './eligibility.ts';
 import makeRunFolder, { type FolderTask } from './folder-worker.ts';
 import { packFolder } from './packed-folder.ts';
 import { QueueUnusable, type Server } from './redis.ts';
 import {
-  BATCH,
+  SEEDS_PER_BATCH,
   movedPlan,
   packedPlan,
   queueOf,
@@ -61,9 +61,9 @@ export type WorkerEvent =
 const LOCK_MS = 10_000;
 const STALLED_MS = 3000;
 /** Maximum number of times that a batch is reassigned after losing its worker. */
-const MAX_STALLED = 5;
+const MAX_REASSIGNMENTS = 5;
 
-interface Served {
+interface ServedCampaign {
   readonly campaign: CampaignNotice;
   readonly worker: BullWorker<Work, Result>;
   readonly threads: Threads;
@@ -78,7 +78,7 @@ export async function work(options: WorkerOptions): Promise<void> {
   setMaxListeners(0, giveUp);
   const campaigns = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
   const notices = new WorkerRegistry<WorkerNotice>(server.client, 'workers');
-  const served = new Map<string, Served>();
+  const served = new Map<string, ServedCampaign>();
   const refuses: Record<string, string> = {};
   const here = new AbortController();
   const notice = (): WorkerNotice => ({ name, cores: threads, serves: [...served.keys()], refuses });
@@ -92,7 +92,7 @@ export async function work(options: WorkerOptions): Promise<void> {
     const there = await unlessAborted(campaigns.read(), signal).catch(() => undefined);
     for (const [id, campaign] of there ?? []) {
       if (served.has(id) || refuses[id] !== undefined) continue;
-      const why = whyUnfit(campaign, able);
+      const why = whyIneligible(campaign, able);
       if (why === undefined) served.set(id, serve(campaign));
       else refuses[id] = why;
       onEvent(why === undefined ? { kind: 'joined', campaign } : { kind: 'refused', campaign, why });
@@ -113,7 +113,7 @@ export async function work(options: WorkerOptions): Promise<void> {
   await unlessAborted(posted, server.lost);
   if (server.lost.aborted) throw server.lost.reason as QueueUnusable;
 
-  function serve(campaign: CampaignNotice): Served {
+  function serve(campaign: CampaignNotice): ServedCampaign {
     const { limit, fallback, project } = campaign;
     const isCheap = trialOf(campaign).cost === 'thread';
     // Run a JavaScript system on real processes one seed at a time, because concurrent runs would disturb the timing.
@@ -143,17 +143,17 @@ export async function work(options: WorkerOptions): Promise<void> {
         name,
         // A batch is held until its slowest seed ends, so a worker takes twice as many seeds as it has threads, and one
         // more batch to cover the round trip to Redis.
-        concurrency: isCheap ? Math.ceil((2 * threads) / BATCH) + 1 : jobs,
+        concurrency: isCheap ? Math.ceil((2 * threads) / SEEDS_PER_BATCH) + 1 : jobs,
         lockDuration: LOCK_MS,
         stalledInterval: STALLED_MS,
-        maxStalledCount: MAX_STALLED,
+        maxStalledCount: MAX_REASSIGNMENTS,
       },
     );
     worker.on('error', () => undefined); // ignore: BullMQ retries, and `lost` signals a permanent failure
     return { campaign, worker, threads: pool };
   }
 
-  async function leave({ worker, threads: pool }: Served): Promise<void> {
+  async function leave({ worker, threads: pool }: ServedCampaign): Promise<void> {
     await unlessAborted(worker.close(server.lost.aborted), server.lost).catch(() => undefined);
     await pool.close();
   }

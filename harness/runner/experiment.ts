@@ -4,6 +4,7 @@
  *
  * The timeline is the only clock used, so the same experiment runs on child processes and in a simulation.
  */
+import { branchingOf, type Branching } from '../../nemesis/branching.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import {
   inLanes,
@@ -14,8 +15,9 @@ import {
   type RecordedFault,
 } from '../../nemesis/index.ts';
 import type { Setting } from '../../nemesis/nemesis.ts';
-import { Replies } from '../../nemesis/moments/replies.ts';
+import { Occurrences } from '../../nemesis/moments/occurrences.ts';
 import type { Invocation, SystemTraits } from '../../systems/contract.ts';
+import { isProgram } from '../../systems/program.ts';
 import { isRead } from '../../systems/programs/kit/outcome.ts';
 import { isRealTime } from '../../checkers/transactions/levels.ts';
 import { awaitingAppends } from '../../workloads/awaited-appends.ts';
@@ -30,14 +32,16 @@ import type { Writes } from './final-write.ts';
 import { neededNodes } from './needed-nodes.ts';
 import { GeneratedSource } from './generated-source.ts';
 import { ScriptedSource } from './listed-source.ts';
-import type { Live, RunHandle } from './live.ts';
+import type { LiveControl, RunHandle } from './live.ts';
 import { Load } from './load.ts';
-import { Seconds } from './seconds.ts';
+import { PerSecondStats } from './per-second-stats.ts';
 import { seedOf } from './seeds.ts';
 import { randomOf, subSeed, type Random } from '../../nemesis/random.ts';
 import {
+  needsFrequentPolls,
   POLL_INTERVAL_MS,
   pollStatuses,
+  recordsStatuses,
   recordStatuses,
   TRACE_EVERY_MS,
   type PolledNode,
@@ -62,12 +66,12 @@ export interface ExperimentOptions {
   /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[] | undefined;
   /** For a live observer such as the dashboard: more events, and control of the run. */
-  readonly live?: Live | undefined;
+  readonly live?: LiveControl | undefined;
   /** Called if a client or the workload throws, and must abort `signal`. Without this callback the error propagates. */
   readonly onFailure?: ((error: unknown) => void) | undefined;
 }
 
-interface Reporting {
+interface EventReporter {
   readonly onEvent: (event: RunEvent) => void;
 }
 
@@ -88,8 +92,8 @@ export async function experiment(
   const { host, timeline, history } = stage;
   const { signal, live, onEvent = ignore } = options;
   const ms = (): number => timeline.now();
-  const seconds = options.onEvent && new Seconds();
-  const replies = new Replies();
+  const seconds = options.onEvent && new PerSecondStats();
+  const replies = new Occurrences();
   const { load, writes, succeeded } = makeLoad(
     plan,
     stage,
@@ -101,18 +105,13 @@ export async function experiment(
   const needed = neededNodes(plan, stage.system);
   if (needed !== undefined) history.record({ process: 'host', type: 'info', f: 'needed', value: needed });
   const start = ms();
-  const checksStatuses = plan.checks.includes('invariants');
-  const recordsStatuses = checksStatuses || plan.traceStatus === true;
-  const every = checksStatuses || live ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
+  const isRecorded = recordsStatuses(plan);
+  const every = needsFrequentPolls(plan) || live ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
   const over = new AbortController();
   const onLook = live && ((look: PolledNode) => onEvent({ kind: 'look', look, ms: ms() }));
   const asking =
-    recordsStatuses || live
-      ? pollStatuses(
-          stage,
-          { record: recordsStatuses, every, onLook },
-          AbortSignal.any([signal, over.signal]),
-        )
+    isRecorded || live
+      ? pollStatuses(stage, { record: isRecorded, every, onLook }, AbortSignal.any([signal, over.signal]))
       : Promise.resolve();
   asking.catch(() => undefined); // awaited below; avoids an unhandled rejection until then
   // Aborted when the user ends the run early from the dashboard.
@@ -129,7 +128,7 @@ export async function experiment(
       { replies, clients: load.holds },
       (given) => (hand = given),
     );
-    live?.onHandle(handleOn(stage, load, () => hand, early, onEvent));
+    live?.onHandle(createRunHandle(stage, load, () => hand, early, onEvent));
     const [happened] = await Promise.all([breaking, timeline.sleepUntil(start + plan.time, sooner)]);
     // Final reads are skipped if all nodes have ended, except in a simulation, where waiting is free and shows that the
     // system is stuck.
@@ -149,9 +148,12 @@ export async function experiment(
         over.abort('over');
         await asking;
         hasStatuses = isStuck;
-        if (!signal.aborted && (recordsStatuses || isStuck)) await recordStatuses(stage);
+        // If nothing succeeded, the statuses help to say why.
+        const isUnserved = succeeded.size === 0 && isProgram(stage.system);
+        if (!signal.aborted && (isRecorded || isStuck || isUnserved)) await recordStatuses(stage);
       });
       if (write !== undefined) history.record(write);
+      if (stuck !== undefined) host.dumpNodes?.();
       if (stuck !== undefined && !hasStatuses) await recordStatuses(stage);
       if (stuck !== undefined) history.record(stuck);
     }
@@ -181,7 +183,7 @@ function injectFaults(
     onEvent,
     live,
     schedule = plan.schedule && inLanes(plan.schedule),
-  }: ExperimentOptions & Reporting,
+  }: ExperimentOptions & EventReporter,
   { replies, clients }: Pick<Setting, 'replies' | 'clients'>,
   onHand: (hand: ManualFaults) => void,
 ): Promise<readonly RecordedFault[]> {
@@ -192,6 +194,7 @@ function injectFaults(
     clients,
     leaderRole: system.leaderRole,
     time: plan.time,
+    branching: branchingOf(plan.branches, () => timeline.now()),
     clock: {
       now: () => timeline.now() - start,
       sleepUntil: (ms: number, signal: AbortSignal) => timeline.sleepUntil(start + ms, signal),
@@ -215,12 +218,12 @@ function injectFaults(
 }
 
 /** Creates the dashboard's control handle. Commands that take effect are recorded in the history. */
-function handleOn(
+function createRunHandle(
   { timeline, history }: RunContext,
   load: Load,
   hand: () => ManualFaults | undefined,
   early: AbortController,
-  onEvent: Reporting['onEvent'],
+  onEvent: EventReporter['onEvent'],
 ): RunHandle {
   const note = (f: string): void => void history.record({ process: 'runner', type: 'info', f });
   const tell = (paused: boolean): void => onEvent({ kind: 'workload', paused, ms: timeline.now() });
@@ -255,8 +258,8 @@ function handleOn(
  * Returns undefined for simulations, which must reproduce the unscattered runs of earlier releases and get their
  * variation elsewhere.
  */
-function scatterOf(plan: Plan): Random | undefined {
-  return isSimulator(plan.host) ? undefined : randomOf(seedOf(plan, 'workload', 'times'));
+function scatterOf(plan: Plan, branching: Branching | undefined): Random | undefined {
+  return isSimulator(plan.host) ? undefined : randomOf(seedOf(plan, 'workload', 'times'), branching);
 }
 
 /**
@@ -270,15 +273,16 @@ function awaitsAppends({ checks, isolation = 'strict-serializable' }: Plan): boo
 function makeLoad(
   plan: Plan,
   { system, workload: asked, host, timeline, history, statements }: RunContext,
-  seconds: Seconds | undefined,
-  replies: Replies,
+  seconds: PerSecondStats | undefined,
+  replies: Occurrences,
   onFirst: () => void,
   onFailure: ExperimentOptions['onFailure'],
 ): { readonly load: Load; readonly writes: Writes; readonly succeeded: ReadonlySet<string> } {
-  const { clients, rate, opTimeout, keys, operations } = plan.workload;
-  const workload = wordedFor(system, asked, keys);
+  const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
+  const workload = adaptWorkload(system, asked, keys);
   const clientSeed = seedOf(plan, 'workload', CLIENTS);
-  const drawn = workload.generator(plan.workload, randomOf(seedOf(plan, 'workload', 'workload')));
+  const branching = branchingOf(plan.branches, () => timeline.now());
+  const drawn = workload.generator(plan.workload, randomOf(seedOf(plan, 'workload', 'workload'), branching));
   const generator = awaitsAppends(plan) ? awaitingAppends(drawn) : drawn;
   for (const { f, key, value } of operations ?? []) {
     generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
@@ -290,7 +294,7 @@ function makeLoad(
     workload,
     source: operations
       ? new ScriptedSource(operations, generator.final(), generator)
-      : new GeneratedSource(generator, rate, scatterOf(plan)),
+      : new GeneratedSource(generator, rate, scatterOf(plan, branching), burst),
     clients,
     opTimeout,
     timeline,
@@ -320,7 +324,7 @@ function makeLoad(
 }
 
 /** Adapts the workload to use transactions if the system's client lacks an operation that the workload needs. */
-function wordedFor({ operations }: SystemTraits, workload: Workload, keys: number): Workload {
+function adaptWorkload({ operations }: SystemTraits, workload: Workload, keys: number): Workload {
   const isOffered = workload.needs.every((word) => operations.includes(word));
   return isOffered ? workload : { ...workload, ...workload.inTransactions?.({ keys }) };
 }

@@ -12,26 +12,26 @@ import type { Plan } from '../plan/index.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import type { Ending, Running, RunOptions } from './running.ts';
+import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 
 /** Unlikely to be the seed of a run, which would then repeat the random bytes of the preparation. */
 const SEED = 0x9e37_79b9;
 /** A swarm needs one preparation for each size of cluster. */
-const MAX_KEPT = 4;
+const MAX_KEPT_PREPARATIONS = 4;
 /** The time of all prepared files on a virtual clock, in seconds: after the preparation, and before any run. */
 const PREPARED_AT = EPOCH - 60;
 
 interface Preparation {
   readonly key: string;
   readonly folder: RunFolder;
-  readonly ending: Promise<Ending>;
+  readonly ending: Promise<ExecutionResult>;
   /** The number of runs that use the folder now. */
   users: number;
 }
 
 /** The preparations that are kept for later runs, by key. The one that was used last comes last. */
-const kept = new Map<string, Preparation>();
-process.on('exit', () => kept.forEach(remove));
+const keptPreparations = new Map<string, Preparation>();
+process.on('exit', () => keptPreparations.forEach(remove));
 
 /** Returns why the plan's cluster cannot start from a copy, or undefined if it can. */
 export async function whyNotCopied({ system: settings }: Plan): Promise<string | undefined> {
@@ -43,7 +43,7 @@ export async function whyNotCopied({ system: settings }: Plan): Promise<string |
     : `${system.name} cannot start again after all of its nodes have shut down`;
 }
 
-export function fromCopy(running: Running): Running {
+export function fromCopy(running: RunExecutor): RunExecutor {
   return async (plan, folder, options) => {
     const problem = await whyNotCopied(plan);
     if (problem !== undefined) throw new SetupError(`\`fromCopy\` is not possible: ${problem}`);
@@ -65,7 +65,8 @@ export function fromCopy(running: Running): Running {
       return await running(plan, folder, { ...options, copy });
     } finally {
       if (!isUsable) forget(preparation);
-      if (--preparation.users === 0 && kept.get(preparation.key) !== preparation) remove(preparation);
+      if (--preparation.users === 0 && keptPreparations.get(preparation.key) !== preparation)
+        remove(preparation);
     }
   };
 }
@@ -87,19 +88,20 @@ async function preparationPlan(plan: Plan): Promise<Plan> {
     system: { ...plan.system, options },
     seed: SEED,
     seeds: {},
+    branches: [],
     nemesis: [],
     traceFiles: false,
   };
 }
 
-function preparationFor(running: Running, plan: Plan, options: RunOptions): Preparation {
-  const key = JSON.stringify([resolve(options.out), plan.host, plan.system]);
-  const earlier = kept.get(key);
+function preparationFor(running: RunExecutor, plan: Plan, options: RunOptions): Preparation {
+  const key = JSON.stringify([resolve(options.out), plan.host, plan.system, options.usesOwnVariables]);
+  const earlier = keptPreparations.get(key);
   const preparation =
     earlier !== undefined && existsSync(earlier.folder.path) ? earlier : prepare(running, plan, key, options);
-  kept.delete(key);
-  kept.set(key, preparation);
-  for (const oldest of [...kept.values()].slice(0, -MAX_KEPT)) {
+  keptPreparations.delete(key);
+  keptPreparations.set(key, preparation);
+  for (const oldest of [...keptPreparations.values()].slice(0, -MAX_KEPT_PREPARATIONS)) {
     forget(oldest);
     if (oldest.users === 0) remove(oldest);
   }
@@ -108,10 +110,10 @@ function preparationFor(running: Running, plan: Plan, options: RunOptions): Prep
 }
 
 function prepare(
-  running: Running,
+  running: RunExecutor,
   plan: Plan,
   key: string,
-  { out, signal, onEvent }: RunOptions,
+  { out, signal, onEvent, recording, usesOwnVariables }: RunOptions,
 ): Preparation {
   const folder = new RunFolder(mkdtempSync(join(out, '.prepared-')));
   // A program that runs as another user needs permission to reach its data folder.
@@ -119,6 +121,8 @@ function prepare(
   const ending = running(plan, folder, {
     out,
     signal,
+    recording,
+    usesOwnVariables,
     onEvent: (event) => event.kind === 'notice' && onEvent(event),
     reproduce: () => [],
     copy: { kind: 'save' },
@@ -139,7 +143,7 @@ function setTimes(folder: string): void {
 }
 
 function forget(preparation: Preparation): void {
-  if (kept.get(preparation.key) === preparation) kept.delete(preparation.key);
+  if (keptPreparations.get(preparation.key) === preparation) keptPreparations.delete(preparation.key);
 }
 
 function remove({ folder }: Preparation): void {

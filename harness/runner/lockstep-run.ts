@@ -2,6 +2,7 @@
  * Runs an experiment on Maelstrom nodes in lockstep (`hosts/stdio/lockstep.ts`). The plan and its seeds determine the
  * run, provided that no node uses its own timers.
  */
+import { branchingOf } from '../../nemesis/branching.ts';
 import { Lockstep } from '../hosts/stdio/lockstep.ts';
 import { startStdioHost } from '../hosts/stdio/host.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
@@ -10,9 +11,14 @@ import { systemOf } from '../programs/system-of.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import { hostEntry } from './experiment.ts';
-import type { Ending, RunOptions } from './running.ts';
+import type { ExecutionResult, RunOptions } from './executor.ts';
 import { seedOf } from './seeds.ts';
-import { virtually, watched, type SimulationEnding, type SimulationOptions } from './simulation.ts';
+import {
+  runInVirtualTime,
+  createCheckedRecorder,
+  type SimulationEnding,
+  type SimulationOptions,
+} from './simulation.ts';
 import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 
 interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | 'trace' | 'onOver'> {
@@ -24,14 +30,14 @@ interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | '
 async function inLockstep(
   plan: Plan,
   options: LockstepOptions,
-): Promise<Omit<SimulationEnding, 'marks' | 'events'>> {
+): Promise<Omit<SimulationEnding, 'marks' | 'markTimes' | 'events'>> {
   const { directory, onEvent, listeners, signal } = options;
   const system = await systemOf(plan.system);
   await prepareSystem(system, plan.system);
   const workload = await workloadNamed(plan.workload);
   const lockstep = new Lockstep();
   const { timeline } = lockstep;
-  const { history, ...watching } = watched(plan, { system, workload, timeline }, options);
+  const { history, ...watching } = createCheckedRecorder(plan, { system, workload, timeline }, options);
   const ms = (): number => timeline.now();
   const host = await startStdioHost({
     ...stdioOptions(plan),
@@ -40,6 +46,7 @@ async function inLockstep(
     nodes: nodeNames(plan),
     directory,
     seed: seedOf(plan, 'nodes', 'nodes'),
+    branching: branchingOf(plan.branches, ms),
     now: ms,
     lockstep,
     onEvent: (event) => {
@@ -53,7 +60,9 @@ async function inLockstep(
   });
   try {
     const stage = { system, workload, host, timeline, history };
-    return await virtually(plan, stage, options, watching, (limit, work) => lockstep.drive(limit, work));
+    return await runInVirtualTime(plan, stage, options, watching, (limit, work) =>
+      lockstep.drive(limit, work),
+    );
   } finally {
     await host.stop();
   }
@@ -65,7 +74,7 @@ export async function recordedInLockstep(
   folder: RunFolder,
   { signal, onEvent, schedule }: RunOptions,
   listeners: StdioListeners,
-): Promise<Ending> {
+): Promise<ExecutionResult> {
   const stop = new AbortController();
   let failure: unknown;
   const fail = (error: unknown): void => {

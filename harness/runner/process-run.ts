@@ -1,5 +1,6 @@
 /** Executes and records a run on real processes, for any host that uses them. */
 import { onlineChecks } from '../../checkers/online-checks.ts';
+import { branchingOf } from '../../nemesis/branching.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram, type ProgramEnv } from '../../systems/program.ts';
 import { HistoryWriter } from '../../history/writer.ts';
@@ -8,7 +9,7 @@ import { prepareSystem, SetupError } from '../hosts/prepare.ts';
 import { executionOf } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
 import { systemOf } from '../programs/system-of.ts';
-import { attributed, catchUncaught, userCodeOf } from '../programs/user-code.ts';
+import { attributeError, catchUncaught, userCodeOf } from '../programs/user-code.ts';
 import { nodeNames, workloadNamed, type Plan } from '../plan/index.ts';
 import { writeFileOperations } from '../store/file-operations.ts';
 import type { RunFolder } from '../store/run-folder.ts';
@@ -19,10 +20,12 @@ import { messageLine } from './message-line.ts';
 import { OnlineRecorder } from './online-recorder.ts';
 import { RealTime } from './real-time.ts';
 import { recordReached } from './reached.ts';
-import type { Ending, RunOptions } from './running.ts';
+import type { ExecutionResult, RunOptions } from './executor.ts';
 import { seedOf } from './seeds.ts';
 import { OnlineThread } from '../judge/online-thread.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
+import { recordsStatuses, statusEntry } from './statuses.ts';
+import { startupFaults } from './startup-faults.ts';
 import { StatementLog } from './statement-log.ts';
 
 type StartHost = (system: SystemTraits, options: HostOptions, plan: Plan) => Promise<Host>;
@@ -32,7 +35,7 @@ export async function realRun(
   plan: Plan,
   folder: RunFolder,
   options: RunOptions,
-): Promise<Ending> {
+): Promise<ExecutionResult> {
   const { onEvent, schedule, live } = options;
   // `signal` ends the run early, on a user interrupt or a fatal error.
   const stop = new AbortController();
@@ -68,7 +71,9 @@ export async function realRun(
   // Flush the history to the run folder even if the harness exits unexpectedly.
   const keep = (): void => file.flush();
   process.on('exit', keep);
-  const asked = { checks: plan.checks, system: plan.system.name, isolation: plan.isolation };
+  // A program's invariants are checked after the run, so that a frequent violation hides neither others nor its effects.
+  const isOnline = (check: string): boolean => check !== 'invariants' || system.invariants !== undefined;
+  const asked = { checks: plan.checks.filter(isOnline), system: plan.system.name, isolation: plan.isolation };
   const onViolation = (violation: SeenViolation): void => {
     seen = violation;
     onEvent({ kind: 'violation', violation, ms: ms(), stops: plan.onViolation === 'stop' });
@@ -111,6 +116,7 @@ export async function realRun(
       nodes: nodeNames(plan),
       directory: folder.nodes,
       seed: seedOf(plan, 'nodes', 'nodes'),
+      branching: branchingOf(plan.branches, ms),
       onEvent: (event) => {
         history.record(hostEntry(event));
         onEvent({ kind: 'host', event, ms: ms() });
@@ -121,6 +127,9 @@ export async function realRun(
       signal: options.signal,
       marks: plan.require.marks ?? [],
       onMark: (mark, node) => recordReached(history, mark, node),
+      onStatus: (node, status) => {
+        if (recordsStatuses(plan)) history.record(statusEntry(node, 'up', status));
+      },
       onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
       position: () => ({ index: file.length, time: Math.round(ms() * 1e6) }),
       onNotice: (text) => onEvent({ kind: 'notice', text }),
@@ -132,6 +141,7 @@ export async function realRun(
       },
       onForeignConnection: () => strangers++,
       now: ms,
+      during: plan.startup && startupFaults(plan, { timeline, history, onEvent }),
       onMisfit: (node, what) => {
         history.record({ process: 'host', type: 'info', f: 'node.misfit', node, error: what });
         onEvent({ kind: 'misfit', node, what, ms: ms() });
@@ -147,7 +157,7 @@ export async function realRun(
       const happened = await experiment(
         plan,
         { system, workload, host, timeline, history, statements },
-        { signal, onEvent, schedule, live, onFailure: (error) => fail(attributed(userCode, error)) },
+        { signal, onEvent, schedule, live, onFailure: (error) => fail(attributeError(userCode, error)) },
       );
       // In virtual time the machine's load has no effect, and recording the load would make every history different.
       if (!isVirtual) history.record(machine());

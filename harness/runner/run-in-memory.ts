@@ -11,10 +11,10 @@ import type { RunVerdict } from '../store/verdict.ts';
 import { Judgement } from '../judge/judge.ts';
 import { CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { planJudgeOptions } from '../judge/plan-options.ts';
-import { confirming } from './confirm.ts';
+import { withOnlineConfirmation } from './confirm.ts';
 import { simulation } from './simulation.ts';
 
-export interface Simulated extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
+export interface SimulationResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   readonly history: readonly Op[];
   /** The faults that were injected. */
   readonly schedule: readonly RecordedFault[];
@@ -43,7 +43,7 @@ export interface SimulateOptions {
 }
 
 /** Simulates and checks a run. The plan, its seeds and `schedule` determine everything except the checking time. */
-export async function simulate(plan: Plan, options: SimulateOptions = {}): Promise<Simulated> {
+export async function simulate(plan: Plan, options: SimulateOptions = {}): Promise<SimulationResult> {
   const {
     watched = true,
     measured = true,
@@ -68,7 +68,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     measured,
   });
   for (const op of ops) judgement.push(op);
-  const judged = confirming(ending.seen, await judgement.finish());
+  const judged = withOnlineConfirmation(ending.seen, await judgement.finish());
   const checks = await withLinearizableAnomalies(judged.checks, (onOp) => ops.forEach(onOp));
   return { ...judged, checks, history: ops, ...ending };
 }

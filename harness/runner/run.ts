@@ -6,20 +6,24 @@
  */
 import type { CheckResult } from '../../checkers/types.ts';
 import type { HostStart } from '../hosts/definition.ts';
+import { stackLines } from '../hosts/lockstep/stacks/stack-text.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
-import { isSystemPath, shownSystem, writtenSystem } from '../hosts/system.ts';
+import { isSystemPath, shownSystem, systemPathFor } from '../hosts/system.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { nodeNames, runsPrograms, stringifyPlan, workloadNamed, type Plan } from '../plan/index.ts';
 import { aboutText } from '../store/about-run.ts';
-import { createRunFolder } from '../store/run-folder.ts';
-import { seeAgain } from '../store/see-again.ts';
+import { createRunFolder, type RunFolder } from '../store/run-folder.ts';
+import { followUpCommands } from '../store/follow-up-commands.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { environment, version } from './environment.ts';
-import { confirming, withUnknown } from './confirm.ts';
-import type { Running, RunOptions } from './running.ts';
+import { withOnlineConfirmation, withUnknown } from './confirm.ts';
+import { dropNeedlessDumps, unwindRun } from './dumps.ts';
+import { recordInputs } from './inputs.ts';
+import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 import { REFUSED_CALL } from '../hosts/lockstep/protocol.ts';
+import { recordProject } from './surroundings.ts';
 import { withStatements } from './statement-log.ts';
 
 export interface RunOutcome {
@@ -28,8 +32,8 @@ export interface RunOutcome {
 }
 
 /** Returns the execution phase of a run, which is loaded lazily. */
-async function driverOf(start: HostStart): Promise<Running> {
-  switch (start.driver) {
+async function executorOf(start: HostStart): Promise<RunExecutor> {
+  switch (start.kind) {
     case 'simulation':
       return (await import('./simulated-run.ts')).onSimulation;
     case 'maelstrom':
@@ -48,35 +52,25 @@ async function driverOf(start: HostStart): Promise<Running> {
  * everything the run started has been stopped, and the recorded files stay in the folder.
  */
 export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutcome> {
-  const started = new Date();
-  const folder = createRunFolder(options.out, plan.name, plan.seed, started, options.isLatest);
-  const { name } = plan.system;
-  const module = isSystemPath(name)
-    ? { fromFolder: writtenSystem(name, folder.path), fromProject: shownSystem(name) }
+  // Load the modules of invariants first, so that a mistake in one costs no run.
+  const invariants = plan.checks.includes('invariants')
+    ? await (await import('../judge/program-invariants.ts')).programInvariants(plan)
     : undefined;
-  folder.write(folder.about, aboutText(version(), module));
-  folder.write(folder.plan, stringifyPlan(plan, folder.path));
-  const nodes = nodeNames(plan);
-  options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
-  const driver = await driverOf(hosts[plan.host].start);
-  const running = plan.fromCopy === true ? (await import('./from-copy.ts')).fromCopy(driver) : driver;
-  const programs: ProgramVersion[] = [];
-  const onEvent: RunOptions['onEvent'] = (event) => {
-    if (event.kind === 'programs') programs.push(...event.programs);
-    options.onEvent(event);
-  };
-  const { interrupted, seen, abandoned } = await running(plan, folder, { ...options, onEvent });
+  const { folder, started, programs, ending } = await recordPlan(plan, options);
+  const { interrupted, seen, abandoned } = ending;
+  recordInputs(plan, programs, folder);
   options.onEvent({ kind: 'judging', ops: 0 });
   // Load the judge only after the run, so that loading does not delay the first operation.
   const { judge } = await import('../judge/judge.ts');
   const { planJudgeOptions } = await import('../judge/plan-options.ts');
   const { explainFile } = await import('../explain/index.ts');
-  const { readMeant } = await import('../interpret/read-meant.ts');
+  const { readTranslatedOps: readMeant } = await import('../interpret/read-translated.ts');
   const { withLinearizableAnomalies } = await import('../explain/anomalies.ts');
   const { meetsExpectation, storedFindings } = await import('../judge/findings.ts');
   const system = await systemOf(plan.system);
   const checked = await judge(folder.history, {
     ...planJudgeOptions(plan, system, await workloadNamed(plan.workload)),
+    ...(invariants && { invariants }),
     wasCallRefused: abandoned?.includes(REFUSED_CALL) === true,
   });
   const {
@@ -84,7 +78,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     format: __,
     changes: ___,
     ...judged
-  } = withUnknown(confirming(seen, checked), 'lockstep', abandoned);
+  } = withUnknown(withOnlineConfirmation(seen, checked), 'lockstep', abandoned);
   const explanation = await explainFile(
     folder.history,
     judged.checks as readonly CheckResult[],
@@ -111,13 +105,52 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     seen: seen === undefined ? null : recordedAs(seen),
     explanation: explanation === undefined ? null : { ...explanation, sentences: [...explanation.sentences] },
     environment: environment(programs),
-    reproduce: [...seeAgain(folder, options.reproduce(folder.path))],
+    reproduce: [...followUpCommands(folder, options.reproduce(folder.path))],
   };
   // Delete the nodes' data after a valid run of a program: it is large, and useful only for explaining a failure.
-  if (runsPrograms(plan.host) && judged.verdict === 'valid') folder.dropData(nodes);
+  if (runsPrograms(plan.host) && judged.verdict === 'valid') folder.dropData(nodeNames(plan));
+  dropNeedlessDumps(folder.path, verdict);
+  if (options.unwinds !== false) await unwindRun(folder.path);
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   options.onEvent({ kind: 'judged', verdict, folder: folder.path });
   return { folder: folder.path, verdict };
+}
+
+interface RecordedRun {
+  readonly folder: RunFolder;
+  readonly started: Date;
+  readonly programs: readonly ProgramVersion[];
+  readonly ending: ExecutionResult;
+}
+
+/** Runs a plan without checking its history. */
+export async function recordPlan(plan: Plan, options: RunOptions): Promise<RecordedRun> {
+  const started = new Date();
+  const folder = createRunFolder(options.out, plan.name, plan.seed, started, options.isLatest);
+  const { name } = plan.system;
+  const module = isSystemPath(name)
+    ? { fromFolder: systemPathFor(name, folder.path), fromProject: shownSystem(name) }
+    : undefined;
+  folder.write(folder.about, aboutText(version(), module));
+  folder.write(folder.plan, stringifyPlan(plan, folder.path));
+  recordProject(plan, folder.path);
+  const nodes = nodeNames(plan);
+  options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
+  const executor = await executorOf(hosts[plan.host].start);
+  const running = plan.fromCopy === true ? (await import('./from-copy.ts')).fromCopy(executor) : executor;
+  const programs: ProgramVersion[] = [];
+  const onEvent: RunOptions['onEvent'] = (event) => {
+    if (event.kind === 'programs') programs.push(...event.programs);
+    options.onEvent(event);
+  };
+  try {
+    return { folder, started, programs, ending: await running(plan, folder, { ...options, onEvent }) };
+  } catch (error) {
+    // A node may have crashed as it started.
+    const dumps = options.unwinds === false ? [] : await unwindRun(folder.path);
+    for (const text of stackLines(dumps, folder.path)) options.onEvent({ kind: 'notice', text });
+    throw error;
+  }
 }
 
 /** Returns the requested rate, or null if the rate is unlimited or the plan lists operations with their times. */

@@ -2,7 +2,7 @@
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import { resetRunState } from '../../systems/programs/kit/run-state.ts';
-import { securing } from '../hosts/attached/access.ts';
+import { withCredentials } from '../hosts/attached/access.ts';
 import { redactorOf } from '../hosts/attached/secrets.ts';
 import { portResolver } from '../programs/client-ports.ts';
 import { diskPlanOf, momentsIn } from '../hosts/program/disk/disk-plan.ts';
@@ -13,9 +13,9 @@ import type { HostOptions } from '../hosts/host.ts';
 import { planTopology, type Plan } from '../plan/index.ts';
 import { connect, serializeError } from '../rpc.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import type { Live, RunHandle } from './live.ts';
+import type { LiveControl, RunHandle } from './live.ts';
 import { hosts } from '../hosts/registry.ts';
-import type { Running, RunOptions } from './running.ts';
+import type { RunExecutor, RunOptions } from './executor.ts';
 import { realRun } from './process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { sandboxRunOf, sandboxStartOf, upgradesIn } from './sandbox-run-of.ts';
@@ -73,13 +73,13 @@ async function startHost(
     user,
     copy,
     planFolder: (described ?? extension)?.folder,
-    secure: securing({ folder: '/', ...(described ?? extension) }),
+    secure: withCredentials({ folder: '/', ...(described ?? extension) }),
     moments: momentsIn([...plan.nemesis, ...(plan.schedule ?? [])]),
     disks: diskPlanOf([...plan.nemesis, ...(plan.schedule ?? []), ...schedule], plan.traceFiles),
   });
 }
 
-const onPrograms: Running = (plan, folder, options) => {
+const onPrograms: RunExecutor = (plan, folder, options) => {
   const run = sandboxRunOf(plan, folder.path, options);
   return realRun((...given) => startHost(...given, run, options), plan, folder, options);
 };
@@ -87,7 +87,7 @@ const onPrograms: Running = (plan, folder, options) => {
 async function execute({ plan, folder, schedule, log, task, copy, isLive, asks }: RunRequest): Promise<void> {
   resetRunState();
   stop = new AbortController();
-  const live: Live = {
+  const live: LiveControl = {
     onHandle: (given) => {
       handle = given;
       void harness.emit('controllable');

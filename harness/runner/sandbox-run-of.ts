@@ -5,24 +5,29 @@ import type { SandboxRun, SandboxStart } from '../hosts/definition.ts';
 import { canHoldThreads, holdOptionsOf } from '../plan/holds-field.ts';
 import { executionOf } from '../hosts/execution.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
-import type { RunOptions } from './running.ts';
+import { startupEntries } from '../plan/startup-field.ts';
+import type { RunOptions } from './executor.ts';
 import { seedOf } from './seeds.ts';
 
 /** Returns how the plan's sandbox starts. */
 export function sandboxStartOf(plan: Plan): SandboxStart {
   const { start } = executionOf(plan);
-  if (start.driver !== 'sandbox') throw new Error(`host ${plan.host} has no sandbox`);
+  if (start.kind !== 'sandbox') throw new Error(`host ${plan.host} has no sandbox`);
   return start;
 }
 
 export function sandboxRunOf(
   plan: Plan,
   folder: string,
-  { schedule = [], copy }: Pick<RunOptions, 'schedule' | 'copy'> = {},
+  { schedule = [], copy, coverage }: Pick<RunOptions, 'schedule' | 'copy' | 'coverage'> = {},
 ): SandboxRun {
   const { system, workload } = plan;
   // In a replay, include the plan's faults too: they determine what a crash loses even if they never started.
-  const faults = [...plan.nemesis, ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect)];
+  const faults = [
+    ...plan.nemesis,
+    ...startupEntries(plan.startup),
+    ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect),
+  ];
   const named = [
     system.name,
     system.program,
@@ -37,8 +42,10 @@ export function sandboxRunOf(
     identities: system.launches?.identities ?? {},
     folder,
     seeds: { nodes: seedOf(plan, 'nodes', 'nodes'), network: seedOf(plan, 'network', 'network') },
+    branches: plan.branches,
     cpus: plan.cpus,
     holds: canHoldThreads(plan.host) ? holdOptionsOf(plan.holds) : undefined,
+    coverage,
     faults,
     visiblePaths: [
       ...own,

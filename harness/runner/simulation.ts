@@ -44,6 +44,8 @@ export interface SimulationEnding {
   readonly schedule: readonly RecordedFault[];
   /** How often each mark was reached. */
   readonly marks: { readonly [mark: string]: number };
+  /** When each mark was first reached, in ms. */
+  readonly markTimes: { readonly [mark: string]: number };
   /** Elapsed virtual time in ms. `events` is the number of simulation events in that time. */
   readonly virtual: number;
   readonly events: number;
@@ -66,6 +68,7 @@ export async function simulation(plan: Plan, options: SimulationOptions): Promis
       disks: seedOf(plan, 'disks', 'disks'),
       nodes: seedOf(plan, 'nodes', 'nodes'),
     },
+    branches: plan.branches,
     onEvent: (event) => {
       history.record(hostEntry(event));
       onEvent?.({ kind: 'host', event, ms: timeline.now() });
@@ -75,9 +78,9 @@ export async function simulation(plan: Plan, options: SimulationOptions): Promis
     ...(trace && { trace }),
   });
   const { timeline } = host;
-  const { history, ...watching } = watched(plan, { system, workload, timeline }, options);
+  const { history, ...watching } = createCheckedRecorder(plan, { system, workload, timeline }, options);
   host.start();
-  const ending = await virtually(
+  const ending = await runInVirtualTime(
     plan,
     { system, workload, host, timeline, history },
     options,
@@ -86,21 +89,21 @@ export async function simulation(plan: Plan, options: SimulationOptions): Promis
   );
   options.onOver?.(host);
   await host.stop();
-  return { ...ending, marks: host.marks, events: host.queue.happened };
+  return { ...ending, marks: host.marks, markTimes: host.markTimes, events: host.queue.happened };
 }
 
 /** State of online checking. `signal` also aborts at the first violation if the plan says to stop. */
-export interface Watching {
+export interface OnlineCheckState {
   readonly signal: AbortSignal;
   readonly seen: () => FoundViolation | undefined;
 }
 
 /** Creates the recorder for a run in virtual time, with online checks if they are enabled. */
-export function watched(
+export function createCheckedRecorder(
   plan: Plan,
   { system, workload, timeline }: Omit<RunContext, 'host' | 'history'>,
   options: Pick<SimulationOptions, 'recorder' | 'watched' | 'signal' | 'onEvent'>,
-): Watching & { readonly history: Recorder } {
+): OnlineCheckState & { readonly history: Recorder } {
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
   const recorder = options.recorder(() => Math.round(timeline.now() * 1e6));
@@ -122,11 +125,11 @@ export function watched(
 }
 
 /** Runs the experiment on a started host while `drive` advances virtual time. */
-export async function virtually(
+export async function runInVirtualTime(
   plan: Plan,
   stage: RunContext,
   { onEvent, schedule }: Pick<SimulationOptions, 'onEvent' | 'schedule'>,
-  { signal, seen }: Watching,
+  { signal, seen }: OnlineCheckState,
   drive: <T>(limit: number, work: Promise<T>) => Promise<T>,
 ): Promise<Pick<SimulationEnding, 'schedule' | 'virtual' | 'seen'>> {
   const { host, timeline, history } = stage;

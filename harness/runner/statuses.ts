@@ -7,7 +7,10 @@
  */
 import type { NodeState } from '../../nemesis/host.ts';
 import type { NodeId, ProgramStatus } from '../../systems/contract.ts';
-import type { Recorder } from '../../history/recorder.ts';
+import type { Entry, Recorder } from '../../history/recorder.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
+import type { Plan } from '../plan/index.ts';
+import { statusesOf } from '../programs/chosen-invariants.ts';
 import type { Host } from '../hosts/host.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 
@@ -27,25 +30,38 @@ export interface PolledNode extends NodeOnHost {
   readonly status: ProgramStatus | undefined;
 }
 
-interface Scene {
+interface StatusContext {
   readonly host: Pick<Host, 'nodes' | 'status' | 'state'>;
   readonly history: Recorder;
 }
 
 /** Polls all nodes concurrently and records their statuses in node order, not response order. */
 export async function recordStatuses(
-  { host, history }: Scene,
+  { host, history }: StatusContext,
   onLook: (look: PolledNode) => void = () => {},
 ): Promise<void> {
-  const looks = await Promise.all(host.nodes.map((node) => lookAt(host, node, onLook)));
-  for (const { node, status } of looks) {
-    const value = { state: host.state(node), ...status };
-    history.record({ process: 'host', type: 'info', f: 'node.status', node, value });
-  }
+  const looks = await Promise.all(host.nodes.map((node) => pollNode(host, node, onLook)));
+  for (const { node, status } of looks) history.record(statusEntry(node, host.state(node), status));
 }
 
-async function lookAt(
-  host: Scene['host'],
+export function statusEntry(node: NodeId, state: NodeState, status: ProgramStatus | undefined): Entry {
+  return { process: 'host', type: 'info', f: 'node.status', node, value: { state, ...status } };
+}
+
+export function recordsStatuses({ checks, traceStatus }: Plan): boolean {
+  return checks.includes('invariants') || traceStatus === true;
+}
+
+/** Returns whether invariants depend on frequent requests. They do not if the nodes print every change. */
+export function needsFrequentPolls({ checks, system }: Plan): boolean {
+  const statuses = statusesOf(system.described ?? system.extension);
+  const isPrinted =
+    statuses.length > 0 && statuses.every((status) => ownProperty(status, 'log') !== undefined);
+  return checks.includes('invariants') && !isPrinted;
+}
+
+async function pollNode(
+  host: StatusContext['host'],
   node: NodeId,
   onLook: (look: PolledNode) => void,
 ): Promise<PolledNode> {
@@ -69,7 +85,7 @@ export interface PollOptions {
 
 /** Polls all nodes in non-overlapping rounds until `signal` aborts. */
 export async function pollStatuses(
-  scene: Scene & { timeline: Timeline },
+  scene: StatusContext & { timeline: Timeline },
   { record, every = POLL_INTERVAL_MS, onLook }: PollOptions,
   signal: AbortSignal,
 ): Promise<void> {
@@ -78,6 +94,6 @@ export async function pollStatuses(
     await timeline.sleepUntil(timeline.now() + every, signal);
     if (signal.aborted) return;
     if (record) await recordStatuses(scene, onLook);
-    else await Promise.all(host.nodes.map((node) => lookAt(host, node, onLook ?? (() => {}))));
+    else await Promise.all(host.nodes.map((node) => pollNode(host, node, onLook ?? (() => {}))));
   }
 }

@@ -2,7 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
+import type { CommandOptions } from '../hosts/lockstep/command.ts';
 import { keepTracers, OUTPUT_FILE, runInLockstep, type TracerSummary } from '../hosts/lockstep/index.ts';
+import type { Replaying } from '../runner/executor.ts';
+import { surroundCommand, type CommandSurroundings } from '../runner/surroundings.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { describeFailure } from '../words/failure-cause.ts';
 import type { RunSettings } from './engine.ts';
@@ -10,6 +13,9 @@ import { HoldNotes } from './hold-notes.ts';
 import { holdOptionsOf } from './hold-settings.ts';
 import { followOutput, lastLines } from './output-file.ts';
 import { soundRun, type HoldsDropped } from './sound-run.ts';
+
+/** Only `replay --nearby` gives a seed branches. */
+export type SeedSettings = RunSettings & Pick<CommandOptions, 'branches'>;
 
 export interface TracedRun extends TracerSummary {
   /** Holds the output and the tracer's files. */
@@ -19,36 +25,63 @@ export interface TracedRun extends TracerSummary {
   readonly dropped?: HoldsDropped | undefined;
 }
 
-export interface TracedOptions {
+export interface TracedOptions extends Replaying {
   /** The folder in which each run gets a temporary one. */
   readonly parent: string;
   /** The working directory. Defaults to that of the harness. */
   readonly cwd?: string;
   /** Called with a command's output as it appears. The holds of such a run get their functions and lines. */
   readonly onOutput?: ((text: string) => void) | undefined;
+  /** Whether `run` takes dumps. */
+  readonly dumps?: boolean;
 }
 
 /** The run's folder is removed after this returns, unless it moves the folder. */
-type Use<T> = (run: TracedRun) => T | Promise<T>;
+type RunCallback<T> = (run: TracedRun) => T | Promise<T>;
+
+type RunOnce = (holds: HoldOptions | undefined, isShown: boolean, dumps?: boolean) => Promise<TracedRun>;
+
+/** What one run does differently from the others of its seed. */
+type Variation = Pick<CommandOptions, 'branches' | 'coverage' | 'timeout'>;
 
 export interface TracedRuns {
   /** What the user should know about the holds of the seeds so far. */
   readonly notes: HoldNotes;
+  readonly surroundings: CommandSurroundings;
   /** Runs a seed. Rejects if `signal` aborts. */
-  run<T>(argv: readonly string[], seed: number, signal: AbortSignal | undefined, use: Use<T>): Promise<T>;
+  run<T>(
+    argv: readonly string[],
+    seed: number,
+    signal: AbortSignal | undefined,
+    use: RunCallback<T>,
+  ): Promise<T>;
   /** Runs a seed once with other holds, and without showing its output. */
   runWith<T>(
     argv: readonly string[],
     seed: number,
     holds: HoldOptions | undefined,
     signal: AbortSignal | undefined,
-    use: Use<T>,
+    use: RunCallback<T>,
+    variation?: Variation,
   ): Promise<T>;
   close(): Promise<void>;
 }
 
-export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: TracedOptions): TracedRuns {
-  const options = { timeout: settings.timeout, spinLimit: settings.limit / 1000, ...(cwd && { cwd }) };
+export function tracedRuns(
+  settings: SeedSettings,
+  { parent, cwd, onOutput, dumps, ...replaying }: TracedOptions,
+): TracedRuns {
+  makeFolder(parent);
+  const surroundings = surroundCommand(cwd ?? process.cwd(), parent, replaying);
+  const { env, alias } = surroundings;
+  const options = {
+    timeout: settings.timeout,
+    spinLimit: settings.limit / 1000,
+    branches: settings.branches,
+    env,
+    alias,
+    ...(cwd && { cwd }),
+  };
   const configured = holdOptionsOf(settings);
   const notes = new HoldNotes(configured);
 
@@ -57,11 +90,12 @@ export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: Tra
     argv: readonly string[],
     seed: number,
     signal: AbortSignal | undefined,
-    work: (once: (holds: HoldOptions | undefined, isShown: boolean) => Promise<TracedRun>) => Promise<T>,
+    work: (once: RunOnce) => Promise<T>,
+    variation?: Variation,
   ): Promise<T> {
     const folders: string[] = [];
     try {
-      return await work(async (holds, isShown) => {
+      return await work(async (holds, isShown, dumps) => {
         makeFolder(parent);
         const folder = mkdtempSync(join(parent, '.running-'));
         folders.push(folder);
@@ -69,10 +103,12 @@ export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: Tra
         const stopFollowing = isShown ? onOutput && followOutput(outputFile, onOutput) : undefined;
         const summary = await runInLockstep(argv, {
           ...options,
+          ...variation,
           seed,
           cpus: settings.cpus,
           holds,
           folder,
+          tools: { dumps },
           ...(signal && { signal }),
         }).finally(stopFollowing);
         signal?.throwIfAborted();
@@ -87,12 +123,13 @@ export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: Tra
 
   return {
     notes,
+    surroundings,
     run: (argv, seed, signal, use) =>
       withRuns(argv, seed, signal, async (once) => {
         const first = configured && { ...configured, locates: onOutput !== undefined };
         let shown: Promise<TracedRun> | undefined;
         const { run, dropped } = await soundRun(first, (holds) =>
-          shown ? once(holds, false) : (shown = once(holds, true)),
+          shown ? once(holds, false, dumps) : (shown = once(holds, true, dumps)),
         );
         notes.add(run.holds, dropped);
         if (run !== (await shown) && onOutput !== undefined) {
@@ -101,9 +138,13 @@ export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: Tra
         }
         return use({ ...run, dropped });
       }),
-    runWith: (argv, seed, holds, signal, use) =>
-      withRuns(argv, seed, signal, async (once) =>
-        use(await once(holds && { ...holds, only: configured?.only }, false)),
+    runWith: (argv, seed, holds, signal, use, variation) =>
+      withRuns(
+        argv,
+        seed,
+        signal,
+        async (once) => use(await once(holds && { ...holds, only: configured?.only }, false)),
+        variation,
       ),
     close: keepTracers(),
   };

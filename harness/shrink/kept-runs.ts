@@ -4,12 +4,12 @@
  */
 import { rmSync } from 'node:fs';
 import type { TrialOptions } from '../trial/trial.ts';
-import type { Failing } from './failing.ts';
+import type { FailingRun } from './failing.ts';
 
 export class KeptRuns {
   readonly #keep: TrialOptions['keep'];
   readonly #folders = new Set<string>();
-  #held: Failing | undefined;
+  #keptRun: FailingRun | undefined;
 
   constructor(keep: TrialOptions['keep']) {
     this.#keep = keep;
@@ -17,17 +17,17 @@ export class KeptRuns {
 
   /** Removes the folders of earlier attempts, and returns the options for the next run. */
   next(): Pick<TrialOptions, 'keep'> {
-    this.removeAllBut(this.#held);
+    this.removeAllBut(this.#keptRun);
     return this.#keep
       ? { keep: { ...this.#keep, onFolder: (folder) => void this.#folders.add(folder) } }
       : {};
   }
 
-  hold(failing: Failing): void {
-    this.#held = failing;
+  hold(failing: FailingRun): void {
+    this.#keptRun = failing;
   }
 
-  removeAllBut(failing: Failing | undefined): void {
+  removeAllBut(failing: FailingRun | undefined): void {
     for (const folder of this.#folders) {
       if (folder === failing?.run.recording?.folder) continue;
       rmSync(folder, { recursive: true, force: true, maxRetries: 3 });

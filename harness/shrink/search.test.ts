@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../plan/index.ts';
-import type { Simulated } from '../runner/run-in-memory.ts';
+import type { SimulationResult } from '../runner/run-in-memory.ts';
 import type { TrialRun } from '../trial/trial.ts';
 import { sizeOf } from './failing.ts';
 import { fewerFaults } from './passes/faults.ts';
-import { fewerOperations, noGaps } from './passes/operations.ts';
-import { search, type Found, type Progress, type SearchOptions } from './search.ts';
-import { cut, failing, operation, pause, planOf, runOf } from './testing/oracle.ts';
+import { fewerOperations, removeUnusedIds } from './passes/operations.ts';
+import { search, type SearchResult, type Progress, type SearchOptions } from './search.ts';
+import { partitionBetween, failingRun, operation, pause, planOf, runOf } from './testing/oracle.ts';
 import { findingNamed } from './violation.ts';
 
 const isNotLinearizable = (run: TrialRun): boolean =>
@@ -15,7 +15,7 @@ const isNotLinearizable = (run: TrialRun): boolean =>
 /** The starting plan: twenty operations by ten clients on ten keys, and three faults. */
 const start = planOf({
   operations: Array.from({ length: 20 }, (_, i) => operation(i * 100, i % 10, `k${(i % 10) + 1}`)),
-  schedule: [pause(100, 500, 'n1'), cut(1000, 2000, 'n1-n2', 'n1-n3'), pause(3000, 4000, 'n2')],
+  schedule: [pause(100, 500, 'n1'), partitionBetween(1000, 2000, 'n1-n2', 'n1-n3'), pause(3000, 4000, 'n2')],
 });
 
 const has = (plan: Plan, value: string): boolean =>
@@ -24,13 +24,13 @@ const hasCut = (plan: Plan): boolean =>
   (plan.schedule ?? []).some(({ effect }) => effect.fault === 'partition');
 
 interface Options extends Partial<Omit<SearchOptions, 'run'>> {
-  judge(plan: Plan): Simulated;
+  judge(plan: Plan): SimulationResult;
 }
 
-async function shrunk(from: Plan, { judge, ...options }: Options): Promise<Found & { runs: number }> {
+async function shrunk(from: Plan, { judge, ...options }: Options): Promise<SearchResult & { runs: number }> {
   let runs = 0;
-  const found = await search(failing(from), isNotLinearizable, {
-    passes: [fewerFaults, fewerOperations, noGaps],
+  const found = await search(failingRun(from), isNotLinearizable, {
+    passes: [fewerFaults, fewerOperations, removeUnusedIds],
     goOn: () => true,
     signal: new AbortController().signal,
     onProgress: () => undefined,
@@ -43,20 +43,20 @@ async function shrunk(from: Plan, { judge, ...options }: Options): Promise<Found
   return { ...found, runs };
 }
 
-const verdict = (plan: Plan, fails: boolean): Simulated => runOf(plan, fails ? 'invalid' : 'valid');
+const verdict = (plan: Plan, fails: boolean): SimulationResult => runOf(plan, fails ? 'invalid' : 'valid');
 const needsThree = (plan: Plan): boolean => has(plan, 'v300') && has(plan, 'v1700') && hasCut(plan);
 
-test('two operations and a fault that are needed are all that is left', async () => {
+test('shrinking leaves only the two operations and the fault that the failure needs', async () => {
   const found = await shrunk(start, { judge: (plan) => verdict(plan, needsThree(plan)) });
   const { plan } = found.smallest;
   expect(plan.workload.operations).toEqual([operation(300, 0, 'k1'), operation(1700, 1, 'k2')]);
-  expect(plan.schedule).toEqual([cut(1000, 2000, 'n1-n2', 'n1-n3')]);
+  expect(plan.schedule).toEqual([partitionBetween(1000, 2000, 'n1-n2', 'n1-n3')]);
   expect(plan.workload).toMatchObject({ clients: 2, keys: 2 });
   expect(found.minimal).toBe(true);
   expect(found.tried).toBe(found.runs);
 });
 
-test('the steps lead from the first to the last, and say what each took', async () => {
+test('the recorded steps lead from the original plan to the smallest, each with its cost', async () => {
   const { steps, smallest, tried } = await shrunk(start, {
     judge: (plan) => verdict(plan, needsThree(plan)),
   });
@@ -65,16 +65,16 @@ test('the steps lead from the first to the last, and say what each took', async 
     'fewer operations',
     'unused clients and keys',
   ]);
-  expect(steps[0]!.from).toEqual(sizeOf(failing(start)));
+  expect(steps[0]!.from).toEqual(sizeOf(failingRun(start)));
   expect(steps.at(-1)!.to).toEqual(sizeOf(smallest));
   for (const [i, step] of steps.slice(1).entries()) expect(step.from).toEqual(steps[i]!.to);
   for (const step of steps) expect(step.failed).toBeGreaterThan(0);
   expect(steps.reduce((sum, step) => sum + step.tried, 0)).toBeLessThanOrEqual(tried);
 });
 
-test('repeats the passes until none makes progress', async () => {
+test('the search repeats the passes until none makes progress', async () => {
   // The partition is needed only while the write of v0 remains, and that write only while the pause of n2 remains.
-  const judge = (plan: Plan): Simulated =>
+  const judge = (plan: Plan): SimulationResult =>
     verdict(
       plan,
       has(plan, 'v500') &&
@@ -86,7 +86,7 @@ test('repeats the passes until none makes progress', async () => {
   expect(smallest.plan.workload.operations).toHaveLength(1);
 });
 
-describe('another draw', () => {
+describe('retrying with another network seed', () => {
   /** Returns a fake run that fails only with a `lucky` network seed, or if nothing has been removed yet. */
   const flaky = (lucky: (draw: number) => boolean) => (plan: Plan) =>
     verdict(
@@ -96,24 +96,24 @@ describe('another draw', () => {
           lucky(plan.seeds.network ?? 0)),
     );
 
-  test('finds what a candidate lost by its draw, and is kept in the plan', async () => {
+  test('a candidate that fails only with another network seed is kept with that seed', async () => {
     const { smallest } = await shrunk(start, { judge: flaky((draw) => draw === 7) });
     expect(smallest.plan.workload.operations).toHaveLength(2);
     expect(smallest.plan.seeds.network).toBe(7);
   });
 
-  test('is not looked for where the first will do', async () => {
+  test('no other network seed is tried if the first one fails', async () => {
     const { smallest } = await shrunk(start, { judge: flaky((draw) => draw === 0) });
     expect(smallest.plan.seeds).toEqual({});
   });
 
-  test('that does not help leaves everything as it was', async () => {
+  test('the plan keeps its seeds if no other network seed helps', async () => {
     const { smallest, minimal, steps } = await shrunk(start, { judge: flaky(() => false) });
     expect(smallest.plan).toEqual(start);
     expect([minimal, steps]).toEqual([true, []]);
   });
 
-  test('no candidate is run twice under the same draws', async () => {
+  test('no candidate is run twice with the same seeds', async () => {
     const seen = new Set<string>();
     await shrunk(start, {
       judge: (plan) => {
@@ -128,7 +128,7 @@ describe('another draw', () => {
   });
 });
 
-test('a different kind of violation does not count, and neither does unknown', async () => {
+test('a candidate with a different violation or an unknown verdict is not accepted', async () => {
   const { smallest } = await shrunk(start, {
     judge: (plan) => {
       if (needsThree(plan)) return runOf(plan, 'invalid');
@@ -141,7 +141,7 @@ test('a different kind of violation does not count, and neither does unknown', a
   expect(smallest.plan.workload.operations).toHaveLength(2);
 });
 
-test('when the time is over the smallest so far is kept, and it is not called minimal', async () => {
+test('when the time limit is reached, the smallest plan so far is kept and is not called minimal', async () => {
   let left = 6;
   const { smallest, minimal, runs } = await shrunk(start, {
     judge: (plan) => verdict(plan, needsThree(plan)),
@@ -167,7 +167,7 @@ test('Ctrl-C during a run keeps the smallest plan so far, whatever the result of
   expect(needsThree(smallest.plan)).toBe(true);
 });
 
-test('the same start gives the same result; progress counts up and never grows', async () => {
+test('the same input gives the same result, and the reported size never grows', async () => {
   const once = async (): Promise<[Plan, Progress[]]> => {
     const progress: Progress[] = [];
     const { smallest } = await shrunk(start, {

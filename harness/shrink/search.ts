@@ -13,11 +13,11 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
 import { userErrorText } from '../user-error.ts';
-import { sizeOf, type Failing, type Pass, type Size } from './failing.ts';
+import { sizeOf, type FailingRun, type Pass, type Size } from './failing.ts';
 import { crashesOf } from './violation.ts';
 
 /** Number of extra network seeds per candidate in each stage. */
-const REDRAWS = [0, 2, 8, 24];
+const EXTRA_SEEDS = [0, 2, 8, 24];
 
 /** A pass that made progress. */
 export interface Step {
@@ -42,20 +42,20 @@ export interface SearchOptions {
   /** Number of retries per candidate in each stage. Defaults to the stages of a simulation. */
   readonly stages?: readonly number[];
   /** Called for each candidate that fails. */
-  readonly onFailing?: (failing: Failing) => void;
+  readonly onFailing?: (failing: FailingRun) => void;
   /** Whether there is time for another attempt. */
   readonly goOn: () => boolean;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: Progress) => void;
 }
 
-export interface Found {
-  readonly smallest: Failing;
+export interface SearchResult {
+  readonly smallest: FailingRun;
   /**
    * The smallest failing plan whose operations are still generated at random rather than listed. Defaults to the
    * starting plan.
    */
-  readonly drawn: Failing;
+  readonly drawn: FailingRun;
   readonly steps: readonly Step[];
   readonly tried: number;
   /** True if no pass could remove more, false if the search was stopped early. */
@@ -63,11 +63,11 @@ export interface Found {
 }
 
 export async function search(
-  start: Failing,
+  start: FailingRun,
   shows: (run: TrialRun) => boolean,
   options: SearchOptions,
-): Promise<Found> {
-  const { passes, stages = REDRAWS, signal, goOn, onProgress } = options;
+): Promise<SearchResult> {
+  const { passes, stages = EXTRA_SEEDS, signal, goOn, onProgress } = options;
   /** Number of network seeds with which each candidate did not fail, by digest. */
   const missed = new Map<string, number>();
   /** The crashes of the original run. A candidate with any other crash fails for a different reason. */
@@ -80,7 +80,7 @@ export async function search(
   let running = '';
   const isOver = (): boolean => signal.aborted || !goOn();
 
-  const attempt = async (candidate: Plan, redraws: number): Promise<Failing | undefined> => {
+  const attempt = async (candidate: Plan, redraws: number): Promise<FailingRun | undefined> => {
     const key = digest(candidate);
     for (let draw = missed.get(key) ?? 0; draw <= redraws && !isOver(); draw++) {
       const plan = draw === 0 ? candidate : redrawn(candidate, draw);

@@ -1,20 +1,20 @@
 /** Shrinks a failing plan to the smallest plan that fails in the same way. */
 import { executionOf } from '../hosts/execution.ts';
-import { revalidated } from '../explore/revalidate.ts';
+import { revalidate } from '../explore/revalidate.ts';
 import { systemEntryOf } from '../explore/space.ts';
 import { isExpected } from '../findings/expectation.ts';
 import { signatureOf, type Finding } from '../findings/finding.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { MAX_CHARS, stringifyPlan, type Catalogue, type Plan } from '../plan/index.ts';
 import { trialOf, type Trial, type TrialOptions, type TrialRun } from '../trial/index.ts';
-import type { Failing } from './failing.ts';
+import type { FailingRun } from './failing.ts';
 import { KeptRuns } from './kept-runs.ts';
 import { passesFor } from './passes/index.ts';
-import { search, type Found, type Progress } from './search.ts';
+import { search, type SearchResult, type Progress } from './search.ts';
 import { findingLike, findingNamed } from './violation.ts';
 
 /** Limits for shrinking each kind of violation that an exploration finds. */
-export const FOUND = { budget: { thread: 60_000, processes: 120_000 }, confirmations: 3 } as const;
+export const FINDING_LIMITS = { budget: { thread: 60_000, processes: 120_000 }, confirmations: 3 } as const;
 
 export interface ShrinkOptions {
   readonly catalogue: Catalogue;
@@ -31,8 +31,8 @@ export interface ShrinkOptions {
   readonly trial?: Trial;
 }
 
-export interface Shrunk extends Found {
-  readonly start: Failing;
+export interface ShrinkResult extends SearchResult {
+  readonly start: FailingRun;
   /** The finding of the smallest plan. */
   readonly violation: Finding;
   /** The signature of the finding that was to be shrunk. It differs from that of `violation` if the finding changed. */
@@ -42,14 +42,14 @@ export interface Shrunk extends Found {
 }
 
 /** Number of real-time runs in which the original plan may show its violation. */
-const FIRST_RUNS = 5;
+const INITIAL_RUNS = 5;
 
 /**
  * Preserves the first finding that the plan's `expect` lists, or else the first one that the plan shows. Returns undefined
  * if the plan shows no finding, or its first run is aborted. The shrunk plan is an ordinary
  * standalone plan that normally lists its operations and faults, and expects `invalid`.
  */
-export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shrunk | undefined> {
+export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<ShrinkResult | undefined> {
   const { catalogue, budget, onProgress = () => undefined, trial = trialOf(plan) } = options;
   const signal = options.signal ?? new AbortController().signal;
   const begin = performance.now();
@@ -57,12 +57,12 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
   const system = systemEntryOf(plan, catalogue);
   const kept = new KeptRuns(options.keep);
   const run = (candidate: Plan): Promise<TrialRun> => trial.run(candidate, { signal, ...kept.next() });
-  let result: Failing | undefined;
+  let result: FailingRun | undefined;
   try {
-    const failing = toBeShrunk(plan, executionOf(plan).ordersMessages);
+    const failing = prepareForShrinking(plan, executionOf(plan).ordersMessages);
     const [named] = plan.expectedFindings ?? [];
     const tries = {
-      times: trial.isDeterministic ? 1 : FIRST_RUNS,
+      times: trial.isDeterministic ? 1 : INITIAL_RUNS,
       signal,
       isStrict: options.isStrict === true,
     };
@@ -111,21 +111,22 @@ async function firstFailure(
     signal,
     isStrict,
   }: { readonly times: number; readonly signal: AbortSignal; readonly isStrict: boolean },
-): Promise<(Failing & { readonly finding: Finding }) | undefined> {
+): Promise<(FailingRun & { readonly finding: Finding }) | undefined> {
   let plan = given;
-  let other: (Failing & { readonly finding: Finding }) | undefined;
+  let other: (FailingRun & { readonly finding: Finding }) | undefined;
   for (let left = times; left > 0; left--) {
     const result = await run(plan);
     if (signal.aborted) return undefined;
     const findings = findingsOf(result);
     const finding = named === undefined ? findings[0] : findingNamed(result, named);
-    if (finding !== undefined) return { plan: expecting(plan, finding, findings), run: result, finding };
+    if (finding !== undefined)
+      return { plan: withExpectedFinding(plan, finding, findings), run: result, finding };
     if (findings[0] === undefined) continue;
     const [checker = '', kind = ''] = named!.split(/: (.*)/s);
     const alike = findingLike(result, { checker, kind });
     if (alike !== undefined || (other === undefined && !isStrict))
       other = {
-        plan: expecting(plan, alike ?? findings[0], findings),
+        plan: withExpectedFinding(plan, alike ?? findings[0], findings),
         run: result,
         finding: alike ?? findings[0],
       };
@@ -136,7 +137,7 @@ async function firstFailure(
 }
 
 /** A bare `expect: invalid` is not met by a crash, so the plan of a crash lists its findings. */
-function expecting(plan: Plan, finding: Finding, all: readonly Finding[]): Plan {
+function withExpectedFinding(plan: Plan, finding: Finding, all: readonly Finding[]): Plan {
   return isExpected(finding, plan)
     ? plan
     : { ...plan, expectedFindings: [...new Set([finding, ...all].map(signatureOf))] };
@@ -147,19 +148,19 @@ function expecting(plan: Plan, finding: Finding, all: readonly Finding[]): Plan 
  * such as the nodes that each kind needs.
  */
 function isRunnable(plan: Plan, catalogue: Catalogue): boolean {
-  return revalidated(plan, catalogue).plan?.system.nodes === plan.system.nodes;
+  return revalidate(plan, catalogue).plan?.system.nodes === plan.system.nodes;
 }
 
 /** Maximum time in ms for Maelstrom nodes in lockstep to converge at the end of a run. */
-const SETTLE = 1000;
+const SETTLE_MS = 1000;
 
 /** Maximum length of a plan name before the suffix `-shrunk` is added, since folder names have a length limit. */
-const LONGEST_NAME = 93;
+const MAX_NAME_LENGTH = 93;
 
-function toBeShrunk(plan: Plan, settlesSoon: boolean): Plan {
-  const name = /-shrunk$/.test(plan.name) ? plan.name : `${plan.name.slice(0, LONGEST_NAME)}-shrunk`;
+function prepareForShrinking(plan: Plan, settlesSoon: boolean): Plan {
+  const name = /-shrunk$/.test(plan.name) ? plan.name : `${plan.name.slice(0, MAX_NAME_LENGTH)}-shrunk`;
   // Drop `explore`: a plan found by exploration already has concrete values.
   const { explore: _, expectedFindings: __, ...fixed } = plan;
   const smaller: Plan = { ...fixed, name, expect: 'invalid', onViolation: 'stop', require: { okOps: 1 } };
-  return settlesSoon ? { ...smaller, settle: Math.min(plan.settle ?? SETTLE, SETTLE) } : smaller;
+  return settlesSoon ? { ...smaller, settle: Math.min(plan.settle ?? SETTLE_MS, SETTLE_MS) } : smaller;
 }

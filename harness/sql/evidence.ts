@@ -7,10 +7,10 @@ import { readOps } from '../../history/reader.ts';
 import { isReadStep } from '../../systems/programs/kit/outcome.ts';
 import { readStatements, statementsBeside } from '../store/statements.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import type { Evidence, Recorded } from './reproducer.ts';
+import type { Evidence, RecordedTransaction } from './reproducer.ts';
 
 /** Maximum number of transactions to collect in addition to those of the proof. The latest are kept. */
-const MAX_OTHERS = 150;
+const MAX_OTHER_TRANSACTIONS = 150;
 
 /** Returns undefined unless the run has recorded statements and violates its isolation level. */
 export async function evidenceOf(
@@ -30,8 +30,9 @@ export async function evidenceOf(
     if (op.f.startsWith('do.')) actions.push(op);
     else if (op.type === 'invoke' && op.f === 'txn' && op.index <= until) invocations.set(op.index, op);
   });
-  const stepsAt = (index: number) => (invocations.get(index)?.value ?? []) as unknown as Recorded['steps'];
-  const keyOf = ([, key]: Recorded['steps'][number]): string => String(isList(key) ? key[0] : key);
+  const stepsAt = (index: number) =>
+    (invocations.get(index)?.value ?? []) as unknown as RecordedTransaction['steps'];
+  const keyOf = ([, key]: RecordedTransaction['steps'][number]): string => String(isList(key) ? key[0] : key);
   const members = proof.transactions.map(({ begin }) => begin);
   const keys = new Set(members.flatMap((index) => stepsAt(index).map(keyOf)));
   const writers = [...invocations.keys()].filter(
@@ -39,7 +40,7 @@ export async function evidenceOf(
       !members.includes(index) &&
       stepsAt(index).some((step) => !isReadStep(step[0]) && keys.has(keyOf(step))),
   );
-  const wanted = [...members, ...writers.slice(-MAX_OTHERS)];
+  const wanted = [...members, ...writers.slice(-MAX_OTHER_TRANSACTIONS)];
   const isWanted = new Set(wanted);
   const records = await readStatements(file, (index) => isWanted.has(index));
   const transactions = wanted.flatMap((index) =>
@@ -58,9 +59,9 @@ export async function evidenceOf(
 }
 
 /** Returns the SQL actions that overlap the interval, given in ms. An action's answer lists its statements. */
-function maintenanceIn(ops: readonly Op[], from: number, to: number): readonly Recorded[] {
+function maintenanceIn(ops: readonly Op[], from: number, to: number): readonly RecordedTransaction[] {
   const started = new Map<Op['process'], { sent: number; answered: number }>();
-  return ops.flatMap(({ process, f, type, time, value }): Recorded[] => {
+  return ops.flatMap(({ process, f, type, time, value }): RecordedTransaction[] => {
     const ms = time / 1e6;
     if (f === 'do.start')
       started.set(process, {

@@ -4,9 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readHistory } from '../../history/reader.ts';
 import { parseSchedule, type RecordedFault } from '../../nemesis/index.ts';
+import { readCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import { readHolds } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
+import { unwindIfNew } from '../runner/dumps.ts';
 import { runPlan } from '../runner/run.ts';
+import type { Replaying, RunOptions } from '../runner/executor.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { marksIn } from './marks.ts';
 import type { Trial, TrialOptions, TrialRun } from './trial.ts';
@@ -15,17 +18,21 @@ export function recordedTrial(isDeterministic: boolean): Trial {
   return {
     isDeterministic,
     cost: 'processes',
-    run: (plan, { signal = new AbortController().signal, keep } = {}) =>
-      keep === undefined ? runInScratch(plan, signal) : record(plan, signal, keep),
+    run: (plan, { signal = new AbortController().signal, keep, coverage, replaying } = {}) =>
+      keep === undefined
+        ? runInScratch(plan, { signal, coverage, ...replaying })
+        : record(plan, { signal, coverage, ...replaying }, keep),
   };
 }
 
-async function runInScratch(plan: Plan, signal: AbortSignal): Promise<TrialRun> {
+type Options = Pick<RunOptions, 'signal' | 'coverage' | keyof Replaying>;
+
+async function runInScratch(plan: Plan, options: Options): Promise<TrialRun> {
   const out = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
   try {
     // A program that runs as another user needs permission to reach its data folder.
     chmodSync(out, 0o711);
-    const { recording: _, ...run } = await record(plan, signal, { out, reproduce: () => [] });
+    const { recording: _, ...run } = await record(plan, options, { out, reproduce: () => [] });
     return run;
   } finally {
     rmSync(out, { recursive: true, force: true });
@@ -34,19 +41,21 @@ async function runInScratch(plan: Plan, signal: AbortSignal): Promise<TrialRun> 
 
 async function record(
   plan: Plan,
-  signal: AbortSignal,
+  options: Options,
   { out, reproduce, onFolder }: NonNullable<TrialOptions['keep']>,
 ): Promise<TrialRun> {
   const recording = await runPlan(plan, {
     out,
     reproduce,
-    signal,
+    ...options,
     isLatest: false,
+    unwinds: false,
     onEvent: (event) => {
       if (event.kind === 'started') onFolder?.(event.folder);
     },
   });
   const folder = new RunFolder(recording.folder);
+  await unwindIfNew(recording);
   const history = [...readHistory(folder.history)];
   const { verdict, ops, checks } = recording.verdict;
   return {
@@ -56,6 +65,7 @@ async function record(
     history,
     schedule: scheduleIn(folder),
     held: readHolds(folder.path)?.held,
+    code: options.coverage && readCoverage(folder.path),
     marks: await marksIn(folder, plan, checks),
     virtual: (history.at(-1)?.time ?? 0) / 1e6,
     events: 0,

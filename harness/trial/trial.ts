@@ -1,10 +1,11 @@
-/** One way to run a plan and get its result. `explore`, `shrink` and the queue run plans only through this interface. */
+/** Runs a plan on any host and returns its result. Searches use this interface; code that needs a lasting run folder calls `runPlan`. */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { Op } from '../../history/op.ts';
+import type { CoverageOptions, RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import type { HeldThread } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunOutcome } from '../runner/run.ts';
-import type { RunOptions } from '../runner/running.ts';
+import type { Replaying, RunOptions } from '../runner/executor.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 export interface Trial {
@@ -21,6 +22,9 @@ export interface TrialOptions {
   readonly signal?: AbortSignal;
   /** Skips the work that does not affect the verdict, if that work is a noticeable part of the run. */
   readonly isQuick?: boolean;
+  /** Records the code that programs execute, if the host can. */
+  readonly coverage?: CoverageOptions | undefined;
+  readonly replaying?: Replaying;
   /** Keeps the run folder, if the trial writes one. The caller removes the folder. */
   readonly keep?: Pick<RunOptions, 'out' | 'reproduce'> & {
     /** Called with the folder before the run starts. */
@@ -34,8 +38,12 @@ export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>
   readonly schedule: readonly RecordedFault[];
   /** The threads that were held, if the plan has `holds`. */
   readonly held?: readonly HeldThread[] | undefined;
+  /** The code that ran, if `TrialOptions.coverage` asked for it. */
+  readonly code?: RunCoverage | undefined;
   /** How often each mark was reached, by any node. */
   readonly marks: { readonly [mark: string]: number };
+  /** When each mark was first reached, in ms, if the host records that. */
+  readonly markTimes?: { readonly [mark: string]: number };
   /** Duration of the run on the host's clock, in ms. */
   readonly virtual: number;
   /** Number of simulation events. */

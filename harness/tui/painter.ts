@@ -13,32 +13,32 @@ export interface Output {
   write(text: string): unknown;
 }
 
-const ENTER = '\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[2J';
-const LEAVE = '\x1b[?7h\x1b[?25h\x1b[?1049l';
-const BEGIN = '\x1b[?2026h';
-const END = '\x1b[?2026l';
+const ENTER_FULL_SCREEN = '\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[2J';
+const LEAVE_FULL_SCREEN = '\x1b[?7h\x1b[?25h\x1b[?1049l';
+const BEGIN_FRAME = '\x1b[?2026h';
+const END_FRAME = '\x1b[?2026l';
 
 export class Painter {
-  readonly #out: Output;
-  #shown: readonly string[] = [];
+  readonly #output: Output;
+  #shownLines: readonly string[] = [];
   #isOn = false;
   readonly #onExit = (): void => this.leave();
 
   constructor(out: Output) {
-    this.#out = out;
+    this.#output = out;
   }
 
   enter(): void {
     if (this.#isOn) return;
     this.#isOn = true;
     process.on('exit', this.#onExit);
-    this.#out.write(ENTER);
+    this.#output.write(ENTER_FULL_SCREEN);
   }
 
   /** Clears the screen so that the next frame is drawn in full, for example after a resize. */
   clear(): void {
-    this.#shown = [];
-    if (this.#isOn) this.#out.write('\x1b[2J');
+    this.#shownLines = [];
+    if (this.#isOn) this.#output.write('\x1b[2J');
   }
 
   /** Draws a frame, which the caller must pad to the terminal's full width and height. */
@@ -46,17 +46,17 @@ export class Painter {
     if (!this.#isOn) return;
     let changes = '';
     for (const [row, text] of lines.entries()) {
-      if (text !== this.#shown[row]) changes += `\x1b[${row + 1};1H${text}`;
+      if (text !== this.#shownLines[row]) changes += `\x1b[${row + 1};1H${text}`;
     }
-    this.#shown = lines;
-    if (changes !== '') this.#out.write(`${BEGIN}${changes}${END}`);
+    this.#shownLines = lines;
+    if (changes !== '') this.#output.write(`${BEGIN_FRAME}${changes}${END_FRAME}`);
   }
 
   leave(): void {
     if (!this.#isOn) return;
     this.#isOn = false;
     process.off('exit', this.#onExit);
-    this.#shown = [];
-    this.#out.write(LEAVE);
+    this.#shownLines = [];
+    this.#output.write(LEAVE_FULL_SCREEN);
   }
 }

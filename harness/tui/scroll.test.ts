@@ -1,28 +1,32 @@
 import { expect, test } from 'vitest';
-import { FOLLOW, scrolled, TOP, topOf, type Scroll } from './scroll.ts';
+import { FOLLOW_END, applyScrollKey, AT_TOP, topOf, type Scroll } from './scroll.ts';
 
 const at = (top: number): Scroll => ({ kind: 'at', top });
 
 test.each<readonly [string, Scroll, number, number, number]>([
-  ['what follows shows the end', FOLLOW, 100, 10, 90],
-  ['of a short list everything', FOLLOW, 3, 10, 0],
-  ['a place', at(20), 100, 10, 20],
-  ['a place beyond the end', at(99), 100, 10, 90],
-])('%s', (_, scroll, length, height, top) => expect(topOf(scroll, length, height)).toBe(top));
+  ['a list that follows its end', FOLLOW_END, 100, 10, 90],
+  ['a short list', FOLLOW_END, 3, 10, 0],
+  ['a fixed position', at(20), 100, 10, 20],
+  ['a position beyond the end', at(99), 100, 10, 90],
+])('the top row of a scrolled list is computed for %s', (_, scroll, length, height, top) =>
+  expect(topOf(scroll, length, height)).toBe(top),
+);
 
 test.each<readonly [string, Scroll, Scroll | undefined]>([
-  ['up', FOLLOW, at(89)],
+  ['up', FOLLOW_END, at(89)],
   ['down', at(20), at(21)],
   ['pageup', at(20), at(11)],
   ['pagedown', at(20), at(29)],
-  ['pagedown', at(85), FOLLOW],
+  ['pagedown', at(85), FOLLOW_END],
   ['pageup', at(5), at(0)],
-  ['home', FOLLOW, TOP],
-  ['end', at(3), FOLLOW],
-  ['down', FOLLOW, FOLLOW],
-  ['x', FOLLOW, undefined],
-])('%s from %o', (key, from, to) => expect(scrolled(from, key, 100, 10)).toEqual(to));
+  ['home', FOLLOW_END, AT_TOP],
+  ['end', at(3), FOLLOW_END],
+  ['down', FOLLOW_END, FOLLOW_END],
+  ['x', FOLLOW_END, undefined],
+])('the key %s scrolls correctly from the position %o', (key, from, to) =>
+  expect(applyScrollKey(from, key, 100, 10)).toEqual(to),
+);
 
-test('a list that is shorter than its room does not move', () => {
-  expect(scrolled(TOP, 'up', 3, 10)).toEqual(TOP);
+test('a list that is shorter than its pane does not scroll', () => {
+  expect(applyScrollKey(AT_TOP, 'up', 3, 10)).toEqual(AT_TOP);
 });

@@ -18,14 +18,14 @@ import { Order } from './order.ts';
 import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
 import { Utf8 } from './text.ts';
 
-const PRINTED = String.raw`(?:\d+|:[\w.-]+)\s+:(?:invoke|ok|fail|info)(?![\w-])`;
+const PRINTED_PREFIX = String.raw`(?:\d+|:[\w.-]+)\s+:(?:invoke|ok|fail|info)(?![\w-])`;
 /** A line of `history.txt`. */
-export const PRINTED_OP = new RegExp(`^${PRINTED}`);
-const LOGGER = /\bjepsen\.(?:util|print)(?:\/[\w!?*-]+)?\s*[-:]?\s+/;
-export const LOGGED_OP = new RegExp(String.raw`\bjepsen\.(?:util|print)\S*\s*[-:]?\s+${PRINTED}`);
+export const PRINTED_OP = new RegExp(`^${PRINTED_PREFIX}`);
+const LOGGER_PREFIX = /\bjepsen\.(?:util|print)(?:\/[\w!?*-]+)?\s*[-:]?\s+/;
+export const LOGGED_OP = new RegExp(String.raw`\bjepsen\.(?:util|print)\S*\s*[-:]?\s+${PRINTED_PREFIX}`);
 const LOOKS_LIKE_OP = /\bjepsen\.(?:util|print)\b.*\s:(?:invoke|ok|fail|info)(?![\w-])/;
 /** Matches values whose ending shows that they are not truncated. */
-const DELIMITED = /(?:nil|[\])}"])\s*$/;
+const COMPLETE_VALUE = /(?:nil|[\])}"])\s*$/;
 /** Starts an ANSI color sequence. */
 const ESCAPE = '\u001b';
 const LOG_TIME = /^\s*(\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d[.,]\d{3,9})/;
@@ -33,9 +33,9 @@ const LOG_TIME = /^\s*(\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d[.,]\d{3,9})/;
 export class JepsenTextParser implements Parser {
   readonly #options: ParserOptions;
   readonly #utf8: Utf8;
-  readonly #maker: OpMaker;
+  readonly #opMaker: OpMaker;
   readonly #order: Order;
-  #rest = '';
+  #partialLine = '';
   #line = 0;
   #ops = 0;
   /** Whether the file is a `history.txt`, in which every line is an op. Determined from the first line. */
@@ -46,28 +46,28 @@ export class JepsenTextParser implements Parser {
   constructor(options: ParserOptions) {
     this.#options = options;
     this.#utf8 = new Utf8(options.file);
-    this.#maker = new OpMaker(options.key);
+    this.#opMaker = new OpMaker(options.key);
     this.#order = new Order(options);
   }
 
   push(chunk: Buffer): void {
-    const text = this.#rest + this.#utf8.decode(chunk, this.#line + 1);
+    const text = this.#partialLine + this.#utf8.decode(chunk, this.#line + 1);
     let from = 0;
     for (let to = text.indexOf('\n'); to >= 0; to = text.indexOf('\n', from)) {
       this.#read(text.slice(from, to));
       from = to + 1;
     }
-    this.#rest = text.slice(from);
-    if (this.#rest.length > MAX_OP_BYTES) {
+    this.#partialLine = text.slice(from);
+    if (this.#partialLine.length > MAX_OP_BYTES) {
       this.#line++;
       throw this.#error(0, `expected a line of at most ${MAX_OP_BYTES} bytes`);
     }
   }
 
   end(): void {
-    const text = this.#rest + this.#utf8.decode(undefined, this.#line + 1);
+    const text = this.#partialLine + this.#utf8.decode(undefined, this.#line + 1);
     if (text.trim() !== '') {
-      const isWhole = DELIMITED.test(text) && (PRINTED_OP.test(text) || LOGGED_OP.test(text));
+      const isWhole = COMPLETE_VALUE.test(text) && (PRINTED_OP.test(text) || LOGGED_OP.test(text));
       if (!isWhole) {
         this.#line++;
         const hint = 'end it with a newline if it is whole, or remove it';
@@ -83,16 +83,16 @@ export class JepsenTextParser implements Parser {
     this.#line++;
     if (line.trim() === '') return;
     const plain = line.includes(ESCAPE) ? stripVTControlCharacters(line) : line;
-    const text = plain.startsWith('{') ? unwrapped(plain) : plain;
+    const text = plain.startsWith('{') ? fromJsonLogLine(plain) : plain;
     this.#isBare ??= PRINTED_OP.test(text);
-    const at = this.#isBare ? this.#bareOp(text) : this.#loggedOp(text);
+    const at = this.#isBare ? this.#opOffset(text) : this.#loggedOp(text);
     if (at === undefined) return;
     try {
       const [process, type, f, value, error] = this.#fields(text, at);
       const isKeyword = typeof value === 'object' && value !== null && '#keyword' in value;
       // In `:info :write :timed-out`, the error takes the place of the value.
       const isReason = error === undefined && isKeyword && /^\S+\s+:(?:info|fail)\s/.test(text.slice(at));
-      const op = this.#maker.make({
+      const op = this.#opMaker.make({
         process,
         type,
         f,
@@ -111,7 +111,7 @@ export class JepsenTextParser implements Parser {
   }
 
   /** Returns the offset of the op in the line, or undefined if the line continues an error message. */
-  #bareOp(text: string): number | undefined {
+  #opOffset(text: string): number | undefined {
     if (PRINTED_OP.test(text)) return 0;
     if (this.#hadError) return undefined;
     throw this.#error(0, 'expected an op: process, type, function, value');
@@ -119,7 +119,7 @@ export class JepsenTextParser implements Parser {
 
   #loggedOp(text: string): number | undefined {
     if (!LOOKS_LIKE_OP.test(text)) return undefined;
-    const logger = LOGGER.exec(text);
+    const logger = LOGGER_PREFIX.exec(text);
     if (LOGGED_OP.test(text) && logger) return logger.index + logger[0].length;
     throw this.#error(0, 'expected an op after the name of the logger: process, type, function, value');
   }
@@ -154,7 +154,7 @@ function errorIn(words: string): Json {
 }
 
 /** Converts a JSON log line to the usual text layout. */
-function unwrapped(line: string): string {
+function fromJsonLogLine(line: string): string {
   try {
     const {
       '@timestamp': time,

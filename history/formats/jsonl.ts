@@ -12,19 +12,19 @@ import { FastLine } from './fast-line.ts';
 import { FieldError } from './field-error.ts';
 import { FormError } from './form-reader.ts';
 import { JsonReader } from './json-reader.ts';
-import { internalized, opOf } from './op-of.ts';
+import { intern, opOf } from './op-of.ts';
 import { opProblem } from './op-problem.ts';
 import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
 import { Records, recordsIn } from './records.ts';
 
 const NEWLINE = 10;
 /** Matches comment lines and Markdown code fences. */
-export const REMARK = /^\s*(?:#\s|\/\/|```)/;
+export const COMMENT_LINE = /^\s*(?:#\s|\/\/|```)/;
 
 export class JsonLinesParser implements Parser {
   readonly #options: ParserOptions;
   /** A line that began in an earlier chunk. */
-  #rest: Buffer[] = [];
+  #partialLine: Buffer[] = [];
   #restBytes = 0;
   #line = 0;
   #index = 0;
@@ -33,14 +33,14 @@ export class JsonLinesParser implements Parser {
   /** Parses third-party records. Undefined for the history of a Faultline run. */
   readonly #records: Records | undefined;
   /** Undefined if keys come from somewhere else than the field `key`. */
-  readonly #fast: FastLine | undefined;
+  readonly #fastParser: FastLine | undefined;
 
   constructor(options: ParserOptions) {
     this.#options = options;
     const { key } = options;
     const hasKeys = key.from === 'member' && key.name === 'key';
     this.#records = options.isOfRun && hasKeys ? undefined : new Records(options);
-    this.#fast = hasKeys || key.from === 'nowhere' ? new FastLine(this.#records?.keyNames) : undefined;
+    this.#fastParser = hasKeys || key.from === 'nowhere' ? new FastLine(this.#records?.keyNames) : undefined;
   }
 
   push(chunk: Buffer): void {
@@ -48,8 +48,8 @@ export class JsonLinesParser implements Parser {
     if (this.#restBytes > 0) {
       const to = chunk.indexOf(NEWLINE);
       if (to >= 0) {
-        const line = Buffer.concat([...this.#rest, chunk.subarray(0, to)]);
-        this.#rest = [];
+        const line = Buffer.concat([...this.#partialLine, chunk.subarray(0, to)]);
+        this.#partialLine = [];
         this.#restBytes = 0;
         this.#read(line, true);
         from = to + 1;
@@ -57,7 +57,7 @@ export class JsonLinesParser implements Parser {
     }
     if (this.#restBytes === 0) from = this.#lines(chunk, from);
     if (from === chunk.length) return;
-    this.#rest.push(Buffer.from(chunk.subarray(from)));
+    this.#partialLine.push(Buffer.from(chunk.subarray(from)));
     this.#restBytes += chunk.length - from;
     if (this.#restBytes > MAX_OP_BYTES) {
       this.#line++;
@@ -66,16 +66,16 @@ export class JsonLinesParser implements Parser {
   }
 
   end(cut: boolean): void {
-    if (this.#restBytes > 0) this.#read(Buffer.concat(this.#rest), false);
+    if (this.#restBytes > 0) this.#read(Buffer.concat(this.#partialLine), false);
     if (cut && !this.#torn) this.#options.onTorn({ line: this.#line + 1, text: '' });
     this.#records?.end();
   }
 
   /** Parses all complete lines starting at `from`. Returns the offset of the remainder. */
   #lines(chunk: Buffer, from: number): number {
-    this.#fast?.open(chunk);
+    this.#fastParser?.open(chunk);
     for (;;) {
-      if (this.#fast !== undefined) from = this.#fastLines(this.#fast, from);
+      if (this.#fastParser !== undefined) from = this.#fastLines(this.#fastParser, from);
       const to = chunk.indexOf(NEWLINE, from);
       if (to < 0) return from;
       this.#read(chunk.subarray(from, to), true);
@@ -109,7 +109,7 @@ export class JsonLinesParser implements Parser {
     this.#line++;
     if (bytes.length > MAX_OP_BYTES) throw this.#tooLong();
     const text = bytes.toString();
-    if (text.trim() === '' || (this.#records !== undefined && REMARK.test(text))) return;
+    if (text.trim() === '' || (this.#records !== undefined && COMMENT_LINE.test(text))) return;
     // An invalid line counts as truncated only if it is the last one and lacks a newline. Otherwise it is an error.
     const refuse = (column: number, expected: string): void => {
       if (complete || this.#torn) throw this.#error(column, expected);
@@ -129,7 +129,7 @@ export class JsonLinesParser implements Parser {
     if (this.#records === undefined) {
       const problem = opProblem(value, this.#index, this.#time);
       if (problem !== undefined) return refuse(1, problem);
-      this.#emit(likeFastOp(value as unknown as Op)); // its shape was just checked
+      this.#emit(withFastOpShape(value as unknown as Op)); // its shape was just checked
       return;
     }
     try {
@@ -150,8 +150,8 @@ export class JsonLinesParser implements Parser {
 }
 
 /** Rebuilds an op as `FastLine` would have built it, so that optimized code sees only one kind of op. */
-function likeFastOp({ index, time, process, type, f, key, value, node, error, ...rest }: Op): Op {
-  const op = opOf(index, time, process, internalized(type), internalized(f), key, value, node, error);
+function withFastOpShape({ index, time, process, type, f, key, value, node, error, ...rest }: Op): Op {
+  const op = opOf(index, time, process, intern(type), intern(f), key, value, node, error);
   return Object.assign(op, rest);
 }
 

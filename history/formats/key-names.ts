@@ -8,15 +8,15 @@ import type { Json } from '../op.ts';
 export class KeyNames {
   /** Whether some string key has a name other than itself. */
   hasRenamedText = false;
-  readonly #ofScalars = new Map<Json, string>();
+  readonly #scalarNames = new Map<Json, string>();
   /** The names of keys that are objects or arrays, by their JSON text. */
-  readonly #ofObjects = new Map<Json, string>();
-  readonly #taken = new Set<string>();
+  readonly #objectNames = new Map<Json, string>();
+  readonly #takenNames = new Set<string>();
 
   /** Equal keys must serialize identically, including the order of object properties. */
   of(key: Json): string {
     const isScalar = typeof key !== 'object';
-    const names = isScalar ? this.#ofScalars : this.#ofObjects;
+    const names = isScalar ? this.#scalarNames : this.#objectNames;
     const exact = isScalar ? key : JSON.stringify(key);
     const known = names.get(exact);
     if (known !== undefined) return known;
@@ -26,14 +26,14 @@ export class KeyNames {
       name = typeof key === 'string' || word === undefined ? formatValue(key) : `:${word}`;
     while (this.#isTaken(name)) name += "'";
     // Most keys are strings that are their own name. Those need no entry in the set of taken names.
-    if (name !== key) this.#taken.add(name);
+    if (name !== key) this.#takenNames.add(name);
     this.hasRenamedText ||= typeof key === 'string' && name !== key;
     names.set(exact, name);
     return name;
   }
 
   #isTaken(name: string): boolean {
-    return this.#taken.has(name) || this.#ofScalars.get(name) === name;
+    return this.#takenNames.has(name) || this.#scalarNames.get(name) === name;
   }
 }
 

@@ -4,10 +4,10 @@
  */
 import type { NodeId } from '../contract.ts';
 import type { Operation } from './operation.ts';
-import { PIECE } from './pieces.ts';
+import { PIECE_BYTES } from './pieces.ts';
 
 /** The limit on in-flight pieces per operation, so that an ordering request does not queue behind all later data. */
-const PIECES_AT_ONCE = 6;
+const MAX_PIECES_IN_FLIGHT = 6;
 
 /** The destination of a push. */
 export interface Target {
@@ -19,8 +19,8 @@ export interface Target {
 }
 
 /** Limits the in-flight pieces of one operation. Further pieces wait in FIFO order. */
-export class Lane {
-  #free = PIECES_AT_ONCE;
+export class PushLimiter {
+  #free = MAX_PIECES_IN_FLIGHT;
   readonly #waiting: (() => void)[] = [];
 
   /** Calls `start`, which sends a piece, as soon as a slot is free. */
@@ -43,13 +43,13 @@ export class Lane {
 /** The push of one mutation's data. It is over when every piece has been acknowledged or has failed. */
 export class Push {
   readonly #target: Target;
-  #missing: number;
-  #then: (() => void) | undefined;
+  #missingPieces: number;
+  #onDone: (() => void) | undefined;
 
   /** `requestTimeout` is the request timeout for each piece, in ms. */
   constructor(
     operation: Operation,
-    lane: Lane,
+    limiter: PushLimiter,
     target: Target,
     id: string,
     data: Uint8Array,
@@ -58,22 +58,22 @@ export class Push {
     this.#target = target;
     const { primary, replicas } = target;
     const chain = replicas.filter((node) => node !== primary);
-    this.#missing = Math.max(1, Math.ceil(data.length / PIECE));
-    for (let offset = 0; offset === 0 || offset < data.length; offset += PIECE) {
-      const bytes = data.subarray(offset, offset + PIECE);
+    this.#missingPieces = Math.max(1, Math.ceil(data.length / PIECE_BYTES));
+    for (let offset = 0; offset === 0 || offset < data.length; offset += PIECE_BYTES) {
+      const bytes = data.subarray(offset, offset + PIECE_BYTES);
       const body = { f: 'push', id, offset, size: data.length, chain, bytes };
-      lane.enter(() =>
+      limiter.enter(() =>
         operation.ask(primary, body, { matters: false, requestTimeout }, () => {
-          lane.leave();
+          limiter.leave();
           // Ignore failures here. The primary detects unresponsive replicas.
-          if (--this.#missing === 0) this.#then?.();
+          if (--this.#missingPieces === 0) this.#onDone?.();
         }),
       );
     }
   }
 
   get isOver(): boolean {
-    return this.#missing === 0;
+    return this.#missingPieces === 0;
   }
 
   isTo({ handle, version, primary }: Target): boolean {
@@ -83,7 +83,7 @@ export class Push {
 
   /** Calls `then` when the push is over, which may be immediately. Replaces any earlier callback. */
   whenOver(then: () => void): void {
-    this.#then = then;
-    if (this.#missing === 0) then();
+    this.#onDone = then;
+    if (this.#missingPieces === 0) then();
   }
 }

@@ -8,7 +8,7 @@
 import type { NodeId } from '../contract.ts';
 import type { Counters } from './jobs/job.ts';
 import type { JobSpec } from './jobs/spec.ts';
-import type { Source } from './messages.ts';
+import type { MapOutputSource } from './messages.ts';
 import type { LogRecord, MapRecord, PartRecord } from './records.ts';
 
 export class JobState {
@@ -73,15 +73,15 @@ export class JobState {
   }
 
   /** Returns the locations of a partition's intermediate files, one for each completed map. */
-  sources(partition: number): readonly Source[] {
-    return this.#done.map(({ map, attempt, worker, buckets }) => {
+  sources(partition: number): readonly MapOutputSource[] {
+    return this.#completedMaps.map(({ map, attempt, worker, buckets }) => {
       return { map, attempt, worker, ...buckets[partition]! };
     });
   }
 
   /** Returns the splits whose output is on this worker's disk. */
   mapsAt(worker: NodeId): readonly number[] {
-    return this.#done.flatMap((done) => (done.worker === worker ? [done.map] : []));
+    return this.#completedMaps.flatMap((done) => (done.worker === worker ? [done.map] : []));
   }
 
   mapped(record: MapRecord): void {
@@ -118,7 +118,7 @@ export class JobState {
     ];
   }
 
-  get #done(): readonly MapRecord[] {
+  get #completedMaps(): readonly MapRecord[] {
     return this.#maps.flatMap((done) => (done?.isThere === true ? [done.record] : []));
   }
 

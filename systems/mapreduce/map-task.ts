@@ -6,15 +6,15 @@ import { bucketFile, encode, sumOf } from './files.ts';
 import { MapRun } from './jobs/map-run.ts';
 import type { JobSpec } from './jobs/spec.ts';
 import type { TaskName } from './messages.ts';
-import { ofJob, Repeated, type RunningTask, type TaskContext } from './running-task.ts';
+import { runJobCode, RepeatingMessage, type RunningTask, type TaskContext } from './running-task.ts';
 
 export class MapTask implements RunningTask {
   readonly attempt: number;
   readonly name: TaskName;
-  readonly #place: TaskContext;
+  readonly #context: TaskContext;
   readonly #spec: JobSpec;
   readonly #read: (file: string) => string | undefined;
-  readonly #report: Repeated;
+  readonly #report: RepeatingMessage;
   #run: MapRun | undefined;
   #isReported = false;
 
@@ -23,20 +23,20 @@ export class MapTask implements RunningTask {
     { attempt, name, spec }: { attempt: number; name: TaskName; spec: JobSpec },
     read: (file: string) => string | undefined,
   ) {
-    this.#place = place;
+    this.#context = place;
     this.attempt = attempt;
     this.name = name;
     this.#spec = spec;
     this.#read = read;
-    this.#report = new Repeated(place.env);
+    this.#report = new RepeatingMessage(place.env);
   }
 
   work(): boolean {
     if (this.#isReported) return false;
     const { name } = this;
     const spec = this.#spec;
-    const place = this.#place;
-    const step = ofJob(() => {
+    const place = this.#context;
+    const step = runJobCode(() => {
       this.#run ??= new MapRun(spec.job, name.task, spec.textOf(name.task, this.#read));
       return this.#run.advance(place.settings.slice);
     });
@@ -56,10 +56,10 @@ export class MapTask implements RunningTask {
 
   #complete(run: MapRun): void {
     const { name, attempt } = this;
-    const place = this.#place;
+    const place = this.#context;
     const spec = this.#spec;
     const { reducers } = spec;
-    const texts = ofJob(() => run.buckets(reducers, (key) => place.partition(key, reducers)));
+    const texts = runJobCode(() => run.buckets(reducers, (key) => place.partition(key, reducers)));
     if ('why' in texts) {
       this.#fail(texts.why);
       return;
@@ -78,8 +78,8 @@ export class MapTask implements RunningTask {
     this.#tell({ type: 'failed', attempt: this.attempt, job: this.name.job, why });
   }
 
-  #tell(message: Parameters<Repeated['send']>[1]): void {
+  #tell(message: Parameters<RepeatingMessage['send']>[1]): void {
     this.#isReported = true;
-    this.#report.send(this.#place.coordinator, message);
+    this.#report.send(this.#context.coordinator, message);
   }
 }

@@ -9,7 +9,7 @@ export type Request =
   | { readonly f: 'output'; readonly key: string };
 
 /** One published partition of the output. */
-export type Part = {
+export type OutputPartition = {
   readonly partition: number;
   readonly length: number;
   readonly crc: number;
@@ -22,7 +22,7 @@ export type Part = {
  * if the job does not exist.
  */
 export type Result =
-  | { readonly parts: readonly Part[]; readonly counters: Counters }
+  | { readonly parts: readonly OutputPartition[]; readonly counters: Counters }
   | { readonly failed: string };
 
 export type Response =
@@ -33,14 +33,14 @@ export type Response =
   | { readonly refused: 'starting' }
   | { readonly refused: 'not-coordinator' };
 
-const MAX_KEY = 200;
+const MAX_KEY_LENGTH = 200;
 
 /** Parses a request, or returns an error message. */
 export function parseRequest(body: Message, module: string): Request | string {
   if (!isObject(body)) return 'a request is an object';
   const { f, key, value } = body;
-  if (typeof key !== 'string' || key.length === 0 || key.length > MAX_KEY)
-    return `the id of a job has 1 to ${MAX_KEY} characters`;
+  if (typeof key !== 'string' || key.length === 0 || key.length > MAX_KEY_LENGTH)
+    return `the id of a job has 1 to ${MAX_KEY_LENGTH} characters`;
   if (f === 'output') return { f, key };
   if (f !== 'run') return 'no such operation';
   const spec = parseSpec(value, module);

@@ -33,9 +33,9 @@ export interface TaskContext {
  * Resends a message until it is replaced. The first call to `again` after a send is skipped, because it may come too
  * soon.
  */
-export class Repeated {
+export class RepeatingMessage {
   readonly #env: MarkingEnv;
-  #to: NodeId = '';
+  #recipient: NodeId = '';
   #message: ToCoordinator | Fetch | undefined;
   #isFresh = false;
 
@@ -44,20 +44,20 @@ export class Repeated {
   }
 
   send(to: NodeId, message: ToCoordinator | Fetch): void {
-    this.#to = to;
+    this.#recipient = to;
     this.#message = message;
     this.#isFresh = true;
     this.#env.send(to, message);
   }
 
   again(): void {
-    if (!this.#isFresh && this.#message !== undefined) this.#env.send(this.#to, this.#message);
+    if (!this.#isFresh && this.#message !== undefined) this.#env.send(this.#recipient, this.#message);
     this.#isFresh = false;
   }
 }
 
 /** Runs job code and returns its value or error message, so that an exception fails the job and not the worker. */
-export function ofJob<T>(code: () => T): { readonly value: T } | { readonly why: string } {
+export function runJobCode<T>(code: () => T): { readonly value: T } | { readonly why: string } {
   try {
     return { value: code() };
   } catch (error) {

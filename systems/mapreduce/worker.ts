@@ -2,7 +2,7 @@
  * A worker runs one task at a time, stores its map outputs and serves them to reducers. It continues a task until the
  * coordinator ends the attempt or assigns a newer one.
  */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
 import { bucketFile, decode, jobOfBucket, pieceAt } from './files.ts';
@@ -10,7 +10,14 @@ import { partitionOf } from './jobs/partition.ts';
 import { parseSpec } from './jobs/spec.ts';
 import { MapTask } from './map-task.ts';
 import type { MarkingEnv } from './marks.ts';
-import { parseMessage, type Assign, type Fetch, type Message, type Piece, type Gone } from './messages.ts';
+import {
+  parseMessage,
+  type Assign,
+  type Fetch,
+  type Message,
+  type Piece,
+  type FileGoneMessage,
+} from './messages.ts';
 import { ReduceTask } from './reduce-task.ts';
 import type { RunningTask, TaskContext } from './running-task.ts';
 import type { Settings } from './settings.ts';
@@ -18,33 +25,33 @@ import type { Settings } from './settings.ts';
 export class Worker implements Node {
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
-  readonly #place: TaskContext;
-  readonly #life: number;
+  readonly #context: TaskContext;
+  readonly #incarnation: number;
   /** The highest attempt number that this process has started. */
   #lastAttempt = 0;
   #task: RunningTask | undefined;
   /** The jobs for which this worker has intermediate files. */
-  readonly #keeps = new Set<number>();
+  readonly #jobsWithFiles = new Set<number>();
   /** Caches the most recently fetched file. */
-  #served: { readonly file: string; readonly bytes: Uint8Array } | undefined;
+  #lastServedFile: { readonly file: string; readonly bytes: Uint8Array } | undefined;
   #beatTimer: TimerId | undefined;
   #workTimer: TimerId | undefined;
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, coordinator: NodeId) {
     this.#env = env;
     this.#settings = settings;
-    this.#life = Math.floor(env.random('life') * 2 ** 48);
+    this.#incarnation = Math.floor(env.random('life') * 2 ** 48);
     const salt = bugs.has('unstable-partitioner') ? Math.floor(env.random('salt') * 2 ** 32) : 0;
     const partition = (key: string, reducers: number): number => partitionOf(key, reducers, salt);
-    this.#place = { env, settings, bugs, partition, coordinator };
+    this.#context = { env, settings, bugs, partition, coordinator };
   }
 
   onStart(): void {
     for (const file of this.#env.disk.list()) {
       const job = jobOfBucket(file);
-      if (job !== undefined) this.#keeps.add(job);
+      if (job !== undefined) this.#jobsWithFiles.add(job);
     }
-    this.#env.log('started', { life: this.#life, keeps: this.#keeps.size });
+    this.#env.log('started', { life: this.#incarnation, keeps: this.#jobsWithFiles.size });
     this.#beat();
     this.#env.setTimer(this.#settings.retry);
   }
@@ -53,7 +60,7 @@ export class Worker implements Node {
     if (timer === this.#beatTimer) this.#beat();
     else if (timer === this.#workTimer) {
       this.#workTimer = undefined;
-      if (this.#task?.work() === true) this.#workSoon();
+      if (this.#task?.work() === true) this.#scheduleWork();
     } else {
       this.#env.setTimer(this.#settings.retry);
       this.#task?.retry();
@@ -62,7 +69,7 @@ export class Worker implements Node {
 
   onMessage(from: NodeId, json: Json): void {
     const message = parseMessage(json);
-    if (message === undefined || !this.#take(from, message))
+    if (message === undefined || !this.#dispatch(from, message))
       this.#env.log('ignored an unknown message', { from });
   }
 
@@ -77,7 +84,7 @@ export class Worker implements Node {
   status(): NodeStatus {
     const task = this.#task;
     const lastAttempt = this.#lastAttempt;
-    const place = this.#place;
+    const place = this.#context;
     return {
       role: 'worker',
       term: 0,
@@ -85,24 +92,24 @@ export class Worker implements Node {
       logEnd: lastAttempt,
       commit: lastAttempt,
       applied: lastAttempt,
-      facts: { running: task === undefined ? null : extended(task.name, { attempt: task.attempt }) },
+      facts: { running: task === undefined ? null : extendObject(task.name, { attempt: task.attempt }) },
     };
   }
 
   /** Dispatches a message. Returns false if its type or sender is unexpected. */
-  #take(from: NodeId, message: Message): boolean {
+  #dispatch(from: NodeId, message: Message): boolean {
     if (message.type === 'fetch') {
-      this.#env.send(from, this.#fetched(message));
+      this.#env.send(from, this.#onFetch(message));
       return true;
     }
     if (message.type === 'piece' || message.type === 'gone') {
-      if (message.reader === this.#task?.attempt && this.#task.onMessage(from, message)) this.#workSoon();
+      if (message.reader === this.#task?.attempt && this.#task.onMessage(from, message)) this.#scheduleWork();
       return true;
     }
-    if (from !== this.#place.coordinator) return false;
+    if (from !== this.#context.coordinator) return false;
     switch (message.type) {
       case 'assign':
-        this.#assigned(message);
+        this.#onAssign(message);
         return true;
       case 'wrote':
         if (message.attempt === this.#task?.attempt) this.#task.onMessage(from, message);
@@ -119,10 +126,10 @@ export class Worker implements Node {
     }
   }
 
-  #assigned({ attempt, task: name, spec: json, sources }: Assign): void {
+  #onAssign({ attempt, task: name, spec: json, sources }: Assign): void {
     if (attempt === this.#task?.attempt) return;
     if (attempt <= this.#lastAttempt) {
-      this.#env.send(this.#place.coordinator, { type: 'gave-up', attempt });
+      this.#env.send(this.#context.coordinator, { type: 'gave-up', attempt });
       return;
     }
     const spec = parseSpec(json, this.#settings.module);
@@ -132,10 +139,10 @@ export class Worker implements Node {
     }
     this.#lastAttempt = attempt;
     if (name.phase === 'map') {
-      this.#keeps.add(name.job);
-      this.#task = new MapTask(this.#place, { attempt, name, spec }, (file) => this.#readInput(file));
-    } else this.#task = new ReduceTask(this.#place, { attempt, name, spec, sources });
-    this.#workSoon();
+      this.#jobsWithFiles.add(name.job);
+      this.#task = new MapTask(this.#context, { attempt, name, spec }, (file) => this.#readInput(file));
+    } else this.#task = new ReduceTask(this.#context, { attempt, name, spec, sources });
+    this.#scheduleWork();
   }
 
   #readInput(file: string): string | undefined {
@@ -143,14 +150,15 @@ export class Worker implements Node {
     return bytes && decode(bytes);
   }
 
-  #fetched({ reader, job, map, attempt, partition, offset }: Fetch): Piece | Gone {
+  #onFetch({ reader, job, map, attempt, partition, offset }: Fetch): Piece | FileGoneMessage {
     const file = bucketFile(job, map, attempt, partition);
-    const bytes = this.#served?.file === file ? this.#served.bytes : this.#env.disk.read(file);
+    const bytes =
+      this.#lastServedFile?.file === file ? this.#lastServedFile.bytes : this.#env.disk.read(file);
     if (bytes === undefined) {
       this.#env.reached('output-gone');
       return { type: 'gone', reader, map, attempt };
     }
-    this.#served = { file, bytes };
+    this.#lastServedFile = { file, bytes };
     const { text, next } = pieceAt(bytes, offset, this.#settings.chunk);
     return { type: 'piece', reader, map, attempt, offset, text, next, end: next >= bytes.length };
   }
@@ -161,22 +169,22 @@ export class Worker implements Node {
       const job = jobOfBucket(file);
       if (job !== undefined && unneeded.has(job)) this.#env.disk.remove(file);
     }
-    for (const job of unneeded) this.#keeps.delete(job);
-    this.#served = undefined;
+    for (const job of unneeded) this.#jobsWithFiles.delete(job);
+    this.#lastServedFile = undefined;
     this.#env.reached('files-forgotten');
   }
 
-  #workSoon(): void {
+  #scheduleWork(): void {
     this.#workTimer ??= this.#env.setTimer(this.#settings.pace);
   }
 
   #beat(): void {
     this.#beatTimer = this.#env.setTimer(this.#settings.heartbeat);
     const task = this.#task;
-    const life = this.#life;
-    const keeps = this.#keeps;
-    const place = this.#place;
-    const running = task === undefined ? null : extended(task.name, { attempt: task.attempt });
+    const life = this.#incarnation;
+    const keeps = this.#jobsWithFiles;
+    const place = this.#context;
+    const running = task === undefined ? null : extendObject(task.name, { attempt: task.attempt });
     this.#env.send(place.coordinator, { type: 'beat', life, running, keeps: [...keeps] });
   }
 }

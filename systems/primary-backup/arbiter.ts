@@ -9,21 +9,21 @@ import { CorruptFile } from '../kit/json-records.ts';
 import type { Bugs } from './bugs.ts';
 import type { MarkingEnv } from './marks.ts';
 import { parseMessage, type ArbiterMessage } from './messages.ts';
-import { FIRST_RECORD, granted, isTurnRecord, type TurnRecord } from './test-and-set.ts';
+import { INITIAL_RECORD, tryGrant, isTurnRecord, type TurnRecord } from './test-and-set.ts';
 
 export class Arbiter implements Node {
   readonly #env: MarkingEnv;
   readonly #bugs: Bugs;
   readonly #durable: DurableValue<TurnRecord>;
-  #record: TurnRecord = FIRST_RECORD;
-  #writing = false;
+  #record: TurnRecord = INITIAL_RECORD;
+  #isWriting = false;
   /** Unprocessed requests. Only each node's newest is kept, because a node has one request outstanding at a time. */
   readonly #waiting = new Map<NodeId, ArbiterMessage>();
 
   constructor(env: MarkingEnv, bugs: Bugs) {
     this.#env = env;
     this.#bugs = bugs;
-    this.#durable = new DurableValue<TurnRecord>(env.disk, 'record', isTurnRecord, FIRST_RECORD);
+    this.#durable = new DurableValue<TurnRecord>(env.disk, 'record', isTurnRecord, INITIAL_RECORD);
   }
 
   onStart(): void {
@@ -68,14 +68,14 @@ export class Arbiter implements Node {
 
   #next(): void {
     for (const [from, plea] of this.#waiting) {
-      if (this.#writing && !this.#bugs.has('non-atomic-test-and-set')) return;
+      if (this.#isWriting && !this.#bugs.has('non-atomic-test-and-set')) return;
       this.#waiting.delete(from);
       this.#judge(from, plea);
     }
   }
 
   #judge(from: NodeId, plea: ArbiterMessage): void {
-    const record = granted(this.#record, from, plea);
+    const record = tryGrant(this.#record, from, plea);
     if (record === undefined) {
       if (plea.type === 'go-live') this.#env.reached('test-and-set-lost');
       this.#answer(from, plea, false);
@@ -83,7 +83,7 @@ export class Arbiter implements Node {
     }
     const set = (): void => {
       const tookOver = plea.type === 'go-live' && this.#record.backup === from;
-      this.#writing = false;
+      this.#isWriting = false;
       this.#record = record;
       this.#env.log(plea.type === 'arm' ? 'armed' : 'granted', record);
       this.#answer(from, plea, true);
@@ -94,7 +94,7 @@ export class Arbiter implements Node {
       set();
       return;
     }
-    this.#writing = true;
+    this.#isWriting = true;
     this.#durable.set(record);
     this.#durable.whenSaved(set);
   }

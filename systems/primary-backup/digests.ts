@@ -4,19 +4,19 @@
  */
 export type Digest = readonly [epoch: number, position: number, digest: number];
 
-const EVERY = 4;
-const KEPT = 16;
+const DIGEST_INTERVAL = 4;
+const MAX_DIGESTS = 16;
 
 export class Digests {
-  readonly #taken: Digest[] = [];
+  readonly #digests: Digest[] = [];
 
   get recent(): readonly Digest[] {
-    return this.#taken;
+    return this.#digests;
   }
 
   executed(epoch: number, position: number, digest: () => number): void {
-    if (position % EVERY !== 0) return;
-    this.#taken.push([epoch, position, digest()]);
-    if (this.#taken.length > KEPT) this.#taken.shift();
+    if (position % DIGEST_INTERVAL !== 0) return;
+    this.#digests.push([epoch, position, digest()]);
+    if (this.#digests.length > MAX_DIGESTS) this.#digests.shift();
   }
 }

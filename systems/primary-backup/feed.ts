@@ -12,13 +12,13 @@ import type { Settings } from './settings.ts';
 import type { Store } from './store.ts';
 
 /** Maximum number of unacknowledged entries, in multiples of `maxBatch`. */
-const WINDOW = 32;
+const WINDOW_BATCHES = 32;
 /** Approximate limit on the characters of keys and values in one message. */
 const MAX_BATCH_SIZE = 524_288;
 /** Multiplier for `lagBound` during a state transfer. */
 const TRANSFER_SLACK = 8;
 
-export class Feed implements Guard {
+export class BackupFeed implements Guard {
   readonly to: NodeId;
   /**
    * `syncing` at first; `asked` once the primary has asked the arbiter to let this follower take over on failure; then
@@ -33,7 +33,7 @@ export class Feed implements Guard {
   /** The state transfer in progress. Undefined once the log is streaming. */
   #state: { readonly transfer: number; readonly text: string; offset: number } | undefined;
   /** The log position of the transferred state. */
-  #at: number;
+  #position: number;
   /** Log positions: the end of the log when streaming began, the next to send, and the last received. */
   #target = 0;
   #next = 0;
@@ -57,7 +57,7 @@ export class Feed implements Guard {
     this.#store = store;
     this.#settings = settings;
     this.#bugs = bugs;
-    this.#at = store.log.lastIndex;
+    this.#position = store.log.lastIndex;
     this.#state = { transfer, text: JSON.stringify(store.machine.dump()), offset: 0 };
     env.reached('transfer-begun');
     this.#sendState();
@@ -80,7 +80,7 @@ export class Feed implements Guard {
 
   /** The first log position that the follower may still need. */
   get needed(): number {
-    return (this.streaming ? this.#durable : this.#at) + 1;
+    return (this.streaming ? this.#durable : this.#position) + 1;
   }
 
   /** Flow control: whether the follower is so far behind that the primary must wait. */
@@ -100,7 +100,7 @@ export class Feed implements Guard {
     const { log } = this.#store;
     if (!this.streaming) return;
     const { maxBatch } = this.#settings;
-    const end = Math.min(log.lastIndex, this.#received + WINDOW * maxBatch);
+    const end = Math.min(log.lastIndex, this.#received + WINDOW_BATCHES * maxBatch);
     while (this.#next <= end) {
       const entries = log.slice(this.#next, Math.min(maxBatch, end - this.#next + 1), MAX_BATCH_SIZE);
       this.#send(entries);
@@ -150,8 +150,8 @@ export class Feed implements Guard {
   #follow(): void {
     this.#state = undefined;
     this.#target = this.#store.log.lastIndex;
-    this.#next = this.#at + 1;
-    this.#received = this.#at;
+    this.#next = this.#position + 1;
+    this.#received = this.#position;
     this.push();
   }
 
@@ -162,8 +162,8 @@ export class Feed implements Guard {
     const { transfer, text, offset } = state;
     const data = text.slice(offset, offset + this.#settings.transferChunk);
     const isLast = offset + data.length >= text.length;
-    if (isLast && this.#bugs.has('state-transfer-loses-tail')) this.#at = this.#store.log.lastIndex;
-    const at = this.#at;
+    if (isLast && this.#bugs.has('state-transfer-loses-tail')) this.#position = this.#store.log.lastIndex;
+    const at = this.#position;
     this.#env.send(this.to, { type: 'state', epoch, transfer, at, size: text.length, offset, data });
   }
 

@@ -19,9 +19,9 @@ export type Verdict = {
 };
 
 /** Broadcast by a serving primary. `wanted` means that the primary has no backup and accepts any node that offers. */
-export type Presence = { readonly type: 'presence'; readonly epoch: number; readonly wanted: boolean };
+export type PresenceMessage = { readonly type: 'presence'; readonly epoch: number; readonly wanted: boolean };
 
-export type Willing = { readonly type: 'willing'; readonly epoch: number };
+export type WillingMessage = { readonly type: 'willing'; readonly epoch: number };
 
 /**
  * The logging channel: entries starting at position `from`, or a heartbeat if there are none. `armed` means that the
@@ -67,18 +67,26 @@ export type StateAck = {
   readonly installed: boolean;
 };
 
-export type Message = ArbiterMessage | Verdict | Presence | Willing | LogBatch | Ack | StateChunk | StateAck;
+export type Message =
+  | ArbiterMessage
+  | Verdict
+  | PresenceMessage
+  | WillingMessage
+  | LogBatch
+  | Ack
+  | StateChunk
+  | StateAck;
 
 /** Size limits, above anything that a correct primary sends. */
 const MAX_ENTRIES = 65_536;
 const MAX_CHUNK = 1_048_576;
-const MAX_STATE = 268_435_456;
+const MAX_STATE_SIZE = 268_435_456;
 
 export function parseMessage(json: Carried): Message | undefined {
-  return isObject(json) && fits(json) ? json : undefined;
+  return isObject(json) && isValidMessage(json) ? json : undefined;
 }
 
-function fits(json: { readonly [key: string]: Json }): json is Message {
+function isValidMessage(json: { readonly [key: string]: Json }): json is Message {
   if (json.type === 'verdict') {
     return isCount(json.ask) && typeof json.granted === 'boolean' && isTurnRecord(json.record);
   }
@@ -108,7 +116,7 @@ function fits(json: { readonly [key: string]: Json }): json is Message {
         isCount(json.transfer) &&
         isCount(json.at) &&
         isCount(json.size) &&
-        json.size <= MAX_STATE &&
+        json.size <= MAX_STATE_SIZE &&
         isCount(json.offset) &&
         typeof json.data === 'string' &&
         json.data.length <= MAX_CHUNK

@@ -16,7 +16,7 @@
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import { CorruptFile } from '../kit/json-records.ts';
 import type { Bugs } from './bugs.ts';
-import type { Facts } from './facts.ts';
+import type { StatusFacts } from './facts.ts';
 import { Follower } from './follower.ts';
 import type { MarkingEnv } from './marks.ts';
 import { arbiterOf, parseMessage, type Message, type Verdict } from './messages.ts';
@@ -24,13 +24,13 @@ import { Primary, type Parts } from './primary.ts';
 import { ArbiterRequest } from './arbiter-request.ts';
 import { parseRequest } from './requests.ts';
 import type { Settings } from './settings.ts';
-import { Silence } from './silence.ts';
+import { SilenceDetector } from './silence.ts';
 import { Store } from './store.ts';
 
 /** Number of recent epochs as primary that a replica reports. */
-const SERVED_KEPT = 32;
+const MAX_REPORTED_EPOCHS = 32;
 /** Multiplier for the failure timeout of a restarted primary, so that its backup times out first. */
-const FORMER_PRIMARY_PATIENCE = 2;
+const FORMER_PRIMARY_TIMEOUT_FACTOR = 2;
 
 export class Replica implements Node {
   /** The replica's state. Public so that tests can check the protocol's invariants. */
@@ -38,7 +38,7 @@ export class Replica implements Node {
   readonly #parts: Parts;
   readonly #env: MarkingEnv;
   readonly #arbiter: NodeId;
-  readonly #silence: Silence;
+  readonly #silence: SilenceDetector;
   readonly #primary: Primary;
   readonly #follower: Follower;
   #role: 'primary' | 'backup' | 'spare' | 'waiting' = 'spare';
@@ -47,7 +47,7 @@ export class Replica implements Node {
   #latest = 0;
   /** Whether this node is a primary in the `waiting` role, with its outputs still held. */
   #suspended = false;
-  readonly #served: number[] = [];
+  readonly #servedEpochs: number[] = [];
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
     this.#env = env;
@@ -56,7 +56,7 @@ export class Replica implements Node {
     this.store = new Store(env, settings, bugs);
     const question = new ArbiterRequest(env, this.#arbiter, settings.failureTimeout / 2);
     this.#parts = { env, settings, bugs, store: this.store, question, replicas };
-    this.#silence = new Silence(env, () => this.#askToGoLive(this.store.epoch));
+    this.#silence = new SilenceDetector(env, () => this.#askToGoLive(this.store.epoch));
     this.#primary = new Primary(this.#parts, () => this.#suspend());
     this.#follower = new Follower(env, this.store, bugs);
   }
@@ -79,7 +79,7 @@ export class Replica implements Node {
       return;
     }
     const { failureTimeout } = parts.settings;
-    this.#silence.listen(failureTimeout * (store.led ? FORMER_PRIMARY_PATIENCE : 1));
+    this.#silence.listen(failureTimeout * (store.led ? FORMER_PRIMARY_TIMEOUT_FACTOR : 1));
   }
 
   onMessage(from: NodeId, json: Json): void {
@@ -134,7 +134,7 @@ export class Replica implements Node {
       logEnd: store.log.lastIndex,
       commit: role === 'primary' ? this.#primary.output.cleared : store.log.durable,
       applied: store.applied,
-      facts: { served: this.#served, digests: store.digests.recent } satisfies Facts,
+      facts: { served: this.#servedEpochs, digests: store.digests.recent } satisfies StatusFacts,
     };
   }
 
@@ -144,12 +144,12 @@ export class Replica implements Node {
         this.#onPresence(from, message.epoch, message.wanted);
         return;
       case 'log':
-        if (!this.#hears(from, message.epoch) || message.epoch !== this.store.epoch) return;
+        if (!this.#acceptPrimary(from, message.epoch) || message.epoch !== this.store.epoch) return;
         this.#role = message.armed ? 'backup' : 'spare';
         this.#follower.onBatch(from, message);
         return;
       case 'state':
-        if (this.#hears(from, message.epoch)) this.#follower.onState(from, message);
+        if (this.#acceptPrimary(from, message.epoch)) this.#follower.onState(from, message);
         return;
       case 'willing':
         if (this.#role === 'primary') this.#primary.onWilling(from, message.epoch);
@@ -167,21 +167,21 @@ export class Replica implements Node {
   }
 
   #onPresence(from: NodeId, epoch: number, wanted: boolean): void {
-    if (!this.#hears(from, epoch)) return;
+    if (!this.#acceptPrimary(from, epoch)) return;
     // A primary that asks for a backup no longer counts this node as one.
     if (wanted && this.#role === 'backup') this.#role = 'spare';
     if (wanted) this.#env.send(from, { type: 'willing', epoch });
   }
 
   /** Handles a message from the primary of `epoch`. Returns whether this replica accepts that primary. */
-  #hears(from: NodeId, epoch: number): boolean {
+  #acceptPrimary(from: NodeId, epoch: number): boolean {
     if (epoch < this.#latest) return false;
     const isLater = epoch > this.#latest;
     const keepsServing = this.#parts.bugs.has('loser-keeps-serving') && this.#role === 'primary';
     if ((this.#role === 'primary' || this.#role === 'waiting') && (!isLater || keepsServing)) return false;
     if (this.#role === 'primary') this.#env.reached('superseded');
     this.#latest = epoch;
-    if (this.#role !== 'spare' && isLater) this.#stepAside();
+    if (this.#role !== 'spare' && isLater) this.#becomeSpare();
     if (this.#leader !== from) this.#env.log('found a primary', { primary: from, epoch });
     this.#leader = from;
     this.#silence.heard();
@@ -234,12 +234,12 @@ export class Replica implements Node {
     }
     if (this.#suspended) this.#env.reached('both-asked');
     this.#latest = Math.max(this.#latest, epoch);
-    this.#stepAside();
+    this.#becomeSpare();
     this.#leader = winner === this.#env.id ? null : winner;
   }
 
   /** Becomes a spare, from any role, without restarting the process. */
-  #stepAside(): void {
+  #becomeSpare(): void {
     if (this.#role === 'primary' || this.#suspended) this.#primary.end();
     this.#suspended = false;
     this.#parts.question.close();
@@ -265,8 +265,8 @@ export class Replica implements Node {
     this.#role = 'primary';
     this.#leader = this.#env.id;
     this.#latest = Math.max(this.#latest, epoch);
-    this.#served.push(epoch);
-    if (this.#served.length > SERVED_KEPT) this.#served.shift();
+    this.#servedEpochs.push(epoch);
+    if (this.#servedEpochs.length > MAX_REPORTED_EPOCHS) this.#servedEpochs.shift();
     this.#primary.serve(epoch);
   }
 }

@@ -7,7 +7,7 @@ import { isCount, isList, isObject } from '../../history/json.ts';
 import type { Outcome } from '../kit/session-protocol.ts';
 import { Sessions, type SessionRows } from '../kit/sessions.ts';
 import { Fingerprint, textHash } from '../kit/fingerprint.ts';
-import type { Chance, Input } from './input.ts';
+import type { NondeterministicValue, Input } from './input.ts';
 import type { Mark } from './marks.ts';
 
 /** Maximum length that a value can reach through appends. */
@@ -27,25 +27,25 @@ export class StateMachine {
   #clock = 0;
   readonly #sessions: Sessions<Outcome>;
   #fingerprint = new Fingerprint();
-  readonly #reached: (mark: Mark) => void;
+  readonly #reachMark: (mark: Mark) => void;
 
   constructor(maxSessions: number, reached: (mark: Mark) => void) {
     this.#sessions = new Sessions(maxSessions);
-    this.#reached = reached;
+    this.#reachMark = reached;
   }
 
   /** Executes the input at `position` of the log. */
-  execute(position: number, input: Input, chance: Chance): Outcome {
+  execute(position: number, input: Input, chance: NondeterministicValue): Outcome {
     switch (input[0]) {
       case 'register':
-        if (this.#sessions.open(position, NOTHING_DONE)) this.#reached('session-evicted');
+        if (this.#sessions.open(position, INITIAL_OUTCOME)) this.#reachMark('session-evicted');
         return { ok: position };
       case 'get':
         return { ok: this.#values.get(input[1]) ?? null };
       case 'tick':
         return { ok: (this.#clock = Math.max(this.#clock, Number(chance))) };
       default:
-        return this.#once(input, chance);
+        return this.#applyOnce(input, chance);
     }
   }
 
@@ -68,23 +68,23 @@ export class StateMachine {
 
   /** Seeded bug `no-dedup-after-failover`: forgets which commands each session has executed. */
   forgetOutcomes(): void {
-    this.#sessions.restore(this.#sessions.rows().map(([id]) => [id, 0, NOTHING_DONE]));
+    this.#sessions.restore(this.#sessions.rows().map(([id]) => [id, 0, INITIAL_OUTCOME]));
   }
 
-  #once(command: SessionCommand, chance: Chance): Outcome {
+  #applyOnce(command: SessionCommand, chance: NondeterministicValue): Outcome {
     const [, id, seq] = command;
     const session = this.#sessions.get(id);
     if (session === undefined) return { refused: 'session-expired' };
     if (seq <= session.seq) {
-      this.#reached('dedup-hit');
+      this.#reachMark('dedup-hit');
       return seq === session.seq ? session.outcome : { refused: 'stale-request' };
     }
-    const outcome = this.#take(command, chance);
+    const outcome = this.#execute(command, chance);
     this.#sessions.applied(id, seq, outcome);
     return outcome;
   }
 
-  #take(command: SessionCommand, chance: Chance): Outcome {
+  #execute(command: SessionCommand, chance: NondeterministicValue): Outcome {
     const key = command[3];
     switch (command[0]) {
       case 'put':
@@ -123,7 +123,7 @@ export class StateMachine {
 }
 
 /** The outcome of sequence number 0, which no client uses. */
-const NOTHING_DONE: Outcome = { refused: 'stale-request' };
+const INITIAL_OUTCOME: Outcome = { refused: 'stale-request' };
 
 export function isState(json: Json | undefined): json is State {
   if (!isObject(json) || !isList(json.values) || !isList(json.sessions)) return false;

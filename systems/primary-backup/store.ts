@@ -14,7 +14,7 @@ import { Log } from '../kit/log.ts';
 import type { Outcome } from '../kit/session-protocol.ts';
 import { encodeSnapshot, Snapshots } from '../kit/snapshots.ts';
 import type { Bugs } from './bugs.ts';
-import { meet } from './chance.ts';
+import { drawNondeterministicValue } from './nondeterminism.ts';
 import { Digests } from './digests.ts';
 import { entries as entryKind, type Entry } from './input.ts';
 import type { MarkingEnv } from './marks.ts';
@@ -38,7 +38,7 @@ export class Store {
   /** Last position of the newest snapshot, including one that is still being written. */
   #snapshotAt = 0;
   /** Positions executed out of order, for the seeded bug `replay-out-of-order`. */
-  readonly #ahead = new Set<number>();
+  readonly #executedAhead = new Set<number>();
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
     this.#env = env;
@@ -102,8 +102,8 @@ export class Store {
   /** Seeded bug `replay-out-of-order`: executes entries on arrival, even if earlier ones are missing. */
   executeEarly(from: number, entries: readonly Entry[]): void {
     entries.forEach(([, input, chance], at) => {
-      if (from + at <= this.#executed || this.#ahead.has(from + at)) return;
-      this.#ahead.add(from + at);
+      if (from + at <= this.#executed || this.#executedAhead.has(from + at)) return;
+      this.#executedAhead.add(from + at);
       this.machine.execute(from + at, input, chance);
     });
   }
@@ -160,9 +160,13 @@ export class Store {
   #execute(position: number): Outcome {
     const [epoch, input, logged] = this.log.at(position)!;
     this.#executed = position;
-    if (this.#ahead.delete(position)) return NEVER_TOLD;
+    if (this.#executedAhead.delete(position)) return DISCARDED_OUTCOME;
     const isOwn = this.#bugs.has('nondeterminism-not-logged');
-    const outcome = this.machine.execute(position, input, isOwn ? meet(input, this.#env) : logged);
+    const outcome = this.machine.execute(
+      position,
+      input,
+      isOwn ? drawNondeterministicValue(input, this.#env) : logged,
+    );
     this.digests.executed(epoch, position, () => this.machine.digest);
     if (position - this.#snapshotAt >= this.#settings.snapshotEvery) this.#takeSnapshot(position);
     return outcome;
@@ -179,12 +183,12 @@ export class Store {
     this.machine.restore(state);
     this.#executed = index;
     this.#snapshotAt = index;
-    this.#ahead.clear();
+    this.#executedAhead.clear();
   }
 }
 
 /** Placeholder outcome that no client sees, because a backup's outputs are discarded. */
-const NEVER_TOLD: Outcome = { refused: 'stale-request' };
+const DISCARDED_OUTCOME: Outcome = { refused: 'stale-request' };
 
 function isLineage(json: Json | undefined): json is Lineage {
   return isObject(json) && isCount(json.epoch) && typeof json.led === 'boolean';

@@ -16,7 +16,7 @@ import type { Entry } from './replicated.ts';
 /** The intervals, in log entries, at which hashes are kept. Each must divide the next. */
 const STRIDES = [16, 256] as const;
 /** Number of positions kept per stride. */
-const KEPT = 8;
+const POSITIONS_PER_STRIDE = 8;
 
 /** Summary of a committed log prefix: its last index, the term of that entry, and the chain hash. */
 export type Claim = readonly [index: number, term: number, hash: number];
@@ -25,7 +25,7 @@ export class CommitChain {
   #index = 0;
   #term = 0;
   #hash = 0;
-  readonly #passed: Claim[][] = STRIDES.map(() => []);
+  readonly #claimsByStride: Claim[][] = STRIDES.map(() => []);
   #newestSnapshot: Claim | undefined;
 
   get hash(): number {
@@ -45,9 +45,9 @@ export class CommitChain {
     if (index % STRIDES[0] !== 0) return;
     STRIDES.forEach((stride, at) => {
       if (index % stride !== 0) return;
-      const passed = this.#passed[at]!;
+      const passed = this.#claimsByStride[at]!;
       passed.push(this.#claim);
-      if (passed.length > KEPT) passed.shift();
+      if (passed.length > POSITIONS_PER_STRIDE) passed.shift();
     });
   }
 
@@ -67,7 +67,7 @@ export class CommitChain {
 
   /** The remembered positions, followed by the current one if any entry is committed. */
   get claims(): readonly Claim[] {
-    const passed = this.#passed.flat();
+    const passed = this.#claimsByStride.flat();
     return this.#index > 0 ? [...passed, this.#claim] : passed;
   }
 

@@ -17,7 +17,7 @@ import { FirstReports } from '../kit/first-reports.ts';
 import type { Claim } from './commit-chain.ts';
 import { factsIn } from './facts.ts';
 
-class OneLeaderATerm implements Invariant {
+class OneLeaderPerTerm implements Invariant {
   readonly name = 'one-leader-a-term';
   readonly about = 'each term has at most one leader';
   readonly #leaders = new Map<number, string>();
@@ -51,7 +51,7 @@ class LogsMatch implements Invariant {
       const first = this.#hashes.say(`${index} ${term}`, node, hash);
       if (first === undefined || first.value === hash) continue;
       return {
-        what: `${whose(first.node, node)} have entry ${index} of term ${term}, and differ before it`,
+        what: `${nameNodes(first.node, node)} have entry ${index} of term ${term}, and differ before it`,
         nodes: nodesOf(first.node, node),
         evidence: { index, term, hashes: [first.value, hash] },
       };
@@ -60,7 +60,7 @@ class LogsMatch implements Invariant {
   }
 }
 
-class CommittedStays implements Invariant {
+class CommittedEntriesSurvive implements Invariant {
   readonly name = 'committed-entries-survive';
   readonly about = 'no two nodes commit different entries at the same index';
   readonly #claims = new FirstReports<number, Claim>();
@@ -76,7 +76,7 @@ class CommittedStays implements Invariant {
       if (first === undefined || (first.value[1] === term && first.value[2] === hash)) continue;
       const what =
         first.value[1] === term
-          ? `${whose(first.node, node)} have committed different entries up to ${index}`
+          ? `${nameNodes(first.node, node)} have committed different entries up to ${index}`
           : `${first.node} has committed an entry of term ${first.value[1]} at ${index}, and ${node === first.node ? 'later' : node} one of term ${term}`;
       return { what, nodes: nodesOf(first.node, node), evidence: { index, claims: [first.value, claim] } };
     }
@@ -85,9 +85,9 @@ class CommittedStays implements Invariant {
 }
 
 export const invariants: readonly (() => Invariant)[] = [
-  () => new OneLeaderATerm(),
+  () => new OneLeaderPerTerm(),
   () => new LogsMatch(),
-  () => new CommittedStays(),
+  () => new CommittedEntriesSurvive(),
 ];
 
 function nodesOf(first: string, second: string): readonly string[] {
@@ -95,7 +95,7 @@ function nodesOf(first: string, second: string): readonly string[] {
 }
 
 /** Names the conflicting nodes. A node can also contradict its own report from before a restart. */
-function whose(first: string, second: string): string {
+function nameNodes(first: string, second: string): string {
   return first === second ? `the logs of ${first}, earlier and now,` : `${first} and ${second}`;
 }
 

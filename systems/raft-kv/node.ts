@@ -5,7 +5,7 @@
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
 import { Election } from './election.ts';
-import type { Facts } from './facts.ts';
+import type { StatusFacts } from './facts.ts';
 import { Follower } from './follower.ts';
 import { CorruptFile } from '../kit/json-records.ts';
 import type { MarkingEnv } from './marks.ts';
@@ -15,7 +15,7 @@ import { parseMessage, type Message } from './messages.ts';
 import { Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { Replication } from './replication.ts';
-import type { Machine, Replicated } from './replicated.ts';
+import type { Machine, ReplicatedService } from './replicated.ts';
 import type { Settings } from './settings.ts';
 
 /** Number of recent terms as leader that a node reports. */
@@ -25,7 +25,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   /** The node's state. Public so that tests can check the protocol's invariants. */
   readonly member: Member<M>;
   protected readonly env: MarkingEnv;
-  readonly #entries: Replicated<M>['entries'];
+  readonly #entries: ReplicatedService<M>['entries'];
   readonly #election: Election;
   readonly #follower: Follower;
   readonly #replication: Replication;
@@ -37,15 +37,15 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   /** Whether a requested membership change is still uncommitted. */
   #isChanging = false;
   /** The most recent terms in which this node was leader, since it started. */
-  readonly #led: number[] = [];
+  readonly #termsLed: number[] = [];
 
-  constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, replicated: Replicated<M>) {
+  constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, replicated: ReplicatedService<M>) {
     this.env = env;
     this.#entries = replicated.entries;
     this.member = new Member(env, settings, bugs, replicated, (index, outcome) =>
       this.proposals.applied(index, outcome),
     );
-    this.#election = new Election(this.member, { won: () => this.#lead() });
+    this.#election = new Election(this.member, { won: () => this.#becomeLeader() });
     this.#follower = new Follower(this.member);
     this.#replication = new Replication(this.member);
     this.proposals = new Proposals(this.member, this.#replication);
@@ -146,9 +146,9 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     return { role, term, leader, logEnd: log.lastIndex, commit, applied, facts: this.#facts() };
   }
 
-  #facts(): Facts {
+  #facts(): StatusFacts {
     const { chain } = this.member;
-    return { led: [...this.#led], committed: chain.claims, snapshot: chain.snapshot ?? null };
+    return { led: [...this.#termsLed], committed: chain.claims, snapshot: chain.snapshot ?? null };
   }
 
   #dispatch(from: NodeId, message: Message): void {
@@ -162,7 +162,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
         return;
       case 'append':
       case 'snapshot':
-        if (message.term < member.term) this.#rebuff(from);
+        if (message.term < member.term) this.#rejectStaleLeader(from);
         else if (member.role === 'leader')
           this.env.log('another leader of the same term', { from, term: message.term });
         else {
@@ -183,7 +183,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   }
 
   /** Sends the current term to a stale leader. */
-  #rebuff(from: NodeId): void {
+  #rejectStaleLeader(from: NodeId): void {
     const { member } = this;
     this.env.reached('old-leader-rebuffed');
     member.hard.whenSaved(() => member.send(from, { type: 'ack', term: member.term, match: 0, round: 0 }));
@@ -213,15 +213,15 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     this.reads.abandon();
   }
 
-  #lead(): void {
+  #becomeLeader(): void {
     const { member, env } = this;
     const { term, log, settings } = member;
     member.role = 'leader';
     member.leader = env.id;
     env.log('leads', { term, logEnd: log.lastIndex });
     env.reached('leader');
-    this.#led.push(term);
-    if (this.#led.length > TERMS_LED) this.#led.shift();
+    this.#termsLed.push(term);
+    if (this.#termsLed.length > TERMS_LED) this.#termsLed.shift();
     this.#election.stop();
     this.#replication.start();
     // The no-op commits the entries of earlier terms (paper §5.4.2, §8) and announces the new leader.

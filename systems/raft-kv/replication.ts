@@ -46,11 +46,11 @@ export class Replication {
   readonly #member: Member;
   readonly #progress = new Map<NodeId, Progress>();
   /** The values of `#progress` as an array, because every reply iterates over them. */
-  #all: readonly Progress[] = [];
+  #allProgress: readonly Progress[] = [];
   #round = 0;
   #figure8 = false;
   /** This node's own contribution to a majority: 1, or 0 once its removal is in the log. */
-  #own = 1;
+  #ownVote = 1;
 
   constructor(member: Member) {
     this.#member = member;
@@ -76,27 +76,27 @@ export class Replication {
         counts: true,
       });
     }
-    this.#all = [...this.#progress.values()];
+    this.#allProgress = [...this.#progress.values()];
     this.membersChanged();
   }
 
   /** Recomputes which nodes count towards a majority. */
   membersChanged(): void {
     const { membership, bugs, env } = this.#member;
-    this.#own = membership.has(env.id) ? 1 : 0;
-    for (const progress of this.#all)
+    this.#ownVote = membership.has(env.id) ? 1 : 0;
+    for (const progress of this.#allProgress)
       progress.counts = membership.has(progress.peer) || bugs.has('outsiders-count');
   }
 
   /** Sends each follower its missing entries, as far as flow control allows. */
   push(): void {
-    for (const progress of this.#all) this.#pushTo(progress);
+    for (const progress of this.#allProgress) this.#pushTo(progress);
   }
 
   /** Sends a heartbeat to every follower. The replies reveal lost messages, which are then resent. */
   heartbeat(): void {
     if (this.#member.settings.leaseReads) this.#beginRound();
-    for (const progress of this.#all) {
+    for (const progress of this.#allProgress) {
       const stalled = progress.mode === 'snapshot' && !progress.busy;
       this.#sendBeat(progress, stalled ? this.#member.settings.snapshotChunk : 0);
       if (progress.mode === 'snapshot') progress.busy = false;
@@ -106,27 +106,27 @@ export class Replication {
   /** Starts a round of leadership confirmation and returns its number. */
   startRound(): number {
     this.#beginRound();
-    for (const progress of this.#all) this.#sendBeat(progress, 0);
+    for (const progress of this.#allProgress) this.#sendBeat(progress, 0);
     return this.#round;
   }
 
   /** Returns whether a majority has acknowledged `round` or a later round. */
   confirmed(round: number): boolean {
-    let count = this.#own;
-    for (const progress of this.#all) if (progress.counts && progress.round >= round) count++;
+    let count = this.#ownVote;
+    for (const progress of this.#allProgress) if (progress.counts && progress.round >= round) count++;
     return count >= this.#member.quorum;
   }
 
   #newestConfirmed(): number {
     let newest = 0;
-    for (const { round } of this.#all) if (round > newest && this.confirmed(round)) newest = round;
+    for (const { round } of this.#allProgress) if (round > newest && this.confirmed(round)) newest = round;
     return newest;
   }
 
   /** Returns whether a majority has replied since the previous call (thesis §6.2). */
   quorumActive(): boolean {
-    let count = this.#own;
-    for (const progress of this.#all) {
+    let count = this.#ownVote;
+    for (const progress of this.#allProgress) {
       if (progress.counts && progress.active) count++;
       progress.active = false;
     }
@@ -134,7 +134,7 @@ export class Replication {
   }
 
   onAck(from: NodeId, ack: Ack): void {
-    const progress = this.#heardFrom(from, ack.round);
+    const progress = this.#recordResponse(from, ack.round);
     if (progress === undefined) return;
     const match = Math.min(ack.match, this.#member.log.lastIndex);
     const advanced = match > progress.match;
@@ -153,21 +153,21 @@ export class Replication {
   }
 
   onNack(from: NodeId, nack: Nack): void {
-    const progress = this.#heardFrom(from, nack.round);
+    const progress = this.#recordResponse(from, nack.round);
     if (progress === undefined || progress.mode === 'snapshot') return;
     // If several appends are in flight, only the first rejection carries new information.
     if (progress.mode === 'probe' ? nack.prevIndex !== progress.next - 1 : nack.prevIndex >= progress.next)
       return;
     progress.mode = 'probe';
     progress.inFlight.length = 0;
-    progress.next = Math.max(1, Math.min(nack.prevIndex, this.#backUp(nack)));
+    progress.next = Math.max(1, Math.min(nack.prevIndex, this.#nextProbeIndex(nack)));
     if (progress.next < nack.prevIndex) this.#member.env.reached('fast-backup');
     progress.busy = false;
     this.#pushTo(progress);
   }
 
   onSnapshotAck(from: NodeId, ack: SnapshotAck): void {
-    const progress = this.#heardFrom(from, ack.round);
+    const progress = this.#recordResponse(from, ack.round);
     const sending = progress?.sending;
     if (progress === undefined || sending === undefined || ack.index !== sending.snapshot.position.index)
       return;
@@ -202,15 +202,15 @@ export class Replication {
   /** Returns the highest index that is durable on a majority. */
   #heldByMajority(): number {
     let greatest = 0;
-    for (const { match } of this.#all)
+    for (const { match } of this.#allProgress)
       if (match > greatest && this.#holders(match) >= this.#member.quorum) greatest = match;
     const own = this.#member.log.durable;
     return own > greatest && this.#holders(own) >= this.#member.quorum ? own : greatest;
   }
 
   #holders(index: number): number {
-    let count = this.#member.log.durable >= index ? this.#own : 0;
-    for (const { match, counts } of this.#all) if (counts && match >= index) count++;
+    let count = this.#member.log.durable >= index ? this.#ownVote : 0;
+    for (const { match, counts } of this.#allProgress) if (counts && match >= index) count++;
     return count;
   }
 
@@ -219,7 +219,7 @@ export class Replication {
     if (this.#member.settings.leaseReads) this.lease.begin(this.#round);
   }
 
-  #heardFrom(from: NodeId, round: number): Progress | undefined {
+  #recordResponse(from: NodeId, round: number): Progress | undefined {
     const progress = this.#progress.get(from);
     if (progress === undefined) return undefined;
     progress.active = true;
@@ -233,7 +233,7 @@ export class Replication {
 
   #pushTo(progress: Progress): void {
     const { log, settings, env } = this.#member;
-    if (this.#outOfReach(progress)) this.#startSnapshot(progress);
+    if (this.#needsSnapshot(progress)) this.#startSnapshot(progress);
     switch (progress.mode) {
       case 'probe':
         if (!progress.busy) this.#sendAppend(progress.peer, progress.next, settings.maxBatch);
@@ -252,13 +252,13 @@ export class Replication {
   }
 
   #sendBeat(progress: Progress, characters: number): void {
-    if (this.#outOfReach(progress)) this.#startSnapshot(progress);
+    if (this.#needsSnapshot(progress)) this.#startSnapshot(progress);
     else if (progress.mode === 'snapshot') this.#sendChunk(progress, characters);
     else this.#sendAppend(progress.peer, progress.next, 0);
   }
 
   /** Whether the entries that this follower needs next have been compacted. */
-  #outOfReach({ mode, next }: Progress): boolean {
+  #needsSnapshot({ mode, next }: Progress): boolean {
     return mode !== 'snapshot' && this.#member.log.termAt(next - 1) === undefined;
   }
 
@@ -304,7 +304,7 @@ export class Replication {
    * Returns the next index to probe: the one after this log's last entry of the conflicting term, or else the
    * follower's `conflictIndex`.
    */
-  #backUp({ conflictTerm, conflictIndex }: Nack): number {
+  #nextProbeIndex({ conflictTerm, conflictIndex }: Nack): number {
     if (conflictTerm === null) return conflictIndex;
     const { log } = this.#member;
     const after = log.firstOfTerm(conflictTerm + 1);

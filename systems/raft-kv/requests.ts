@@ -1,7 +1,7 @@
 /** Wire format of client requests. Responses are defined in `session-protocol.ts`. */
 import type { Json } from '../contract.ts';
 import { isList, isObject, isText } from '../../history/json.ts';
-import { isCommand, MAX_KEY, type Command } from './entry.ts';
+import { isCommand, MAX_KEY_LENGTH, type Command } from './entry.ts';
 import type { MemberChange } from './membership.ts';
 
 export type Request =
@@ -14,7 +14,9 @@ export function parseRequest(body: Json): Request | string {
   if (!isObject(body)) return 'a request is an object';
   const { f, session, seq, key, value } = body;
   if (f === 'get')
-    return isText(key, MAX_KEY) ? { f, key } : `a key is a string of up to ${MAX_KEY} characters`;
+    return isText(key, MAX_KEY_LENGTH)
+      ? { f, key }
+      : `a key is a string of up to ${MAX_KEY_LENGTH} characters`;
   if (f === 'members') {
     const { node, isMember } = body;
     if (typeof node !== 'string' || typeof isMember !== 'boolean')
@@ -27,10 +29,16 @@ export function parseRequest(body: Json): Request | string {
     : { f: 'propose', command };
 }
 
-type Part = Json | undefined;
+type OptionalJson = Json | undefined;
 
-function commandOf(f: Part, session: Part, seq: Part, key: Part, value: Part): Command | undefined {
-  const parts: Part[] = f === 'register' ? [f] : [f, session, seq, key];
+function commandOf(
+  f: OptionalJson,
+  session: OptionalJson,
+  seq: OptionalJson,
+  key: OptionalJson,
+  value: OptionalJson,
+): Command | undefined {
+  const parts: OptionalJson[] = f === 'register' ? [f] : [f, session, seq, key];
   if (f === 'cas' && isList(value)) parts.push(...value);
   else if (f !== 'register' && f !== 'delete') parts.push(value);
   // The cast is safe: `isCommand` rejects missing (undefined) parts.

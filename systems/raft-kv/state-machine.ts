@@ -24,12 +24,12 @@ export class StateMachine {
   #values = new Map<string, string>();
   readonly #sessions: Sessions<Outcome>;
   readonly #bugs: Bugs;
-  readonly #reached: (mark: Mark) => void;
+  readonly #reachMark: (mark: Mark) => void;
 
   constructor(maxSessions: number, bugs: Bugs, reached: (mark: Mark) => void) {
     this.#sessions = new Sessions(maxSessions);
     this.#bugs = bugs;
-    this.#reached = reached;
+    this.#reachMark = reached;
   }
 
   get(key: string): string | null {
@@ -43,7 +43,7 @@ export class StateMachine {
     const session = this.#sessions.get(id);
     if (session === undefined) return { refused: 'session-expired' };
     if (seq <= session.seq && !replay && !this.#bugs.has('no-dedup')) {
-      this.#reached('dedup-hit');
+      this.#reachMark('dedup-hit');
       return seq === session.seq ? session.outcome : { refused: 'stale-request' };
     }
     const outcome = this.#execute(command);
@@ -56,7 +56,7 @@ export class StateMachine {
     const lossy = this.#bugs.has('snapshot-loses-dedup');
     return {
       values: [...this.#values],
-      sessions: lossy ? rows.map(([id]) => [id, 0, NOTHING_DONE] as const) : rows,
+      sessions: lossy ? rows.map(([id]) => [id, 0, INITIAL_OUTCOME] as const) : rows,
     };
   }
 
@@ -66,7 +66,7 @@ export class StateMachine {
   }
 
   #register(index: number): Outcome {
-    if (this.#sessions.open(index, NOTHING_DONE)) this.#reached('session-evicted');
+    if (this.#sessions.open(index, INITIAL_OUTCOME)) this.#reachMark('session-evicted');
     return { ok: index };
   }
 
@@ -94,7 +94,7 @@ export class StateMachine {
 }
 
 /** The outcome of sequence number 0, which no client uses. */
-const NOTHING_DONE: Outcome = { refused: 'stale-request' };
+const INITIAL_OUTCOME: Outcome = { refused: 'stale-request' };
 
 export function isState(json: Json | undefined): json is State {
   if (!isObject(json) || !isList(json.values) || !isList(json.sessions)) return false;

@@ -7,7 +7,7 @@ import { drawsOf } from '../../harness/hosts/sim/draws.ts';
 import { CLIENTS, type Link } from '../../nemesis/host.ts';
 import type { Client, Completion, Invocation, NodeId } from '../contract.ts';
 import type { Cluster, ClusterOptions } from './cluster.ts';
-import { isLinearizable, type Observed } from './linearizable.ts';
+import { isLinearizable, type ObservedOperation } from './linearizable.ts';
 
 export interface FuzzResult {
   /** Descriptions of the violated invariants. */
@@ -18,13 +18,13 @@ export interface FuzzResult {
   readonly live: boolean;
   readonly halted: readonly string[];
   readonly marks: { readonly [mark: string]: number };
-  readonly history: readonly Observed[];
+  readonly history: readonly ObservedOperation[];
   readonly log: readonly string[];
   readonly completed: number;
 }
 
 /** Checks invariants by inspecting all nodes of a cluster. */
-export interface Watched {
+export interface InvariantMonitor {
   readonly violations: readonly string[];
   /** Called after every event. */
   check(): void;
@@ -52,7 +52,7 @@ export interface Rules {
 }
 
 /** The duration of the phase with faults, in ms. */
-const DURATION = 3000;
+const FAULT_PHASE_MS = 3000;
 const KEYS = ['x', 'y'];
 
 /** Random choices from one seeded stream. */
@@ -82,8 +82,8 @@ export abstract class Fuzz {
   protected readonly rules: Rules;
   /** True once the phase with faults is over. Only the final operations run after that. */
   protected stopped = false;
-  readonly #watched: Watched;
-  readonly #history: (Observed & { completion: Completion | undefined; completed: number })[] = [];
+  readonly #monitor: InvariantMonitor;
+  readonly #history: (ObservedOperation & { completion: Completion | undefined; completed: number })[] = [];
   readonly #log: string[] = [];
   /** A counter that orders all invocations and completions. */
   #moment = 0;
@@ -92,7 +92,7 @@ export abstract class Fuzz {
   constructor(
     rules: Rules,
     make: (draws: Draws, hooks: Pick<ClusterOptions, 'onLog' | 'onMark'>) => Cluster,
-    watch: (cluster: Cluster) => Watched,
+    watch: (cluster: Cluster) => InvariantMonitor,
   ) {
     this.rules = rules;
     this.draws = new Draws(rules.seed);
@@ -100,7 +100,7 @@ export abstract class Fuzz {
       onLog: (node, event, data) => this.note(`${node} ${event} ${JSON.stringify(data)}`),
       onMark: (node, mark) => this.onMark(node, mark),
     });
-    this.#watched = watch(this.cluster);
+    this.#monitor = watch(this.cluster);
   }
 
   run(): FuzzResult {
@@ -108,18 +108,18 @@ export abstract class Fuzz {
     cluster.start();
     this.onStarted();
     for (let worker = 0; worker < rules.clients; worker++) this.#work(cluster.client());
-    this.later(rules.firstTrouble, () => this.#makeTrouble());
-    this.advance(DURATION);
+    this.later(rules.firstTrouble, () => this.#injectFault());
+    this.advance(FAULT_PHASE_MS);
     this.stopped = true;
     this.healEverything();
     this.advance(rules.recovery);
     const live = this.finalRounds();
-    this.#watched.compare?.();
+    this.#monitor.compare?.();
     const broken = KEYS.filter(
       (key) => !isLinearizable(this.#history.filter(({ invocation }) => invocation.key === key)),
     );
     return {
-      violations: this.#watched.violations,
+      violations: this.#monitor.violations,
       broken,
       live,
       halted: cluster.nodes.flatMap((id) => cluster.halted(id) ?? []),
@@ -180,7 +180,7 @@ export abstract class Fuzz {
       case 'append':
         return { f, key, value: fresh };
       case 'cas':
-        return { f, key, value: [this.#guess(key), fresh] };
+        return { f, key, value: [this.#guessValue(key), fresh] };
       // `draw` uses a separate key, because clients cannot know in advance which value it writes.
       case 'draw':
         return { f, key: 'drawn' };
@@ -190,7 +190,7 @@ export abstract class Fuzz {
   }
 
   /** Returns an expected value for a cas: the value of one of the key's last two puts. */
-  #guess(key: string): string {
+  #guessValue(key: string): string {
     const written = this.#history.filter(
       ({ invocation }) => invocation.f === 'put' && invocation.key === key,
     );
@@ -198,28 +198,28 @@ export abstract class Fuzz {
     return guesses.length > 0 ? this.draws.one(guesses) : 'none';
   }
 
-  #makeTrouble(): void {
+  #injectFault(): void {
     const { cluster, draws, rules } = this;
-    if (cluster.queue.now >= DURATION) return;
+    if (cluster.queue.now >= FAULT_PHASE_MS) return;
     const name = draws.weighted(rules.troubles);
     this.note(`trouble: ${name}`);
     const active = this.inRole(this.activeRole);
-    if (!this.trouble(name, active)) this.#commonTrouble(name, active);
-    this.later((0.1 + draws.next() * 0.9) * rules.pace, () => this.#makeTrouble());
+    if (!this.trouble(name, active)) this.#injectCommonFault(name, active);
+    this.later((0.1 + draws.next() * 0.9) * rules.pace, () => this.#injectFault());
   }
 
-  #commonTrouble(name: string, active: NodeId): void {
+  #injectCommonFault(name: string, active: NodeId): void {
     const { cluster, draws } = this;
     switch (name) {
       case 'split':
         this.cutOff(cluster.nodes.filter(() => draws.next() < 0.5));
         break;
       case 'cutLinks':
-        this.#cutSome(0.3, ({ from, to }) => from !== CLIENTS && to !== CLIENTS);
+        this.#cutRandomLinks(0.3, ({ from, to }) => from !== CLIENTS && to !== CLIENTS);
         break;
       case 'cutClients':
         // Drop only responses, so that clients retry operations that have already taken effect.
-        this.#cutSome(0.6, ({ to }) => to === CLIENTS);
+        this.#cutRandomLinks(0.6, ({ to }) => to === CLIENTS);
         break;
       case 'crashOne':
         this.crash(draws.one(cluster.nodes));
@@ -262,7 +262,7 @@ export abstract class Fuzz {
    * Cuts a random fraction `share` of the links that match `among`. Messages on those links are either dropped, or held
    * and delivered late when the link is healed.
    */
-  #cutSome(share: number, among: (link: Link) => boolean): void {
+  #cutRandomLinks(share: number, among: (link: Link) => boolean): void {
     const mode = this.draws.one(['discard', 'stall'] as const);
     const { network } = this.cluster;
     network.cut(
@@ -328,7 +328,7 @@ export abstract class Fuzz {
   protected advance(duration: number): void {
     const { queue } = this.cluster;
     const end = queue.now + duration;
-    while (queue.step(end)) this.#watched.check();
+    while (queue.step(end)) this.#monitor.check();
     queue.run(end - queue.now);
   }
 

@@ -10,7 +10,7 @@ import type { Machine } from '../raft-kv/replicated.ts';
 import type { Bugs } from './bugs.ts';
 import type { Command } from './commands.ts';
 import type { MarkingEnv } from './marks.ts';
-import { written, type Step } from './steps.ts';
+import { valueAfterWrite, type Step } from './steps.ts';
 import { Store, type Row } from './store.ts';
 
 /** Snapshot format. */
@@ -21,7 +21,7 @@ type State = {
 };
 
 /** The outcome of sequence number 0, which no client uses. */
-const NOTHING_DONE: Outcome = { refused: 'stale-request' };
+const INITIAL_OUTCOME: Outcome = { refused: 'stale-request' };
 
 export class TxnMachine implements Machine {
   readonly store = new Store();
@@ -40,7 +40,7 @@ export class TxnMachine implements Machine {
   apply(index: number, command: Command): Outcome {
     this.#position = index;
     if (command[0] === 'register') {
-      if (this.#sessions.open(index, NOTHING_DONE)) this.#env.reached('session-evicted');
+      if (this.#sessions.open(index, INITIAL_OUTCOME)) this.#env.reached('session-evicted');
       return { ok: index };
     }
     const [, id, seq, isLast, guards, steps] = command;
@@ -79,7 +79,7 @@ export class TxnMachine implements Machine {
     for (const step of steps) {
       const [f, key] = step;
       if (key === until) return;
-      if (f !== 'r') this.store.write(key, index, written(step, this.store.newest(key).value));
+      if (f !== 'r') this.store.write(key, index, valueAfterWrite(step, this.store.newest(key).value));
     }
   }
 

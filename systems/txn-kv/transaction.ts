@@ -13,7 +13,7 @@ import type { SessionId } from '../kit/sessions.ts';
 import type { Bugs } from './bugs.ts';
 import type { Command, Guard } from './commands.ts';
 import type { Isolation } from './settings.ts';
-import { written, type Step } from './steps.ts';
+import { valueAfterWrite, type Step } from './steps.ts';
 import type { Store, Version } from './store.ts';
 
 export interface TransactionRequest {
@@ -24,17 +24,17 @@ export interface TransactionRequest {
 }
 
 /** Returns another transaction's uncommitted write to a key. Used only by the seeded bug `dirty-reads`. */
-export type Uncommitted = (key: string) => Json | undefined;
+export type UncommittedReader = (key: string) => Json | undefined;
 
 export class Transaction {
   readonly #request: TransactionRequest;
   readonly #store: Store;
   readonly #isolation: Isolation;
   readonly #bugs: Bugs;
-  readonly #answered: Step[] = [];
+  readonly #answeredSteps: Step[] = [];
   readonly #guards = new Map<string, number>();
   /** This transaction's own writes, by key. */
-  readonly #own = new Map<string, Json>();
+  readonly #ownWrites = new Map<string, Json>();
   #snapshot: number;
 
   constructor(
@@ -51,11 +51,11 @@ export class Transaction {
   }
 
   get isDone(): boolean {
-    return this.#answered.length === this.#request.steps.length;
+    return this.#answeredSteps.length === this.#request.steps.length;
   }
 
   get answer(): readonly Step[] {
-    return this.#answered;
+    return this.#answeredSteps;
   }
 
   /** Whether the versions in this transaction's snapshot are no longer retained. */
@@ -65,7 +65,7 @@ export class Transaction {
 
   /** Returns this transaction's uncommitted value for `key`, if any. */
   writtenTo(key: string): Json | undefined {
-    return this.#own.get(key);
+    return this.#ownWrites.get(key);
   }
 
   /** Switches to a different snapshot. Used only by a seeded bug. */
@@ -77,20 +77,20 @@ export class Transaction {
    * Executes the next step and returns whether it read one of this transaction's own writes. `before` holds the results
    * of an earlier attempt, and is set only by a seeded bug.
    */
-  step(uncommitted: Uncommitted, before: readonly Step[] | undefined): boolean {
-    const step = this.#request.steps[this.#answered.length]!;
+  step(uncommitted: UncommittedReader, before: readonly Step[] | undefined): boolean {
+    const step = this.#request.steps[this.#answeredSteps.length]!;
     const [f, key] = step;
-    const own = this.#own.get(key);
-    const seen = this.#seen(key);
+    const own = this.#ownWrites.get(key);
+    const seen = this.#visibleVersion(key);
     if (f === 'r') {
-      const value = before?.[this.#answered.length]?.[2] ?? own ?? uncommitted(key) ?? seen.value;
-      this.#answered.push([f, key, value]);
+      const value = before?.[this.#answeredSteps.length]?.[2] ?? own ?? uncommitted(key) ?? seen.value;
+      this.#answeredSteps.push([f, key, value]);
       if (this.#isolation === 'serializable' && !this.#bugs.has('reads-unchecked')) this.#guard(key, seen);
       return own !== undefined;
     }
     this.#guard(key, seen);
-    this.#own.set(key, written(step, own ?? seen.value));
-    this.#answered.push(step);
+    this.#ownWrites.set(key, valueAfterWrite(step, own ?? seen.value));
+    this.#answeredSteps.push(step);
     return false;
   }
 
@@ -100,10 +100,10 @@ export class Transaction {
     const guards = [...this.#guards].filter(
       ([, position]) => position > 0 || !this.#bugs.has('new-keys-unchecked'),
     ) satisfies readonly Guard[];
-    return ['txn', session, seq, isLast ? 1 : 0, guards, this.#answered];
+    return ['txn', session, seq, isLast ? 1 : 0, guards, this.#answeredSteps];
   }
 
-  #seen(key: string): Version {
+  #visibleVersion(key: string): Version {
     const moves = this.#isolation === 'read-committed' || this.#bugs.has('snapshot-moves');
     return moves ? this.#store.newest(key) : this.#store.asOf(key, this.#snapshot);
   }

@@ -6,7 +6,7 @@ import type { CheckOptions, ChosenAlgorithm, Model, UnknownReason } from 'porcup
 import type { Op } from '../../../history/op.ts';
 import { Pairing } from '../../pairing.ts';
 import { OperationReader, type NullReads, type Output } from '../operations.ts';
-import { Tail, type KeyModel, type Pending } from './tail.ts';
+import { Tail, type KeyModel, type TailOperation } from './tail.ts';
 
 export interface SegmentOptions extends Pick<CheckOptions, 'memory' | 'algorithm' | 'signal'> {
   /** Operations per segment. */
@@ -26,7 +26,7 @@ export interface KeyProgress {
   elapsed: number;
   algorithm: ChosenAlgorithm;
   /** Set if the linearization could not be extended; `blocked` is the operation that did not fit, if known. */
-  failure: { readonly blocked: Pending | undefined } | undefined;
+  failure: { readonly blocked: TailOperation | undefined } | undefined;
   /** Set if a search ran out of time or memory. */
   reason: UnknownReason | undefined;
 }
@@ -36,11 +36,11 @@ interface Key extends KeyProgress {
   hasChanged: boolean;
 }
 
-const UNCHECKED: ChosenAlgorithm = { name: 'zones', why: 'it is tried first' };
+const DEFAULT_ALGORITHM: ChosenAlgorithm = { name: 'zones', why: 'it is tried first' };
 const MAX_MARGIN = 32;
 const MIN_UNKNOWNS = 16;
 /** The maximum number of segments for which a pending invocation keeps its key's earlier operations in memory. */
-const PATIENCE = 3;
+const MAX_PENDING_SEGMENTS = 3;
 
 export class Segments {
   readonly #model: KeyModel;
@@ -49,9 +49,9 @@ export class Segments {
   readonly #pairing = new Pairing();
   readonly #keys = new Map<string, Key>();
   /** Indices of pending invocations that an already discarded linearization prefix assumes to have taken effect. */
-  readonly #consumed = new Set<number>();
-  #changed: Key[] = [];
-  #added = 0;
+  readonly #consumedIndices = new Set<number>();
+  #changedKeys: Key[] = [];
+  #addedCount = 0;
 
   constructor(model: Model, options: SegmentOptions) {
     this.#model = model as KeyModel;
@@ -65,11 +65,15 @@ export class Segments {
     if (paired?.kind !== 'completed') return;
     const { invocation } = paired;
     const outcome = this.#reader.outcomeOf(invocation, op);
-    if (this.#consumed.size > 0 && this.#consumed.has(invocation.index) && outcome.kind !== 'unknown')
+    if (
+      this.#consumedIndices.size > 0 &&
+      this.#consumedIndices.has(invocation.index) &&
+      outcome.kind !== 'unknown'
+    )
       this.#keyOf(invocation).failure ??= { blocked: undefined };
     if (outcome.kind === 'known') this.#add(invocation, outcome.output, op.index);
     else if (outcome.kind === 'unknown') this.#add(invocation, undefined, Infinity);
-    if (this.#added >= this.#options.size) this.#check([...this.#pairing.open()], op.index);
+    if (this.#addedCount >= this.#options.size) this.#check([...this.#pairing.open()], op.index);
   }
 
   /** Checks the last segment, in which open invocations have an unknown outcome. Call once. */
@@ -80,21 +84,21 @@ export class Segments {
   }
 
   #add(invocation: Op, output: Output | undefined, end: number): void {
-    const operation = this.#pending(invocation, output, end);
+    const operation = this.#toPendingOperation(invocation, output, end);
     if (operation === undefined) return;
     const key = this.#keyOf(invocation);
     key.operations++;
     if (output !== undefined) key.completions++;
-    if (this.#consumed.size > 0 && this.#consumed.delete(invocation.index)) return;
+    if (this.#consumedIndices.size > 0 && this.#consumedIndices.delete(invocation.index)) return;
     if (key.failure !== undefined || key.reason !== undefined) return;
     key.tail.add(operation);
-    this.#added++;
-    if (!key.hasChanged) this.#changed.push(key);
+    this.#addedCount++;
+    if (!key.hasChanged) this.#changedKeys.push(key);
     key.hasChanged = true;
   }
 
   /** Returns undefined for a read of unknown outcome, which carries no information. */
-  #pending(invocation: Op, output: Output | undefined, end: number): Pending | undefined {
+  #toPendingOperation(invocation: Op, output: Output | undefined, end: number): TailOperation | undefined {
     const input = this.#reader.inputOf(invocation);
     if (output === undefined && this.#reader.isPure(input)) return undefined;
     return { id: 0, process: invocation.process, input, output, call: invocation.index, return: end };
@@ -109,7 +113,7 @@ export class Segments {
       completions: 0,
       explained: 0,
       elapsed: 0,
-      algorithm: UNCHECKED,
+      algorithm: DEFAULT_ALGORITHM,
       failure: undefined,
       reason: undefined,
       tail: new Tail(this.#model.init()),
@@ -122,26 +126,26 @@ export class Segments {
   #check(open: readonly Op[], now: number): void {
     const openByKey = new Map<string, Op[]>();
     for (const invocation of open) {
-      if (this.#consumed.has(invocation.index)) continue;
+      if (this.#consumedIndices.has(invocation.index)) continue;
       const label = invocation.key ?? '';
       if (openByKey.get(label)?.push(invocation) === undefined) openByKey.set(label, [invocation]);
     }
-    for (const key of this.#changed) {
+    for (const key of this.#changedKeys) {
       key.hasChanged = false;
       if (key.failure === undefined) this.#advance(key, openByKey.get(key.label) ?? [], now);
     }
-    this.#changed = [];
-    this.#added = 0;
+    this.#changedKeys = [];
+    this.#addedCount = 0;
   }
 
   #advance(key: Key, open: readonly Op[], now: number): void {
     const { size, timeLeft, nullReads: _, ...options } = this.#options;
     const share = Math.floor(size / this.#keys.size);
     // The factor 2 converts operations to op indices: each operation has an invocation and a completion.
-    const expected = open.filter(({ index }) => now - index < 2 * PATIENCE * size);
+    const expected = open.filter(({ index }) => now - index < 2 * MAX_PENDING_SEGMENTS * size);
     const { result, blocked, consumed } = key.tail.advance(
       this.#model,
-      open.flatMap((invocation) => this.#pending(invocation, undefined, Infinity) ?? []),
+      open.flatMap((invocation) => this.#toPendingOperation(invocation, undefined, Infinity) ?? []),
       {
         horizon: expected.reduce((oldest, { index }) => Math.min(oldest, index), Infinity),
         margin: Math.min(MAX_MARGIN, share >> 3),
@@ -150,9 +154,9 @@ export class Segments {
       // Give each key at most half of the remaining time, so that one hard key cannot use it all.
       { ...options, timeout: timeLeft() / (this.#keys.size > 1 ? 2 : 1) },
     );
-    for (const { call } of consumed) this.#consumed.add(call);
+    for (const { call } of consumed) this.#consumedIndices.add(call);
     key.elapsed += result.elapsed;
-    if (result.algorithm.name !== key.algorithm.name || key.algorithm === UNCHECKED)
+    if (result.algorithm.name !== key.algorithm.name || key.algorithm === DEFAULT_ALGORITHM)
       key.algorithm = result.algorithm;
     if (result.verdict === 'valid') key.explained = key.completions;
     else if (result.verdict === 'invalid') key.failure = { blocked };

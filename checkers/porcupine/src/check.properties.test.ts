@@ -14,11 +14,11 @@ import { kv, type KvInput, type KvOutput } from './models/kv.ts';
 import { register, type RegisterInput, type RegisterOutput } from './models/register.ts';
 import type { CheckedPartition } from './result.ts';
 import { isLinearizable } from './testing/brute-force.ts';
-import { whyNotLeast } from './testing/least.ts';
+import { whyNotMinimal } from './testing/minimal.ts';
 import { Random } from './testing/random.ts';
 import { simulate, type KvOperation } from './testing/simulate.ts';
 import { verifyWitness } from './verify.ts';
-import { weaker } from './prefix.ts';
+import { withUnknownOutcome } from './prefix.ts';
 import { draws } from './testing/draws.ts';
 
 const RUNS = draws(20_000, 400);
@@ -149,7 +149,9 @@ function violationHolds<S, I, O>(
   const until = (explained: (end: number) => boolean): Operation<I, O>[] =>
     history
       .filter(({ call }) => call <= blocked.return)
-      .flatMap((operation) => (explained(operation.return) ? [operation] : weaker(model, operation)));
+      .flatMap((operation) =>
+        explained(operation.return) ? [operation] : withUnknownOutcome(model, operation),
+      );
   expect(
     isLinearizable(
       model,
@@ -170,36 +172,36 @@ function violationHolds<S, I, O>(
     return outcome === 'known' ? [operation] : [{ ...operation, output: undefined, return: Infinity }];
   });
   expect(isLinearizable(model, kept)).toBe(false);
-  expect(whyNotLeast(model, history, checked)).toBeUndefined();
+  expect(whyNotMinimal(model, history, checked)).toBeUndefined();
 }
 
 describe('random histories', () => {
-  test('register', () =>
+  test('the verdict of a random register history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(registerStep), (history) => holds(register(), history)),
       { numRuns: RUNS },
     ));
-  test('kv', () =>
+  test('the verdict of a random kv history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(kvStep), (history) => holds(kv(), history)),
       { numRuns: RUNS },
     ));
-  test('register without hints', () =>
+  test('without model hints, the verdict of a random register history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(registerStep), (history) => holds(plain(register()), history)),
       { numRuns: RUNS / 4 },
     ));
-  test('kv without hints', () =>
+  test('without model hints, the verdict of a random kv history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(kvStep), (history) => holds(plain(kv()), history)),
       { numRuns: RUNS / 4 },
     ));
-  test('queue', () =>
+  test('the verdict of a random queue history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(queueStep), (history) => holds(queue, history)),
       { numRuns: RUNS },
     ));
-  test('counter', () =>
+  test('the verdict of a random counter history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(counterStep), (history) => holds(counter, history)),
       { numRuns: RUNS },
@@ -216,7 +218,7 @@ describe('histories of a correct store, with one answer changed', () => {
     appends: fc.boolean(),
   });
 
-  test('agree with the definition', () => {
+  test('the verdict of a history with one changed result equals that of brute force', () => {
     let invalid = 0;
     fc.assert(
       fc.property(settings, ({ appends, ...options }) => {
@@ -233,7 +235,7 @@ describe('histories of a correct store, with one answer changed', () => {
     expect(invalid).toBeGreaterThan(RUNS / 20);
   });
 
-  test('longer ones: with and without hints', () => {
+  test('a longer history gets the same verdict with and without model hints', () => {
     fc.assert(
       fc.property(settings, ({ appends, ...options }) => {
         const weights = { get: 3, put: 2, cas: 3, append: appends ? 2 : 0, delete: appends ? 1 : 0 };

@@ -5,10 +5,10 @@
  * before the cas is called, then nothing that precedes that operation can explain the cas.
  */
 import type { Model, Operation } from './model.ts';
-import { weaker } from './prefix.ts';
+import { withUnknownOutcome } from './prefix.ts';
 import { StateTable } from './states.ts';
 
-export interface Rejects<I, O> {
+export interface RejectedOperations<I, O> {
   /** The failed compare-and-set operations in the candidate counterexample. */
   readonly rejects: readonly Operation<I, O>[];
   /** The state-changing operations that may directly precede a failed cas in `rejects`, latest call first. */
@@ -19,7 +19,7 @@ export function rejectsAmong<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   kept: ReadonlySet<number>,
-): Rejects<I, O> {
+): RejectedOperations<I, O> {
   const keptOfKind = (...kinds: readonly string[]): Operation<I, O>[] =>
     operations.filter(
       ({ id, input, output }) => kept.has(id) && kinds.includes(model.effect?.(input, output)?.kind ?? ''),
@@ -33,7 +33,7 @@ export function rejectsAmong<S, I, O>(
       (one) =>
         one.return >= (fixed?.call ?? -Infinity) &&
         one.call <= reject.return &&
-        weaker(model, one).length > 0,
+        withUnknownOutcome(model, one).length > 0,
     );
     return fixed === undefined ? between : possibleAfter(model, fixed, between);
   });

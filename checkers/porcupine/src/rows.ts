@@ -11,13 +11,13 @@
  * locations than the CPU cache holds.
  *
  * For each row, the model's declared `effect` is checked against its `step`, in the source state and in one previously
- * seen state. So a linearization of the rows is a linearization of the operations (see `verify-course.ts`).
+ * seen state. So a linearization of the rows is a linearization of the operations (see `verify-rows.ts`).
  */
 import {
   ATTEMPT,
   CAS,
   FAILED,
-  FLAWED,
+  CONTRADICTORY,
   NONE,
   NOOP,
   OPAQUE,
@@ -28,22 +28,22 @@ import {
   WRITE,
 } from './kinds.ts';
 import { ILLEGAL, type Effect, type Model, type Operation } from './model.ts';
-import { hashing, StateTable } from './states.ts';
+import { stateHasher, StateTable } from './states.ts';
 import type { Scratch } from './scratch.ts';
 
 export const ROW_BYTES = 32;
-const FLOATS = 4;
-const INTS = 8;
-const FROM = 4;
-const TO = 5;
-const KIND = 6;
+const FLOATS_PER_ROW = 4;
+const INTS_PER_ROW = 8;
+const FROM_COLUMN = 4;
+const TO_COLUMN = 5;
+const KIND_COLUMN = 6;
 
 /**
  * Maximum number of partitions whose rows are written in advance. Further partitions get their rows when they are
  * checked, one at a time in the same buffer, because each partition's rows take kilobytes and a separate memory region
  * even for a few operations.
  */
-export const WRITTEN = 4096;
+export const MAX_EAGER_PARTITIONS = 4096;
 
 /** A contiguous block of rows. */
 export interface Chunk {
@@ -59,7 +59,7 @@ export function chunkOf(floats: Float64Array): Chunk {
 }
 
 /** Initial and maximum number of rows per chunk, if the total is not known in advance. */
-const FIRST_CHUNK = 8;
+const FIRST_CHUNK_ROWS = 8;
 const LARGEST_CHUNK = 1024;
 
 /** The rows as one numeric array per field. */
@@ -75,8 +75,16 @@ export interface Columns {
 }
 
 /** Creates an empty `Rows` with capacity for `count` rows. */
-export function roomFor<S, I, O>(count: number, model: Model<S, I, O>, scratch: Scratch): Rows<S, I, O> {
-  return new Rows(model, { count, makeChunk: (rows) => chunkOf(scratch.float64(FLOATS * rows)), scratch });
+export function rowsWithCapacity<S, I, O>(
+  count: number,
+  model: Model<S, I, O>,
+  scratch: Scratch,
+): Rows<S, I, O> {
+  return new Rows(model, {
+    count,
+    makeChunk: (rows) => chunkOf(scratch.float64(FLOATS_PER_ROW * rows)),
+    scratch,
+  });
 }
 
 /** Creates the rows of `operations`, in the given order. */
@@ -85,7 +93,7 @@ export function rowsOf<S, I, O>(
   operations: readonly Operation<I, O>[],
   scratch: Scratch,
 ): Rows<S, I, O> {
-  const rows = roomFor(operations.length, model, scratch);
+  const rows = rowsWithCapacity(operations.length, model, scratch);
   // Stop at the first operation that `zones` cannot handle.
   operations.every((operation) => rows.write(operation));
   return rows;
@@ -97,7 +105,7 @@ export interface RowsOptions<S = unknown> {
   readonly makeChunk: MakeChunk;
   /** Memory for the state table, if the table need not outlive the rows. */
   readonly scratch?: Scratch;
-  /** A result of `hashing`, passed in so that thousands of partitions can share one function. */
+  /** A result of `stateHasher`, passed in so that thousands of partitions can share one function. */
   readonly hash?: (state: S) => number;
 }
 
@@ -124,16 +132,19 @@ export class Rows<S, I, O> {
   #ints: Int32Array = NO_INTS;
   /** Rows in the last chunk, and how many of them hold state numbers. The remaining rows still hold state hashes. */
   #written = 0;
-  #numbered = 0;
+  #numberedCount = 0;
   /** States of the rows that are not yet numbered, in row order. */
   #states: S[] = [];
   #size: number;
   #length = 0;
   #lastCall = -Infinity;
   /** A previously seen state, used to spot-check declared effects. */
-  #some: S;
+  #sampleState: S;
 
-  constructor(model: Model<S, I, O>, { count, makeChunk, scratch, hash = hashing(model) }: RowsOptions<S>) {
+  constructor(
+    model: Model<S, I, O>,
+    { count, makeChunk, scratch, hash = stateHasher(model) }: RowsOptions<S>,
+  ) {
     this.#model = model;
     this.#equal = model.equal?.bind(model) ?? Object.is;
     this.#hash = hash;
@@ -148,8 +159,8 @@ export class Rows<S, I, O> {
       this.unfit = FAILED;
     }
     this.initial = initial;
-    this.#some = this.states.get(initial);
-    this.#size = count ?? FIRST_CHUNK / 2;
+    this.#sampleState = this.states.get(initial);
+    this.#size = count ?? FIRST_CHUNK_ROWS / 2;
     if (count !== undefined) this.#open(count);
   }
 
@@ -168,15 +179,16 @@ export class Rows<S, I, O> {
    */
   write(operation: Operation<I, O>): boolean {
     if (this.unfit !== NONE) return false;
-    if (FLOATS * this.#written === this.#floats.length) this.#open(Math.min(2 * this.#size, LARGEST_CHUNK));
+    if (FLOATS_PER_ROW * this.#written === this.#floats.length)
+      this.#open(Math.min(2 * this.#size, LARGEST_CHUNK));
     const { call, return: end } = operation;
-    const float = FLOATS * this.#written;
+    const float = FLOATS_PER_ROW * this.#written;
     this.#floats[float] = call;
     this.#floats[float + 1] = end;
     if (end < this.#lastCall) this.inOrder = false;
     if (call > this.#lastCall) this.#lastCall = call;
-    const kind = this.#kindOf(operation, INTS * this.#written);
-    this.#ints[INTS * this.#written + KIND] = kind;
+    const kind = this.#kindOf(operation, INTS_PER_ROW * this.#written);
+    this.#ints[INTS_PER_ROW * this.#written + KIND_COLUMN] = kind;
     this.#written++;
     this.#length++;
     if (kind < OTHER) return true;
@@ -197,8 +209,8 @@ export class Rows<S, I, O> {
     };
     let at = 0;
     for (const chunk of this.#chunks) {
-      copy(chunk, columns, at, Math.min(count, at + chunk.floats.length / FLOATS));
-      at += chunk.floats.length / FLOATS;
+      copy(chunk, columns, at, Math.min(count, at + chunk.floats.length / FLOATS_PER_ROW));
+      at += chunk.floats.length / FLOATS_PER_ROW;
     }
     return columns;
   }
@@ -211,7 +223,7 @@ export class Rows<S, I, O> {
     this.#ints = chunk.ints;
     this.#size = rows;
     this.#written = 0;
-    this.#numbered = 0;
+    this.#numberedCount = 0;
   }
 
   #kindOf({ input, output }: Operation<I, O>, int: number): number {
@@ -219,7 +231,7 @@ export class Rows<S, I, O> {
       const effect = this.#model.effect?.(input, output);
       if (effect === undefined) return OPAQUE;
       if (effect.kind === 'update') return this.#append(effect);
-      return this.#holds(effect, input, output) ? this.#row(effect, int) : FLAWED;
+      return this.#agreesWithStep(effect, input, output) ? this.#row(effect, int) : CONTRADICTORY;
     } catch {
       // Ignore the model's error here. Another algorithm may not need this call, and reports the error if it does.
       return FAILED;
@@ -232,34 +244,34 @@ export class Rows<S, I, O> {
     return UPDATE;
   }
 
-  #row(effect: Plain<S>, int: number): number {
+  #row(effect: NonUpdateEffect<S>, int: number): number {
     switch (effect.kind) {
       case 'noop':
         return NOOP;
       case 'read':
-        this.#leadsFrom(effect.state, int);
+        this.#setSourceState(effect.state, int);
         return READ;
       case 'reject':
-        this.#leadsFrom(effect.state, int);
+        this.#setSourceState(effect.state, int);
         return REJECT;
       case 'write':
         this.#leadsTo(effect.state, int);
         return WRITE;
       case 'cas':
       case 'attempt':
-        this.#leadsFrom(effect.from, int);
+        this.#setSourceState(effect.from, int);
         this.#leadsTo(effect.to, int);
         return effect.kind === 'cas' ? CAS : ATTEMPT;
     }
   }
 
-  #leadsFrom(state: S, int: number): void {
-    this.#ints[int + FROM] = this.#hash(state);
+  #setSourceState(state: S, int: number): void {
+    this.#ints[int + FROM_COLUMN] = this.#hash(state);
     this.#states.push(state);
   }
 
   #leadsTo(state: S, int: number): void {
-    this.#ints[int + TO] = this.#hash(state);
+    this.#ints[int + TO_COLUMN] = this.#hash(state);
     this.#states.push(state);
   }
 
@@ -268,59 +280,61 @@ export class Rows<S, I, O> {
     const ints = this.#ints;
     const states = this.#states;
     let next = 0;
-    for (let row = this.#numbered; row < this.#written; row++) {
-      const int = INTS * row;
-      const kind = ints[int + KIND]!;
+    for (let row = this.#numberedCount; row < this.#written; row++) {
+      const int = INTS_PER_ROW * row;
+      const kind = ints[int + KIND_COLUMN]!;
       const hasFrom = kind === READ || kind === REJECT || kind === CAS || kind === ATTEMPT;
       const hasTo = kind === WRITE || kind === CAS || kind === ATTEMPT;
-      ints[int + FROM] = hasFrom ? this.states.intern(states[next++]!, ints[int + FROM]!) : NONE;
-      ints[int + TO] = hasTo ? this.states.intern(states[next++]!, ints[int + TO]!) : NONE;
+      ints[int + FROM_COLUMN] = hasFrom
+        ? this.states.intern(states[next++]!, ints[int + FROM_COLUMN]!)
+        : NONE;
+      ints[int + TO_COLUMN] = hasTo ? this.states.intern(states[next++]!, ints[int + TO_COLUMN]!) : NONE;
     }
-    this.#numbered = this.#written;
+    this.#numberedCount = this.#written;
     this.#states = [];
   }
 
   /** Returns whether `step` agrees with the effect. Appends are checked later, when their linearization is verified. */
-  #holds(effect: Plain<S>, input: I, output: O | undefined): boolean {
-    const some = this.#some;
+  #agreesWithStep(effect: NonUpdateEffect<S>, input: I, output: O | undefined): boolean {
+    const some = this.#sampleState;
     switch (effect.kind) {
       case 'noop':
-        return this.#leads(some, input, output, some);
+        return this.#stepsTo(some, input, output, some);
       case 'read':
-        this.#some = effect.state;
-        return this.#leads(effect.state, input, output, effect.state);
+        this.#sampleState = effect.state;
+        return this.#stepsTo(effect.state, input, output, effect.state);
       case 'reject':
         if (this.#model.step(effect.state, input, output) !== ILLEGAL) return false;
-        return this.#equal(some, effect.state) || this.#leads(some, input, output, some);
+        return this.#equal(some, effect.state) || this.#stepsTo(some, input, output, some);
       case 'write':
-        this.#some = effect.state;
-        return this.#leads(some, input, output, effect.state);
+        this.#sampleState = effect.state;
+        return this.#stepsTo(some, input, output, effect.state);
       case 'cas':
-        this.#some = effect.to;
-        return this.#leads(effect.from, input, output, effect.to);
+        this.#sampleState = effect.to;
+        return this.#stepsTo(effect.from, input, output, effect.to);
       case 'attempt':
-        this.#some = effect.to;
-        if (!this.#leads(effect.from, input, output, effect.to)) return false;
-        return this.#equal(some, effect.from) || this.#leads(some, input, output, some);
+        this.#sampleState = effect.to;
+        if (!this.#stepsTo(effect.from, input, output, effect.to)) return false;
+        return this.#equal(some, effect.from) || this.#stepsTo(some, input, output, some);
     }
   }
 
-  #leads(from: S, input: I, output: O | undefined, to: S): boolean {
+  #stepsTo(from: S, input: I, output: O | undefined, to: S): boolean {
     const next = this.#model.step(from, input, output);
     return next === to || (next !== ILLEGAL && this.#equal(next, to));
   }
 }
 
-type Plain<S> = Exclude<Effect<S>, { kind: 'update' }>;
+type NonUpdateEffect<S> = Exclude<Effect<S>, { kind: 'update' }>;
 
 function copy({ floats, ints }: Chunk, columns: Columns, begin: number, end: number): void {
   const { kindOf, from, to, call, return: returned } = columns;
-  for (let i = begin, float = 0, int = 0; i < end; i++, float += FLOATS, int += INTS) {
+  for (let i = begin, float = 0, int = 0; i < end; i++, float += FLOATS_PER_ROW, int += INTS_PER_ROW) {
     call[i] = floats[float]!;
     returned[i] = floats[float + 1]!;
-    const kind = ints[int + KIND]!;
-    from[i] = ints[int + FROM]!;
-    to[i] = ints[int + TO]!;
+    const kind = ints[int + KIND_COLUMN]!;
+    from[i] = ints[int + FROM_COLUMN]!;
+    to[i] = ints[int + TO_COLUMN]!;
     // A compare-and-set that stores the state that it expects is read-only.
     const looks = (kind === CAS || kind === ATTEMPT) && from[i] === to[i];
     kindOf[i] = looks ? (kind === CAS ? READ : NOOP) : kind;

@@ -6,9 +6,9 @@
  */
 export class Scratch {
   #buffer: ArrayBuffer;
-  #used = 0;
+  #usedBytes = 0;
   /** Bytes below this offset stay allocated until the check ends. */
-  #kept = 0;
+  #retainedBytes = 0;
   #lease = 0;
 
   /** `bytes` is the initial capacity. The arena grows if necessary. */
@@ -22,18 +22,18 @@ export class Scratch {
 
   /** Protects all allocations so far from being freed by `begin`. */
   keep(): void {
-    this.#kept = this.#used;
+    this.#retainedBytes = this.#usedBytes;
   }
 
   /** Frees all allocations not protected by `keep`. The freed arrays must not be used afterwards. */
   begin(): void {
-    this.#used = this.#kept;
+    this.#usedBytes = this.#retainedBytes;
     this.#lease++;
   }
 
   /** Frees all allocations. */
   clear(): void {
-    this.#kept = 0;
+    this.#retainedBytes = 0;
     this.begin();
   }
 
@@ -45,13 +45,13 @@ export class Scratch {
   /** Runs `work`, then frees what `work` allocated. */
   within<T>(work: () => T): T {
     const buffer = this.#buffer;
-    const used = this.#used;
+    const used = this.#usedBytes;
     try {
       return work();
     } finally {
       // If the arena grew during `work`, the earlier allocations are in the old buffer, so the whole new buffer is
       // free.
-      this.#used = buffer === this.#buffer ? used : 0;
+      this.#usedBytes = buffer === this.#buffer ? used : 0;
     }
   }
 
@@ -69,48 +69,48 @@ export class Scratch {
 
   /** Allocates an uninitialized array. The caller must write every element. */
   rawInt32(length: number): Int32Array {
-    const at = this.#take(Int32Array.BYTES_PER_ELEMENT * length);
+    const at = this.#allocate(Int32Array.BYTES_PER_ELEMENT * length);
     return new Int32Array(this.#buffer, at, length);
   }
 
   rawFloat64(length: number): Float64Array {
-    const at = this.#take(Float64Array.BYTES_PER_ELEMENT * length);
+    const at = this.#allocate(Float64Array.BYTES_PER_ELEMENT * length);
     return new Float64Array(this.#buffer, at, length);
   }
 
   rawUint8(length: number): Uint8Array {
-    const at = this.#take(length);
+    const at = this.#allocate(length);
     return new Uint8Array(this.#buffer, at, length);
   }
 
   /** Allocates `bytes` and returns the offset. May replace `#buffer`. */
-  #take(bytes: number): number {
-    if (this.#used + bytes > this.#buffer.byteLength) {
+  #allocate(bytes: number): number {
+    if (this.#usedBytes + bytes > this.#buffer.byteLength) {
       // Nothing is copied: arrays that were already allocated keep referring to the old buffer.
       this.#buffer = new ArrayBuffer(Math.max(2 * this.#buffer.byteLength, bytes));
-      this.#used = 0;
-      this.#kept = 0;
+      this.#usedBytes = 0;
+      this.#retainedBytes = 0;
     }
-    const at = this.#used;
+    const at = this.#usedBytes;
     // Align to 8 bytes, since the next array may hold doubles.
-    this.#used += (bytes + 7) & ~7;
+    this.#usedBytes += (bytes + 7) & ~7;
     return at;
   }
 }
 
 /** The arena of the previous check, unless it has been garbage collected. */
-let spare: WeakRef<Scratch> | undefined;
+let previousScratch: WeakRef<Scratch> | undefined;
 
 /** Runs `work` with an arena. `bytes` is the estimated capacity needed. */
 export function withScratch<T>(bytes: number, work: (scratch: Scratch) => T): T {
-  const found = spare?.deref();
+  const found = previousScratch?.deref();
   const scratch = found && found.bytes >= bytes ? found : new Scratch(bytes);
   // A nested check gets its own arena.
-  spare = undefined;
+  previousScratch = undefined;
   try {
     return work(scratch);
   } finally {
     scratch.clear();
-    spare = new WeakRef(scratch);
+    previousScratch = new WeakRef(scratch);
   }
 }

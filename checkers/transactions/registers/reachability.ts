@@ -4,7 +4,7 @@ import { Integers } from '../integers.ts';
 import type { Constraints } from './constraints.ts';
 import type { Ordering } from './order.ts';
 
-const BITS = 32;
+const BITS_PER_WORD = 32;
 
 /** All nodes are given by their positions in the ordering, so every edge leads forward. */
 export class Reachability {
@@ -15,7 +15,7 @@ export class Reachability {
   readonly #rows: Int32Array;
   readonly #targets: Int32Array;
   readonly #labels: Int32Array;
-  readonly #from = new Integers();
+  readonly #sources = new Integers();
   readonly #to = new Integers();
 
   /** Paths use only edges of `kinds`. */
@@ -43,17 +43,17 @@ export class Reachability {
   /** Queues a query and returns its index in the answers. `from` must belong to a transaction. */
   ask(from: number, to: number): number {
     this.#budget.spend(20);
-    this.#budget.hold(this.#constraints.bytes + 32 * this.#from.length);
-    this.#from.push(from);
+    this.#budget.hold(this.#constraints.bytes + 32 * this.#sources.length);
+    this.#sources.push(from);
     this.#to.push(to);
-    return this.#from.length - 1;
+    return this.#sources.length - 1;
   }
 
   /** Returns 1 for each query that has a path. Uses one pass per 32 sources or one pass per session, whichever is shorter. */
   answer(): Uint8Array {
-    const bySource = this.#grouped((from) => from, this.#labels.length);
+    const bySource = this.#groupQueries((from) => from, this.#labels.length);
     const batches = this.#batchesOf(bySource);
-    const answers = new Uint8Array(this.#from.length);
+    const answers = new Uint8Array(this.#sources.length);
     if (this.#constraints.order !== 'none') {
       const sessions = sessionsOf(this.#constraints);
       const span = batches.reduce((sum, { start, end }) => sum + end - start, 0);
@@ -93,7 +93,7 @@ export class Reachability {
     const { nodes } = this.#ordering;
     const sessionOf = new Int32Array(constraints.transactions);
     for (const [number, session] of sessions.entries()) for (const one of session) sessionOf[one] = number;
-    const { first, next } = this.#grouped(
+    const { first, next } = this.#groupQueries(
       (from) => sessionOf[constraints.transactionOf(nodes[from]!)]!,
       sessions.length,
     );
@@ -101,7 +101,7 @@ export class Reachability {
       if (first[number]! < 0) continue;
       const clock = this.clockOf(session);
       for (let query = first[number]!; query >= 0; query = next[query]!)
-        if (clock[this.#to.at(query)]! > this.#from.at(query)) answers[query] = 1;
+        if (clock[this.#to.at(query)]! > this.#sources.at(query)) answers[query] = 1;
     }
     return answers;
   }
@@ -126,7 +126,7 @@ export class Reachability {
     const batches: Batch[] = [];
     for (let source = 0; source < first.length; source++) {
       if (first[source]! < 0) continue;
-      if ((batches.at(-1)?.sources.length ?? BITS) === BITS)
+      if ((batches.at(-1)?.sources.length ?? BITS_PER_WORD) === BITS_PER_WORD)
         batches.push({ sources: [], start: source, end: source });
       const batch = batches.at(-1)!;
       batch.sources.push(source);
@@ -137,12 +137,12 @@ export class Reachability {
   }
 
   /** Omits queries that lead backward, since those have no path. */
-  #grouped(groupOf: (from: number) => number, groups: number): Groups {
+  #groupQueries(groupOf: (from: number) => number, groups: number): Groups {
     const first = new Int32Array(groups).fill(-1);
-    const next = new Int32Array(this.#from.length);
+    const next = new Int32Array(this.#sources.length);
     for (let query = 0; query < next.length; query++) {
-      if (this.#from.at(query) >= this.#to.at(query)) continue;
-      const group = groupOf(this.#from.at(query));
+      if (this.#sources.at(query) >= this.#to.at(query)) continue;
+      const group = groupOf(this.#sources.at(query));
       next[query] = first[group]!;
       first[group] = query;
     }

@@ -3,28 +3,28 @@
  * then checks stores of known isolation. Run with `HISTORIES=1000000 npm run soak`; the default is 100,000. Exits with
  * 1 at the first wrong verdict.
  */
-import { compared, differenceIn } from './compare.ts';
+import { compareWithBruteForce, differenceIn } from './compare.ts';
 import { randomTransactions } from './random-transactions.ts';
-import { misjudged } from './known.ts';
+import { findWrongVerdict } from './known.ts';
 
 const histories = Number(process.env['HISTORIES'] ?? 100_000);
 const seed = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 console.log(`transactions: seed ${seed}, ${histories} histories`);
-let undecided = 0;
+let undecidedCount = 0;
 for (let at = 0; at < histories; at++) {
   const on = at % 4 === 3 ? 'registers' : 'lists';
   // Brute force is slow for six transactions, so few histories are that long.
   const ops = randomTransactions(seed + at, on, at % 10 === 0 ? 6 : 4);
-  const found = compared(ops, on);
+  const found = compareWithBruteForce(ops, on);
   const wrong = differenceIn(ops, found);
   if (wrong !== undefined) fail(`seed ${seed + at}, ${on}: ${wrong}`);
-  undecided += found.filter((one) => one.found === 'undecided').length;
+  undecidedCount += found.filter((one) => one.found === 'undecided').length;
 }
 for (let at = 0; at < histories / 10_000; at++) {
-  const wrong = misjudged(seed + at);
+  const wrong = findWrongVerdict(seed + at);
   if (wrong !== undefined) fail(wrong);
 }
-console.log(`no difference; ${undecided} levels undecided`);
+console.log(`no difference; ${undecidedCount} levels undecided`);
 
 function fail(text: string): never {
   console.error(text);

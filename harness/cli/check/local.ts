@@ -2,7 +2,7 @@
 import { HistoryFormatError } from '../../../history/reader.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';
-import { prepare, type Prepared, type CheckRequest } from '../../judge/prepare.ts';
+import { prepare, type PreparedHistory, type CheckRequest } from '../../judge/prepare.ts';
 import { judgePrepared, type HistorySupervisor } from '../../judge/judged.ts';
 import type { Report } from './report.ts';
 
@@ -15,28 +15,34 @@ export interface HistoryChecks {
 }
 
 export class LocalChecks implements HistoryChecks {
-  readonly #wishes: CheckRequest;
+  readonly #checkRequest: CheckRequest;
   readonly #progress: Progress;
-  readonly #validated = new Map<string, Prepared>();
+  readonly #validatedHistories = new Map<string, PreparedHistory>();
 
   constructor(checkRequest: CheckRequest, progress: Progress) {
-    this.#wishes = checkRequest;
+    this.#checkRequest = checkRequest;
     this.#progress = progress;
   }
 
   async validate(path: string): Promise<void> {
-    this.#validated.set(path, await prepare(path, this.#wishes, true, this.#progress));
+    this.#validatedHistories.set(path, await prepare(path, this.#checkRequest, true, this.#progress));
   }
 
   /** Calls `onPrepared` once the history is interpreted. */
   async check(
     path: string,
     supervisor?: HistorySupervisor,
-    onPrepared?: (prepared: Prepared) => void,
+    onPrepared?: (prepared: PreparedHistory) => void,
   ): Promise<Report> {
-    const first = this.#validated.get(path) ?? (await prepare(path, this.#wishes, false, this.#progress));
+    const first =
+      this.#validatedHistories.get(path) ?? (await prepare(path, this.#checkRequest, false, this.#progress));
     onPrepared?.(first);
-    const { prepared, ...result } = await judgePrepared(first, this.#wishes, this.#progress, supervisor);
+    const { prepared, ...result } = await judgePrepared(
+      first,
+      this.#checkRequest,
+      this.#progress,
+      supervisor,
+    );
     return { history: prepared.history, prepared: interpretationOf(prepared), ...result };
   }
 
@@ -45,7 +51,7 @@ export class LocalChecks implements HistoryChecks {
   }
 }
 
-export function interpretationOf({ about, meaning, model, initial }: Prepared): Report['prepared'] {
+export function interpretationOf({ about, meaning, model, initial }: PreparedHistory): Report['prepared'] {
   return { about, meaning, model, initial };
 }
 

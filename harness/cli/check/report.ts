@@ -3,21 +3,22 @@ import chalk from 'chalk';
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Explanation } from '../../explain/index.ts';
-import type { Prepared } from '../../judge/prepare.ts';
+import { storedFindings } from '../../judge/findings.ts';
+import type { PreparedHistory } from '../../judge/prepare.ts';
 import type { JudgeResult } from '../../judge/judge.ts';
 import { interpretationAsJson, sourcesOf } from '../../judge/interpretation-text.ts';
-import type { OtherChoice } from '../../judge/other-choice.ts';
+import type { RecheckSuggestion } from '../../judge/recheck.ts';
 import { checkLines, warningLines } from '../../report/terminal/verdict.ts';
 import { printableLine } from '../../words/printable.ts';
 
 export interface Report {
   readonly history: string;
   /** How the history was interpreted. Undefined if a limit was reached before that. */
-  readonly prepared: Pick<Prepared, 'about' | 'meaning' | 'model' | 'initial'> | undefined;
+  readonly prepared: Pick<PreparedHistory, 'about' | 'meaning' | 'model' | 'initial'> | undefined;
   /** The check results. Their `format` is null if a limit was reached before the end of the file. */
   readonly judged: Omit<JudgeResult, 'format'> & { readonly format: JudgeResult['format'] | null };
   readonly explanation: Explanation | undefined;
-  readonly otherChoice: OtherChoice | undefined;
+  readonly otherChoice: RecheckSuggestion | undefined;
   /** Says what is missing from a verdict that was reached just before a limit. */
   readonly omitted?: string;
 }
@@ -45,6 +46,7 @@ export function reportAsJson({
     otherChoice: otherChoice ?? null,
     tornLine: torn?.line ?? null,
     ...rest,
+    findings: storedFindings({ checks: judged.checks as readonly CheckResult[], explanation }),
     explanation: explanation ?? null,
     omitted,
   };

@@ -3,7 +3,7 @@ import { Command } from 'commander';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXIT } from '../exit-codes.ts';
-import { complain, stdout } from '../output.ts';
+import { printError, stdout } from '../output.ts';
 import { templateFolder } from '../../templates.ts';
 
 const SHELLS = ['bash', 'zsh', 'fish', 'powershell'] as const;
@@ -33,13 +33,13 @@ Examples:
       // Read the raw arguments, because the words to complete may look like options of this command.
       const words = process.argv.slice(process.argv.indexOf('complete') + 1);
       if (words[0] === '--') {
-        const { answer } = await import('./completions.ts');
+        const { completeWords: answer } = await import('./completions.ts');
         stdout.columns(await answer(commands, words.slice(1)));
         return;
       }
       const shell = SHELLS.find((name) => name === words[0]);
       if (shell === undefined) {
-        complain(`complete: expected one of ${SHELLS.join(', ')}`);
+        printError(`complete: expected one of ${SHELLS.join(', ')}`);
         process.exitCode = EXIT.usage;
         return;
       }

@@ -7,7 +7,7 @@ import type { Result } from '../../seeds/seed-loop.ts';
 import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import type { Campaign } from '../shared/seed-campaign.ts';
-import { caveatLines, findingText, seedList, type Subject } from '../shared/seed-verdict.ts';
+import { caveatLines, findingText, seedList, type TestSubject } from '../shared/seed-verdict.ts';
 
 export interface SeedResult extends CommandRun {
   readonly result: Result;
@@ -24,13 +24,15 @@ export function decisiveSeeds(
 ): readonly SeedResult[] {
   return verdict === 'valid'
     ? []
-    : results.filter(({ result }) => result === (verdict === 'invalid' ? 'failed' : 'unknown'));
+    : results.filter(({ result }) =>
+        verdict === 'invalid' ? result === 'failed' : result === 'unknown' || result === 'skipped',
+      );
 }
 
 export function singleLines(
   results: readonly SeedResult[],
   campaign: Campaign<CommandRun>,
-  subject: Subject,
+  subject: TestSubject,
 ): readonly string[] {
   return results.flatMap((run) => {
     const { seed, reason, virtualMs, steps, earlier } = run;
@@ -48,15 +50,16 @@ export function singleLines(
 export function campaignLines(
   results: readonly SeedResult[],
   campaign: Campaign<CommandRun>,
-  subject: Subject,
+  subject: TestSubject,
 ): readonly string[] {
-  const { runs, unknown, virtualMs, elapsedMs } = campaign;
+  const { runs, virtualMs, elapsedMs } = campaign;
+  const untested = campaign.unknown + campaign.skipped;
   const times = `${milliseconds(virtualMs)} of virtual time in ${milliseconds(elapsedMs)}`;
   const shown = decisiveSeeds(results, campaign);
   const [first] = shown;
   if (first === undefined) {
     const seeds =
-      unknown === 0 ? plural(runs, 'seed') : `${count(runs - unknown)} of ${plural(runs, 'seed')}`;
+      untested === 0 ? plural(runs, 'seed') : `${count(runs - untested)} of ${plural(runs, 'seed')}`;
     return [...caveatLines(campaign, subject), `${headOf(campaign)} ${seeds} · ${times}`];
   }
   const seeds = seedList(
@@ -83,6 +86,14 @@ export function crashNotes(results: readonly SeedResult[]): readonly string[] {
   return [
     `${plural(crashed.length, 'seed')} exited with 0 but printed a crash, which --fail-on-crash makes a finding. Seed ${first.seed}: ${first.ignoredCrash}`,
   ];
+}
+
+export function skipNotes(results: readonly SeedResult[]): readonly string[] {
+  const counts = results.map(({ skippedTests = 0 }) => skippedTests).filter((number) => number > 0);
+  if (counts.length === 0) return [];
+  const most = counts.reduce((one, other) => Math.max(one, other));
+  const tests = `${counts.every((number) => number === most) ? '' : 'up to '}${plural(most, 'test')}`;
+  return [`The runner skipped ${tests} in ${plural(counts.length, 'seed')}.`];
 }
 
 function headOf({ verdict, interrupted }: Campaign<CommandRun>): string {

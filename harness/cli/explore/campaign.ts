@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Journal } from '../../explore/journal.ts';
-import { readKnown, type Known } from '../../findings/known.ts';
+import { readKnown, type KnownSignatures } from '../../findings/known.ts';
 import type { Space } from '../../explore/space.ts';
 import { swarmOfFile } from '../../explore/swarm-file.ts';
 import { swarmPlanNamed } from '../../plan/find-plans.ts';
@@ -11,21 +11,21 @@ import { trialOf, type Trial } from '../../trial/index.ts';
 import { overridesOf } from '../options/overrides.ts';
 import { pastKnownFindings } from '../shared/known-findings.ts';
 import { whyUnwritable } from '../shared/reporters.ts';
-import { haveSeeds } from '../options/shard-option.ts';
-import { complain } from '../output.ts';
-import { loadOnBestHost, preferringLockstep, type Hosted } from '../shared/load-on-host.ts';
+import { checkSharedSeed } from '../options/shard-option.ts';
+import { printError } from '../output.ts';
+import { loadOnBestHost, preferringLockstep, type HostedPlan } from '../shared/load-on-host.ts';
 import { fileOfPlan } from '../shared/plans.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
 import { whyNoTrend } from './trend.ts';
 
-export interface Campaign extends Hosted {
+export interface Campaign extends HostedPlan {
   readonly space: Space;
   readonly trial: Trial;
   /** Maximum number of seeds across all shards. */
   readonly seeds: number;
   /** Timeout per seed, in ms of wall time. */
   readonly limit: number;
-  readonly known: Known;
+  readonly known: KnownSignatures;
   /** The journal of the campaign being resumed, if any. */
   readonly journal: Journal | undefined;
 }
@@ -36,12 +36,13 @@ export async function loadCampaign(
   options: ExploreCliOptions,
 ): Promise<Campaign | undefined> {
   const wrong = wrongOptions(options);
-  if (wrong !== undefined) return void complain(wrong);
+  if (wrong !== undefined) return void printError(wrong);
   const known = knownFindings(options);
-  if ('problem' in known) return void complain(`--known: ${known.problem}`);
+  if ('problem' in known) return void printError(`--known: ${known.problem}`);
   const file = (asked && swarmPlanNamed(asked)) || fileOfPlan(asked, ['explore', 'faultline', 'plan']);
   if (file === undefined) return undefined;
-  const given = overridesOf(options);
+  const set = [...(options.set ?? []), ...(options.coverage === false ? ['explore.coverage=false'] : [])];
+  const given = overridesOf({ ...options, set });
   const overrides = await preferringLockstep(
     file,
     options.known === undefined ? given : pastKnownFindings(given),
@@ -50,14 +51,14 @@ export async function loadCampaign(
     const space = swarmOfFile(file, plan, catalogue, overrides, options.variant);
     return 'problem' in space ? space.problem : undefined;
   });
-  if (hosted === undefined || !haveSeeds([hosted], options.shard)) return undefined;
+  if (hosted === undefined || !checkSharedSeed([hosted], options.shard)) return undefined;
   const resumed = options.resume
-    ? await unfinished(hosted, options)
+    ? await findUnfinishedCampaign(hosted, options)
     : { plan: hosted.plan, journal: undefined };
-  if ('problem' in resumed) return void complain(`--resume: ${resumed.problem}`);
+  if ('problem' in resumed) return void printError(`--resume: ${resumed.problem}`);
   const { plan } = resumed;
   const space = swarmOfFile(file, plan, hosted.catalogue, overrides, options.variant);
-  if ('problem' in space) return void complain(`${file}: ${space.problem}`);
+  if ('problem' in space) return void printError(`${file}: ${space.problem}`);
   const trial = trialOf(plan);
   const defaults = DEFAULTS[trial.cost];
   return {
@@ -95,10 +96,10 @@ function longestTime({ time }: Space): number {
   return 'max' in time ? time.max : Math.max(...time);
 }
 
-type Resumed = { readonly plan: Plan; readonly journal: Journal } | { readonly problem: string };
+type ResumeResult = { readonly plan: Plan; readonly journal: Journal } | { readonly problem: string };
 
 /** Finds this plan's unfinished campaign for `--resume`. */
-async function unfinished(hosted: Hosted, options: ExploreCliOptions): Promise<Resumed> {
+async function findUnfinishedCampaign(hosted: HostedPlan, options: ExploreCliOptions): Promise<ResumeResult> {
   const parent = join(options.out, hosted.plan.name);
   const journal = Journal.unfinished(parent);
   if (journal === undefined) return { problem: `${parent} has no unfinished campaign` };

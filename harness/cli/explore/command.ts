@@ -2,7 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { availableParallelism } from 'node:os';
 import { LOSSES } from '../../../nemesis/entry.ts';
-import { AHEAD } from '../../explore/ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import { formatDuration } from '../../fields/units.ts';
 import { addOptionsOfAnyHost } from '../options/overrides.ts';
 import { addShardOption } from '../options/shard-option.ts';
@@ -31,7 +31,7 @@ export function exploreCommand(): Command {
       '--jobs <count>',
       'number of seeds to run at a time; always 1 with system.at or system.machines',
       toJobs,
-      Math.min(AHEAD, availableParallelism()),
+      Math.min(MAX_SEEDS_IN_FLIGHT, availableParallelism()),
     )
     .option('--keep-going', 'collect all failing seeds instead of stopping at the first')
     .option('--no-keep-going', 'stop at the first failing seed, even if the plan sets "explore.keepGoing"')
@@ -58,6 +58,7 @@ export function exploreCommand(): Command {
         'with --moments, which data a power loss discards (see below); defaults to unsynced',
       ).choices(['nothing', ...LOSSES]),
     )
+    .option('--no-coverage', 'do not record which code of a program the seeds reach, nor steer by it')
     .option('--no-shrink', 'do not shrink failures to a minimal case')
     .option(
       '--reach',
@@ -92,14 +93,13 @@ export function exploreCommand(): Command {
       'after',
       `
 Each seed picks a cluster size, clients, rate, keys, operation mix, system options, network, disks and
-faults within the limits of the plan's "explore" section. Once there is coverage data, half of the seeds
-are mutations of earlier seeds that reached rare marks (named code paths; see "faultline list marks").
+faults within the limits of the plan's "explore" section. About half of the later seeds build on earlier
+seeds that reached rare code or marks (named code paths; see "faultline list marks").
 
 An external program, such as etcd, is explored in the same way, at 10 to 50 operations per second. For a
 program that Faultline already knows how to run, give its name as the plan: "faultline explore etcd" uses
-the etcd plan in plans/explore/. If the faults include power-loss, two thirds of the seeds rerun an earlier
-seed and cut the power during a sequence of file operations (creates, syncs, renames and removals) that no
-seed has interrupted yet.
+the etcd plan in plans/explore/. Its seeds range from one fault in a run to one every second. Some rerun an
+earlier seed and cut the power, or hold a thread, at a file operation or function that few seeds reach.
 
 Values of --loses:
   nothing    no data is lost; the process is only killed
@@ -147,6 +147,6 @@ function toVariant(text: string, previous: object = {}): object {
 
 function toJobs(text: string): number {
   const jobs = toCount(text);
-  if (jobs > AHEAD) throw new InvalidArgumentError(`expected at most ${AHEAD}`);
+  if (jobs > MAX_SEEDS_IN_FLIGHT) throw new InvalidArgumentError(`expected at most ${MAX_SEEDS_IN_FLIGHT}`);
   return jobs;
 }

@@ -5,7 +5,8 @@ import { hasVerdict, type FailureGroup } from '../../explore/failures.ts';
 import { campaignResult, coverageWarnings } from '../../explore/campaign-result.ts';
 import { quotedSignature, signatureOf } from '../../findings/finding.ts';
 import { hostNamed, isSimulator } from '../../hosts/registry.ts';
-import { neverMetLines, reachLines } from './never-met.ts';
+import { codeLines } from './code-lines.ts';
+import { unreachedLines, reachLines } from './unreached.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
@@ -16,7 +17,7 @@ const MAX_SEEDS = 10;
 const MAX_GROUPS = 20;
 const MAX_REASONS = 5;
 /** The maximum length of a printed reason. Long enough to keep the advice at the reason's end. */
-const REASON_LENGTH = 400;
+const REASON_LENGTH = 900;
 
 /** `verbose` adds throughput, the coverage tables and more seeds for each kind of failure. */
 export function explorationLines(
@@ -30,13 +31,14 @@ export function explorationLines(
   const groups = failures.slice(0, MAX_GROUPS);
   return [
     headline(report),
-    ...(verbose ? [speed(report)] : []),
+    ...(verbose ? [speedText(report), ...mutatorLines(report)] : []),
     ...resultLines(report),
     ...unknownLines(report),
     ...knownLines(report),
     ...(verbose && hasMarks ? ['', ...markLines(report)] : []),
-    ...(verbose ? neverMetLines(report) : []),
+    ...(verbose ? unreachedLines(report) : []),
     ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
+    ...(report.code && (verbose || failures.length === 0) ? codeLines(report.code, verbose) : []),
     ...(report.reach === undefined ? [] : ['', ...reachLines(report.reach)]),
     ...groups.flatMap((group) => (verbose ? ['', ...groupLines(group, MAX_SEEDS)] : groupLines(group, 1))),
     ...(failures.length > MAX_GROUPS
@@ -46,7 +48,9 @@ export function explorationLines(
         ]
       : []),
     ...(verbose && failures.length > 0 ? ['', ...howToRepeat(report)] : []),
-    ...(folder === undefined ? [] : [chalk.dim(`full report:   ${printableLine(folder)}`)]),
+    ...(folder === undefined
+      ? []
+      : [chalk.dim(`full report:   faultline report ${printableLine(shellWord(folder))} --open`)]),
   ];
 }
 
@@ -61,6 +65,11 @@ function resultLines(report: ExplorationReport): readonly string[] {
     ...(reason === undefined || report.interrupted ? [] : [verdict]),
     ...coverageWarnings(report).map((warning) => `${chalk.yellow('!')} ${warning}`),
   ];
+}
+
+function mutatorLines({ mutators }: ExplorationReport): readonly string[] {
+  const shares = mutators?.map(({ name, seeds }) => `${printableLine(name)} ${count(seeds)}`);
+  return shares === undefined ? [] : [chalk.dim(`seeds by mutator: ${shares.join(', ')}`)];
 }
 
 function coverageLine({ marks }: ExplorationReport): string {
@@ -84,7 +93,7 @@ function headline({ tally, expect, interrupted }: ExplorationReport): string {
   return parts.join(', ');
 }
 
-function speed({
+function speedText({
   host,
   tally,
   elapsed,

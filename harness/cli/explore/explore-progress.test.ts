@@ -1,23 +1,28 @@
 import { expect, test } from 'vitest';
+import { ReachedCode } from '../../coverage/reached-code.ts';
 import { Coverage } from '../../explore/coverage.ts';
-import type { Explored } from '../../explore/explore.ts';
+import type { ExplorationResult } from '../../explore/explore.ts';
 import { Failures } from '../../explore/failures.ts';
 import { catalogue, planFrom, SMALL } from '../../explore/fixtures/plans.ts';
-import { Meetings } from '../../explore/met.ts';
+import { VariationCoverage } from '../../explore/variation-coverage.ts';
 import { spaceOf } from '../../explore/space.ts';
-import { NOTHING } from '../../explore/tally.ts';
+import { EMPTY_TALLY } from '../../explore/tally.ts';
+import { TraitCounts } from '../../explore/traits/trait-counts.ts';
 import { exploreProgress } from './explore-progress.ts';
 import { outputTo } from '../output.ts';
 
 const coverage = new Coverage({ leader: 'was elected', never: 'is not reached' });
 coverage.add({ leader: 3 });
-const explored: Explored = {
-  tally: { ...NOTHING, seeds: 1234, valid: 1230, unknown: 3, invalid: 1, virtual: 1_500_000 },
+const explored: ExplorationResult = {
+  tally: { ...EMPTY_TALLY, seeds: 1234, valid: 1230, unknown: 3, invalid: 1, virtual: 1_500_000 },
   coverage,
-  meetings: new Meetings(spaceOf(planFrom(SMALL), catalogue)),
+  code: new ReachedCode(),
+  mutators: [],
+  meetings: new VariationCoverage(spaceOf(planFrom(SMALL), catalogue)),
   failures: new Failures(),
   unknowns: new Failures(),
   known: new Failures(),
+  traits: new TraitCounts(() => [], 1, 1),
 };
 
 function shown(live: boolean, columns: number, earlier = 0): { at(ms: number): string; clear(): string } {
@@ -40,7 +45,7 @@ function shown(live: boolean, columns: number, earlier = 0): { at(ms: number): s
   };
 }
 
-test('on a terminal, overwrites one line that fits the width', () => {
+test('on a terminal, progress overwrites one line that fits the width', () => {
   const { at, clear } = shown(true, 40);
   expect(clear()).toBe('');
   expect(at(50)).toBe('');
@@ -50,7 +55,7 @@ test('on a terminal, overwrites one line that fits the width', () => {
   expect(clear()).toBe('');
 });
 
-test('elsewhere a line every five seconds', () => {
+test('without a terminal, progress prints a line every five seconds', () => {
   const { at, clear } = shown(false, 0);
   expect(at(4999)).toBe('');
   expect(at(10_000)).toBe('1,234 seeds · 123/s · 150 virtual s/s · 1 violation · 3 unknown · marks 1/2\n');
@@ -58,6 +63,6 @@ test('elsewhere a line every five seconds', () => {
   expect(clear()).toBe('');
 });
 
-test('the rates of a resumed campaign include the time before', () => {
+test('the rates of a resumed campaign include the time before the interruption', () => {
   expect(shown(false, 0, 90_000).at(10_000)).toMatch(/^1,234 seeds · 12\/s · 15 virtual s\/s/);
 });

@@ -2,16 +2,17 @@
 import chalk from 'chalk';
 import { rmSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
+import { saveCode } from '../../coverage/code-files.ts';
 import { shardName } from '../../explore/shard.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
-import { explore, type Explored, type ExploreOptions } from '../../explore/explore.ts';
+import { explore, type ExplorationResult, type ExploreOptions } from '../../explore/explore.ts';
 import { hasVerdict } from '../../explore/failures.ts';
 import { addKnown } from '../../findings/known.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
-import { placed } from '../../explore/placed.ts';
+import { relocateReport } from '../../explore/relocate-report.ts';
 import { recordFailures } from '../../explore/record.ts';
 import { reportOf, type ExplorationReport } from '../../explore/report.ts';
-import { whatReaches } from '../../explore/reach.ts';
+import { searchForMarks } from '../../explore/reach.ts';
 import { systemEntryOf, UnexplorableError } from '../../explore/space.ts';
 import { hosts } from '../../hosts/registry.ts';
 import { shownSystem } from '../../hosts/system.ts';
@@ -25,10 +26,10 @@ import { exploreProgress } from './explore-progress.ts';
 import { interruption } from '../interruption.ts';
 import { newKinds } from './new-kinds.ts';
 import type { ExploreCliOptions } from './options.ts';
-import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { recordExploration } from '../shared/shard-records.ts';
 import { report as writeReports } from '../shared/reporters.ts';
-import { survey, type Surveyed } from './survey.ts';
+import { survey, type SurveyResult } from './survey.ts';
 import { recordTrend } from './trend.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -53,7 +54,7 @@ export async function exploreFile(
   };
   const { queue, shard } = options;
   const { file, plan, catalogue, journal } = campaign;
-  const out = besideJson(options.json);
+  const out = humanOutput(options.json);
   // Include the time from before `--resume`, because the seeds from that time are counted too.
   const earlier = journal?.elapsed ?? 0;
   const progress = exploreProgress(stderr, { earlier });
@@ -111,6 +112,12 @@ export async function exploreFile(
           write(chalk.yellow(`running seeds on ${host} where ${plan.host} cannot: ${printableLine(why)}`));
         hasFallenBack = true;
       },
+      onFailedStart: (seed, why) =>
+        write(
+          chalk.dim(
+            printableLine(`· seed ${seed} ran without its startup faults, with which ${elidedSummary(why)}`),
+          ),
+        ),
       tell: (known) => {
         progress.tell(known, workerStatus());
         if (known === undefined) return;
@@ -144,7 +151,7 @@ export async function exploreFile(
     const missing = explored.coverage.marks.filter(({ seeds }) => seeds === 0).map(({ mark }) => mark);
     const reach =
       options.reach && missing.length > 0
-        ? await whatReaches(missing, plan, { runner: executor.trial, signal, catalogue })
+        ? await searchForMarks(missing, plan, { runner: executor.trial, signal, catalogue })
         : undefined;
     const { steer } = options;
     const jobs = executor.threads();
@@ -160,9 +167,10 @@ export async function exploreFile(
       peakMemory,
       reach,
       recorded,
+      code: saveCode(explored.code, () => folder.make()),
     });
-    const report = placed(results, (path) => relative(process.cwd(), path));
-    for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(unconfirmed(seed)));
+    const report = relocateReport(results, (path) => relative(process.cwd(), path));
+    for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(notReproducedText(seed)));
     folder.saveReport(report);
     const reportFolder = relative(process.cwd(), folder.path!);
     for (const line of explorationLines(report, reportFolder, options)) write(line);
@@ -192,13 +200,13 @@ export async function exploreFile(
   } catch (error) {
     if (error instanceof UnexplorableError) {
       progress.clear();
-      complain(`${file}: ${error.message}`);
+      printError(`${file}: ${error.message}`);
       return EXIT.usage;
     }
     if (!(error instanceof Error && error.name === 'QueueUnusable')) throw error;
     progress.clear();
     if (interrupt.signal.aborted) return EXIT.interrupted;
-    complain(
+    printError(
       executor === undefined
         ? error.message
         : `${error.message}; once that is fixed, run the same command with --resume`,
@@ -211,9 +219,11 @@ export async function exploreFile(
   }
 }
 
-interface Callbacks extends Required<Pick<ExploreOptions, 'signal' | 'save' | 'onFallback'>> {
-  readonly surveyed: Surveyed | undefined;
-  readonly tell: (known: Explored | undefined) => void;
+interface Callbacks extends Required<
+  Pick<ExploreOptions, 'signal' | 'save' | 'onFallback' | 'onFailedStart'>
+> {
+  readonly surveyed: SurveyResult | undefined;
+  readonly tell: (known: ExplorationResult | undefined) => void;
 }
 
 async function exploreWith(
@@ -221,10 +231,10 @@ async function exploreWith(
   { plan, space, trial, catalogue, seeds, known }: Campaign,
   options: ExploreCliOptions,
   { tell, surveyed, ...callbacks }: Callbacks,
-): Promise<{ explored: Explored; elapsed: number; peakMemory: number }> {
+): Promise<{ explored: ExplorationResult; elapsed: number; peakMemory: number }> {
   const { steer, keepGoing = false, for: duration = Infinity } = options;
   const begin = performance.now();
-  let latest: Explored | undefined;
+  let latest: ExplorationResult | undefined;
   const ticks = setInterval(() => {
     tell(latest);
     if (performance.now() - begin >= duration) withdraw?.();
@@ -282,14 +292,11 @@ function reload(file: string, catalogue: Catalogue): Plan {
 }
 
 function header(
-  { plan, space, trial, seeds, whyRealTime }: Campaign,
+  { plan, trial, seeds, whyRealTime }: Campaign,
   { jobs, steer, shard, queue, verbose }: ExploreCliOptions,
 ): readonly string[] {
   const { system, seed } = plan;
   const bugs = system.bugs.length > 0 ? chalk.yellow(` · seeded: ${system.bugs.join(', ')}`) : '';
-  const steering = space.isProgram
-    ? 'seeds repeat earlier seeds up to a new sequence of file operations, or mutate seeds that logged something new'
-    : 'half of the seeds are mutations of seeds that reached rare marks';
   const local = trial.cost === 'thread' ? ` on ${plural(jobs, 'thread')}` : `, ${jobs} at a time`;
   return [
     `${chalk.bold(plan.name)} · ${shownSystem(system.name)} on host ${plan.host}${bugs} · ${seeds === Infinity ? 'seeds' : plural(seeds, 'seed')} from ${chalk.bold(String(seed))}${shard === undefined ? '' : `, shard ${shardName(shard)}`}${queue === undefined ? local : ' on the workers of a queue'}`,
@@ -305,7 +312,7 @@ function header(
       ? [
           chalk.dim(
             steer
-              ? `${steering}; --no-steer turns this off`
+              ? 'about half of the seeds build on earlier seeds that reached something rare; --no-steer turns this off'
               : 'each variation is generated from its seed alone',
           ),
         ]
@@ -313,6 +320,6 @@ function header(
   ];
 }
 
-function unconfirmed(seed: number): string {
+function notReproducedText(seed: number): string {
   return `seed ${seed} did not fail again when it was recorded; this is a bug in Faultline, please report it`;
 }

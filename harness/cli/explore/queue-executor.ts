@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { AHEAD } from '../../explore/ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import type { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { Journal } from '../../explore/journal.ts';
 import { isSystemPath, shownSystem } from '../../hosts/system.ts';
@@ -16,22 +16,23 @@ import {
   type FetchedOptions,
   type FetchedRun,
 } from '../../queue/fetched-run.ts';
-import { leftOut } from '../../queue/packed-folder.ts';
+import { omittedFilesMessage } from '../../queue/packed-folder.ts';
 import { openServer, QueueUnusable } from '../../queue/redis.ts';
 import type { PackedRun } from '../../queue/wire.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
-import { FOUND } from '../../shrink/shrink.ts';
+import { FINDING_LIMITS } from '../../shrink/shrink.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
+import { addShrunkRun } from '../../store/shrunk-runs.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
 import { replayCommandFor as replay } from '../shared/commands.ts';
 import type { Campaign } from './campaign.ts';
 import type { Executor, ShrinkRun } from './executor.ts';
 import { shrinkLines } from '../shrink/shrink-report.ts';
-import { headOf, type Deciding } from './journal-head.ts';
+import { headOf, type SeedSelectionOptions } from './journal-head.ts';
 
-export interface QueueExecutorOptions extends Deciding {
+export interface QueueExecutorOptions extends SeedSelectionOptions {
   readonly out: string;
   readonly queue: string;
   readonly folder: ExplorationFolder;
@@ -77,7 +78,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   }
   const save = (run: PackedRun, reproduce: FetchedOptions['reproduce'], isLatest = true): FetchedRun => {
     const saved = fetchedRun(run, { out, system: name, reproduce, isLatest });
-    const lacking = leftOut(run.folder);
+    const lacking = omittedFilesMessage(run.folder);
     if (lacking !== undefined) write(`${relative(process.cwd(), saved.folder)}: ${lacking}`);
     return saved;
   };
@@ -122,7 +123,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     return outcome;
   };
   const shrink: ShrinkRun = async (path, { signature, signal, write, verbose }) => {
-    write(`shrinking on a worker, for at most ${FOUND.budget[trial.cost] / 1000} s …`);
+    write(`shrinking on a worker, for at most ${FINDING_LIMITS.budget[trial.cost] / 1000} s …`);
     const loaded = loadPlan(new RunFolder(path).plan, {}, campaign.catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
     const { plan: failing } = loaded;
@@ -140,6 +141,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
       `faultline run ${shellWord(relative(process.cwd(), join(path, 'plan.yaml')))}`,
       replay(path),
     ]);
+    addShrunkRun(path, at);
     const report = JSON.parse(readFileSync(new RunFolder(at).shrink, 'utf8')) as ShrinkReport;
     for (const line of shrinkLines({ report, verdict, folder: at }, smallest, {
       verbose,
@@ -153,8 +155,8 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   return {
     runner: journal.recording(queueClient),
     trial: queueClient,
-    jobs: AHEAD,
-    lag: trial.cost === 'thread' ? AHEAD : PROCESS_LAG,
+    jobs: MAX_SEEDS_IN_FLIGHT,
+    lag: trial.cost === 'thread' ? MAX_SEEDS_IN_FLIGHT : PROCESS_LAG,
     threads: () => queueClient.cores,
     ...(trial.cost === 'thread' && { explain }),
     record,

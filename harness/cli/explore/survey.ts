@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { momentText } from '../../../nemesis/moments/moment.ts';
 import type { ExploreOptions, SeedRunner } from '../../explore/explore.ts';
-import { interrupted, momentsIn, momentStrategy } from '../../explore/moments.ts';
+import { withPowerLossAt, momentsIn, momentStrategy } from '../../explore/moments.ts';
 import { folderOf, type SeedOutcome } from '../../explore/outcome.ts';
 import { UnexplorableError } from '../../explore/space.ts';
 import { freshCandidate } from '../../explore/strategy.ts';
@@ -16,7 +16,7 @@ import { plural } from '../../words/text.ts';
 import type { Campaign } from './campaign.ts';
 import type { ExploreCliOptions } from './options.ts';
 
-export type Surveyed = Required<Pick<ExploreOptions, 'strategy' | 'runner' | 'seeds'>>;
+export type SurveyResult = Required<Pick<ExploreOptions, 'strategy' | 'runner' | 'seeds'>>;
 
 /**
  * Runs the plan once and lists the moments that it reached. Throws `UnexplorableError` if the plan cannot have faults at
@@ -27,14 +27,16 @@ export async function survey(
   runner: SeedRunner,
   { loses = 'unsynced', seeds = Infinity }: ExploreCliOptions,
   { signal, write }: { readonly signal: AbortSignal; readonly write: (line: string) => void },
-): Promise<Surveyed> {
+): Promise<SurveyResult> {
   if (!space.isProgram)
     throw new UnexplorableError('--moments needs a program; this system has marks instead');
   const fresh = freshCandidate(space, written.seed);
-  const traced = { ...(written.explore === undefined ? written : fresh.plan), traceFiles: true };
+  const isVaried = Object.keys(written.explore ?? {}).some((field) => field !== 'coverage');
+  // Generated startup faults would only disturb the copy from which every run starts.
+  const traced = { ...(isVaried ? fresh.plan : written), startup: written.startup, traceFiles: true };
   if (traced.schedule !== undefined)
     throw new UnexplorableError('--moments needs `nemesis` instead of `schedule`');
-  const problem = space.whyInvalid?.(interrupted(traced, { when: 'before', operation: 'sync' }, loses));
+  const problem = space.whyInvalid?.(withPowerLossAt(traced, { when: 'before', operation: 'sync' }, loses));
   if (problem !== undefined) throw new UnexplorableError(`--moments: ${problem}`);
 
   const { plan, outcome } = await firstRun(traced, (next) => runner.run(next, signal), write);

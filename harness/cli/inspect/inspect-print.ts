@@ -8,7 +8,7 @@ import { messagesBeside } from '../../messages/recorded.ts';
 import { traceOf } from '../../messages/trace.ts';
 import { runsPrograms } from '../../plan/index.ts';
 import { titleOf } from '../../report/diagrams.ts';
-import { WAY_STYLES } from '../../tui/inspect/way-styles.ts';
+import { TRACE_LINE_STYLES } from '../../tui/inspect/way-styles.ts';
 import { printableLine } from '../../words/printable.ts';
 import { describeRun, listRuns, matchingRows, rowPrinter } from '../../tui/inspect/answer.ts';
 import { compareRuns } from '../../tui/inspect/compare.ts';
@@ -18,11 +18,11 @@ import { unknownFault } from '../../tui/inspect/matcher.ts';
 import { NoRunOrHistoryError, type Run } from '../../tui/inspect/run.ts';
 import type { Row } from '../../tui/inspect/rows.ts';
 import { summaryLines } from '../../tui/inspect/summary.ts';
-import { metSpan, verdictSpan } from '../../tui/inspect/words.ts';
+import { expectationSpan, verdictSpan } from '../../tui/inspect/words.ts';
 import { span, type Line } from '../../tui/spans.ts';
 import { ansi } from '../../tui/theme.ts';
 import { BadFilterError } from './inspect-filter.ts';
-import { complain, stderr, stdout } from '../output.ts';
+import { printError, stderr, stdout } from '../output.ts';
 import { count } from '../../words/text.ts';
 import { shorterThan } from '../../report/shorter.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
@@ -32,7 +32,7 @@ import { answerText, statementLine } from '../../words/statements.ts';
 /** The width for side-by-side output, since a pipe has no width. */
 const WIDTH = 120;
 /** The number of operations written per batch. */
-const ROWS = 500;
+const BATCH_ROWS = 500;
 
 export function printRuns(root: string, json: boolean): void {
   const runs = listRuns(root);
@@ -53,7 +53,7 @@ export function printRuns(root: string, json: boolean): void {
       span(`${started.slice(0, 19).replace('T', ' ')}  `, 'dim'),
       verdictSpan(verdict),
       span(', '),
-      metSpan(run),
+      expectationSpan(run),
       span(`  ${plan} seed ${seed} on ${host}, ${count(ops)} operations`),
       ...(pattern === null ? [] : [span(`  ${pattern}`)]),
       span(folder, 'dim'),
@@ -67,7 +67,7 @@ export async function printRun(run: Run, json: boolean): Promise<void> {
   if (run.folder === undefined) await run.judge();
   const answer = await describeRun(run);
   const shorter = run.verdict && shorterThan(run.verdict, answer.counts.invoke);
-  if (shorter !== undefined) complain(`${answer.history}: ${shorter}`);
+  if (shorter !== undefined) printError(`${answer.history}: ${shorter}`);
   if (json) stdout.json(answer);
   else if (run.verdict !== undefined && run.folder !== undefined) {
     stdout.lines(verdictLines(run.verdict, run.folder.path, { verbose: true }));
@@ -93,12 +93,12 @@ export async function printOps(run: Run, filter: string, json: boolean): Promise
     if (stdout.isLeft) return 'stop';
     matches++;
     rows.push({ row, at });
-    if (rows.length === ROWS) flush();
+    if (rows.length === BATCH_ROWS) flush();
     return undefined;
   });
   flush();
   const { problem, length } = run.history;
-  if (problem !== undefined) complain(problem);
+  if (problem !== undefined) printError(problem);
   stderr.line(chalk.dim(`${count(matches)} of ${count(length)} ops`));
 }
 
@@ -112,19 +112,21 @@ export async function printMessages(run: Run, written: string, json: boolean): P
   const statements = statementsBeside(file);
   if (statements !== undefined) return printStatements(run, statements, Number(index), json);
   const messages = messagesBeside(file);
-  if (messages === undefined) throw new NoRunOrHistoryError(`${run.name} has no messages: ${whyNone(run)}`);
+  if (messages === undefined)
+    throw new NoRunOrHistoryError(`${run.name} has no messages: ${whyNoMessages(run)}`);
   const ops = new AskedOps([Number(index)]);
   await readOps(file, (op) => ops.push(op));
   const [asked] = ops.found;
   if (asked === undefined) throw new NoRunOrHistoryError(`${run.name} has no client's op ${index}`);
   const way = await traceOf(messages, asked);
-  if (way === undefined) throw new NoRunOrHistoryError(`no message of op ${index} was kept: ${KEPT_OF}`);
+  if (way === undefined)
+    throw new NoRunOrHistoryError(`no message of op ${index} was kept: ${MESSAGE_RETENTION_NOTE}`);
   if (json) {
     stdout.json({ ...asked, ...way, words: [...way.words] });
     return;
   }
   stdout.line(printableLine(titleOf(asked)));
-  for (const { text, kind } of drawTrace(way, WIDTH)) write([span(text, WAY_STYLES[kind])]);
+  for (const { text, kind } of drawTrace(way, WIDTH)) write([span(text, TRACE_LINE_STYLES[kind])]);
 }
 
 async function printStatements(run: Run, file: string, index: number, json: boolean): Promise<void> {
@@ -140,9 +142,10 @@ async function printStatements(run: Run, file: string, index: number, json: bool
   stdout.lines(lines.map((line) => printableLine(line)));
 }
 
-const KEPT_OF = 'a run keeps only its most recent messages, and a Maelstrom run only its earliest';
+const MESSAGE_RETENTION_NOTE =
+  'a run keeps only its most recent messages, and a Maelstrom run only its earliest';
 
-function whyNone({ folder, verdict }: Run): string {
+function whyNoMessages({ folder, verdict }: Run): string {
   if (folder === undefined) return 'messages are stored only in run folders';
   return verdict !== undefined && runsPrograms(verdict.host)
     ? 'its nodes are external programs, whose protocol Faultline forwards but does not parse'

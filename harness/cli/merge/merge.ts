@@ -2,24 +2,26 @@
 import chalk from 'chalk';
 import { cpSync, existsSync, lstatSync, realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { mergeShards, type Merged } from '../../campaigns/merge.ts';
+import { mergeShards, type MergedCampaign } from '../../campaigns/merge.ts';
 import { findShards, type FoundRecord } from '../../campaigns/shard-record.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
+import { saveMergedCode } from '../../coverage/code-files.ts';
 import { mergedReport } from '../../explore/merged-report.ts';
-import { placed } from '../../explore/placed.ts';
+import { relocateReport } from '../../explore/relocate-report.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
-import { runCase, standingOf, type ReportedRun } from '../../report/outcome.ts';
-import type { Standing, TestCase } from '../../report/test-case.ts';
+import { runCase, runStatusOf, type ReportedRun } from '../../report/outcome.ts';
+import type { RunStatus, TestCase } from '../../report/test-case.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { isInside } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import { safeCommands, seeAgain } from '../../store/see-again.ts';
+import { safeCommands, followUpCommands } from '../../store/follow-up-commands.ts';
+import { shrunkRunsOf } from '../../store/shrunk-runs.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { exploreExit } from '../explore/explore-exit.ts';
 import { explorationLines } from '../explore/explore-lines.ts';
-import { besideJson, complain, stdout } from '../output.ts';
+import { humanOutput, printError, stdout } from '../output.ts';
 import type { Reporter } from '../options/reporter-option.ts';
 import { report, whyUnwritable } from '../shared/reporters.ts';
 import { outcomeLines, summaryLines } from '../run/summary.ts';
@@ -35,7 +37,7 @@ export interface MergeCliOptions extends VerboseOptions {
 }
 
 /** The merged result of a campaign. */
-interface Whole {
+interface CampaignResult {
   readonly runs: readonly ReportedRun[];
   readonly exploration: ExplorationReport | undefined;
   readonly cases: readonly TestCase[];
@@ -49,12 +51,12 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
       ? (whyUnwritable(options.reporter) ?? whyNoTrend(options.trend))
       : `there is no folder ${absent}`;
   if (problem !== undefined) {
-    complain(problem);
+    printError(problem);
     return EXIT.usage;
   }
   const found = folders.map((folder) => ({ folder, shards: findShards(folder) }));
   const unread = found.flatMap(({ shards }) => shards.filter((one) => 'problem' in one));
-  for (const { file, problem } of unread) complain(`${file}: ${problem}`);
+  for (const { file, problem } of unread) printError(`${file}: ${problem}`);
   if (unread.length > 0) return EXIT.usage;
   // Key by absolute path, so that a directory given twice does not count as a duplicate shard.
   const records = new Map(
@@ -63,27 +65,29 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
     ),
   );
   if (records.size === 0) {
-    complain(
+    printError(
       `no shard in ${folders.join(', ')}: run and explore write one to shards/ in their --out directory when given --shard 3/8`,
     );
     return EXIT.usage;
   }
   const merging = mergeShards([...records.values()]);
   if ('problem' in merging) {
-    complain(merging.problem);
+    printError(merging.problem);
     return EXIT.usage;
   }
   if (options.trend !== undefined && merging.campaigns.every(({ campaign }) => campaign.command === 'run')) {
-    complain('--trend: these shards come from "run", which records no coverage; remove --trend');
+    printError('--trend: these shards come from "run", which records no coverage; remove --trend');
     return EXIT.usage;
   }
-  const out = besideJson(options.json);
+  const out = humanOutput(options.json);
   for (const { folder, shards } of found)
     if (shards.length === 0) out.line(chalk.yellow(`${folder} has no shard: its job did not finish`));
   const wholes = merging.campaigns.map((campaign) => {
     const whole =
-      campaign.campaign.command === 'run' ? mergedRuns(campaign, options) : explored(campaign, options);
-    out.lines([headline(campaign), ...whole.lines, ...lackLines(campaign), '']);
+      campaign.campaign.command === 'run'
+        ? mergedRuns(campaign, options)
+        : mergedExploration(campaign, options);
+    out.lines([headline(campaign), ...whole.lines, ...missingShardLines(campaign), '']);
     return { ...campaign, ...whole };
   });
   if (options.json)
@@ -109,12 +113,17 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   return worstExit(wholes.map(({ exit }) => exit));
 }
 
-function headline({ campaign: { command, of, plans }, missing }: Merged): string {
+function headline({ campaign: { command, of, plans }, missing }: MergedCampaign): string {
   const names = plans.length === 1 ? plans[0]!.name : plural(plans.length, 'plan');
   return chalk.bold(`${command} of ${names}: ${of - missing.length} of ${plural(of, 'shard')}`);
 }
 
-function lackLines({ campaign: { of }, missing, records, differs }: Merged): readonly string[] {
+function missingShardLines({
+  campaign: { of },
+  missing,
+  records,
+  differs,
+}: MergedCampaign): readonly string[] {
   const interrupted = records.filter(({ record }) => record.interrupted).map(({ record }) => record.shard);
   const named = (shards: readonly number[]): string => shards.map((shard) => `${shard}/${of}`).join(', ');
   return [
@@ -130,13 +139,13 @@ function lackLines({ campaign: { of }, missing, records, differs }: Merged): rea
   ];
 }
 
-type Told = Whole & { readonly lines: readonly string[] };
+type ResultWithLines = CampaignResult & { readonly lines: readonly string[] };
 
-function mergedRuns(merged: Merged, { out, verbose }: MergeCliOptions): Told {
+function mergedRuns(merged: MergedCampaign, { out, verbose }: MergeCliOptions): ResultWithLines {
   const runs = merged.records
-    .flatMap((found) => (found.record.runs ?? []).map((run) => brought(run, found, out)))
+    .flatMap((found) => (found.record.runs ?? []).map((run) => copyShardRun(run, found, out)))
     .sort((a, b) => a.round - b.round);
-  const outcomes = runs.map((run) => ({ ...run, exit: EXIT_OF[standingOf(run)] }));
+  const outcomes = runs.map((run) => ({ ...run, exit: EXIT_BY_STATUS[runStatusOf(run)] }));
   const lines = [
     ...outcomes.flatMap((run) => (run.exit === EXIT.met ? [] : outcomeLines(run, { verbose }))),
     ...summaryLines(outcomes, true),
@@ -146,11 +155,11 @@ function mergedRuns(merged: Merged, { out, verbose }: MergeCliOptions): Told {
     cases: runs.map(runCase),
     exploration: undefined,
     lines,
-    exit: unlessLacking(worstExit(outcomes.map(({ exit }) => exit)), merged),
+    exit: exitWithMissingShards(worstExit(outcomes.map(({ exit }) => exit)), merged),
   };
 }
 
-const EXIT_OF: { readonly [standing in Standing]: ExitCode } = {
+const EXIT_BY_STATUS: { readonly [standing in RunStatus]: ExitCode } = {
   met: EXIT.met,
   allowed: EXIT.met,
   'left out': EXIT.met,
@@ -161,21 +170,24 @@ const EXIT_OF: { readonly [standing in Standing]: ExitCode } = {
 };
 
 /** Copies a shard's run folder to `out` and updates the run's path and reproduction commands. */
-function brought(
+function copyShardRun(
   run: NonNullable<FoundRecord['record']['runs']>[number],
   from: FoundRecord,
   out: string,
 ): ReportedRun {
   const { folder, verdict, failure } = run;
-  const here = folder === undefined ? undefined : broughtTo(out, folder, from);
+  const here = folder === undefined ? undefined : copyShardFile(out, folder, from);
   const commands = (written: readonly string[]): readonly string[] =>
-    here !== undefined && existsSync(here) ? seeAgain(new RunFolder(here), written) : safeCommands(written);
+    here !== undefined && existsSync(here)
+      ? followUpCommands(new RunFolder(here), written)
+      : safeCommands(written);
   const again = verdict && { ...verdict, reproduce: [...commands(verdict.reproduce)] };
   return { ...run, folder: here, verdict: again, failure };
 }
 
 /** Copies a file or folder of a shard into `out`, if the shard uploaded it, and returns its path. */
-function broughtTo(out: string, path: string, { out: from }: FoundRecord): string {
+function copyShardFile(out: string, path: string, found: FoundRecord): string {
+  const { out: from } = found;
   const [source, target] = [resolve(from, path), resolve(out, path)];
   // A shard record is untrusted input: copy nothing from outside the shard's folder, and nothing to outside `out`.
   const isCopied =
@@ -185,25 +197,34 @@ function broughtTo(out: string, path: string, { out: from }: FoundRecord): strin
     makeFolder(join(target, '..'));
     const filter = (file: string): boolean => lstatSync(file).isFile() || lstatSync(file).isDirectory();
     cpSync(realpathSync(source), target, { recursive: true, filter });
+    for (const shrunk of shrunkRunsOf(source)) copyShardFile(out, relative(from, shrunk), found);
   }
   return relative(process.cwd(), target);
 }
 
-function explored(merged: Merged, { out, trend, verbose }: MergeCliOptions): Told {
+function mergedExploration(
+  merged: MergedCampaign,
+  { out, trend, verbose }: MergeCliOptions,
+): ResultWithLines {
   const reports = merged.records.flatMap((found) => {
     const { exploration } = found.record;
-    return exploration === undefined ? [] : [placed(exploration, (path) => broughtTo(out, path, found))];
+    return exploration === undefined
+      ? []
+      : [relocateReport(exploration, (path) => copyShardFile(out, path, found))];
   });
-  const exploration = mergedReport(reports);
-  const { plan, first } = exploration;
+  const { plan, first } = reports[0]!;
   const folder = new ExplorationFolder(out, plan, first, new Date());
-  folder.saveReport(exploration);
+  const shards = reports.flatMap(({ code }) => code ?? []);
+  const code = saveMergedCode(shards, () => relative(process.cwd(), folder.make()));
+  const exploration = { ...mergedReport(reports), code };
+  const missingShards = merged.missing.map((shard) => `${shard}/${merged.campaign.of}`);
+  folder.saveReport({ ...exploration, ...(missingShards.length > 0 && { missingShards }) });
   const { started } = merged.records[0]!.record;
   const lines = [
     ...explorationLines(exploration, relative(process.cwd(), folder.path!), { verbose }),
-    ...recordTrend(trend, exploration, { started: new Date(started), isWhole: isWhole(merged) }),
+    ...recordTrend(trend, exploration, { started: new Date(started), isWhole: isComplete(merged) }),
   ];
-  const exit = unlessLacking(exploreExit({ ...exploration, interrupted: false }), merged);
+  const exit = exitWithMissingShards(exploreExit({ ...exploration, interrupted: false }), merged);
   return {
     runs: [],
     cases: campaignCases(exploration, relative(process.cwd(), folder.path!)),
@@ -214,18 +235,18 @@ function explored(merged: Merged, { out, trend, verbose }: MergeCliOptions): Tol
 }
 
 /** Downgrades the result to unknown if a shard is missing or interrupted. Violations and internal errors are kept. */
-function unlessLacking(exit: ExitCode, merged: Merged): ExitCode {
-  if (isWhole(merged) || exit === EXIT.harness) return exit;
+function exitWithMissingShards(exit: ExitCode, merged: MergedCampaign): ExitCode {
+  if (isComplete(merged) || exit === EXIT.harness) return exit;
   const expectsViolation = merged.records.some(({ record }) => record.exploration?.expect === 'invalid');
   // Do not report an expected violation as missed: the missing shard might have found it.
   return exit === EXIT.violated && !expectsViolation ? exit : EXIT.unknown;
 }
 
-function isWhole({ missing, records }: Merged): boolean {
+function isComplete({ missing, records }: MergedCampaign): boolean {
   return missing.length === 0 && records.every(({ record }) => !record.interrupted);
 }
 
-function missingRun(shard: number, { campaign }: Merged): ReportedRun {
+function missingRun(shard: number, { campaign }: MergedCampaign): ReportedRun {
   const name = `shard ${shard}/${campaign.of}`;
   return {
     file: name,

@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { complain } from '../output.ts';
+import { printError } from '../output.ts';
 
-const OPENERS: { readonly [platform: string]: readonly string[] } = {
+const OPEN_COMMANDS: { readonly [platform: string]: readonly string[] } = {
   darwin: ['open'],
   win32: ['explorer.exe'],
 };
@@ -20,7 +20,7 @@ export function openInBrowser(file: string): Promise<void> {
       resolve();
     });
     child.once('error', () => {
-      complain(`no browser was found (${program}); open the file yourself, or name one: BROWSER=firefox`);
+      printError(`no browser was found (${program}); open the file yourself, or name one: BROWSER=firefox`);
       resolve();
     });
   });
@@ -28,5 +28,5 @@ export function openInBrowser(file: string): Promise<void> {
 
 function browser(): readonly string[] {
   const named = process.env['BROWSER']?.split(':')[0]?.trim().split(/\s+/) ?? [];
-  return named[0] ? named : (OPENERS[process.platform] ?? ['xdg-open']);
+  return named[0] ? named : (OPEN_COMMANDS[process.platform] ?? ['xdg-open']);
 }

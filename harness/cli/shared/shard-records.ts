@@ -2,15 +2,15 @@
 import { dirname, relative, resolve } from 'node:path';
 import { shardName, type Shard } from '../../explore/shard.ts';
 import { campaignOf, campaignPlan, saveShard, type ShardRecord } from '../../campaigns/shard-record.ts';
-import { placed } from '../../explore/placed.ts';
+import { relocateReport } from '../../explore/relocate-report.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
-import type { Known } from '../../findings/known.ts';
+import type { KnownSignatures } from '../../findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { ReportedRun } from '../../report/outcome.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import type { LoadedPlan } from './plans.ts';
 
-type Over = Pick<ShardRecord, 'interrupted'> & { readonly started: Date };
+type ShardCompletion = Pick<ShardRecord, 'interrupted'> & { readonly started: Date };
 
 interface ExplorationOptions {
   readonly out: string;
@@ -26,8 +26,8 @@ export function recordRuns(
   shard: Shard,
   plans: readonly LoadedPlan[],
   runs: readonly ReportedRun[],
-  options: { readonly out: string; readonly repeat: number; readonly known: Known },
-  { started, interrupted }: Over,
+  options: { readonly out: string; readonly repeat: number; readonly known: KnownSignatures },
+  { started, interrupted }: ShardCompletion,
 ): string {
   const { out } = options;
   const file = saveShard(out, {
@@ -52,15 +52,15 @@ export function recordRuns(
       folder: folder === undefined ? undefined : relative(resolve(out), resolve(folder)),
     })),
   });
-  return said(shard, out, file);
+  return shardSavedText(shard, out, file);
 }
 
 export function recordExploration(
   shard: Shard,
-  plan: LoadedPlan & { readonly known: Known },
+  plan: LoadedPlan & { readonly known: KnownSignatures },
   report: ExplorationReport,
   options: ExplorationOptions,
-  { started, interrupted }: Over,
+  { started, interrupted }: ShardCompletion,
 ): string {
   const { out, steer, keepGoing = false, for: time, variant } = options;
   const file = saveShard(out, {
@@ -84,13 +84,13 @@ export function recordExploration(
     shard: shard.index,
     started: started.toISOString(),
     interrupted,
-    exploration: placed(report, (path) => relative(resolve(out), resolve(path))),
+    exploration: relocateReport(report, (path) => relative(resolve(out), resolve(path))),
   });
-  return said(shard, out, file);
+  return shardSavedText(shard, out, file);
 }
 
 /** Compares the signatures instead of the file's path, which may differ between machines. */
-function knownOption(known: Known): { readonly known?: string[] } {
+function knownOption(known: KnownSignatures): { readonly known?: string[] } {
   return known.size === 0 ? {} : { known: [...known].sort() };
 }
 
@@ -98,6 +98,6 @@ function textOf({ file, plan }: { readonly file: string; readonly plan: Plan }) 
   return campaignPlan(plan, resolve(dirname(file)));
 }
 
-function said(shard: Shard, out: string, file: string): string {
+function shardSavedText(shard: Shard, out: string, file: string): string {
   return `shard ${shardName(shard)}: ${file}; collect ${shellWord(out)} from every shard, then run: faultline merge FOLDER...`;
 }

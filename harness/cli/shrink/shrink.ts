@@ -3,25 +3,26 @@ import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { executionOf } from '../../hosts/execution.ts';
 import { hosts, isSimulator, runsPrograms } from '../../hosts/registry.ts';
-import { usualHost } from '../../plan/host-of.ts';
+import { defaultHost } from '../../plan/host-of.ts';
 import { findPlans, parseDuration, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
 import { systemEntryOf } from '../../explore/space.ts';
 import { recordShrunk, type RecordedShrink } from '../../shrink/record.ts';
 import type { Progress } from '../../shrink/search.ts';
-import { FOUND, shrinkRun } from '../../shrink/shrink.ts';
+import { FINDING_LIMITS, shrinkRun } from '../../shrink/shrink.ts';
 import { trialOf } from '../../trial/index.ts';
 import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import type { ShrinkRun as ShrinkFound } from '../explore/executor.ts';
 import { interruption } from '../interruption.ts';
 import { mayConnect } from '../shared/consent.ts';
-import { loadOnBestHost, withLockstepMessages, type Hosted } from '../shared/load-on-host.ts';
+import { loadOnBestHost, withLockstepMessages, type HostedPlan } from '../shared/load-on-host.ts';
 import { overridesOf } from '../options/overrides.ts';
 import { loadPlans } from '../shared/plans.ts';
-import { complain, stderr, stdout } from '../output.ts';
+import { printError, stderr, stdout } from '../output.ts';
 import { storedFindings } from '../../judge/findings.ts';
 import { tooLongToShrink } from '../../judge/needs.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
+import { addShrunkRun } from '../../store/shrunk-runs.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { statusLine } from '../../words/status-line.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
@@ -46,7 +47,7 @@ export interface ShrinkCliOptions extends VerboseOptions {
 }
 
 /** Default of `--budget` in ms. */
-const BUDGET = { usual: 60_000, program: 300_000 };
+const DEFAULT_BUDGET_MS = { usual: 60_000, program: 300_000 };
 
 /** The interval in ms between progress lines when there is no terminal. */
 const QUIET_MS = 5000;
@@ -55,27 +56,33 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
   const budget = options.budget === undefined ? undefined : parseDuration(options.budget, { positive: true });
   if (budget !== undefined && 'problem' in budget) {
     const hint = budget.hint === undefined ? '' : `; ${budget.hint}`;
-    complain(`--budget: ${budget.problem}${hint}`);
+    printError(`--budget: ${budget.problem}${hint}`);
     return EXIT.usage;
   }
-  if (isCommandFolder(path)) return shrinkCommandSeed(path, budget?.value ?? BUDGET.program, options);
+  if (isCommandFolder(path))
+    return shrinkCommandSeed(path, budget?.value ?? DEFAULT_BUDGET_MS.program, options);
   const file = findRunFolder(path)?.plan ?? findPlans([path], [])[0]!;
   if (!existsSync(file)) {
-    complain(`${path} is neither a run folder nor a plan`);
+    printError(`${path} is neither a run folder nor a plan`);
     return EXIT.usage;
   }
   const recorded = recordedFindings(path);
   const asked = options.finding;
   if (asked !== undefined && recorded.length > 0 && !recorded.includes(asked)) {
-    complain(`--finding: the run has no such finding; it has ${recorded.map(shellWord).join(', ')}`);
+    printError(`--finding: the run has no such finding; it has ${recorded.map(shellWord).join(', ')}`);
     return EXIT.usage;
   }
   const signature = asked ?? recorded[0];
-  const scripted = await shrinkSql(findRunFolder(path), signature, options, budget?.value ?? BUDGET.program);
+  const scripted = await shrinkSql(
+    findRunFolder(path),
+    signature,
+    options,
+    budget?.value ?? DEFAULT_BUDGET_MS.program,
+  );
   if (scripted !== undefined) return scripted;
   const tooLong = tooLongToShrink(operationsOf(path));
   if (tooLong !== undefined) {
-    complain(`${path}: ${tooLong}`);
+    printError(`${path}: ${tooLong}`);
     return EXIT.usage;
   }
   const overrides = overridesOf(options);
@@ -94,7 +101,9 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
       out: options.out,
       budget:
         budget?.value ??
-        (runsPrograms(plan.host) || executionOf(plan).isTraced ? BUDGET.program : BUDGET.usual),
+        (runsPrograms(plan.host) || executionOf(plan).isTraced
+          ? DEFAULT_BUDGET_MS.program
+          : DEFAULT_BUDGET_MS.usual),
       confirmations: options.confirm,
       signal: interrupt.signal,
       onProgress: progress.show,
@@ -106,12 +115,14 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     progress.end();
     if (result === undefined) {
       if (interrupt.signal.aborted) return EXIT.interrupted;
-      complain(
+      printError(
         `${file} does not fail ${plans.map(placeOf).join(' or ')} with seed ${plan.seed}; other seeds may: faultline explore ${shellWord(file)}`,
       );
       return EXIT.unknown;
     }
     const { folder, report, verdict } = result;
+    const original = findRunFolder(path);
+    if (original !== undefined) addShrunkRun(original.path, folder);
     if (options.json) stdout.json({ folder, report, verdict });
     else if (verdict.interrupted) stdout.line(interruptedLine(folder));
     else stdout.lines(shrinkLines(result, result.plan, options));
@@ -147,14 +158,14 @@ export const shrinkFound: ShrinkFound = async (folder, { signature, out, signal,
   if (loaded === undefined) throw new Error(`the plan of a recorded run is invalid: ${file}`);
   const { catalogue } = loaded;
   const { plan } = loaded.plans[0]!;
-  const budget = FOUND.budget[trialOf(plan).cost];
+  const budget = FINDING_LIMITS.budget[trialOf(plan).cost];
   write(`shrinking, for at most ${budget / 1000} s …`);
   const script = mayBeScript(signature)
     ? await shrinkToScript(new RunFolder(folder), { yes: true }, { budget, signal, write })
     : undefined;
   for (const line of script?.lines ?? []) write(line);
   if (script !== undefined) return true;
-  const { confirmations } = FOUND;
+  const { confirmations } = FINDING_LIMITS;
   const result = await shrinkFirstFailing([plan], {
     signature,
     catalogue,
@@ -165,6 +176,7 @@ export const shrinkFound: ShrinkFound = async (folder, { signature, out, signal,
     write,
   });
   if (result === undefined) return false;
+  addShrunkRun(folder, result.folder);
   if (result.verdict.interrupted) write(interruptedLine(result.folder));
   else for (const line of shrinkLines(result, result.plan, { verbose, expect: plan.expect })) write(line);
   return true;
@@ -174,7 +186,7 @@ export const shrinkFound: ShrinkFound = async (folder, { signature, out, signal,
  * Returns the plans to try in order: the deterministic one, then the real-time one if the failure may need real time.
  */
 async function plansToTry(
-  hosted: Hosted,
+  hosted: HostedPlan,
   overrides: Overrides,
   isRun: boolean,
 ): Promise<readonly Plan[] | undefined> {
@@ -189,7 +201,7 @@ function mayBeScript(signature: string | undefined): boolean {
   return signature?.startsWith('transactions: ') ?? true;
 }
 
-interface Shrinking {
+interface ShrinkSettings {
   /** The finding to preserve. Defaults to the one that the plan expects, or else to its first. */
   readonly signature: string | undefined;
   readonly catalogue: Catalogue;
@@ -203,7 +215,7 @@ interface Shrinking {
 
 async function shrinkFirstFailing(
   plans: readonly Plan[],
-  { signature, out, confirmations, write, ...options }: Shrinking,
+  { signature, out, confirmations, write, ...options }: ShrinkSettings,
 ): Promise<(RecordedShrink & { readonly plan: Plan }) | undefined> {
   const { catalogue, signal } = options;
   for (const [index, plan] of plans.entries()) {
@@ -240,7 +252,7 @@ function interruptedLine(folder: string): string {
 
 function commands(folder: string, plan: Plan, catalogue: Catalogue): readonly string[] {
   const path = pathOf(folder);
-  const real = usualHost(systemEntryOf(plan, catalogue), catalogue.hosts);
+  const real = defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts);
   return [
     `faultline run ${path}/plan.yaml`,
     `faultline replay ${path}`,

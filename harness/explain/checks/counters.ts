@@ -3,10 +3,10 @@ import { counted } from '../../../checkers/listed.ts';
 import type { CounterDetails } from '../../../checkers/objects/counter-bounds.ts';
 import type { FinalSumDetails } from '../../../checkers/objects/final-sum.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { mayCount, type Act } from '../act.ts';
-import { whose } from '../say.ts';
-import { answered } from './loss.ts';
-import { capital, worstObject, type Account, type Topic } from './topic.ts';
+import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
+import { describeOperation } from '../phrases.ts';
+import { describeResponse } from './loss.ts';
+import { capital, firstInvalidObject, type CheckExplanation, type Topic } from './topic.ts';
 
 const MAX_READS = 3;
 
@@ -14,35 +14,35 @@ const MAX_READS = 3;
 class Additions {
   readonly #from: number;
   readonly #until: number;
-  readonly #sure = { count: 0, sum: 0 };
-  readonly #possible = { count: 0, up: 0, down: 0 };
-  latest: Act | undefined;
+  readonly #certainAdds = { count: 0, sum: 0 };
+  readonly #possibleAdds = { count: 0, up: 0, down: 0 };
+  latest: ObservedOperation | undefined;
 
   constructor(from: number, until: number) {
     this.#from = from;
     this.#until = until;
   }
 
-  add(act: Act): void {
-    if (act.f !== 'add' || !mayCount(act) || act.op > this.#until) return;
+  add(act: ObservedOperation): void {
+    if (act.f !== 'add' || !mayTakeEffect(act) || act.op > this.#until) return;
     const amount = Number(act.value);
     if (act.end < this.#from) {
-      this.#sure.count++;
-      this.#sure.sum += amount;
+      this.#certainAdds.count++;
+      this.#certainAdds.sum += amount;
       this.latest = act;
     } else {
-      this.#possible.count++;
-      this.#possible[amount > 0 ? 'up' : 'down'] += Math.abs(amount);
+      this.#possibleAdds.count++;
+      this.#possibleAdds[amount > 0 ? 'up' : 'down'] += Math.abs(amount);
     }
   }
 
   /** Describes the additions. `when` is the time phrase that follows the word "acknowledged" in the sentences. */
   sentences(when: string): readonly string[] {
-    const [{ count, sum }, { count: others, up, down }] = [this.#sure, this.#possible];
+    const [{ count, sum }, { count: others, up, down }] = [this.#certainAdds, this.#possibleAdds];
     return [
       this.latest === undefined
         ? `No addition was acknowledged ${when}.`
-        : `The ${counted(count, 'addition')} acknowledged ${when} came to ${sum}; the last was ${whose(this.latest)}.`,
+        : `The ${counted(count, 'addition')} acknowledged ${when} totaled ${sum}; the last was ${describeOperation(this.latest)}.`,
       others === 0
         ? 'No other addition can have taken effect.'
         : `The ${counted(others, 'other addition')} that may have taken effect could add at most ${up} and subtract at most ${down}.`,
@@ -52,14 +52,14 @@ class Additions {
 
 function accountOf(
   pattern: string,
-  reads: readonly Act[],
+  reads: readonly ObservedOperation[],
   additions: Additions,
   rest: readonly string[],
-): Account {
+): CheckExplanation {
   return {
     pattern,
     sentences: [
-      ...reads.map((read) => `${capital(answered(read))}, returned ${Number(read.result)}.`),
+      ...reads.map((read) => `${capital(describeResponse(read))}, returned ${Number(read.result)}.`),
       ...rest,
     ],
     cited: [...(additions.latest ? [additions.latest] : []), ...reads],
@@ -67,7 +67,7 @@ function accountOf(
 }
 
 export function counterTopic(check: CheckResult): Topic {
-  const { key, details } = worstObject<CounterDetails>(check);
+  const { key, details } = firstInvalidObject<CounterDetails>(check);
   const { invoked, completed, lower, upper } = details.errors.first[0]!;
   const additions = new Additions(invoked, completed);
   const range = lower === upper ? `exactly ${lower}` : `between ${lower} and ${upper}`;
@@ -79,7 +79,7 @@ export function counterTopic(check: CheckResult): Topic {
     explain: (reads) =>
       accountOf('impossible count', reads, additions, [
         ...additions.sentences('before the read began'),
-        `So the counter was ${range} throughout the read.`,
+        `The counter was therefore ${range} throughout the read.`,
       ]),
   };
 }

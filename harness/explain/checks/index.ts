@@ -3,18 +3,19 @@ import { faultSentences } from '../../../checkers/run/fault-sentences.ts';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isClientOp, type Op, type ProcessId } from '../../../history/op.ts';
-import { actOf, type Act } from '../act.ts';
+import { observedOperationOf, type ObservedOperation } from '../operation.ts';
 import { periodOf, WHOLE_RUN, type Period } from '../power-losses.ts';
-import type { Finding } from '../say.ts';
+import type { ViolationText } from '../phrases.ts';
 import { bankTopic } from './bank.ts';
 import { breachTopic } from './breaches.ts';
 import { citedTopic } from './cited.ts';
 import { queueTopic, setTopic } from './collections.ts';
 import { counterTopic, finalSumTopic } from './counters.ts';
+import { invariantsTopic } from './invariants.ts';
 import { lostAppends } from './loss.ts';
 import { drawsTopic, sequentialTopic } from './orders.ts';
 import { echoTopic, ticksTopic, uniqueIdsTopic } from './responses.ts';
-import type { Account, Topic } from './topic.ts';
+import type { CheckExplanation, Topic } from './topic.ts';
 
 const TOPICS: { readonly [checker: string]: (check: CheckResult) => Topic } = {
   set: setTopic,
@@ -31,12 +32,13 @@ const TOPICS: { readonly [checker: string]: (check: CheckResult) => Topic } = {
   draws: drawsTopic,
   watch: breachTopic,
   lease: breachTopic,
+  invariants: invariantsTopic,
 };
 
 /** Takes all ops of the history in order. */
 export class CheckExplainer {
   /** Ordered from most to least specific. The last topic always produces an explanation. */
-  readonly #topics: readonly { readonly topic: Topic; readonly acts: Act[] }[];
+  readonly #topics: readonly { readonly topic: Topic; readonly acts: ObservedOperation[] }[];
   readonly #open = new Map<ProcessId, Op>();
   readonly #faults = new FaultLog();
   /** The time span of the operations that the explanation cites. Set by `finish`. */
@@ -55,9 +57,9 @@ export class CheckExplainer {
     if (invocation !== undefined) this.#offer(invocation, op);
   }
 
-  finish(): Finding {
+  finish(): ViolationText {
     for (const invocation of this.#open.values()) this.#offer(invocation, undefined);
-    const account = this.#topics.reduce<Account | undefined>(
+    const account = this.#topics.reduce<CheckExplanation | undefined>(
       (found, { topic, acts }) => found ?? topic.explain(acts.sort((a, b) => a.op - b.op)),
       undefined,
     )!;
@@ -66,14 +68,15 @@ export class CheckExplainer {
   }
 
   #offer(invocation: Op, completion: Op | undefined): void {
-    const act = actOf({ invocation, completion });
+    const act = observedOperationOf({ invocation, completion });
     for (const { topic, acts } of this.#topics) {
       const kept = topic.keep(act, completion?.index);
       if (kept !== undefined) acts.push(kept);
     }
   }
 
-  #faultSentences({ cited, isLoss = false }: Account): readonly string[] {
+  #faultSentences({ cited, isLoss = false, span }: CheckExplanation): readonly string[] {
+    if (span !== undefined) return faultSentences(this.#faults.faults, { ...span, isLoss });
     if (cited.length === 0) return [];
     return faultSentences(this.#faults.faults, {
       from: cited.reduce((first, { op }) => Math.min(first, op), Infinity),

@@ -4,17 +4,19 @@ import type { SequentialDetails } from '../../../checkers/sequential/sequential.
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isList } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { isBefore, mayCount, type Act } from '../act.ts';
-import { whose } from '../say.ts';
-import { isSame, shown } from '../value.ts';
+import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts';
+import { describeOperation } from '../phrases.ts';
+import { isSame, displayValue } from '../value.ts';
 import { outcomeSentence, type Topic } from './topic.ts';
 
-const MAX_CITED = 6;
+const MAX_CITED_OPS = 6;
 const READS = ['read', 'get'];
 const WRITES = ['write', 'put', 'cas'];
 
-const writtenBy = ({ f, value }: Act): Json => (f === 'cas' && isList(value) ? value[1]! : value);
-const onKey = ({ key }: Act): string => (key === undefined ? '' : ` to key ${shown(key)}`);
+const writtenBy = ({ f, value }: ObservedOperation): Json =>
+  f === 'cas' && isList(value) ? value[1]! : value;
+const onKey = ({ key }: ObservedOperation): string =>
+  key === undefined ? '' : ` to key ${displayValue(key)}`;
 
 export function sequentialTopic({ details }: CheckResult): Topic {
   const { conflict, model } = details as SequentialDetails;
@@ -24,41 +26,41 @@ export function sequentialTopic({ details }: CheckResult): Topic {
     keep: (act) => act,
     explain(acts) {
       const results = acts.filter(({ op }) => wanted.has(op));
-      if (results.length === 0 || results.length > MAX_CITED) return undefined;
+      if (results.length === 0 || results.length > MAX_CITED_OPS) return undefined;
       const hasPlainWrites =
         ['kv', 'register'].includes(model) && acts.every(({ f }) => READS.includes(f) || WRITES.includes(f));
       const writes = hasPlainWrites
-        ? acts.filter((act) => WRITES.includes(act.f) && mayCount(act))
+        ? acts.filter((act) => WRITES.includes(act.f) && mayTakeEffect(act))
         : undefined;
       const sentences = results.flatMap((act, index) => {
         const earlier = results.slice(0, index).findLast(({ process }) => process === act.process);
         const ownWrite = writes?.findLast(({ process, op }) => process === act.process && op < act.op);
         const sentence = outcomeSentence(act);
         return [
-          act.key === undefined ? sentence : `Key ${shown(act.key)}: ${sentence.replace(/^P/, 'p')}`,
+          act.key === undefined ? sentence : `Key ${displayValue(act.key)}: ${sentence.replace(/^P/, 'p')}`,
           ...(writes === undefined ? [] : originOf(act, writes)),
           ...(earlier === undefined ? [] : [`It comes after op ${earlier.op} of the same process.`]),
           ...(ownWrite === undefined || ownWrite.op < (earlier?.op ?? -1)
             ? []
-            : [`It comes after ${whose(ownWrite)}${onKey(ownWrite)}.`]),
+            : [`It comes after ${describeOperation(ownWrite)}${onKey(ownWrite)}.`]),
         ];
       });
       const these = results.length === 1 ? 'this result' : 'all of these results';
-      const rule = `No order of the operations keeps the order of each process and gives ${these}.`;
+      const rule = `No order of the operations preserves the order of each process and produces ${these}.`;
       return { pattern: 'no order explains it', sentences: [...sentences, rule], cited: results };
     },
   };
 }
 
 /** Names the write whose value a read returned, if there is exactly one. */
-function originOf(read: Act, writes: readonly Act[]): readonly string[] {
+function originOf(read: ObservedOperation, writes: readonly ObservedOperation[]): readonly string[] {
   if (!READS.includes(read.f) || read.result === null) return [];
   const [write, ...more] = writes.filter(
     (one) => one.key === read.key && isSame(writtenBy(one), read.result),
   );
-  const value = `${shown(read.result)}${onKey(read)}`;
+  const value = `${displayValue(read.result)}${onKey(read)}`;
   if (write === undefined) return [`No operation wrote ${value}.`];
-  return more.length === 0 ? [`Only ${whose(write)} wrote ${value}.`] : [];
+  return more.length === 0 ? [`Only ${describeOperation(write)} wrote ${value}.`] : [];
 }
 
 export function drawsTopic({ details }: CheckResult): Topic {
@@ -80,7 +82,7 @@ export function drawsTopic({ details }: CheckResult): Topic {
       const order = cited
         .slice(1)
         .map((act, index) => `Op ${act.op} was invoked after op ${cited[index]!.op} had completed.`);
-      const rule = 'A read must return the token that was drawn last.';
+      const rule = 'A read must return the most recently drawn token.';
       return { pattern: 'wrong token', sentences: [...cited.map(outcomeSentence), ...order, rule], cited };
     },
   };

@@ -7,7 +7,7 @@ import { randomOf } from '../../../nemesis/random.ts';
 import { draws } from '../../../testing/same-draws.ts';
 import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unproven, type Claim, type Record } from './records.ts';
+import { recordsOf, unverifiedSentences, type Claim, type Record } from './records.ts';
 
 type Int = (bound: number) => number;
 /** Returns an operation, and a function that performs it on the server and returns the result. */
@@ -189,7 +189,7 @@ const CLAIMS: readonly Claim<Context & { readonly cited: readonly Record[] }>[] 
   [/^No addition was acknowledged/, (_, context) => additions(context)[0].length === 0],
   [/^No other addition can/, (_, context) => additions(context)[1].length === 0],
   [
-    /^The (\d+) additions? acknowledged .* came to (\S+); the last was .*\(op (\d+)\)\.$/,
+    /^The (\d+) additions? acknowledged .* totaled (\S+); the last was .*\(op (\d+)\)\.$/,
     (said, context) => {
       const [sure] = additions(context);
       return [sure.length, sum(sure.map(({ value }) => value)), sure.at(-1)!.op].join() === said.join();
@@ -204,7 +204,7 @@ const CLAIMS: readonly Claim<Context & { readonly cited: readonly Record[] }>[] 
     },
   ],
   [
-    /^So the counter was (?:exactly|between) (\S+)(?: and (\S+))? throughout the read\.$/,
+    /^The counter was therefore (?:exactly|between) (\S+)(?: and (\S+))? throughout the read\.$/,
     ([lower, upper = lower], context) => {
       const { op, end, result } = context.first;
       const all = Array.from({ length: end - op }, (_, offset) => boundsAt(op + offset, context)).flat();
@@ -248,7 +248,7 @@ const CLAIMS: readonly Claim<Context & { readonly cited: readonly Record[] }>[] 
       );
     },
   ],
-  [/^No order of the operations keeps/, (_, { records, cited }) => !hasOrder(records, cited)],
+  [/^No order of the operations preserves/, (_, { records, cited }) => !hasOrder(records, cited)],
   [/^A (?:final )?read must /, () => true],
 ];
 
@@ -276,7 +276,7 @@ test.for(Object.keys(SERVERS) as (keyof typeof SERVERS)[])(
       const wrong = sentences.flatMap((sentence) => {
         cited.push(...records.filter(({ op }) => op === Number(RESULT.exec(sentence)?.[1])));
         const revealed = Math.max(...cited.map(({ end }) => end));
-        return unproven([sentence], CLAIMS, {
+        return unverifiedSentences([sentence], CLAIMS, {
           ops,
           records,
           revealed,

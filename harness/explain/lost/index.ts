@@ -2,32 +2,32 @@
  * Explains why an acknowledged element never reached a node, from the recorded messages and faults. Works with any protocol
  * between the nodes.
  */
-import type { EverywhereDetails, LostElement } from '../../../checkers/objects/everywhere.ts';
+import type { EverywhereDetails, LostElement } from '../../../checkers/objects/convergence.ts';
 import { stopKindOf } from '../../../checkers/run/fault-sentences.ts';
 import { FaultLog, startOf, type Fault } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { identity } from '../../../checkers/identity.ts';
 import type { Op, ProcessId } from '../../../history/op.ts';
-import type { Finding } from '../say.ts';
-import { seconds } from '../say.ts';
-import { shown } from '../value.ts';
-import { Carried } from '../../messages/carried.ts';
+import type { ViolationText } from '../phrases.ts';
+import { seconds } from '../phrases.ts';
+import { displayValue } from '../value.ts';
+import { PayloadMatcher } from '../../messages/payload-matcher.ts';
 import { isService, messagesBeside, readMessages, type RecordedMessage } from '../../messages/recorded.ts';
 
 /** The number of lost elements to explain. */
-const MOST = 3;
+const MAX_EXPLAINED = 3;
 
-const STOPPED = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
+const STOP_PHRASES = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
 
-type Tries = readonly RecordedMessage[];
+type SendAttempts = readonly RecordedMessage[];
 
 export class LostExplainer {
   readonly #details: EverywhereDetails;
   readonly #faults = new FaultLog();
-  readonly #about = new Map<Fault, string>();
+  readonly #faultDescriptions = new Map<Fault, string>();
   readonly #elements = new Set<number | string>();
   /** When each client invoked its current operation, ns. */
-  readonly #invoked = new Map<ProcessId, number>();
+  readonly #invocationTimes = new Map<ProcessId, number>();
   /** When each node's last successful read began and ended, ns. */
   readonly #lastRead = new Map<string, { readonly began: number; readonly ended: number }>();
 
@@ -45,20 +45,23 @@ export class LostExplainer {
   push(op: Op): void {
     if (op.f === 'add' && op.type === 'invoke' && op.value !== undefined)
       this.#elements.add(identity(op.value));
-    if (op.type === 'invoke') this.#invoked.set(op.process, op.time);
+    if (op.type === 'invoke') this.#invocationTimes.set(op.process, op.time);
     if (op.f === 'read' && op.type === 'ok' && op.node !== undefined)
-      this.#lastRead.set(op.node, { began: this.#invoked.get(op.process) ?? op.time, ended: op.time });
+      this.#lastRead.set(op.node, {
+        began: this.#invocationTimes.get(op.process) ?? op.time,
+        ended: op.time,
+      });
     const fault = this.#faults.push(op);
     const about = typeof op.value === 'object' && op.value !== null && 'about' in op.value && op.value.about;
-    if (fault !== undefined && typeof about === 'string') this.#about.set(fault, about);
+    if (fault !== undefined && typeof about === 'string') this.#faultDescriptions.set(fault, about);
   }
 
   /** `history` is the path of the history; the messages are in the same folder. */
-  async finish(history: string): Promise<Finding> {
+  async finish(history: string): Promise<ViolationText> {
     const { lost } = this.#details;
-    const explained = lost.first.slice(0, MOST);
+    const explained = lost.first.slice(0, MAX_EXPLAINED);
     const file = messagesBeside(history);
-    const carrying = file === undefined ? undefined : await this.#carrying(explained, file);
+    const carrying = file === undefined ? undefined : await this.#messagesContaining(explained, file);
     const more = lost.count - explained.length;
     return {
       pattern: 'lost element',
@@ -70,8 +73,11 @@ export class LostExplainer {
   }
 
   /** Returns the messages that contain each element, in the order in which they were sent. */
-  async #carrying(lost: readonly LostElement[], file: string): Promise<ReadonlyMap<number | string, Tries>> {
-    const carried = new Carried(this.#elements);
+  async #messagesContaining(
+    lost: readonly LostElement[],
+    file: string,
+  ): Promise<ReadonlyMap<number | string, SendAttempts>> {
+    const carried = new PayloadMatcher(this.#elements);
     for await (const { message } of readMessages(file)) carried.learn(message.body);
     const found = new Map<number | string, RecordedMessage[]>(
       lost.map(({ element }) => [identity(element), []]),
@@ -84,12 +90,12 @@ export class LostExplainer {
     return found;
   }
 
-  #sentences({ element, missing, acknowledged }: LostElement, messages: Tries | undefined): string[] {
+  #sentences({ element, missing, acknowledged }: LostElement, messages: SendAttempts | undefined): string[] {
     const where =
       acknowledged === null
         ? 'seen in a read'
         : `acknowledged by ${acknowledged.node ?? 'a node'} at ${seconds(acknowledged.time)}`;
-    const begun = `${shown(element)}, ${where}, never reached`;
+    const begun = `${displayValue(element)}, ${where}, never reached`;
     if (messages === undefined) return [`${begun} ${missing.join(', ')}.`];
     // Group nodes with the same cause.
     const byCause = new Map<string, string[]>();
@@ -97,7 +103,9 @@ export class LostExplainer {
       const cause = this.#cause(node, messages, acknowledged?.node ?? undefined, acknowledged?.time);
       byCause.set(cause, [...(byCause.get(cause) ?? []), node]);
     }
-    const causes = [...byCause].sort(([one], [other]) => Number(one === UNSENT) - Number(other === UNSENT));
+    const causes = [...byCause].sort(
+      ([one], [other]) => Number(one === NEVER_SENT_TEXT) - Number(other === NEVER_SENT_TEXT),
+    );
     return causes.map(([cause, nodes], index) =>
       index === 0 ? `${begun} ${nodes.join(', ')}: ${cause}.` : `Nor ${nodes.join(', ')}: ${cause}.`,
     );
@@ -105,41 +113,41 @@ export class LostExplainer {
 
   #cause(
     node: string,
-    messages: Tries,
+    messages: SendAttempts,
     acknowledgedBy: string | undefined,
     since: number | undefined,
   ): string {
     const tries = messages.filter(({ message }) => message.dest === node && !isService(message.src));
     if (node === acknowledgedBy && since !== undefined)
-      return `${node} acknowledged it, ${this.#forgot(node, since)}`;
+      return `${node} acknowledged it, ${this.#describeLossOnNode(node, since)}`;
     const arrivals = tries.filter(({ fate }) => fate === 'ok').sort((a, b) => a.at - b.at);
     const { began = Infinity, ended = Infinity } = this.#lastRead.get(node) ?? {};
     const arrived = arrivals.findLast(({ at }) => at < began) ?? arrivals[0];
     if (arrived !== undefined) {
       const { message, at } = arrived;
       const arrival = `it arrived from ${message.src} at ${seconds(at)}`;
-      if (at < began) return `${arrival}, ${this.#forgot(node, at)}`;
+      if (at < began) return `${arrival}, ${this.#describeLossOnNode(node, at)}`;
       const read = at > ended ? `ended at ${seconds(ended)}` : `began at ${seconds(began)}`;
       return `${arrival}, after the last read of ${node} ${read}`;
     }
     const last = tries.at(-1);
-    if (last === undefined) return UNSENT;
+    if (last === undefined) return NEVER_SENT_TEXT;
     const senders = [...new Set(tries.map(({ message }) => message.src))];
     const often = tries.length > senders.length ? ` ${tries.length} times` : '';
     const when =
       tries.length === 1 ? ` at ${seconds(last.sent)}` : `${often}, last at ${seconds(last.sent)},`;
-    return `${senders.join(' and ')} sent it${when} ${this.#whither(node, last)}, and never again`;
+    return `${senders.join(' and ')} sent it${when} ${this.#describeFate(node, last)}, and did not send it again`;
   }
 
-  #whither(node: string, { at, fate }: RecordedMessage): string {
+  #describeFate(node: string, { at, fate }: RecordedMessage): string {
     if (fate === 'lost') return 'and the network lost it';
     if (fate === 'down') return `while ${node} was down`;
-    const about = this.#on('partition', at).map((fault) => this.#about.get(fault));
+    const about = this.#activeFaults('partition', at).map((fault) => this.#faultDescriptions.get(fault));
     return `into the partition${about[0] === undefined ? '' : ` ${about[0]}`}`;
   }
 
   /** Explains why a node that received the element at `since` did not return it in its last read. */
-  #forgot(node: string, since: number): string {
+  #describeLossOnNode(node: string, since: number): string {
     const read = this.#lastRead.get(node)?.ended ?? Infinity;
     const stop = this.#faults.faults.find((fault) => {
       const { from, targets } = fault;
@@ -148,14 +156,14 @@ export class LostExplainer {
       );
     });
     if (stop === undefined) return `but the last read of ${node} does not contain it`;
-    return `and ${node} forgot it when it ${STOPPED[stopKindOf(stop)!]} at ${seconds(startOf(stop))}`;
+    return `and ${node} lost it when it ${STOP_PHRASES[stopKindOf(stop)!]} at ${seconds(startOf(stop))}`;
   }
 
-  #on(name: string, time: number): readonly Fault[] {
+  #activeFaults(name: string, time: number): readonly Fault[] {
     return this.#faults.faults.filter(
       (fault) => fault.name === name && fault.from <= time && (fault.until ?? Infinity) >= time,
     );
   }
 }
 
-const UNSENT = 'it was never sent there';
+const NEVER_SENT_TEXT = 'it was never sent there';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Everywhere } from '../../../checkers/objects/everywhere.ts';
+import { ConvergenceChecker } from '../../../checkers/objects/convergence.ts';
 import { judge } from '../../../checkers/testing/judge.ts';
 import { ops } from '../../../checkers/testing/ops.ts';
 import { explainFile } from '../index.ts';
@@ -45,17 +45,17 @@ const MESSAGES = [
   '{"sent":1',
 ];
 
-test('traces each lost element from the messages alone', async () => {
+test('each lost element is traced using only the recorded messages', async () => {
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
   writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));
-  const result = judge(new Everywhere(), HISTORY);
+  const result = judge(new ConvergenceChecker(), HISTORY);
   expect(result.summary).toBe('3 of 3 elements lost: 1 never reached n2, …');
   expect(await explainFile(file, [result])).toEqual({
     pattern: 'lost element',
     sentences: [
-      '1, acknowledged by n0 at 0.011 s, never reached n2: it arrived from n0 at 0.012 s, and n2 forgot it when it was killed at 0.060 s.',
-      '2, acknowledged by n0 at 0.021 s, never reached n1: n0 sent it at 0.021 s into the partition n1 | n0 n2, and never again.',
+      '1, acknowledged by n0 at 0.011 s, never reached n2: it arrived from n0 at 0.012 s, and n2 lost it when it was killed at 0.060 s.',
+      '2, acknowledged by n0 at 0.021 s, never reached n1: n0 sent it at 0.021 s into the partition n1 | n0 n2, and did not send it again.',
       '3, acknowledged by n0 at 0.031 s, never reached n1, n2: it was never sent there.',
     ],
   });
@@ -66,21 +66,21 @@ test.each([
   [102.5, 'after the last read of n1 began at 0.103 s'],
   [110, 'arrived from n0 at 0.111 s, after the last read of n1 ended at 0.104 s'],
 ])(
-  'distinguishes a message sent at %d ms from one that arrived after the last read',
+  'the explanation distinguishes a message sent at %d ms from one that arrived after the last read',
   async (ms, sentence) => {
     const file = join(folder, 'history.jsonl');
     writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
     writeFileSync(join(folder, 'messages.jsonl'), message(ms, 'ok', 'n1', 2, 4));
-    const explanation = await explainFile(file, [judge(new Everywhere(), HISTORY)]);
+    const explanation = await explainFile(file, [judge(new ConvergenceChecker(), HISTORY)]);
     expect(explanation?.sentences.join('\n')).toContain(sentence);
   },
 );
 
-test('names a power loss as the reason why a node forgot an element', async () => {
+test('the explanation names the power loss in which a node lost an element', async () => {
   const file = join(folder, 'history.jsonl');
   const history = HISTORY.map((op) => ({ ...op, f: op.f.replace('crash', 'power-loss') }));
   writeFileSync(file, history.map((op) => `${JSON.stringify(op)}\n`).join(''));
   writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));
-  const explanation = await explainFile(file, [judge(new Everywhere(), history)]);
-  expect(explanation?.sentences[0]).toContain('n2 forgot it when it lost power at 0.060 s');
+  const explanation = await explainFile(file, [judge(new ConvergenceChecker(), history)]);
+  expect(explanation?.sentences[0]).toContain('n2 lost it when it lost power at 0.060 s');
 });

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
-import type { Onset } from '../../../nemesis/host.ts';
+import type { PastPoint } from '../../../nemesis/host.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { GuardedFault, type GuardedFaultOptions } from './guarded-fault.ts';
 
@@ -25,7 +25,7 @@ export interface Injection extends GuardedFaultOptions {
 
 /** When a check began: in the history, and by `performance.now()`. */
 interface CheckStart {
-  readonly position: Onset['position'];
+  readonly position: PastPoint['position'];
   readonly at: number;
 }
 
@@ -38,14 +38,14 @@ interface ActiveFault {
 
 export class CommandFaults {
   readonly #active = new Map<string, ActiveFault>();
-  readonly #position: () => Onset['position'];
+  readonly #position: () => PastPoint['position'];
 
-  constructor(position: () => Onset['position']) {
+  constructor(position: () => PastPoint['position']) {
     this.#position = position;
   }
 
   /** Returns when the last of these faults took effect, or undefined unless all of them were seen. */
-  onsetOf(names: readonly string[]): Onset | undefined {
+  onsetOf(names: readonly string[]): PastPoint | undefined {
     const checks = names.flatMap((name) => this.#active.get(name)?.seenBy ?? []);
     const [last] = checks.sort((a, b) => b.at - a.at);
     if (last === undefined || checks.length < names.length) return undefined;
@@ -60,7 +60,7 @@ export class CommandFaults {
   async begin(injection: Injection): Promise<void> {
     const { name, isSeen, sign, start } = injection;
     if (this.isActive(name)) return;
-    if (!(await becomes(false, isSeen, BEGIN_TIMEOUT)))
+    if (!(await waitUntilObserved(false, isSeen, BEGIN_TIMEOUT)))
       throw new Error(`${name} was not started, because its sign was already there: ${sign}`);
     const guard = new GuardedFault(injection);
     const active: ActiveFault = { injection, guard };
@@ -71,12 +71,12 @@ export class CommandFaults {
       return active.seenBy !== undefined;
     };
     try {
-      await limited(start, guard.started);
-      if (!(await becomes(true, check, BEGIN_TIMEOUT)))
+      await withCommandTimeout(start, guard.started);
+      if (!(await waitUntilObserved(true, check, BEGIN_TIMEOUT)))
         throw new Error(`\`${start.join(' ')}\` succeeded, but the sign of ${name} did not appear: ${sign}`);
     } catch (error) {
       this.#active.delete(name);
-      await limited(injection.stop, guard.stop()).catch((another: unknown) => {
+      await withCommandTimeout(injection.stop, guard.stop()).catch((another: unknown) => {
         throw new Error(`${errorText(error)}; ${errorText(another)}`);
       });
       throw error;
@@ -88,8 +88,8 @@ export class CommandFaults {
     const active = this.#active.get(name);
     if (active === undefined) return;
     const { injection, guard } = active;
-    await limited(injection.stop, guard.stop());
-    if (!(await becomes(false, injection.isSeen, END_TIMEOUT)))
+    await withCommandTimeout(injection.stop, guard.stop());
+    if (!(await waitUntilObserved(false, injection.isSeen, END_TIMEOUT)))
       throw new Error(
         `${name} was not over ${END_TIMEOUT / 1000} s after \`${injection.stop.join(' ')}\`: ${injection.sign}`,
       );
@@ -99,12 +99,14 @@ export class CommandFaults {
   /** Runs the `stop` command of every fault that is still active. Never rejects. */
   async close(): Promise<void> {
     await Promise.allSettled(
-      [...this.#active.values()].map(({ injection, guard }) => limited(injection.stop, guard.stop())),
+      [...this.#active.values()].map(({ injection, guard }) =>
+        withCommandTimeout(injection.stop, guard.stop()),
+      ),
     );
   }
 }
 
-async function limited(command: readonly string[], work: Promise<void>): Promise<void> {
+async function withCommandTimeout(command: readonly string[], work: Promise<void>): Promise<void> {
   if (
     (await within(
       COMMAND_TIMEOUT,
@@ -114,7 +116,11 @@ async function limited(command: readonly string[], work: Promise<void>): Promise
     throw new Error(`\`${command.join(' ')}\` did not exit within ${COMMAND_TIMEOUT / 1000} s`);
 }
 
-async function becomes(wanted: boolean, isSeen: () => Promise<boolean>, timeout: number): Promise<boolean> {
+async function waitUntilObserved(
+  wanted: boolean,
+  isSeen: () => Promise<boolean>,
+  timeout: number,
+): Promise<boolean> {
   const deadline = performance.now() + timeout;
   while ((await isSeen()) !== wanted) {
     if (performance.now() > deadline) return false;

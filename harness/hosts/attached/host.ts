@@ -3,13 +3,13 @@ import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
-import { CLIENTS, type Link, type NodeState, type Onset } from '../../../nemesis/host.ts';
+import { CLIENTS, type Link, type NodeState, type PastPoint } from '../../../nemesis/host.ts';
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import type { Topology } from '../../fields/topology.ts';
-import { placed } from '../executables.ts';
-import type { Host } from '../host.ts';
+import { withAbsoluteFiles } from '../executables.ts';
+import type { HostStatus, Host } from '../host.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
@@ -22,9 +22,9 @@ import { redactorOf } from './secrets.ts';
 import type { AttachOptions } from '../definition.ts';
 import type { COMMAND_FAULTS } from '../settings/attach.ts';
 
-/** Timeouts in ms. A node that does not answer within `SILENCE` counts as silent. */
+/** Timeouts in ms. A node that does not answer within `SILENCE_TIMEOUT_MS` counts as silent. */
 const READY_TIMEOUT = 5000;
-const SILENCE = 1500;
+const SILENCE_TIMEOUT_MS = 1500;
 const COMMAND_TIMEOUT = 5000;
 const INTERVAL = 250;
 
@@ -50,6 +50,8 @@ class AttachedHost implements Host {
   /** The output of a running system is not visible, so no mark is ever reached. */
   readonly #marks = new MarkWaiters();
   #isAttached = false;
+  /** Counts the times that each node may have restarted. */
+  readonly #incarnations = new Map<NodeId, number>();
 
   constructor(options: AttachOptions) {
     this.nodes = options.nodes;
@@ -87,36 +89,38 @@ class AttachedHost implements Host {
   }
 
   cut(links: readonly Link[]): Promise<void> {
-    return this.#all(
-      links.map(({ from, to }) => this.#begin('partition', cutName({ from, to }), { from, to })),
+    return this.#waitForAll(
+      links.map(({ from, to }) => this.#begin('partition', describeCut({ from, to }), { from, to })),
     );
   }
 
   heal(links: readonly Link[]): Promise<void> {
-    return this.#all(links.map((link) => this.#faults.end(cutName(link))));
+    return this.#waitForAll(links.map((link) => this.#faults.end(describeCut(link))));
   }
 
   pause(node: NodeId): Promise<void> {
-    return this.#all([this.#begin('pause', `the pause of ${node}`, { node })]);
+    return this.#waitForAll([this.#begin('pause', `the pause of ${node}`, { node })]);
   }
 
   resume(node: NodeId): Promise<void> {
-    return this.#all([this.#faults.end(`the pause of ${node}`)]);
+    return this.#waitForAll([this.#faults.end(`the pause of ${node}`)]);
   }
 
   async crash(node: NodeId): Promise<void> {
     // Resume the node first: a crash is verified by the node not answering, and a paused node does not answer either.
     await this.resume(node);
-    await this.#all([this.#begin('crash', `the crash of ${node}`, { node })]);
+    this.#mayRestart(node);
+    await this.#waitForAll([this.#begin('crash', `the crash of ${node}`, { node })]);
   }
 
   restart(node: NodeId): Promise<void> {
-    return this.#all([this.#faults.end(`the crash of ${node}`)]);
+    this.#mayRestart(node);
+    return this.#waitForAll([this.#faults.end(`the crash of ${node}`)]);
   }
 
-  onsetOf(fault: string, parts: readonly (NodeId | Link)[]): Onset | undefined {
+  onsetOf(fault: string, parts: readonly (NodeId | Link)[]): PastPoint | undefined {
     return this.#faults.onsetOf(
-      parts.map((part) => (typeof part === 'string' ? `the ${fault} of ${part}` : cutName(part))),
+      parts.map((part) => (typeof part === 'string' ? `the ${fault} of ${part}` : describeCut(part))),
     );
   }
 
@@ -125,7 +129,8 @@ class AttachedHost implements Host {
     return this.#faults.isActive(`the pause of ${node}`) ? 'paused' : 'up';
   }
 
-  async status(node: NodeId, timeout = 500): Promise<ProgramStatus | undefined> {
+  async status(node: NodeId, timeout = 500): Promise<HostStatus | undefined> {
+    const incarnation = this.#incarnations.get(node) ?? 0;
     const { roles } = this.#options.system;
     const asked = this.#options.system.program.status?.(this.#env(0), node, this.#runOn);
     const status =
@@ -134,16 +139,29 @@ class AttachedHost implements Host {
         timeout,
         asked.catch(() => undefined),
       ));
-    // A described status may pass the server's own text on as its role.
-    return status && (roles.includes(status.role) ? status : { ...status, role: this.#redact(status.role) });
+    if (status === undefined) return void this.#mayRestart(node);
+    const isSameStart = incarnation === (this.#incarnations.get(node) ?? 0) && this.state(node) === 'up';
+    // A described status may pass the server's own text on.
+    return {
+      ...(mapTexts({ ...status }, this.#redact) as unknown as ProgramStatus),
+      ...(roles.includes(status.role) && { role: status.role }),
+      leader: status.leader,
+      ...(isSameStart && { incarnation }),
+    };
+  }
+
+  #mayRestart(node: NodeId): void {
+    this.#incarnations.set(node, (this.#incarnations.get(node) ?? 0) + 1);
   }
 
   async act(node: NodeId, name: string): Promise<Json> {
     const action = this.#options.system.program.actions?.[name];
     if (action === undefined) throw new Error(`this system has no action ${JSON.stringify(name)}`);
+    this.#mayRestart(node);
     const answer = await action.run(this.#env(0), node, this.#runOn).catch((error: unknown) => {
       throw new Error(this.#redact(errorText(error)));
     });
+    this.#mayRestart(node);
     return mapTexts(answer, this.#redact);
   }
 
@@ -211,7 +229,7 @@ class AttachedHost implements Host {
         ? { node: ends.node, host: hostOf(ends.node), folder }
         : { ...ends, fromHost: hostOf(ends.from), toHost: hostOf(ends.to), folder };
     const filled = (words: readonly string[]): readonly string[] =>
-      placed(words, folder).map((word) =>
+      withAbsoluteFiles(words, folder).map((word) =>
         word.replaceAll(/\{\{(\w+)\}\}|\{(\w+)\}/g, (all, literal?: string, key = '') =>
           literal === undefined ? (values[key] ?? all) : `{${literal}}`,
         ),
@@ -229,12 +247,12 @@ class AttachedHost implements Host {
               () => true,
               () => false,
             )
-        : async () => (await this.#problemOf(values['node']!, SILENCE)) !== undefined,
+        : async () => (await this.#problemOf(values['node']!, SILENCE_TIMEOUT_MS)) !== undefined,
     });
   }
 
   /** Waits for all changes, and rejects with the first error. */
-  async #all(changes: readonly Promise<void>[]): Promise<void> {
+  async #waitForAll(changes: readonly Promise<void>[]): Promise<void> {
     const failed = (await Promise.allSettled(changes)).find((change) => change.status === 'rejected');
     if (failed !== undefined) throw new Error(this.#redact(errorText(failed.reason)));
   }
@@ -273,6 +291,6 @@ class AttachedHost implements Host {
   }
 }
 
-function cutName({ from, to }: Link): string {
+function describeCut({ from, to }: Link): string {
   return `the cut from ${from} to ${to}`;
 }

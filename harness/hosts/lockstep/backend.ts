@@ -4,14 +4,15 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
 import { addressOf, BLACKHOLE_ADDRESS, WATCH_ADDRESS } from '../sandbox/addresses.ts';
 import { NodeNamespaces, type NodeNamespacesOptions } from '../netns/node-namespaces.ts';
-import type { Backend, NodeDisk, NodeSandbox } from '../program/backend.ts';
+import type { Backend, NodeBoot, NodeDisk, NodeSandbox } from '../program/backend.ts';
 import type { DiskOptions } from '../program/disk/disk.ts';
 import { delegateSetup } from '../sandbox/setup-command.ts';
 import { NODE_VARIABLE, TRACER_FOLDER } from './protocol.ts';
 import { MomentWatches, request } from './requests.ts';
-import { TUNING } from './tuning.ts';
+import { TCP_TUNING } from './tuning.ts';
 
 export class LockstepBackend extends NodeNamespaces implements Backend {
+  readonly startsAtOnce = true;
   readonly #moments = new MomentWatches();
   readonly functions: Backend['functions'] = {
     watch: (node, moment, isUrgent) => this.#moments.watch(node, moment, isUrgent),
@@ -19,7 +20,7 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
   };
 
   constructor(options: NodeNamespacesOptions) {
-    super(options, TUNING);
+    super(options, TCP_TUNING);
     delegateSetup((argv, input) => request('runSetup', argv, input));
   }
 
@@ -58,6 +59,11 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
     };
   }
 
+  override async boot(node: NodeId): Promise<NodeBoot> {
+    const boot = await super.boot(node);
+    return { ...boot, restart: () => boot.restart().then(() => request('restartMachine', node)) };
+  }
+
   async disk(
     folder: string,
     { logsNames = false, syncLatency = 0 }: DiskOptions,
@@ -78,6 +84,10 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
       trace: async () => request('fileTrace', node),
       stop: async () => request('failWaitingSyncs', node),
     };
+  }
+
+  dumpNodes(): void {
+    request('dumpNodes');
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {

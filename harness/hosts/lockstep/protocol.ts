@@ -1,4 +1,5 @@
 /** What the harness, the tracer and the driver exchange. The driver is the traced process that runs the experiment. */
+import type { Branch } from '../../../nemesis/branching.ts';
 import type {
   CutMode,
   DataLoss,
@@ -13,9 +14,11 @@ import type {
 import type { FileTrace } from '../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../nemesis/moments/moment.ts';
 import type { MountPoint } from '../containers/container-files.ts';
+import type { CoverageOptions } from '../settings/coverage.ts';
 import type { HoldOptions, HoldSummary } from './holds/hold.ts';
-import type { Flipped } from '../program/disk/flip.ts';
+import type { FlippedBit } from '../program/disk/flip.ts';
 import type { SetupResult } from '../sandbox/setup-command.ts';
+import type { ToolOptions } from '../settings/tools.ts';
 
 /** The wall clock at the start of every run, in seconds since 1970: 2030-01-01T00:00:00Z. */
 export const EPOCH = 1_893_456_000;
@@ -73,6 +76,7 @@ export interface TracerReply {
 export interface TracerOptions {
   readonly argv: readonly string[];
   readonly seed: number;
+  readonly branches?: readonly Branch[] | undefined;
   /** Whether `argv` is the driver. */
   readonly isDriver: boolean;
   /** The folder that receives the summary and the step log. */
@@ -83,6 +87,9 @@ export interface TracerOptions {
   readonly cpus?: number | undefined;
   /** Without this, no thread is held. */
   readonly holds?: HoldOptions | undefined;
+  /** Without this, no coverage is recorded. */
+  readonly coverage?: CoverageOptions | undefined;
+  readonly tools?: ToolOptions | undefined;
   /** The limit of virtual time, in ms. Defaults to none. */
   readonly timeout?: number;
   /** How long a thread may run without a system call, in seconds of CPU time. */
@@ -135,6 +142,8 @@ export interface DiskSettings {
 export interface TracerControl {
   /** Ends the run without ending the driver, if the tracer can keep it for another run. Returns false otherwise. */
   endRun(): boolean;
+  /** Takes a dump of the nodes' processes, if the run takes dumps. */
+  dumpNodes(): void;
   /** Runs a command that sets up the sandbox, in the driver's namespaces. */
   runSetup(argv: readonly string[], input: string): SetupResult;
   setNetwork(layout: NetworkLayout): void;
@@ -154,14 +163,16 @@ export interface TracerControl {
   diskCounters(node: string): DiskCounters;
   settle(node: string): void;
   powerOff(node: string, loses: Losses, seed: number): DataLoss;
+  /** Restarts the node's uptime. */
+  restartMachine(node: string): void;
   powerOn(node: string): void;
   failWaitingSyncs(node: string): void;
-  flip(node: string, where: number): Flipped | null;
+  flip(node: string, where: number): FlippedBit | null;
   /** With `isUrgent`, the driver is told at once, before the node's other threads have run. */
   watch(node: string, id: number, moment: Moment, isUrgent: boolean): void;
-  /** Like `watch`, for the entry of a function. `takeMoments` reports it without an operation. */
-  watchFunction(node: string, id: number, moment: Moment, isUrgent: boolean): void;
-  releaseFunction(id: number): void;
+  /** Like `watch`, for a moment that stops one thread. `takeMoments` reports it without an operation. */
+  watchThreads(node: string, id: number, moment: Moment, isUrgent: boolean): void;
+  releaseThread(id: number): void;
   /** Returns null if one of the nodes has the function. */
   problemWithFunction(name: string, nodes: readonly string[]): string | null;
   /** Ends the watch `id` and releases the operation it holds. With null, releases all of the node's holds. */

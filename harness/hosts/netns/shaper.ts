@@ -17,7 +17,7 @@ const TUN = '/dev/net/tun';
 /** Name of the device that packets of shaped links are sent to, and come back from. */
 export const SHAPER_DEVICE = 'faultline';
 /** Firewall mark of packets bound for the shaper device. */
-export const MARK = '0x666c';
+export const FIREWALL_MARK = '0x666c';
 
 /** Node has no `ioctl`, so Perl creates the TUN device and then executes Node with the device open. */
 const OPEN_DEVICE = `
@@ -32,22 +32,22 @@ const OPEN_DEVICE = `
  * Reverse path filtering is off, because returning packets can have any node's source address. The queue is long,
  * because an overflow would drop packets that the plan did not ask to drop.
  */
-const ROUTES = `
+const ROUTING_SCRIPT = `
   ip link set ${SHAPER_DEVICE} up txqueuelen 10000
   echo 0 > /proc/sys/net/ipv4/conf/all/rp_filter
   echo 0 > /proc/sys/net/ipv4/conf/${SHAPER_DEVICE}/rp_filter
   echo 1 > /proc/sys/net/ipv4/conf/${SHAPER_DEVICE}/accept_local
   ip route add default dev ${SHAPER_DEVICE} table 100
   ip rule add pref 200 lookup local
-  ip rule add pref 100 fwmark ${MARK} lookup 100
+  ip rule add pref 100 fwmark ${FIREWALL_MARK} lookup 100
   ip rule del pref 0
   nft -f - <<'END'
     table ip faultline_shaper {
       set shaped { type ipv4_addr . ipv4_addr; }
       chain passing { type filter hook prerouting priority mangle;
-        iifname != "${SHAPER_DEVICE}" ip saddr . ip daddr @shaped meta mark set ${MARK}; }
+        iifname != "${SHAPER_DEVICE}" ip saddr . ip daddr @shaped meta mark set ${FIREWALL_MARK}; }
       chain sent { type route hook output priority mangle;
-        ip saddr . ip daddr @shaped meta mark set ${MARK}; }
+        ip saddr . ip daddr @shaped meta mark set ${FIREWALL_MARK}; }
     }
 END`;
 
@@ -55,7 +55,7 @@ export class Shaper {
   readonly #helper: Helper<ShaperCalls>;
   readonly #addresses: Addresses;
   readonly #within: readonly string[];
-  readonly #shaped = new Set<string>();
+  readonly #shapedLinks = new Set<string>();
 
   private constructor(helper: Helper<ShaperCalls>, addresses: Addresses, within: readonly string[]) {
     this.#helper = helper;
@@ -77,7 +77,7 @@ export class Shaper {
       throw new Error(`${why}; host proxies supports \`delay\` without them`, { cause: error });
     }
     const shaper = new Shaper(helper, addresses, within);
-    await shaper.#run(['sh', '-ec', ROUTES]);
+    await shaper.#run(['sh', '-ec', ROUTING_SCRIPT]);
     return shaper;
   }
 
@@ -85,14 +85,14 @@ export class Shaper {
     if (shape !== null) await this.#helper.call('shape', links, shape);
     const changed = links
       .map((link) => this.#element(link))
-      .filter((link) => this.#shaped.has(link) === (shape === null));
+      .filter((link) => this.#shapedLinks.has(link) === (shape === null));
     if (changed.length > 0) {
       const change = shape === null ? 'delete' : 'add';
       await this.#run(['nft', `${change} element ip faultline_shaper shaped { ${changed.join(', ')} }`]);
     }
     for (const link of changed)
-      if (shape === null) this.#shaped.delete(link);
-      else this.#shaped.add(link);
+      if (shape === null) this.#shapedLinks.delete(link);
+      else this.#shapedLinks.add(link);
     if (shape === null) await this.#helper.call('shape', links, shape);
   }
 

@@ -12,15 +12,15 @@ import { EndOfTurn } from './end-of-turn.ts';
 import { NodeLog } from './node-log.ts';
 import { cutOutput, KEPT_OUTPUT, MAX_OUTPUT } from './output-limit.ts';
 
-const CHUNK = 32 * 1024;
+const CHUNK_BYTES = 32 * 1024;
 /** The pause between two chunks while behind, in ms. */
-const PAUSE = 20;
+const PAUSE_MS = 20;
 /** With more unread bytes than this, all but the last chunk are skipped. */
 const MAX_BACKLOG = 8 * 1024 * 1024;
 /** `read` blocks the event loop, so it reads at most this many bytes, from the end of the file. */
-const MAX_READ = 1024 * 1024;
+const MAX_READ_BYTES = 1024 * 1024;
 /** The maximum length of a line in `node.log`. Longer lines are complete only in `output.log`. */
-const MAX_LINE = 2000;
+const MAX_LINE_LENGTH = 2000;
 const LAST_LINES = 5;
 /** The number of recent lines to keep: enough to include a panic message that is followed by a dump of all threads. */
 const RECENT_LINES = 5000;
@@ -35,12 +35,15 @@ interface OutputLogOptions {
   readonly now?: (() => number) | undefined;
 }
 
+/** `isCut` is true if the line is too long, or if the program ended before finishing it. */
+export type OnLine = (line: string, isCut?: boolean) => void;
+
 export class OutputLog {
   readonly #file: string;
   readonly #fd: number;
   readonly #log: NodeLog;
-  readonly #onLine: (line: string) => void;
-  readonly #buffer = Buffer.allocUnsafe(CHUNK);
+  readonly #onLine: OnLine;
+  readonly #buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   readonly #decoder = new TextDecoder();
   readonly #recent: string[] = [];
   #watcher: FSWatcher | undefined;
@@ -52,11 +55,7 @@ export class OutputLog {
   #closed = false;
 
   /** Starts to follow `file`, which must exist. */
-  constructor(
-    file: string,
-    { from, log, incarnation, now }: OutputLogOptions,
-    onLine: (line: string) => void,
-  ) {
+  constructor(file: string, { from, log, incarnation, now }: OutputLogOptions, onLine: OnLine) {
     this.#file = file;
     this.#fd = openSync(file, 'r');
     this.#offset = from;
@@ -77,14 +76,14 @@ export class OutputLog {
 
   /** Reads the output that exists now, but not what the program adds meanwhile. */
   read(): void {
-    if (!this.#closed) this.#readLast(MAX_READ);
+    if (!this.#closed) this.#readLast(MAX_READ_BYTES);
   }
 
   /** Call after the program has ended. */
   close(): void {
     if (this.#closed) return;
     this.read();
-    if (this.#partialLine !== '') this.#split('\n');
+    if (this.#partialLine !== '') this.#split('\n', true);
     this.#limitFile();
     this.#closed = true;
     clearTimeout(this.#timer);
@@ -97,19 +96,19 @@ export class OutputLog {
   #follow(): void {
     if (this.#closed) return;
     this.#watcher ??= watch(this.#file, () => this.#follow());
-    const isBehind = this.#readChunk() === CHUNK;
+    const isBehind = this.#readChunk() === CHUNK_BYTES;
     this.#limitFile();
     if (!isBehind) return;
     this.#watcher.close();
     this.#watcher = undefined;
     const { size } = fstatSync(this.#fd);
-    if (size - this.#offset > MAX_BACKLOG) this.#skipTo(size - CHUNK);
-    this.#timer = setTimeout(() => this.#follow(), PAUSE);
+    if (size - this.#offset > MAX_BACKLOG) this.#skipTo(size - CHUNK_BYTES);
+    this.#timer = setTimeout(() => this.#follow(), PAUSE_MS);
   }
 
   #limitFile(): void {
     if (this.#offset <= MAX_OUTPUT) return;
-    this.#readLast(CHUNK);
+    this.#readLast(CHUNK_BYTES);
     this.#offset = KEPT_OUTPUT;
     cutOutput(this.#file);
   }
@@ -131,22 +130,22 @@ export class OutputLog {
 
   /** Returns the number of bytes read. */
   #readChunk(): number {
-    const bytes = readSync(this.#fd, this.#buffer, 0, CHUNK, this.#offset);
+    const bytes = readSync(this.#fd, this.#buffer, 0, CHUNK_BYTES, this.#offset);
     this.#offset += bytes;
     this.#split(this.#decoder.decode(this.#buffer.subarray(0, bytes), { stream: true }));
     return bytes;
   }
 
-  #split(text: string): void {
+  #split(text: string, isCut = false): void {
     const lines = (this.#partialLine + text).split('\n');
-    this.#partialLine = lines.pop()!.slice(0, MAX_LINE);
+    this.#partialLine = lines.pop()!.slice(0, MAX_LINE_LENGTH);
     if (this.#isMidLine) this.#isMidLine = lines.shift() === undefined;
     for (const raw of lines) {
-      const line = stripVTControlCharacters(raw).trimEnd().slice(0, MAX_LINE);
+      const line = stripVTControlCharacters(raw).trimEnd().slice(0, MAX_LINE_LENGTH);
       if (line === '') continue;
       this.#log.write(line);
       if (this.#recent.push(line) === 2 * RECENT_LINES) this.#recent.splice(0, RECENT_LINES);
-      this.#onLine(line);
+      this.#onLine(line, isCut || raw.length >= MAX_LINE_LENGTH);
     }
   }
 }

@@ -6,10 +6,10 @@ import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Timeout for a signal to take effect, in ms, generous for loaded machines. */
-const LIMIT = 10_000;
+const SIGNAL_TIMEOUT_MS = 10_000;
 
 const STOPPED = 'TtZX';
-const ENDED = 'ZX';
+const ENDED_STATES = 'ZX';
 
 /** Returns a function that lists the processes in the network namespace of `file` (`network.ts`). */
 export function processesIn(file: string): () => readonly number[] {
@@ -29,7 +29,7 @@ export class Processes {
 
   /** Returns the running and stopped processes, excluding zombies. */
   list(): readonly number[] {
-    return this.#find().filter((pid) => !isAll(pid, ENDED));
+    return this.#find().filter((pid) => !isAll(pid, ENDED_STATES));
   }
 
   /** Resolves when every thread of every process has stopped. */
@@ -43,17 +43,19 @@ export class Processes {
 
   /** Kills all processes and resolves when none is left. */
   kill(): Promise<void> {
-    return this.#signal('SIGKILL', (pid) => isAll(pid, ENDED));
+    return this.#signal('SIGKILL', (pid) => isAll(pid, ENDED_STATES));
   }
 
   /** Repeats the signal until it has taken effect on every process, because processes may fork meanwhile. */
   async #signal(signal: NodeJS.Signals, isReached: (pid: number) => boolean): Promise<void> {
-    const deadline = performance.now() + LIMIT;
+    const deadline = performance.now() + SIGNAL_TIMEOUT_MS;
     for (;;) {
       const left = this.list().filter((pid) => !isReached(pid));
       if (left.length === 0) return;
       if (performance.now() > deadline) {
-        throw new Error(`after ${LIMIT} ms ${signal} had no effect on process ${left.join(', ')}`);
+        throw new Error(
+          `after ${SIGNAL_TIMEOUT_MS} ms ${signal} had no effect on process ${left.join(', ')}`,
+        );
       }
       for (const pid of left) send(pid, signal);
       await sleep(1);

@@ -1,4 +1,4 @@
-/** Every fault does what docs/faults.md says, as seen from inside the nodes: one table of host × fault × mode. */
+/** Every fault does what docs/reference/faults.md says, as seen from inside the nodes: one table of host × fault × mode. */
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { faults, type FaultName } from '../../../nemesis/faults.ts';
@@ -6,7 +6,7 @@ import { HOSTS, hosts, isSimulator, type HostName } from '../registry.ts';
 import { diskRows } from './testing/disk-rows.ts';
 import { networkRows } from './testing/network-rows.ts';
 import { nodeRows } from './testing/node-rows.ts';
-import { availableHosts, PROBED } from './testing/probe-run.ts';
+import { availableHosts, PROBED_HOSTS } from './testing/probe-run.ts';
 import { checkDuring, type Row } from './testing/row.ts';
 import { runRows, type TableRun } from './testing/run-rows.ts';
 
@@ -28,11 +28,14 @@ function table(plans: readonly (readonly [HostName, readonly Row[]])[]): void {
   }, 900_000);
   for (const [host, rows] of plans) {
     for (const row of rows) {
-      test.skipIf(!available.includes(host))(`${host}: ${row.name}`, async () => {
-        const { errors, control } = await runs.get(host)!;
-        if (errors.has(row)) throw errors.get(row);
-        expect(() => checkDuring(row, control), 'the check fails without the fault').toThrow();
-      });
+      test.skipIf(!available.includes(host))(
+        `on host ${host}, nodes observe the documented effect of the fault: ${row.name}`,
+        async () => {
+          const { errors, control } = await runs.get(host)!;
+          if (errors.has(row)) throw errors.get(row);
+          expect(() => checkDuring(row, control), 'the check fails without the fault').toThrow();
+        },
+      );
     }
   }
 }
@@ -49,7 +52,7 @@ describe('every fault', { tags: ['deep'] }, () => {
   // PROBE_HOSTS=netns,stdio selects hosts.
   const selected = process.env['PROBE_HOSTS']?.split(',') ?? HOSTS;
   table(
-    PROBED.filter((host) => selected.includes(host) && !isSimulator(host)).map((host) => [
+    PROBED_HOSTS.filter((host) => selected.includes(host) && !isSimulator(host)).map((host) => [
       host,
       rowsOf(host),
     ]),
@@ -59,13 +62,13 @@ describe('every fault', { tags: ['deep'] }, () => {
 /** An upgrade needs two releases of a program, and a hold needs a compiled one; their own tests provide them. */
 const TESTED_ELSEWHERE: readonly string[] = ['upgrade', 'hold'];
 
-test.each(PROBED)('the table has a row for every fault of host %s', (host) => {
+test.each(PROBED_HOSTS)('the table has a row for every fault of host %s', (host) => {
   const expected = hosts[host].faults.filter((fault) => !TESTED_ELSEWHERE.includes(fault));
   expect(new Set(rowsOf(host).map(({ entry }) => entry.fault))).toEqual(new Set(expected));
 });
 
-test('docs/faults.md shows the faults and cut modes of every host', () => {
-  const page = readFileSync(new URL('../../../docs/faults.md', import.meta.url), 'utf8');
+test('docs/reference/faults.md shows the faults and cut modes of every host', () => {
+  const page = readFileSync(new URL('../../../docs/reference/faults.md', import.meta.url), 'utf8');
   const lines = page.split('## What each host does\n\n')[1]!.split('\n\n')[0]!.split('\n');
   const [header, , ...body] = lines.map((line) =>
     line

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
 import { childrenOf, isAlive, withArgument } from '../os/testing/proc.ts';
 import { hosts, type HostName } from '../registry.ts';
-import { availableHosts, PROBED, ProbeRun } from './testing/probe-run.ts';
+import { availableHosts, PROBED_HOSTS, ProbeRun } from './testing/probe-run.ts';
 
 const available = await availableHosts();
 
@@ -41,7 +41,7 @@ async function exercise(probe: ProbeRun): Promise<void> {
   });
 }
 
-describe.each(PROBED)('host %s', (host: HostName) => {
+describe.each(PROBED_HOSTS)('host %s', (host: HostName) => {
   const tags = host === 'sim' || host === 'netns' ? [] : ['deep'];
   describe.runIf(available.includes(host))('in a run', { tags }, () => {
     let probe: ProbeRun;
@@ -51,7 +51,7 @@ describe.each(PROBED)('host %s', (host: HostName) => {
     beforeAll(() => exercise((probe = new ProbeRun(host))));
     afterAll(() => probe.remove());
 
-    test('starts each node once and delivers the requests of clients', () => {
+    test('the host starts each node once and delivers the requests of clients', () => {
       expect(starts('n2')).toHaveLength(1);
       const received = probe.observations().flatMap(({ kind, text }) => (kind === 'put' ? [text] : []));
       const acknowledged = entries('put').filter(({ type }) => type === 'ok');
@@ -61,24 +61,24 @@ describe.each(PROBED)('host %s', (host: HostName) => {
       );
     });
 
-    test('kills and restarts a paused node, and does not report that as an exit', () => {
+    test('the host kills and restarts a paused node without reporting an exit', () => {
       expect(entries('crash.stop')).toMatchObject([{ type: 'ok', value: { observed: true } }]);
       expect(starts('n1')).toHaveLength(2);
       expect(entries('node.exited').filter(({ node }) => node !== 'n3')).toEqual([]);
     });
 
-    test("reports a node that exits by itself with the node's own error, and leaves it down", () => {
+    test("the host reports a node that exits by itself with the node's own error, and leaves it down", () => {
       expect(entries('node.exited')).toMatchObject([
         { node: 'n3', error: expect.stringContaining('the probe gives up') },
       ]);
       expect(starts('n3')).toHaveLength(1);
     });
 
-    test.skipIf(hosts[host].runs === 'maelstrom')('reports a required mark once', () => {
+    test.skipIf(hosts[host].runs === 'maelstrom')('the host reports a required mark once', () => {
       expect(entries('reached')).toMatchObject([{ node: 'n1' }]);
     });
 
-    test('leaves no process behind, not even a paused one', async () => {
+    test('the host leaves no process behind, not even a paused one', async () => {
       await expect
         .poll(() => [...withArgument(probe.folder), ...childrenOf(process.pid)].filter(isAlive), {
           timeout: 10_000,
@@ -86,7 +86,7 @@ describe.each(PROBED)('host %s', (host: HostName) => {
         .toEqual([]);
     });
 
-    test.runIf(hosts[host].isDeterministic)('repeats the history exactly', async () => {
+    test.runIf(hosts[host].isDeterministic)('a deterministic host repeats the history exactly', async () => {
       const again = new ProbeRun(host);
       try {
         await exercise(again);

@@ -17,19 +17,19 @@ import type {
 import type { ClientEnv, Json, NodeId, NodeStatus } from '../../../systems/contract.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { Host, HostOptions, ObservedMessage } from '../host.ts';
-import { act } from '../act.ts';
+import { runAction } from '../act.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 import { absoluteSystem, nodesNamed } from '../system.ts';
 import { Clients } from './clients.ts';
 import { LinkProxy } from '../proxy/link-proxy.ts';
-import type { Flipped } from '../os/flip-bit.ts';
+import type { FlippedBit } from '../os/flip-bit.ts';
 import { loopback } from '../os/loopback.ts';
 import { ManagedNode } from './managed-node.ts';
 import { newSecret } from '../proxy/secret.ts';
 import { Supervisor } from '../os/supervisor.ts';
 
 /** Timeout for a node's clock or disk report, in ms. */
-const ANSWER = 2000;
+const REPORT_TIMEOUT_MS = 2000;
 /** Process number for requests that are not part of the history. */
 const NO_PROCESS = 99_999;
 /** Node names are also used as directory names. */
@@ -64,7 +64,7 @@ class ProcessHost implements Host {
   });
   readonly #ended = new AbortController();
   #clients: Clients | undefined;
-  #stopping: Promise<void> | undefined;
+  #stopPromise: Promise<void> | undefined;
   /** Kills the nodes on a normal exit of the harness. The supervisor handles every other kind of exit. */
   readonly #onExit = () => {
     for (const node of this.#nodes.values()) node.kill();
@@ -177,7 +177,7 @@ class ProcessHost implements Host {
   }
 
   async clockError(node: NodeId): Promise<number | undefined> {
-    return (await this.#node(node).report(ANSWER))?.clockError;
+    return (await this.#node(node).report(REPORT_TIMEOUT_MS))?.clockError;
   }
 
   async trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
@@ -185,15 +185,15 @@ class ProcessHost implements Host {
   }
 
   async diskCounters(node: NodeId): Promise<DiskCounters> {
-    return await this.#node(node).diskCounters(ANSWER);
+    return await this.#node(node).diskCounters(REPORT_TIMEOUT_MS);
   }
 
-  async flip(node: NodeId, where: number): Promise<Flipped | undefined> {
+  async flip(node: NodeId, where: number): Promise<FlippedBit | undefined> {
     return await this.#node(node).flip(where);
   }
 
   async act(node: NodeId, name: string): Promise<Json> {
-    return act(await nodesNamed(this.#system), name, this.clientEnv(0), node);
+    return runAction(await nodesNamed(this.#system), name, this.clientEnv(0), node);
   }
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {
@@ -201,8 +201,8 @@ class ProcessHost implements Host {
   }
 
   stop(): Promise<void> {
-    this.#stopping ??= this.#stop();
-    return this.#stopping;
+    this.#stopPromise ??= this.#stop();
+    return this.#stopPromise;
   }
 
   async #stop(): Promise<void> {

@@ -17,7 +17,7 @@ const MAX_CONNECTIONS = 1024;
 /** Maximum requests awaiting a reply. Beyond this, the oldest can no longer be answered. */
 const MAX_REQUESTS = 100_000;
 /** Maximum bytes of replies that a client has not read. Beyond this, the connection is closed. */
-const MAX_UNREAD = 64 * 1024 * 1024;
+const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
 
 export interface ServerOptions {
   readonly peers: readonly NodeId[];
@@ -30,7 +30,7 @@ export interface ServerOptions {
   readonly onForeignConnection: () => void;
 }
 
-interface Waiting {
+interface PendingRequest {
   readonly connection: Connection;
   /** The request id assigned by the client. */
   readonly id: number;
@@ -40,7 +40,7 @@ export class NodeServer {
   readonly #options: ServerOptions;
   readonly #server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
   readonly #connections = new Set<Connection>();
-  readonly #waiting = new Map<RequestId, Waiting>();
+  readonly #waiting = new Map<RequestId, PendingRequest>();
   #lastRequest: RequestId = 0;
   #closed = false;
 
@@ -93,7 +93,7 @@ export class NodeServer {
     socket.on('data', (chunk) => {
       try {
         reader.push(chunk, (frame) => {
-          this.#take(connection, frame);
+          this.#onFrame(connection, frame);
           return !this.#closed && !socket.destroyed;
         });
       } catch (error) {
@@ -113,7 +113,7 @@ export class NodeServer {
     });
   }
 
-  #take(connection: Connection, frame: wire.Frame): void {
+  #onFrame(connection: Connection, frame: wire.Frame): void {
     const { from } = connection;
     if (from === undefined) {
       if (frame.kind !== 'hello') throw new wire.WireError(`a ${frame.kind} before the hello`);
@@ -169,6 +169,6 @@ class Connection {
     const pieces = this.#writer.take();
     if (this.#socket.destroyed) return;
     writeAll(this.#socket, pieces);
-    if (this.#socket.writableLength > MAX_UNREAD) this.#socket.destroy();
+    if (this.#socket.writableLength > MAX_UNREAD_BYTES) this.#socket.destroy();
   }
 }

@@ -13,8 +13,8 @@
 import * as fs from 'node:fs';
 import { promisify } from 'node:util';
 import type { DiskCompletion, DiskToken } from '../../../systems/contract.ts';
-import { Refused, type DiskHealth } from './disk-health.ts';
-import { compacted, writeAt } from './write-at.ts';
+import { InjectedDiskError, type DiskHealth } from './disk-health.ts';
+import { concatenateShortPieces, writeAt } from './write-at.ts';
 
 const open = promisify(fs.open);
 const truncate = promisify(fs.ftruncate);
@@ -25,7 +25,7 @@ const rename = promisify(fs.rename);
 const unlink = promisify(fs.unlink);
 
 /** Maximum unsynced bytes to buffer. Beyond this, they are written immediately, without a sync. */
-const HELD_BACK = 4 * 1024 * 1024;
+const MAX_BUFFERED_BYTES = 4 * 1024 * 1024;
 /** Write-back delay in ms. Operating systems also flush dirty pages after a few seconds. */
 const WRITE_BACK = 5_000;
 
@@ -51,14 +51,14 @@ export class StoredFile {
   #exists: boolean;
   #handle: number | undefined;
   /** Whether the directory entry is durable, as well as the content. */
-  #named: boolean;
+  #isNameDurable: boolean;
   #heldBack = 0;
   #writeBack: NodeJS.Timeout | undefined;
   /** Number of steps at the head of the queue that are ready to run. */
-  #due = 0;
-  #working = false;
+  #readySteps = 0;
+  #isWorking = false;
   /** Error of a failed write or sync. The durable content is then unknown until a replace or remove. */
-  #broken: string | undefined;
+  #writeError: string | undefined;
 
   /** `size` is that of the file found at start, undefined when it is new. */
   constructor(
@@ -75,7 +75,7 @@ export class StoredFile {
     this.#complete = complete;
     this.#size = size;
     this.#exists = size !== undefined;
-    this.#named = size !== undefined;
+    this.#isNameDurable = size !== undefined;
   }
 
   /** Whether the file exists after all requested steps. */
@@ -85,7 +85,7 @@ export class StoredFile {
 
   /** True if the file does not exist and has no pending steps, so that this object can be discarded. */
   get forgettable(): boolean {
-    return !this.#exists && !this.#working && this.#queue.length === 0;
+    return !this.#exists && !this.#isWorking && this.#queue.length === 0;
   }
 
   append(bytes: Uint8Array): void {
@@ -145,42 +145,42 @@ export class StoredFile {
 
   /** Starts the steps that are due. Call at the end of a turn, so that one batch covers the whole turn. */
   work(): void {
-    if (this.#due === 0 || this.#working) return;
-    this.#working = true;
+    if (this.#readySteps === 0 || this.#isWorking) return;
+    this.#isWorking = true;
     void this.#work();
   }
 
   #hold(step: Step): void {
     this.#queue.push(step);
-    if (this.#heldBack > HELD_BACK) this.#due = this.#queue.length;
+    if (this.#heldBack > MAX_BUFFERED_BYTES) this.#readySteps = this.#queue.length;
     this.#writeLater();
   }
 
   #writeLater(): void {
     this.#writeBack ??= setTimeout(() => {
       this.#writeBack = undefined;
-      this.#due = this.#queue.length;
+      this.#readySteps = this.#queue.length;
       this.work();
     }, WRITE_BACK).unref();
   }
 
   #demand(step: Step): void {
-    this.#due = this.#queue.push(step);
+    this.#readySteps = this.#queue.push(step);
   }
 
   async #work(): Promise<void> {
-    while (this.#due > 0) {
+    while (this.#readySteps > 0) {
       this.#heldBack = 0;
       clearTimeout(this.#writeBack);
       this.#writeBack = undefined;
       const batch = this.#queue.splice(0, batchLength(this.#queue));
-      this.#due = Math.max(0, this.#due - batch.length);
-      await this.#do(batch);
+      this.#readySteps = Math.max(0, this.#readySteps - batch.length);
+      await this.#runBatch(batch);
     }
-    this.#working = false;
+    this.#isWorking = false;
   }
 
-  async #do(batch: readonly Step[]): Promise<void> {
+  async #runBatch(batch: readonly Step[]): Promise<void> {
     this.#batch = batch;
     let ended = batch;
     let error: string | undefined;
@@ -196,7 +196,7 @@ export class StoredFile {
     } catch (cause) {
       error = cause instanceof Error ? cause.message : String(cause);
       this.#batch = [];
-      if (cause instanceof Refused) ended = [...batch, ...this.#putBack(batch)];
+      if (cause instanceof InjectedDiskError) ended = [...batch, ...this.#requeue(batch)];
     }
     for (const step of ended) {
       if (step.kind !== 'sync' && step.kind !== 'replace') continue;
@@ -208,9 +208,9 @@ export class StoredFile {
    * Requeues the writes of a refused batch ahead of newer steps. Newer steps that were already due cannot run before
    * those writes, so they fail too and are returned.
    */
-  #putBack(batch: readonly Step[]): readonly Step[] {
-    const late = this.#queue.splice(0, this.#due);
-    this.#due = 0;
+  #requeue(batch: readonly Step[]): readonly Step[] {
+    const late = this.#queue.splice(0, this.#readySteps);
+    this.#readySteps = 0;
     this.#health.refused(countSyncs(late));
     const undone = [...batch, ...late].filter(({ kind }) => kind !== 'sync' && kind !== 'replace');
     this.#queue.unshift(...undone);
@@ -228,33 +228,33 @@ export class StoredFile {
   }
 
   /** Marks the batch as done, so that `read` takes its effects from disk. */
-  #done(size: number | undefined): void {
+  #finishBatch(size: number | undefined): void {
     this.#size = size;
     this.#batch = [];
   }
 
   async #extend(batch: readonly Step[]): Promise<void> {
     // After a failed fsync the kernel may drop the dirty pages and let the next fsync succeed, so the error is sticky.
-    if (this.#broken !== undefined) throw new Error(this.#broken);
+    if (this.#writeError !== undefined) throw new Error(this.#writeError);
     try {
       let size = this.#size;
-      for (const step of merged(batch)) {
+      for (const step of mergeAppends(batch)) {
         if (step.kind === 'append') {
-          await writeAt(await this.#opened(), step.pieces, size ?? 0);
+          await writeAt(await this.#ensureOpen(), step.pieces, size ?? 0);
           size = step.pieces.reduce((sum, { length }) => sum + length, size ?? 0);
         } else if (step.kind === 'truncate' && size !== undefined && step.size < size) {
-          await truncate(await this.#opened(), step.size);
+          await truncate(await this.#ensureOpen(), step.size);
           size = step.size;
         }
       }
       if (size !== undefined && batch.some((step) => step.kind === 'sync')) {
-        await fdatasync(await this.#opened());
-        if (!this.#named) await syncDirectory(this.#directory);
-        this.#named = true;
+        await fdatasync(await this.#ensureOpen());
+        if (!this.#isNameDurable) await syncDirectory(this.#directory);
+        this.#isNameDurable = true;
       }
-      this.#done(size);
+      this.#finishBatch(size);
     } catch (cause) {
-      this.#broken = cause instanceof Error ? cause.message : String(cause);
+      this.#writeError = cause instanceof Error ? cause.message : String(cause);
       this.#size = sizeOnDisk(this.#path);
       throw cause;
     }
@@ -277,27 +277,27 @@ export class StoredFile {
       await unlink(this.#temporary).catch(() => undefined);
       throw cause;
     }
-    await this.#closed();
+    await this.#closeHandle();
     await syncDirectory(this.#directory);
-    this.#named = true;
-    this.#broken = undefined;
-    this.#done(last.bytes.length);
+    this.#isNameDurable = true;
+    this.#writeError = undefined;
+    this.#finishBatch(last.bytes.length);
   }
 
   async #remove(): Promise<void> {
-    await this.#closed();
+    await this.#closeHandle();
     if (this.#size !== undefined) await unlink(this.#path);
-    this.#named = false;
-    this.#broken = undefined;
-    this.#done(undefined);
+    this.#isNameDurable = false;
+    this.#writeError = undefined;
+    this.#finishBatch(undefined);
   }
 
-  async #opened(): Promise<number> {
+  async #ensureOpen(): Promise<number> {
     this.#handle ??= await open(this.#path, fs.constants.O_RDWR | fs.constants.O_CREAT, 0o644);
     return this.#handle;
   }
 
-  async #closed(): Promise<void> {
+  async #closeHandle(): Promise<void> {
     const handle = this.#handle;
     this.#handle = undefined;
     if (handle !== undefined) await close(handle);
@@ -326,17 +326,17 @@ type Extension =
   | (Step & { readonly kind: 'truncate' });
 
 /** Yields a batch's appends and truncations, merging adjacent appends. */
-function* merged(batch: readonly Step[]): Generator<Extension> {
+function* mergeAppends(batch: readonly Step[]): Generator<Extension> {
   let parts: Uint8Array[] = [];
   for (const step of batch) {
     if (step.kind === 'append') parts.push(step.bytes);
     else if (step.kind === 'truncate') {
-      if (parts.length > 0) yield { kind: 'append', pieces: compacted(parts) };
+      if (parts.length > 0) yield { kind: 'append', pieces: concatenateShortPieces(parts) };
       parts = [];
       yield step;
     }
   }
-  if (parts.length > 0) yield { kind: 'append', pieces: compacted(parts) };
+  if (parts.length > 0) yield { kind: 'append', pieces: concatenateShortPieces(parts) };
 }
 
 async function syncDirectory(directory: string): Promise<void> {

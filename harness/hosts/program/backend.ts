@@ -25,9 +25,9 @@ export interface NodeDisk extends Pick<Disk, Exclude<keyof Disk, 'watch'>> {
 
 export type MomentWatch = ReturnType<Disk['watch']>;
 
-/** Stops threads where they enter a function. */
+/** Stops threads where they enter a function or use a connection. */
 export interface NodeFunctions {
-  /** `reached` resolves only if a thread enters the function, and then with null. */
+  /** `reached` resolves only if a thread reaches the moment, and then with null. */
   watch(node: NodeId, moment: Moment, isUrgent?: boolean): MomentWatch;
   /** Returns why the function cannot be watched on any of the running nodes, or undefined if it can. */
   problemWith(name: string, nodes: readonly NodeId[]): string | undefined;
@@ -60,6 +60,8 @@ export interface NodeSandbox {
 }
 
 export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'counters'> {
+  /** True if starting a process takes no time on the nodes' clocks. */
+  readonly startsAtOnce?: boolean;
   /** Sets up the backend. Call first. Rejects if the machine does not support the backend. */
   up(): Promise<void>;
   /** Resolves with the reason if the backend loses control of a node, after which the run cannot continue. */
@@ -74,6 +76,8 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   boot?(node: NodeId): Promise<NodeBoot>;
   place(node: NodeId): NodeSandbox;
   readonly functions?: NodeFunctions | undefined;
+  /** Defined if the host can save the stacks of the nodes' threads. */
+  dumpNodes?(): void;
   /** Defined if nodes can run from images. Call after `up`. */
   containerSupport?(): ContainerSupport;
   /** Returns the addresses that a node is given for itself and for its peers. */

@@ -8,7 +8,7 @@ import {
   type DataLoss,
   type DiskCounters,
   type DiskFault,
-  type Ending,
+  type ShutdownResult,
   type Link,
   type LinkCounters,
   type Losses,
@@ -17,16 +17,16 @@ import {
   type Skew,
 } from '../../../nemesis/host.ts';
 import type { FileTraces } from '../../../nemesis/moments/file-trace.ts';
-import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
-import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
+import type { ClientEnv, Json, NodeId } from '../../../systems/contract.ts';
+import { isFileMoment, type HeldNode, type Moment } from '../../../nemesis/moments/moment.ts';
 import type { Address, ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../fields/topology.ts';
-import type { Host } from '../host.ts';
-import { prepared, SetupError } from '../prepare.ts';
+import type { Host, HostStatus } from '../host.ts';
+import { rethrowAsSetupError, SetupError } from '../prepare.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
-import type { Flipped } from './disk/flip.ts';
+import type { FlippedBit } from './disk/flip.ts';
 import type { Backend, NodeDisk } from './backend.ts';
 import { backdate, startupSteps } from './cluster-copy.ts';
 import { createNodes } from './create-nodes.ts';
@@ -34,6 +34,7 @@ import type { ProgramHostOptions } from './host-options.ts';
 import { Marks } from './marks.ts';
 import { holdFirstAt } from './moments.ts';
 import { NodeContainers } from './node-containers.ts';
+import { PrintedStatuses } from './printed-statuses.ts';
 import type { ProgramNode } from './program-node.ts';
 import { Readiness } from './readiness.ts';
 import type { Release } from './release.ts';
@@ -60,17 +61,18 @@ class ProgramHost implements Host {
   readonly #disks = new Map<NodeId, NodeDisk>();
   readonly #containers: NodeContainers;
   readonly #marks: Marks;
+  readonly #printedStatuses = new PrintedStatuses((node, status) => this.#options.onStatus?.(node, status));
   readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
   readonly #readiness: Readiness;
   /** Pending status requests. A node gets no new request until the previous one settles. */
-  readonly #asking = new Map<NodeId, Promise<ProgramStatus | undefined>>();
-  readonly #restarting = new Set<NodeId>();
+  readonly #pendingStatuses = new Map<NodeId, Promise<HostStatus | undefined>>();
+  readonly #restartingNodes = new Set<NodeId>();
   #isUp = false;
   readonly #topology: Topology;
   #upgrades: ReadonlyMap<string, Release> = new Map();
   /** Each entry is a node and the folder of a release that it was upgraded to. */
-  readonly #upgraded = new Set<string>();
+  readonly #upgradedNodes = new Set<string>();
 
   constructor(backend: Backend, options: ProgramHostOptions) {
     this.#backend = backend;
@@ -100,19 +102,27 @@ class ProgramHost implements Host {
       this.#ended.abort(new SetupError(reason));
       if (this.#isUp) this.#options.onLost?.(reason);
     });
+    const env = this.#env(0, 'harness');
     this.#upgrades = await createNodes(this.#backend, this.#options, this.#topology, {
       onCreated: (node, disk) => {
         this.#nodes.set(node.id, node);
         if (disk !== undefined) this.#disks.set(node.id, disk);
       },
-      onLine: (id, line) => this.#marks.look(line, id),
+      onLine: (id, line, incarnation) => {
+        this.#marks.look(line, id);
+        if (incarnation === undefined || this.#ended.signal.aborted) return;
+        const status = this.#node(id).program.statusIn?.(line, env, id);
+        if (status !== undefined) this.#printedStatuses.add(id, status, incarnation);
+      },
       // An exit during startup is reported as a startup failure instead.
       onEnd: (event) =>
         this.#isUp &&
-        this.#options.onEvent(this.#restarting.has(event.node) ? { ...event, isRestarting: true } : event),
+        this.#options.onEvent(
+          this.#restartingNodes.has(event.node) ? { ...event, isRestarting: true } : event,
+        ),
     });
     const nodes = [...this.#nodes.values()];
-    await prepared(this.#containers.create(this.#backend, nodes));
+    await rethrowAsSetupError(this.#containers.create(this.#backend, nodes));
     await untilAborted(this.#startNodes(nodes), this.#signal);
     await Promise.all(nodes.map(({ clockAndDisk }) => clockAndDisk.settle()));
     for (const { function: name, node } of this.#options.moments ?? []) {
@@ -121,21 +131,25 @@ class ProgramHost implements Host {
       if (problem) throw new SetupError(`on.enter: ${problem}`);
     }
     this.#isUp = true;
+    this.#printedStatuses.start();
   }
 
   async #startNodes(nodes: readonly ProgramNode[]): Promise<void> {
-    const { system, options, copy } = this.#options;
+    const { system, options, copy, during = (_phase, _host, work) => work() } = this.#options;
     const { program } = system;
     const steps = startupSteps(program, copy);
     const env = this.#env(0, 'harness');
     if (copy?.kind === 'save') await backdate(nodes, this.#backend);
-    await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
     const watching = async (step: Promise<void> | undefined): Promise<void> =>
-      step && this.#readiness.during(prepared(step), nodes);
-    if (steps.settle) await watching(program.settle?.(env, this.#runOn, options));
-    await this.#readiness.atStart(nodes);
+      step && this.#readiness.during(rethrowAsSetupError(step), nodes);
+    await during('forming', this, async () => {
+      await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
+      if (steps.settle) await watching(program.settle?.(env, this.#runOn, options));
+      await this.#readiness.atStart(nodes);
+    });
     const served = { ...env, nodes: this.#topology.clientNodes };
-    if (steps.prepare) await watching(program.prepare?.(served, this.#runOn, options));
+    if (steps.prepare && program.prepare !== undefined)
+      await during('preparing', this, () => watching(program.prepare?.(served, this.#runOn, options)));
     const ended = nodes.find(({ reason }) => reason !== undefined);
     if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
     if (copy?.kind === 'save') await Promise.all(nodes.map((node) => node.shutdown()));
@@ -164,17 +178,17 @@ class ProgramHost implements Host {
   }
 
   async pause(id: NodeId): Promise<void> {
-    const { node, process } = this.#part(id);
+    const { node, process } = this.#splitId(id);
     await (process === undefined ? node.pause() : node.pauseProcess(process));
   }
 
   async resume(id: NodeId): Promise<void> {
-    const { node, process } = this.#part(id);
+    const { node, process } = this.#splitId(id);
     await (process === undefined ? node.resume() : node.releaseProcess(process));
   }
 
   async crash(id: NodeId): Promise<DataLoss> {
-    const { node, process } = this.#part(id);
+    const { node, process } = this.#splitId(id);
     if (process === undefined)
       return this.#options.disks.isCrashPowerLoss ? this.powerLoss(id, 'unsynced', 0) : node.kill();
     await node.endProcess(process, 'kill');
@@ -188,8 +202,8 @@ class ProgramHost implements Host {
     return loss;
   }
 
-  shutdown(id: NodeId): Promise<Ending> {
-    const { node, process } = this.#part(id);
+  shutdown(id: NodeId): Promise<ShutdownResult> {
+    const { node, process } = this.#splitId(id);
     return process === undefined ? node.shutdown() : node.endProcess(process, 'shutdown');
   }
 
@@ -201,21 +215,21 @@ class ProgramHost implements Host {
       ({ version, programs }) => version ?? programs[0]?.version ?? 'unknown',
     );
     node.release = release;
-    this.#upgraded.add(`${id} ${to}`);
+    this.#upgradedNodes.add(`${id} ${to}`);
     return { from: before!, to: after! };
   }
 
   hasRun(id: NodeId, release: string): boolean {
-    return this.#upgraded.has(`${id} ${release}`);
+    return this.#upgradedNodes.has(`${id} ${release}`);
   }
 
   async restart(id: NodeId): Promise<void> {
-    const { node, process } = this.#part(id);
+    const { node, process } = this.#splitId(id);
     await (process === undefined ? node.start() : node.releaseProcess(process));
     if (process !== undefined && node.state === 'halted') return;
-    this.#restarting.add(node.id);
+    this.#restartingNodes.add(node.id);
     await this.#readiness.afterRestart(node);
-    this.#restarting.delete(node.id);
+    this.#restartingNodes.delete(node.id);
     if (node.reason !== undefined) throw new Error(`${id} ended when it was started again: ${node.reason}`);
   }
 
@@ -237,28 +251,38 @@ class ProgramHost implements Host {
     return this.#node(node).clockAndDisk.diskCounters();
   }
 
-  flip(node: NodeId, where: number): Promise<Flipped | undefined> {
+  flip(node: NodeId, where: number): Promise<FlippedBit | undefined> {
     return this.#node(node).clockAndDisk.flip(where);
   }
 
   state(id: NodeId): NodeState {
-    const { node, process } = this.#part(id);
+    const { node, process } = this.#splitId(id);
     return process === undefined ? node.state : node.stateOf(process);
   }
 
   /** Returns the status of a node. If `id` names one running process of a node, returns the status of that node. */
-  async status(id: NodeId, timeout = 500): Promise<ProgramStatus | undefined> {
-    const { node } = this.#part(id);
+  async status(id: NodeId, timeout = 500): Promise<HostStatus | undefined> {
+    const { node } = this.#splitId(id);
     if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
+    const { incarnation } = node;
+    if (node.program.status === undefined && node.program.statusIn !== undefined)
+      return this.#printedStatuses.current(node.id, incarnation);
     // A node kind without a status request answers at once, so that a search for the leader does not wait for it.
     if (node.program.status === undefined && node.kind !== undefined)
       return { role: node.kind, leader: null };
-    let question = this.#asking.get(node.id);
+    let question = this.#pendingStatuses.get(node.id);
     if (question === undefined) {
       question = Promise.resolve(node.program.status?.(this.#env(0, 'harness'), node.id, this.#runOn))
+        .then(
+          (status) =>
+            status && {
+              ...status,
+              ...(incarnation !== undefined && node.incarnation === incarnation && { incarnation }),
+            },
+        )
         .catch(() => undefined)
-        .finally(() => this.#asking.delete(node.id));
-      this.#asking.set(node.id, question);
+        .finally(() => this.#pendingStatuses.delete(node.id));
+      this.#pendingStatuses.set(node.id, question);
     }
     return within(timeout, question);
   }
@@ -283,15 +307,19 @@ class ProgramHost implements Host {
 
   holdAt(moment: Moment, signal: AbortSignal, isUrgent?: boolean): Promise<HeldNode | undefined> {
     const [{ functions }, disks] = [this.#backend, this.#disks];
-    if (moment.operation !== 'enter')
+    if (isFileMoment(moment))
       return holdFirstAt(
         [...disks.keys()],
         (node) => disks.get(node)!.watch(moment, isUrgent),
         moment,
         signal,
       );
-    if (functions === undefined) throw new Error('this host cannot stop a thread in a function');
+    if (functions === undefined) throw new Error('this host cannot stop a single thread');
     return holdFirstAt(this.nodes, (node) => functions.watch(node, moment, isUrgent), moment, signal);
+  }
+
+  dumpNodes(): void {
+    this.#backend.dumpNodes?.();
   }
 
   async fileTraces(): Promise<FileTraces> {
@@ -308,7 +336,7 @@ class ProgramHost implements Host {
   readonly #runOn: RunOn = (node, command) => this.#node(node).run(command);
 
   #env(seed: number, by: 'clients' | 'harness'): ProgramEnv {
-    const draw = uniform(seed);
+    const draw = uniform(seed, this.#options.branching);
     const { nodes } = this;
     const { secure = (address: Address): Address => address, portOf, aliasesOf } = this.#options;
     return {
@@ -328,7 +356,7 @@ class ProgramHost implements Host {
   }
 
   /** Splits the ID of a node or of one of its processes. */
-  #part(id: string): { readonly node: ProgramNode; readonly process: string | undefined } {
+  #splitId(id: string): { readonly node: ProgramNode; readonly process: string | undefined } {
     const [node = '', process] = id.split('.');
     return { node: this.#node(node), process };
   }

@@ -2,7 +2,7 @@
 import { join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
-import type { DataLoss, DiskFault, Ending, Losses, NodeState } from '../../../nemesis/host.ts';
+import type { DataLoss, DiskFault, ShutdownResult, Losses, NodeState } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command, NodeProgram, ProgramNode as Described } from '../../../systems/program.ts';
 import type { NodeContainer } from '../containers/node-container.ts';
@@ -43,7 +43,10 @@ export interface ProgramNodeOptions {
   readonly isRestored?: boolean;
   /** Folder for the node's logs. */
   readonly logs: string;
-  readonly onLine: (line: string) => void;
+  /** Resolves when the node may start. */
+  readonly awaitTurn?: (() => Promise<void>) | undefined;
+  /** `incarnation` is undefined if no status should be read from the line. */
+  readonly onLine: (line: string, incarnation: number | undefined) => void;
   /** Called when the program ends without the host asking it to. */
   readonly onEnd: (event: HostEvent) => void;
   /** Hides the plan's secrets in the output that explains an exit. */
@@ -64,8 +67,10 @@ export class ProgramNode {
   readonly #sdkOutput: SdkOutput;
   readonly #life: NodeLifecycle<NodeProcess | ProcessSet>;
   #startedAt = 0;
-  readonly #says: RegExp | undefined;
+  readonly #readyPattern: RegExp | undefined;
   #hasSaid = false;
+  #spawns = 0;
+  #isShuttingDown = false;
 
   constructor(options: ProgramNodeOptions) {
     this.id = options.about.id;
@@ -75,7 +80,7 @@ export class ProgramNode {
     this.#options = options;
     this.#sdkOutput = new SdkOutput(options.logs);
     this.#life = new NodeLifecycle(this.id, {
-      onEnd: (end) => this.#ended(end),
+      onEnd: (end) => this.#onEnded(end),
       endState: () => this.#endedBy(),
     });
     this.clockAndDisk = new ClockAndDisk({
@@ -86,16 +91,21 @@ export class ProgramNode {
       exclusively: (work) => this.#life.change(work),
     });
     const { says } = options.program;
-    this.#says = says === undefined ? undefined : new RegExp(says);
+    this.#readyPattern = says === undefined ? undefined : new RegExp(says);
   }
 
   get state(): NodeState {
     return this.#life.state;
   }
 
+  /** Changes whenever a process of the node starts. Undefined during a shutdown, when a program may clear its state. */
+  get incarnation(): number | undefined {
+    return this.#isShuttingDown ? undefined : this.#spawns;
+  }
+
   /** Whether the program has logged its readiness line since its last start. True if none is configured. */
   get hasLoggedReady(): boolean {
-    return this.#says === undefined || this.#hasSaid;
+    return this.#readyPattern === undefined || this.#hasSaid;
   }
 
   /** Reason for the last exit, if the program ended on its own. */
@@ -143,6 +153,7 @@ export class ProgramNode {
       await this.#writeFiles(program.files?.(about) ?? {});
       await this.clockAndDisk.beforeStart();
       await this.container?.files.mount();
+      await this.#options.awaitTurn?.();
       this.#hasSaid = false;
       this.#startedAt = performance.now();
       this.#life.start((incarnation, ended) => {
@@ -185,12 +196,12 @@ export class ProgramNode {
   }
 
   /** Kills or shuts down one process, and keeps it down until `releaseProcess`. */
-  endProcess(name: string, how: 'kill' | 'shutdown'): Promise<Ending> {
+  endProcess(name: string, how: 'kill' | 'shutdown'): Promise<ShutdownResult> {
     return this.#life.change(async () => {
       this.#holds.set(name, 'down');
       const process = this.#set?.member(name);
       if (process === undefined) return { how: 'the node was down', isKilled: false };
-      if (how === 'shutdown') return process.end(this.#stopSignal, SHUTDOWN_LIMIT);
+      if (how === 'shutdown') return this.#shutDown(process);
       await process.kill();
       return { how: 'it was killed', isKilled: true };
     });
@@ -245,8 +256,8 @@ export class ProgramNode {
   }
 
   /** Shuts the program down gracefully. Unsynced data is kept, because the machine stays up. */
-  shutdown(): Promise<Ending> {
-    return this.#life.shutDown((process) => process.end(this.#stopSignal, SHUTDOWN_LIMIT));
+  shutdown(): Promise<ShutdownResult> {
+    return this.#life.shutDown((process) => this.#shutDown(process));
   }
 
   /** Sets the disk fault. When clearing one that caused errors, waits up to `HALT_LIMIT` ms for a resulting exit. */
@@ -269,7 +280,7 @@ export class ProgramNode {
   /** Runs a command to completion in the node's environment and data folder, as the node's user. */
   async run(command: Command): Promise<string> {
     this.#life.checkNotStopped();
-    const { argv, env = {} } = this.#inNode(command);
+    const { argv, env = {} } = this.#commandInNode(command);
     return this.#machine.run(argv, {
       cwd: this.#options.about.data,
       env,
@@ -284,6 +295,15 @@ export class ProgramNode {
     if (argv === undefined) return;
     const output = await this.run({ argv, timeout: VERSION_TIMEOUT }).catch(() => '');
     this.release = { ...this.release, version: versionIn(output) };
+  }
+
+  async #shutDown(process: Pick<NodeProcess, 'end'>): Promise<ShutdownResult> {
+    this.#isShuttingDown = true;
+    try {
+      return await process.end(this.#stopSignal, SHUTDOWN_LIMIT);
+    } finally {
+      this.#isShuttingDown = false;
+    }
   }
 
   get #machine(): NodeMachine {
@@ -306,7 +326,8 @@ export class ProgramNode {
     },
   ): NodeProcess {
     const { about, logs, disk, onLine } = this.#options;
-    const { argv, env } = this.#inNode(given, options.place);
+    const { argv, env } = this.#commandInNode(given, options.place);
+    this.#spawns++;
     return (options.place.machine ?? thisMachine).spawn({
       ...options,
       fifo: this.container?.pipeOf(options.output ?? 'output.log'),
@@ -314,14 +335,14 @@ export class ProgramNode {
       command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
       cwd: about.data,
       logs,
-      onLine: (line) => {
-        this.#hasSaid ||= this.#says?.test(line) ?? false;
-        onLine(line);
+      onLine: (line, isCut) => {
+        this.#hasSaid ||= this.#readyPattern?.test(line) ?? false;
+        onLine(line, isCut === true ? undefined : this.incarnation);
       },
     });
   }
 
-  #inNode(command: Command, place = this.#options.place): Required<Omit<Command, 'timeout'>> {
+  #commandInNode(command: Command, place = this.#options.place): Required<Omit<Command, 'timeout'>> {
     const { argv, env = {} } = this.container?.wrap(command) ?? command;
     const { user, boot } = this.#options;
     const [program = '', ...args] = argv;
@@ -359,7 +380,7 @@ export class ProgramNode {
       : reason;
   }
 
-  #ended({ state, reason }: NodeEnd): void {
+  #onEnded({ state, reason }: NodeEnd): void {
     const isRestarting = this.#life.starts > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD;
     this.#options.onEnd({ node: this.id, state, reason, isRestarting });
   }

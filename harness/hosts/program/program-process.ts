@@ -2,7 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Ending } from '../../../nemesis/host.ts';
+import type { ShutdownResult } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
@@ -10,7 +10,7 @@ import { OutputPipe } from '../containers/output-pipe.ts';
 import { stateOf } from '../os/process-table.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import type { NodeProcesses } from './node-processes.ts';
-import { OutputLog } from '../os/output-log.ts';
+import { OutputLog, type OnLine } from '../os/output-log.ts';
 
 export interface ProgramProcessOptions {
   readonly node: NodeId;
@@ -26,7 +26,7 @@ export interface ProgramProcessOptions {
   /** A FIFO through which the output reaches that file. */
   readonly fifo?: string | undefined;
   readonly place: { readonly processes: NodeProcesses; began(pid: number): void };
-  readonly onLine: (line: string) => void;
+  readonly onLine: OnLine;
   /** Called once when all processes are gone. `reason` is undefined if the host killed or stopped the program. */
   readonly onEnd: (reason: string | undefined) => void;
 }
@@ -40,7 +40,7 @@ export class ProgramProcess {
   /** True if the host killed the program or asked it to stop. */
   #isOver = false;
   #ended = false;
-  #how = '';
+  #exitDescription = '';
 
   constructor(options: ProgramProcessOptions) {
     const { command, cwd, logs, incarnation, place, onLine, onEnd } = options;
@@ -65,7 +65,7 @@ export class ProgramProcess {
       const ended = async (how: string): Promise<void> => {
         if (this.#ended) return;
         this.#ended = true;
-        this.#how = how;
+        this.#exitDescription = how;
         const left = this.#isOver ? 0 : processes.list().length;
         await processes.kill();
         pipe?.close();
@@ -108,7 +108,7 @@ export class ProgramProcess {
   }
 
   /** Sends `signal` to the main process. Kills all processes after `limit` ms, or those left when it exits. */
-  async end(signal: NodeJS.Signals, limit: number): Promise<Ending> {
+  async end(signal: NodeJS.Signals, limit: number): Promise<ShutdownResult> {
     this.#isOver = true;
     this.#child.kill(signal);
     await this.#processes.resume(); // resume first, because a stopped process cannot handle the signal
@@ -119,7 +119,7 @@ export class ProgramProcess {
     ]);
     late.abort();
     if (isLate) await this.kill();
-    return { how: this.#how, isKilled: isLate };
+    return { how: this.#exitDescription, isKilled: isLate };
   }
 
   #reason(how: string, left: number): string {

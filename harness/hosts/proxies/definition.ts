@@ -12,8 +12,8 @@ export const proxies: HostDefinition = {
   isDeterministic: false,
   available: async () => (await import('../sandbox/support.ts')).linuxAvailability(),
   start: {
-    driver: 'sandbox',
-    launch: async (argv) => ({ argv: (await import('../sandbox/enter.ts')).beside(argv) }),
+    kind: 'sandbox',
+    launch: async (argv) => ({ argv: (await import('../sandbox/enter.ts')).withoutNamespaces(argv) }),
     async backend({ nodes, seeds }, { ports, onForeignConnection }) {
       const { Proxies } = await import('./proxies.ts');
       return new Proxies({ nodes, seed: seeds.nodes, ports, onForeignConnection });

@@ -11,7 +11,7 @@ interface Follower {
 }
 
 /** How long a message is held back so that later ones overtake it, ms. */
-const HELD_BACK = { min: 10, max: 100 } as const;
+const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
 
 /** One scheduled delivery of a message. A lost message has no copies; a duplicated one has two. */
 export interface Copy {
@@ -34,7 +34,7 @@ export class DirectedLink {
   readonly #random: () => number;
   /** Delivery time of the last message. Later messages are never due earlier. */
   #lastDue = 0;
-  readonly #kept: KeptMessages | undefined;
+  readonly #keptMessages: KeptMessages | undefined;
   readonly #number: number;
 
   /** `kept` records the messages that the link carries. */
@@ -42,13 +42,13 @@ export class DirectedLink {
     this.from = from;
     this.to = to;
     this.#random = random;
-    this.#kept = kept;
+    this.#keptMessages = kept;
     this.#number = kept?.add(this) ?? 0;
   }
 
   /** Records whether complete frames that entered the link at the time `sent` were delivered, cut or lost. */
   tell(fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
-    this.#kept?.keep(this.#number, fate, sent, at, frames);
+    this.#keptMessages?.keep(this.#number, fate, sent, at, frames);
   }
 
   /** Returns the delivery time of a message sent now. */
@@ -63,22 +63,22 @@ export class DirectedLink {
   copies(now: number): readonly Copy[] {
     const { loss = 0, duplicate = 0, reorder = 0 } = this.shape ?? {};
     const [lost, twice, late] = [
-      this.#happens(loss),
+      this.#withProbability(loss),
       // Never duplicate a client request: requests must be delivered at most once.
-      this.from !== CLIENTS && this.#happens(duplicate),
-      this.#happens(reorder),
+      this.from !== CLIENTS && this.#withProbability(duplicate),
+      this.#withProbability(reorder),
     ];
     if (lost || twice || late) this.mangled++;
     if (lost) return [];
     const due = this.due(now);
-    const { min, max } = HELD_BACK;
+    const { min, max } = REORDER_DELAY_MS;
     const copy = late
       ? { due: due + min + this.#random() * (max - min), heldBack: true }
       : { due, heldBack: false };
     return twice ? [copy, copy] : [copy];
   }
 
-  #happens(probability: number): boolean {
+  #withProbability(probability: number): boolean {
     return probability > 0 && this.#random() < probability;
   }
 

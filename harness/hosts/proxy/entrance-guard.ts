@@ -3,17 +3,17 @@
  * no link, and its bytes are not counted, queued or forwarded.
  */
 import type { Socket } from 'node:net';
-import { HEADER } from './frames.ts';
+import { HEADER_SIZE } from './frames.ts';
 import { isSame } from './secret.ts';
 import { FrameReader, WireError, type Frame } from './wire.ts';
 
 /** Maximum length of a valid hello, in bytes. */
-const MAX_HELLO = 1024;
+const MAX_HELLO_BYTES = 1024;
 /**
  * Maximum connections awaiting a hello; beyond this the oldest is closed. The run's own connections stay silent only
  * while a node is paused.
  */
-const MAX_SILENT = 64;
+const MAX_UNIDENTIFIED_CONNECTIONS = 64;
 
 export class EntranceGuard {
   readonly #secret: string;
@@ -35,7 +35,7 @@ export class EntranceGuard {
     const leave = (): void => void socket.destroy();
     const take = (chunk: Buffer): void => {
       read = Buffer.concat([read, chunk]);
-      const knows = this.#knows(read);
+      const knows = this.#hasValidHello(read);
       if (knows === undefined) return;
       done();
       if (knows) {
@@ -51,18 +51,18 @@ export class EntranceGuard {
     socket.on('data', take).on('end', leave).on('error', ignore).on('close', done);
     this.#silent.add(socket);
     const [oldest] = this.#silent;
-    if (this.#silent.size > MAX_SILENT) oldest?.destroy();
+    if (this.#silent.size > MAX_UNIDENTIFIED_CONNECTIONS) oldest?.destroy();
   }
 
   /** Returns whether the first frame is a hello with the secret, or undefined if that frame is incomplete. */
-  #knows(bytes: Buffer): boolean | undefined {
-    if (bytes.length < HEADER) return undefined;
+  #hasValidHello(bytes: Buffer): boolean | undefined {
+    if (bytes.length < HEADER_SIZE) return undefined;
     const length = bytes.readUInt32BE(0);
-    if (length > MAX_HELLO) return false;
-    if (bytes.length < HEADER + length) return undefined;
+    if (length > MAX_HELLO_BYTES) return false;
+    if (bytes.length < HEADER_SIZE + length) return undefined;
     let first: Frame | undefined;
     try {
-      new FrameReader().push(bytes.subarray(0, HEADER + length), (frame) => {
+      new FrameReader().push(bytes.subarray(0, HEADER_SIZE + length), (frame) => {
         first = frame;
         return false;
       });

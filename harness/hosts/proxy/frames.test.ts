@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { FrameAssembler, FrameWriter, HEADER, MAX_FRAME, frameEnd, type Payload } from './frames.ts';
+import { FrameAssembler, FrameWriter, HEADER_SIZE, MAX_FRAME, frameEnd, type Payload } from './frames.ts';
 import { FrameReader, WireError, hello, message, reply, request, welcome } from './wire.ts';
 import type { Json } from '../../../systems/contract.ts';
 import type { Frame } from './wire.ts';
@@ -25,7 +25,7 @@ test('frames round-trip, however they are chunked', { tags: ['deep'] }, () => {
       for (const piece of pieces(frames(...texts), cuts)) {
         const run = assembler.push(piece);
         for (let start = 0; start < run.length; start = frameEnd(run, start)) {
-          seen.push(run.toString('utf8', start + HEADER, frameEnd(run, start)));
+          seen.push(run.toString('utf8', start + HEADER_SIZE, frameEnd(run, start)));
         }
       }
       expect(seen).toEqual(texts.map((text) => Buffer.from(text).toString()));
@@ -34,7 +34,7 @@ test('frames round-trip, however they are chunked', { tags: ['deep'] }, () => {
   );
 });
 
-test('returned buffers are not overwritten', () => {
+test('buffers that the frame writer has returned are not overwritten', () => {
   const writer = new FrameWriter();
   const taken: Uint8Array[] = [];
   const copies: Buffer[] = [];
@@ -49,16 +49,16 @@ test('returned buffers are not overwritten', () => {
   expect(Buffer.concat(taken).equals(Buffer.concat(copies))).toBe(true);
 });
 
-test('a frame longer than the limit is not written, one of just the limit is', () => {
+test('a frame of exactly the maximum length is written, and a longer one is not', () => {
   const writer = new FrameWriter();
   expect(writer.push('x'.repeat(MAX_FRAME + 1))).toBe(false);
   expect(writer.push('€'.repeat(MAX_FRAME / 2))).toBe(false);
   expect(writer.size).toBe(0);
   expect(writer.push('x'.repeat(MAX_FRAME))).toBe(true);
-  expect(writer.size).toBe(HEADER + MAX_FRAME);
+  expect(writer.size).toBe(HEADER_SIZE + MAX_FRAME);
 });
 
-test('an oversize length ends the framing; the frames before it are given out, the bytes are kept', () => {
+test('an oversized length ends the framing, after the earlier frames are returned, and the bytes are kept', () => {
   const good = frames('a', 'b');
   const garbage = Buffer.from('GET / HTTP/1.1\r\n');
   const assembler = new FrameAssembler();
@@ -109,17 +109,17 @@ test('binary data travels beside the JSON of a message, however it is chunked', 
   );
 });
 
-test('a frame with bytes that is not longer than the limit is written, another is not', () => {
+test('the frame size limit also counts binary data', () => {
   const room = MAX_FRAME - 5 - '["message",{"bytes":null}]'.length;
   expect(new FrameWriter().push(message({ bytes: new Uint8Array(room) }))).toBe(true);
   expect(new FrameWriter().push(message({ bytes: new Uint8Array(room + 1) }))).toBe(false);
 });
 
 test.each([
-  ['a text longer than its frame', [0, 0, 0, 0, 9, 0x22], 'truncated text'],
+  ['text that is longer than its frame', [0, 0, 0, 0, 9, 0x22], 'truncated text'],
   ['no length', [0, 0, 0], 'truncated text'],
   ['bytes with a list', [0, 0, 0, 0, 14, ...Buffer.from('["message",[]]'), 7], 'not an object'],
-])('refused: %s', (_name, content, why) => {
+])('a binary frame is rejected for %s', (_name, content, why) => {
   const head = Buffer.from([0, 0, 0, content.length]);
   const read = () => new FrameReader().push(Buffer.concat([head, Buffer.from(content)]), () => true);
   expect(read).toThrow(WireError);
@@ -137,8 +137,8 @@ test.each([
   ['a request without a number', '["request","1",{}]', 'malformed request'],
   ['a request with a fraction', '["request",1.5,{}]', 'malformed request'],
   ['a reply without a body', '["reply",1]', 'malformed reply'],
-  ['a message with too much', '["message",1,2]', 'malformed message'],
-])('refused: %s', (_name, text, why) => {
+  ['a message with extra elements', '["message",1,2]', 'malformed message'],
+])('the frame reader rejects %s', (_name, text, why) => {
   const seen: Frame[] = [];
   const read = () => new FrameReader().push(frames(welcome, text, welcome), (frame) => seen.push(frame) > 0);
   expect(read).toThrow(WireError);

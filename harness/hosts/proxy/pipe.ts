@@ -15,7 +15,7 @@
 import type { Socket } from 'node:net';
 import type { Fate } from '../host.ts';
 import type { DirectedLink } from './directed-link.ts';
-import { FrameAssembler, frameEnd, runOf, writeAll } from './frames.ts';
+import { FrameAssembler, frameEnd, concatenateFrames, writeAll } from './frames.ts';
 import { reset } from './reset.ts';
 
 /** Bytes to queue on a stalled link before reading stops. */
@@ -25,7 +25,7 @@ const DELAYED_BYTES = 4 * 1024 * 1024;
 
 type Item = { readonly bytes: Buffer; readonly handshake: boolean } | 'end' | 'reset';
 
-interface Queued {
+interface QueuedItem {
   readonly item: Item;
   readonly sent: number;
   due: number;
@@ -40,7 +40,7 @@ export class Pipe {
   readonly #assembler: FrameAssembler;
   #source: Socket | undefined;
   #sink: Socket | undefined;
-  #queue: Queued[] = [];
+  #queue: QueuedItem[] = [];
   #head = 0;
   #queuedBytes = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -50,7 +50,7 @@ export class Pipe {
   #sawHandshake = false;
   #sawEnd = false;
   #carried: boolean;
-  #done = false;
+  #isDone = false;
 
   /** `carries` is true for the connecting direction, which uses its link even before any data is sent. */
   constructor(
@@ -67,7 +67,7 @@ export class Pipe {
 
   readFrom(source: Socket): void {
     this.#source = source;
-    source.on('data', (chunk) => this.#take(chunk));
+    source.on('data', (chunk) => this.#onData(chunk));
     source.on('end', () => {
       this.#sawEnd = true;
       this.#enqueue('end');
@@ -97,8 +97,8 @@ export class Pipe {
 
   /** Stops delivery permanently. Keeps reading the source in order to detect its close. */
   finish(): void {
-    this.#done = true;
-    this.#tellQueued(this.#link.mode === 'open' ? 'down' : 'cut');
+    this.#isDone = true;
+    this.#recordQueued(this.#link.mode === 'open' ? 'down' : 'cut');
     this.#queue = [];
     this.#head = 0;
     this.#queuedBytes = 0;
@@ -121,8 +121,8 @@ export class Pipe {
     this.#release();
   }
 
-  #take(chunk: Buffer): void {
-    if (this.#done) return;
+  #onData(chunk: Buffer): void {
+    if (this.#isDone) return;
     this.#link.offered += chunk.length;
     this.#carried = true;
     const pieces = this.#assembler.pieces(chunk);
@@ -137,12 +137,12 @@ export class Pipe {
     if (mode !== 'discard' && shape === null && this.#writable() && this.#head === this.#queue.length) {
       this.#sawHandshake = true;
       this.#write(pieces, performance.now());
-    } else this.#keep(runOf(pieces));
+    } else this.#queueOrDiscard(concatenateFrames(pieces));
     this.#regulate();
   }
 
   /** Queues or discards data that cannot be forwarded immediately. */
-  #keep(run: Buffer): void {
+  #queueOrDiscard(run: Buffer): void {
     const now = performance.now();
     if (this.#link.mode === 'discard') {
       if (this.#assembler.malformed) this.#resetConnection();
@@ -175,7 +175,7 @@ export class Pipe {
   }
 
   #enqueue(end: 'end' | 'reset'): void {
-    if (this.#done) return;
+    if (this.#isDone) return;
     if (this.#link.mode === 'reset') {
       this.#resetConnection();
       return;
@@ -221,7 +221,7 @@ export class Pipe {
     this.#regulate();
   }
 
-  #deliver({ item, sent }: Queued): void {
+  #deliver({ item, sent }: QueuedItem): void {
     if (item === 'end') this.#sink?.end();
     else if (item === 'reset') {
       if (this.#sink !== undefined) reset(this.#sink);
@@ -240,7 +240,7 @@ export class Pipe {
     this.#blocked = !writeAll(this.#sink, pieces) && this.#sink.writableLength > 0;
   }
 
-  #tellQueued(fate: Fate): void {
+  #recordQueued(fate: Fate): void {
     if (this.#assembler.malformed) return;
     const now = performance.now();
     for (const { item, sent } of this.#queue.slice(this.#head))
@@ -248,7 +248,7 @@ export class Pipe {
   }
 
   #discardQueue(): void {
-    this.#tellQueued('cut');
+    this.#recordQueued('cut');
     this.#queue = this.#queue
       .slice(this.#head)
       .filter(({ item }) => typeof item === 'string' || item.handshake);
@@ -259,7 +259,7 @@ export class Pipe {
 
   /** Pauses or resumes the source, depending on the room in the queue. */
   #regulate(): void {
-    if (this.#done || this.#source === undefined) return;
+    if (this.#isDone || this.#source === undefined) return;
     const read = this.#hasRoom();
     if (read === !this.#paused) return;
     this.#paused = !read;

@@ -11,13 +11,13 @@ import { Pipe } from './pipe.ts';
 import { reset } from './reset.ts';
 
 export class ProxiedConnection {
-  readonly #near: Socket;
+  readonly #clientSocket: Socket;
   readonly #link: DirectedLink;
   readonly #target: () => Address | undefined;
-  readonly #forth: Pipe;
-  readonly #back: Pipe;
-  #far: Socket | undefined;
-  #over = false;
+  readonly #toServer: Pipe;
+  readonly #toClient: Pipe;
+  #serverSocket: Socket | undefined;
+  #isClosed = false;
   readonly #isRaw: boolean;
 
   /** `target` returns undefined while the target is down. `isRaw` means that the traffic is not framed. */
@@ -27,19 +27,19 @@ export class ProxiedConnection {
     target: () => Address | undefined,
     isRaw: boolean,
   ) {
-    this.#near = near;
+    this.#clientSocket = near;
     this.#link = link;
     this.#target = target;
     this.#isRaw = isRaw;
-    this.#forth = new Pipe(link, { carries: true, isRaw }, () => this.reset());
-    this.#back = new Pipe(reverse, { carries: false, isRaw }, () => this.reset());
-    this.#forth.readFrom(near);
-    this.#back.writeTo(near);
+    this.#toServer = new Pipe(link, { carries: true, isRaw }, () => this.reset());
+    this.#toClient = new Pipe(reverse, { carries: false, isRaw }, () => this.reset());
+    this.#toServer.readFrom(near);
+    this.#toClient.writeTo(near);
   }
 
   /** Connects to the target. Returns false while the link is stalled. Do not call again after it returns true. */
   dial(): boolean {
-    if (this.#over) return true;
+    if (this.#isClosed) return true;
     if (this.#link.mode === 'stall') return false;
     const address = this.#target();
     if (this.#link.mode === 'reset') this.reset();
@@ -49,31 +49,31 @@ export class ProxiedConnection {
   }
 
   reset(): void {
-    this.#over = true;
-    this.#forth.finish();
-    this.#back.finish();
-    reset(this.#near);
-    if (this.#far !== undefined) reset(this.#far);
+    this.#isClosed = true;
+    this.#toServer.finish();
+    this.#toClient.finish();
+    reset(this.#clientSocket);
+    if (this.#serverSocket !== undefined) reset(this.#serverSocket);
   }
 
   #refuse(): void {
-    this.#forth.finish();
-    if (!this.#isRaw) this.#tellRefused();
-    this.#back.fail();
+    this.#toServer.finish();
+    if (!this.#isRaw) this.#recordRefused();
+    this.#toClient.fail();
   }
 
   /** Records the messages already received as sent to a node that is down. */
-  #tellRefused(): void {
-    const said = this.#near.read() as Buffer | null;
+  #recordRefused(): void {
+    const said = this.#clientSocket.read() as Buffer | null;
     const now = performance.now();
     if (said !== null) this.#link.tell('down', now, now, new FrameAssembler().pieces(said));
   }
 
   #connect(address: Address): void {
     const far = connect({ ...address, noDelay: true, allowHalfOpen: true });
-    this.#far = far;
-    this.#back.readFrom(far);
-    far.on('connect', () => this.#forth.writeTo(far));
-    far.on('close', () => this.#forth.finish());
+    this.#serverSocket = far;
+    this.#toClient.readFrom(far);
+    far.on('connect', () => this.#toServer.writeTo(far));
+    far.on('close', () => this.#toServer.finish());
   }
 }

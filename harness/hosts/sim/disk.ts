@@ -27,12 +27,12 @@ interface File {
 }
 
 /** Decides how many pending operations of a file survive a crash, and how many bytes of the next append. */
-export type Survival = (
+export type CrashSurvival = (
   pending: number,
   nextAppend: number,
 ) => { readonly operations: number; readonly torn: number };
 
-export const LOSE_ALL: Survival = () => ({ operations: 0, torn: 0 });
+export const LOSE_ALL: CrashSurvival = () => ({ operations: 0, torn: 0 });
 
 export interface DiskOptions {
   readonly now: () => number;
@@ -49,7 +49,7 @@ export class SimDisk implements Disk {
   readonly #options: DiskOptions;
   readonly #files = new Map<string, File>();
   #tokens = 0;
-  #trouble: DiskFault | undefined;
+  #fault: DiskFault | undefined;
   #counters = { syncs: 0, slowed: 0, failed: 0 };
 
   constructor(options: DiskOptions) {
@@ -61,7 +61,7 @@ export class SimDisk implements Disk {
   }
 
   set trouble(trouble: DiskFault | undefined) {
-    this.#trouble = trouble;
+    this.#fault = trouble;
   }
 
   read(name: string): Uint8Array | undefined {
@@ -97,7 +97,7 @@ export class SimDisk implements Disk {
   }
 
   /** Simulates a crash: makes the pending operations chosen by `survival` durable and drops the rest. */
-  crash(survival: Survival): void {
+  crash(survival: CrashSurvival): void {
     for (const file of this.#files.values()) {
       const { pending } = file;
       file.busyUntil = 0;
@@ -148,7 +148,7 @@ export class SimDisk implements Disk {
     const token = ++this.#tokens;
     const file = this.#open(name);
     const upTo = file.folded + file.pending.length;
-    const trouble = this.#trouble;
+    const trouble = this.#fault;
     const { now, duration, schedule, complete, fail } = this.#options;
     this.#counters.syncs++;
     const error = this.#errorOf(kind, file);
@@ -170,7 +170,7 @@ export class SimDisk implements Disk {
 
   /** Returns the injected error, if any. Truncations and removals still succeed on a full disk. */
   #errorOf(kind: 'sync' | 'replace', { pending }: File): string | undefined {
-    switch (this.#trouble?.kind) {
+    switch (this.#fault?.kind) {
       case 'fail':
         return 'EIO: i/o error';
       case 'full': {
@@ -197,17 +197,17 @@ function fold(file: File, count: number): void {
   const operations = count === file.pending.length ? file.pending : file.pending.slice(0, count);
   file.pending = count === file.pending.length ? [] : file.pending.slice(count);
   file.folded += operations.length;
-  for (const operation of operations) file.durable = applied(file.durable, operation);
+  for (const operation of operations) file.durable = contentAfter(file.durable, operation);
 }
 
 function contentOf({ durable, pending }: File): Bytes | undefined {
   if (pending.length === 0) return durable;
   let content = durable && new Bytes(durable.copy());
-  for (const operation of pending) content = applied(content, operation);
+  for (const operation of pending) content = contentAfter(content, operation);
   return content;
 }
 
-function applied(content: Bytes | undefined, operation: Operation): Bytes | undefined {
+function contentAfter(content: Bytes | undefined, operation: Operation): Bytes | undefined {
   switch (operation.kind) {
     case 'append': {
       const longer = content ?? new Bytes();

@@ -9,17 +9,17 @@ import { eventOf, type SimEvent } from './event.ts';
 import { EventHeap } from './event-heap.ts';
 
 /** Maximum length of the list. */
-const MOST = 64;
+const MAX_LIST_LENGTH = 64;
 
 export class EventQueue {
   /** Sentinel of the circular list. */
   readonly #end: SimEvent;
-  #inList = 0;
-  readonly #later = new EventHeap();
+  #listLength = 0;
+  readonly #laterEvents = new EventHeap();
   /** Events due at or after this time go into the heap. */
   #horizon = Infinity;
   #now = 0;
-  #happened = 0;
+  #executedCount = 0;
   readonly #trace: ((line: string) => void) | undefined;
 
   /** `trace` is called before each event runs. */
@@ -37,7 +37,7 @@ export class EventQueue {
 
   /** Number of events executed. */
   get happened(): number {
-    return this.#happened;
+    return this.#executedCount;
   }
 
   /** When the next event is due, if there is one. */
@@ -56,21 +56,21 @@ export class EventQueue {
     const due = time > this.#now ? time : this.#now;
     event.time = due;
     if (due >= this.#horizon) {
-      this.#later.add(event);
+      this.#laterEvents.add(event);
       return;
     }
     const end = this.#end;
     let behind = end.next!;
     while (behind !== end && behind.time <= due) behind = behind.next!;
     insert(event, behind);
-    if (++this.#inList > MOST) this.#putOff();
+    if (++this.#listLength > MAX_LIST_LENGTH) this.#spillToHeap();
   }
 
   /** Cancels an event, unless it has already run. */
   cancel(event: SimEvent): void {
     if (event.happen === undefined) return;
     event.happen = undefined;
-    if (event.next === undefined) this.#later.cancelled();
+    if (event.next === undefined) this.#laterEvents.cancelled();
     else this.#remove(event);
   }
 
@@ -86,7 +86,7 @@ export class EventQueue {
     const { happen } = next;
     next.happen = undefined;
     this.#now = next.time;
-    this.#happened++;
+    this.#executedCount++;
     this.#trace?.(`${next.time} event ${next.label}`);
     happen!(next.given, next.more);
     return true;
@@ -100,8 +100,8 @@ export class EventQueue {
   }
 
   #first(): SimEvent | undefined {
-    if (this.#inList === 0) this.#bringUp();
-    return this.#inList === 0 ? undefined : this.#end.next;
+    if (this.#listLength === 0) this.#refillFromHeap();
+    return this.#listLength === 0 ? undefined : this.#end.next;
   }
 
   #remove(event: SimEvent): void {
@@ -110,28 +110,28 @@ export class EventQueue {
     next!.previous = previous;
     event.next = undefined;
     event.previous = undefined;
-    this.#inList--;
+    this.#listLength--;
   }
 
   /** Moves the later half of the list to the heap. */
-  #putOff(): void {
-    while (this.#inList > MOST / 2) {
+  #spillToHeap(): void {
+    while (this.#listLength > MAX_LIST_LENGTH / 2) {
       const last = this.#end.previous!;
       this.#remove(last);
-      this.#later.addFirst(last);
+      this.#laterEvents.addFirst(last);
     }
-    this.#horizon = this.#later.earliest;
+    this.#horizon = this.#laterEvents.earliest;
   }
 
   /** Refills the empty list with the earliest events of the heap. */
-  #bringUp(): void {
-    while (this.#inList < MOST / 2) {
-      const event = this.#later.take();
+  #refillFromHeap(): void {
+    while (this.#listLength < MAX_LIST_LENGTH / 2) {
+      const event = this.#laterEvents.take();
       if (event === undefined) break;
       insert(event, this.#end);
-      this.#inList++;
+      this.#listLength++;
     }
-    this.#horizon = this.#later.earliest;
+    this.#horizon = this.#laterEvents.earliest;
   }
 }
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { Env, Node, System } from '../../../systems/contract.ts';
 import { asNode, NondeterminismError } from './guard.ts';
 import { SimHost } from './index.ts';
-import { QUIET } from './settings.ts';
+import { HEALTHY_SETTINGS } from './settings.ts';
 
 const escapes: readonly [what: string, code: () => unknown][] = [
   ['Date.now', () => Date.now()],
@@ -25,11 +25,11 @@ const escapes: readonly [what: string, code: () => unknown][] = [
   ['an async handler', async () => undefined],
 ];
 
-test.each(escapes)('%s', (_, code) => {
+test.each(escapes)('node code that uses %s throws a NondeterminismError', (_, code) => {
   expect(() => asNode('n1', code, undefined)).toThrow(NondeterminismError);
 });
 
-test.each(escapes.slice(0, -1))('%s, even if the node catches the error', (_, code) => {
+test.each(escapes.slice(0, -1))('the use of %s is reported even if the node catches the error', (_, code) => {
   const deaf = (): void => {
     try {
       void code();
@@ -40,7 +40,7 @@ test.each(escapes.slice(0, -1))('%s, even if the node catches the error', (_, co
   expect(() => asNode('n1', deaf, undefined)).toThrow(NondeterminismError);
 });
 
-test('a guarded function stays guarded when it is replaced, and when it is put back', () => {
+test('a guarded global function stays guarded after it is replaced or restored', () => {
   asNode('n1', () => undefined, undefined);
   const found = process.nextTick;
   const other = ((): void => undefined) as typeof process.nextTick;
@@ -81,7 +81,7 @@ function start(escape: (env: Env) => void): SimHost {
     system: systemThat(escape),
     config: { bugs: [], options: {} },
     nodes: ['n1'],
-    settings: QUIET,
+    settings: HEALTHY_SETTINGS,
     seeds: { network: 1, disks: 1, nodes: 1 },
     onEvent: () => undefined,
   });
@@ -89,7 +89,7 @@ function start(escape: (env: Env) => void): SimHost {
   return host;
 }
 
-test('a node that reads the clock ends the run and is not taken for one that crashed', () => {
+test('a node that reads the real clock ends the run and is not reported as crashed', () => {
   expect(() => start(() => void Date.now())).toThrow(/n1 used Date\.now\(\).*env\.now\(\)/);
 });
 
@@ -108,7 +108,7 @@ test('a node that throws exits like a process, without local paths in its reason
     }),
     config: { bugs: [], options: {} },
     nodes: ['n1'],
-    settings: QUIET,
+    settings: HEALTHY_SETTINGS,
     seeds: { network: 1, disks: 1, nodes: 1 },
     onEvent: ({ state, reason }) => ends.push(`${state}: ${reason}`),
   });
@@ -144,7 +144,7 @@ test('host code that handles the exit of a node is not guarded: `onEvent` may us
     system,
     config: { bugs: [], options: {} },
     nodes: ['n1'],
-    settings: QUIET,
+    settings: HEALTHY_SETTINGS,
     seeds: { network: 1, disks: 1, nodes: 1 },
     onEvent: ({ reason }) => {
       clearTimeout(setTimeout(() => undefined, 0));

@@ -16,9 +16,9 @@ export class NondeterminismError extends Error {
 }
 
 /** The node whose handler is running. */
-let inside: string | undefined;
+let runningNode: string | undefined;
 /** The first violation, saved because the node may catch the thrown error. */
-let offence: NondeterminismError | undefined;
+let pendingViolation: NondeterminismError | undefined;
 let isWrapped = false;
 
 /** Runs node code. Throws `NondeterminismError` if the code used a guarded API, even if it caught the error. */
@@ -38,46 +38,46 @@ export function asNode<A, B, C>(
   last?: C,
 ): void {
   if (!isWrapped) wrapGlobals();
-  const outer = inside;
-  inside = node;
-  offence = undefined;
+  const outer = runningNode;
+  runningNode = node;
+  pendingViolation = undefined;
   try {
     const result = code(given, more as B, last as C);
     if (result !== undefined && isThenable(result)) {
-      offend('a promise', 'handlers are synchronous and end when they return');
+      reportViolation('a promise', 'handlers are synchronous and end when they return');
     }
   } finally {
-    inside = outer;
-    if (offence !== undefined) throwOffence();
+    runningNode = outer;
+    if (pendingViolation !== undefined) throwPendingViolation();
   }
 }
 
 /** Runs harness code from within a node's handler, with the guards disabled. */
 export function asHarness(code: () => void): void {
-  const outer = inside;
-  inside = undefined;
+  const outer = runningNode;
+  runningNode = undefined;
   try {
     code();
   } finally {
-    inside = outer;
+    runningNode = outer;
   }
 }
 
 /** Throws unless one of the node's handlers is running. Detects `Env` calls from a promise continuation. */
 export function onlyInHandler(node: string, what: string): void {
-  if (inside === node) return;
+  if (runningNode === node) return;
   throw new NondeterminismError(node, `env.${what} outside of a handler`, 'handlers are synchronous');
 }
 
-function throwOffence(): never {
-  const thrown = offence;
-  offence = undefined;
+function throwPendingViolation(): never {
+  const thrown = pendingViolation;
+  pendingViolation = undefined;
   throw thrown as NondeterminismError;
 }
 
-function offend(what: string, instead: string): never {
-  offence ??= new NondeterminismError(inside ?? 'a node', what, instead);
-  throw offence;
+function reportViolation(what: string, instead: string): never {
+  pendingViolation ??= new NondeterminismError(runningNode ?? 'a node', what, instead);
+  throw pendingViolation;
 }
 
 function isThenable(value: unknown): boolean {
@@ -122,7 +122,7 @@ function wrap<K extends PropertyKey>(
   if (typeof original !== 'function') return;
   guard(owner, name, (current) => {
     if (typeof current !== 'function') return current;
-    return new Proxy(current, { apply: () => offend(what, instead) });
+    return new Proxy(current, { apply: () => reportViolation(what, instead) });
   });
 }
 
@@ -134,7 +134,8 @@ function wrapThen(): void {
     ...property,
     value: new Proxy(then, {
       apply(_, promise: Promise<unknown>, given: Parameters<typeof then>) {
-        if (inside !== undefined) offend('a promise', 'handlers are synchronous and end when they return');
+        if (runningNode !== undefined)
+          reportViolation('a promise', 'handlers are synchronous and end when they return');
         return Reflect.apply(then, promise, given);
       },
     }),
@@ -146,10 +147,10 @@ function wrapDate(instead: string): void {
   guard(globalThis, 'Date', (current) => {
     return new Proxy(current as DateConstructor, {
       construct(target, given, newTarget) {
-        if (given.length === 0) offend('new Date()', instead);
+        if (given.length === 0) reportViolation('new Date()', instead);
         return Reflect.construct(target, given, newTarget) as object;
       },
-      apply: () => offend('Date()', instead),
+      apply: () => reportViolation('Date()', instead),
     });
   });
 }
@@ -164,7 +165,7 @@ function guard<K extends PropertyKey>(
   Object.defineProperty(owner, name, {
     configurable: true,
     enumerable: Object.getOwnPropertyDescriptor(owner, name)?.enumerable ?? true,
-    get: () => (inside === undefined ? current : inNode(current)),
+    get: () => (runningNode === undefined ? current : inNode(current)),
     set: (value: unknown) => {
       current = value;
     },

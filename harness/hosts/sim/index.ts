@@ -2,6 +2,7 @@
  * The simulated host. Nodes, clients, network and disks run in one thread on a virtual clock, without real processes,
  * files or sockets. A run is fully determined by the seeds and the calls made to the host.
  */
+import { branchingOf, type Branch, type Branching } from '../../../nemesis/branching.ts';
 import {
   CLIENTS,
   type CutMode,
@@ -23,17 +24,17 @@ import type {
   System,
   SystemConfig,
 } from '../../../systems/contract.ts';
-import { act } from '../act.ts';
+import { runAction } from '../act.ts';
 import type { Host, HostEvent } from '../host.ts';
-import { LOSE_ALL, type Survival } from './disk.ts';
-import { drawsOf, type Draw, type Trace } from './draws.ts';
+import { LOSE_ALL, type CrashSurvival } from './disk.ts';
+import { drawsOf, type RandomDraw, type Trace } from './draws.ts';
 import { drive } from './drive.ts';
 import { EventQueue } from './event-queue.ts';
 import { Marks } from './marks.ts';
 import { Network, type LinkState } from './network.ts';
 import { SimNode } from './node.ts';
 import { Requests } from './requests.ts';
-import { NOTHING, serialise } from './serialise.ts';
+import { CLOSE_MESSAGE, serialise } from './serialise.ts';
 import type { SimSeeds, SimSettings } from './settings.ts';
 import { VirtualTimeline } from './timeline.ts';
 
@@ -43,6 +44,7 @@ export interface SimOptions {
   readonly nodes: readonly NodeId[];
   readonly settings: SimSettings;
   readonly seeds: SimSeeds;
+  readonly branches?: readonly Branch[] | undefined;
   readonly onEvent: (event: HostEvent) => void;
   readonly onLog?: (node: NodeId, event: string, data: { readonly [key: string]: Json }) => void;
   readonly onMark?: (node: NodeId, mark: string) => void;
@@ -80,8 +82,9 @@ export class SimHost implements Host {
   readonly #options: SimOptions;
   readonly #nodes = new Map<NodeId, SimNode>();
   readonly #requests: Requests;
-  readonly #marks = new Marks();
-  readonly #crashes: Draw;
+  readonly #marks = new Marks(() => this.queue.now);
+  readonly #crashes: RandomDraw;
+  readonly #branching: Branching | undefined;
   #stopped = false;
 
   constructor(options: SimOptions) {
@@ -91,20 +94,21 @@ export class SimHost implements Host {
     this.nodes = nodes;
     this.queue = new EventQueue(trace);
     this.timeline = new VirtualTimeline(this.queue);
-    this.network = new Network(this.queue, settings, linksOf(nodes), seeds.network, trace);
+    const branching = (this.#branching = branchingOf(options.branches, () => this.queue.now));
+    this.network = new Network(this.queue, settings, linksOf(nodes), seeds.network, trace, branching);
     const { onFate } = options;
     if (onFate !== undefined) {
       this.network.listener = (fate, { from, to }, { message, sent, client = CLIENTS }) => {
-        if (message === NOTHING) return;
+        if (message === CLOSE_MESSAGE) return;
         const isDown = fate === 'ok' && to !== CLIENTS && this.at(to).node === undefined;
         const [src, dest] = [from === CLIENTS ? client : from, to === CLIENTS ? client : to];
         onFate(isDown ? 'down' : fate, sent, src, dest, message.json);
       };
     }
-    this.#crashes = drawsOf(seeds.disks, 'crashes', trace);
+    this.#crashes = drawsOf(seeds.disks, 'crashes', trace, branching);
     const allWays = new Map(nodes.map((id) => [id, new Map<NodeId, Route>()]));
     for (const [id, ways] of allWays) {
-      const disk = drawsOf(seeds.disks, id, trace);
+      const disk = drawsOf(seeds.disks, id, trace, branching);
       const peers = nodes.filter((peer) => peer !== id).sort();
       const { min, max } = settings.fsync;
       const node = new SimNode({
@@ -113,7 +117,7 @@ export class SimHost implements Host {
         system,
         config,
         queue: this.queue,
-        draw: drawsOf(seeds.nodes, id, trace),
+        draw: drawsOf(seeds.nodes, id, trace, branching),
         fsync: () => {
           const tail = disk('fsync');
           return min + (max - min) * tail * tail * tail;
@@ -125,7 +129,7 @@ export class SimHost implements Host {
           options.onMark?.(node, mark);
           this.#marks.reached(mark, node);
         },
-        onEnd: (node, state, reason) => this.#ended(node, state, reason),
+        onEnd: (node, state, reason) => this.#onEnded(node, state, reason),
         ...(handTimers !== undefined && { handTimers }),
       });
       this.#nodes.set(id, node);
@@ -148,6 +152,11 @@ export class SimHost implements Host {
     return drive(this.queue, this.timeline, limit, work);
   }
 
+  /** When each mark was first reached, in ms. */
+  get markTimes(): Marks['times'] {
+    return { ...this.#marks.times };
+  }
+
   /** Number of times each mark was reached by any node, sorted by name. */
   get marks(): { readonly [mark: string]: number } {
     return this.#marks.counts;
@@ -161,7 +170,7 @@ export class SimHost implements Host {
   }
 
   clientEnv(seed: number): ClientEnv {
-    return this.#requests.clientEnv(drawsOf(seed, 'client', this.#options.trace));
+    return this.#requests.clientEnv(drawsOf(seed, 'client', this.#options.trace, this.#branching));
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
@@ -195,10 +204,10 @@ export class SimHost implements Host {
 
   /** Crashes a node. Half of all crashes lose all unsynced data; the others keep a random prefix. */
   async crash(node: NodeId): Promise<void> {
-    this.crashNow(node, this.#crashes(`${node} loses all`) < 0.5 ? LOSE_ALL : this.#someSurvives);
+    this.crashNow(node, this.#crashes(`${node} loses all`) < 0.5 ? LOSE_ALL : this.#randomSurvival);
   }
 
-  crashNow(node: NodeId, survival: Survival): void {
+  crashNow(node: NodeId, survival: CrashSurvival): void {
     this.at(node).crash(survival);
     this.#requests.disconnect(node);
   }
@@ -252,7 +261,7 @@ export class SimHost implements Host {
   }
 
   act(node: NodeId, name: string): Promise<Json> {
-    return act(this.#options.system, name, this.clientEnv(0), node, () => this.timeline.settled());
+    return runAction(this.#options.system, name, this.clientEnv(0), node, () => this.timeline.settled());
   }
 
   calm(): void {
@@ -264,7 +273,7 @@ export class SimHost implements Host {
     this.network.close();
   }
 
-  readonly #someSurvives: Survival = (pending, nextAppend) => ({
+  readonly #randomSurvival: CrashSurvival = (pending, nextAppend) => ({
     operations: Math.floor(this.#crashes('operations that survive') * (pending + 1)),
     torn: Math.floor(this.#crashes('torn bytes') * nextAppend),
   });
@@ -275,7 +284,7 @@ export class SimHost implements Host {
     this.network.send(way.link, serialise(message), false, arrive, way);
   }
 
-  #ended(node: NodeId, state: 'halted' | 'exited', reason: string): void {
+  #onEnded(node: NodeId, state: 'halted' | 'exited', reason: string): void {
     this.#requests.disconnect(node);
     if (!this.#stopped) this.#options.onEvent({ node, state, reason });
   }

@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { EventQueue } from './event-queue.ts';
 import { Network } from './network.ts';
 import type { Serialised } from './serialise.ts';
-import { QUIET, type NetworkSettings } from './settings.ts';
+import { HEALTHY_SETTINGS, type NetworkSettings } from './settings.ts';
 
 const LINK = { from: 'n1', to: 'n2' };
 const BACK = { from: 'n2', to: 'n1' };
 
 function rig(settings: Partial<NetworkSettings> = {}, seed = 1) {
   const queue = new EventQueue();
-  const network = new Network(queue, { ...QUIET, ...settings }, [LINK, BACK], seed, undefined);
+  const network = new Network(queue, { ...HEALTHY_SETTINGS, ...settings }, [LINK, BACK], seed, undefined);
   const arrived: number[] = [];
   const times: number[] = [];
   const link = network.link('n1', 'n2');
@@ -52,18 +52,21 @@ test('stall holds messages, and the heal delivers them in order, before newer on
   expect(network.counters([LINK])).toEqual([{ offered: 30, delivered: 30, mangled: 0 }]);
 });
 
-test.each(['discard', 'reset'] as const)('%s loses what would arrive, and only that', (mode) => {
-  const { queue, network, arrived, send } = rig();
-  network.cut([LINK], mode);
-  send();
-  queue.run(100);
-  network.heal([LINK]);
-  send();
-  queue.run(100);
-  expect(arrived).toEqual([2]);
-});
+test.each(['discard', 'reset'] as const)(
+  'a cut in the mode %s loses only the messages that would arrive during it',
+  (mode) => {
+    const { queue, network, arrived, send } = rig();
+    network.cut([LINK], mode);
+    send();
+    queue.run(100);
+    network.heal([LINK]);
+    send();
+    queue.run(100);
+    expect(arrived).toEqual([2]);
+  },
+);
 
-test('a message at a gate arrives when it is released, unless its link is cut then', () => {
+test('a held message arrives when it is released, unless its link is cut by then', () => {
   const { queue, network, arrived, send } = rig();
   const waiting: (() => void)[] = [];
   network.gate = (link, parcel) => waiting.push(() => network.admit(link, parcel));
@@ -78,7 +81,7 @@ test('a message at a gate arrives when it is released, unless its link is cut th
   expect(arrived).toEqual([3, 2]);
 });
 
-test('a cut is one-way', () => {
+test('a cut affects only one direction of a link', () => {
   const { queue, network, arrived, send } = rig();
   network.cut([BACK], 'discard');
   send();
@@ -187,10 +190,10 @@ test('a delay applies until it is removed', () => {
   expect(times).toHaveLength(2);
 });
 
-test('an extra message on one link does not affect another', () => {
+test('an extra message on one link does not change the timing of another', () => {
   const timesOn = (extra: number): number[] => {
     const queue = new EventQueue();
-    const network = new Network(queue, QUIET, [LINK, BACK], 3, undefined);
+    const network = new Network(queue, HEALTHY_SETTINGS, [LINK, BACK], 3, undefined);
     for (let i = 0; i < extra; i++)
       network.send(network.link('n1', 'n2'), message(1), false, () => undefined);
     const times: number[] = [];
@@ -202,11 +205,11 @@ test('an extra message on one link does not affect another', () => {
   expect(timesOn(5)).toEqual(timesOn(0));
 });
 
-test('a calmed network has no faults', () => {
+test('a network has no random faults after it is calmed', () => {
   const { queue, network, arrived, times, send } = rig({ loss: 0.9, latency: { min: 500, max: 900 } });
   network.calm();
   for (let i = 0; i < 50; i++) send();
   queue.run(1000);
   expect(arrived).toEqual(upTo(50));
-  expect(Math.max(...times)).toBeLessThanOrEqual(QUIET.latency.max);
+  expect(Math.max(...times)).toBeLessThanOrEqual(HEALTHY_SETTINGS.latency.max);
 });

@@ -6,29 +6,30 @@
  * Cuts apply on arrival: `stall` holds messages until the link is healed, like TCP retransmission, while `discard` and
  * `reset` drop them.
  */
+import type { Branching } from '../../../nemesis/branching.ts';
 import type { CutMode, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
 import type { Message } from '../../../systems/contract.ts';
-import { drawsOf, type Draw, type Trace } from './draws.ts';
+import { drawsOf, type RandomDraw, type Trace } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import { serialise, type Serialised } from './serialise.ts';
-import { QUIET, type NetworkSettings } from './settings.ts';
+import { HEALTHY_SETTINGS, type NetworkSettings } from './settings.ts';
 
 /** Maximum bytes held by a stalled link, and maximum messages in flight per link. The excess is dropped. */
-const MAX_HELD = 64 * 1024 * 1024;
-const MAX_UNDER_WAY = 100_000;
+const MAX_STALLED_BYTES = 64 * 1024 * 1024;
+const MAX_IN_TRANSIT = 100_000;
 /** Fraction of the latency range that the shortest link uses. The longest link uses the whole range. */
-const SHORTEST = 0.2;
+const SHORTEST_LINK_SHARE = 0.2;
 /** Maximum extra delay of a reordered message, as a multiple of the maximum latency. */
-const REORDERED = 4;
+const REORDER_DELAY_FACTOR = 4;
 
 /** Delivers a message to its receiver. */
-export type Arrive<Given> = (json: Message, given: Given) => void;
+export type DeliverMessage<Given> = (json: Message, given: Given) => void;
 
 /** A message in flight. Doubles as its own arrival event, to save an allocation per message. */
-export interface Parcel extends SimEvent {
+export interface MessageInFlight extends SimEvent {
   readonly message: Serialised;
-  readonly arrive: Arrive<unknown>;
+  readonly arrive: DeliverMessage<unknown>;
   /** Argument for `arrive`. Storing it is cheaper than allocating a closure. */
   readonly receiver: unknown;
   /** Send time in ms, set only if there is a listener. `client` names the client involved, if any. */
@@ -37,33 +38,33 @@ export interface Parcel extends SimEvent {
 }
 
 /** Called with a message's fate, before the receiver gets the message. */
-export type Listener = (fate: 'ok' | 'cut' | 'lost', link: Link, parcel: Parcel) => void;
+export type Listener = (fate: 'ok' | 'cut' | 'lost', link: Link, parcel: MessageInFlight) => void;
 
 /** A class, so that all instances share one shape from the start. These fields are accessed for every message. */
 export class LinkState implements Link {
   readonly from: Link['from'];
   readonly to: Link['to'];
   readonly name: string;
-  readonly draw: Draw;
+  readonly draw: RandomDraw;
   /** Fraction of the latency range that this link uses. */
   readonly length: number;
   cut: CutMode | undefined = undefined;
   shape: Shape | undefined = undefined;
   /** Arrival time of the last in-order message. */
   last = 0;
-  readonly held: Parcel[] = [];
+  readonly held: MessageInFlight[] = [];
   heldBytes = 0;
   underWay = 0;
   offered = 0;
   delivered = 0;
   mangled = 0;
 
-  constructor(link: Link, draw: Draw) {
+  constructor(link: Link, draw: RandomDraw) {
     this.from = link.from;
     this.to = link.to;
     this.name = keyOf(link);
     this.draw = draw;
-    this.length = SHORTEST + (1 - SHORTEST) * draw('length');
+    this.length = SHORTEST_LINK_SHARE + (1 - SHORTEST_LINK_SHARE) * draw('length');
   }
 }
 
@@ -76,10 +77,10 @@ export class Network {
    * Hook for tests that drive a simulation manually. Intercepts each arriving message, which the test can deliver with
    * `admit` immediately, later or never.
    */
-  gate: ((link: LinkState, parcel: Parcel) => void) | undefined;
+  gate: ((link: LinkState, parcel: MessageInFlight) => void) | undefined;
   listener: Listener | undefined;
   /** Stalled messages that have not been delivered. Tracked only for the listener. */
-  readonly #stalled = new Map<Parcel, Link>();
+  readonly #stalled = new Map<MessageInFlight, Link>();
 
   constructor(
     queue: EventQueue,
@@ -87,6 +88,7 @@ export class Network {
     links: readonly Link[],
     seed: number,
     trace: Trace | undefined,
+    branching?: Branching,
   ) {
     this.#queue = queue;
     this.#settings = settings;
@@ -94,7 +96,7 @@ export class Network {
     for (const link of links) {
       const from = this.#links.get(link.from) ?? new Map<string, LinkState>();
       this.#links.set(link.from, from);
-      from.set(link.to, new LinkState(link, drawsOf(seed, keyOf(link), trace)));
+      from.set(link.to, new LinkState(link, drawsOf(seed, keyOf(link), trace, branching)));
     }
   }
 
@@ -110,7 +112,7 @@ export class Network {
     link: LinkState,
     message: Serialised,
     once: boolean,
-    arrive: Arrive<Given>,
+    arrive: DeliverMessage<Given>,
     given?: Given,
     client?: string,
   ): void {
@@ -118,24 +120,24 @@ export class Network {
     const { loss, duplicate, reorder } = this.#settings;
     const { shape } = link;
     const sent = this.listener === undefined ? 0 : this.#queue.now;
-    const parcel = this.#parcel(link, message, arrive as Arrive<unknown>, given, sent, client);
+    const parcel = this.#createMessage(link, message, arrive as DeliverMessage<unknown>, given, sent, client);
     if (shape === undefined && loss + duplicate + reorder === 0) return this.#dispatch(link, parcel, false);
-    if (this.#happens(link, 'loss', loss, shape?.loss)) {
+    if (this.#withProbability(link, 'loss', loss, shape?.loss)) {
       this.listener?.('lost', link, parcel);
       return;
     }
-    this.#dispatch(link, parcel, this.#happens(link, 'reorder', reorder, shape?.reorder));
-    if (!once && this.#happens(link, 'duplicate', duplicate, shape?.duplicate)) {
+    this.#dispatch(link, parcel, this.#withProbability(link, 'reorder', reorder, shape?.reorder));
+    if (!once && this.#withProbability(link, 'duplicate', duplicate, shape?.duplicate)) {
       const copy = serialise(message.json);
-      this.#dispatch(link, this.#parcel(link, copy, parcel.arrive, given, sent, client), true);
+      this.#dispatch(link, this.#createMessage(link, copy, parcel.arrive, given, sent, client), true);
     }
   }
 
   /** Delivers a message that has reached the end of its link, unless the link is cut. */
-  admit(link: LinkState, parcel: Parcel): void {
+  admit(link: LinkState, parcel: MessageInFlight): void {
     const { json, size } = parcel.message;
     if (link.cut !== undefined) {
-      if (link.cut !== 'stall' || link.heldBytes + size > MAX_HELD) {
+      if (link.cut !== 'stall' || link.heldBytes + size > MAX_STALLED_BYTES) {
         this.listener?.('cut', link, parcel);
         return;
       }
@@ -153,11 +155,11 @@ export class Network {
   }
 
   cut(links: readonly Link[], mode: CutMode): void {
-    for (const link of this.#of(links)) link.cut = mode;
+    for (const link of this.#statesOf(links)) link.cut = mode;
   }
 
   heal(links: readonly Link[]): void {
-    for (const link of this.#of(links)) {
+    for (const link of this.#statesOf(links)) {
       link.cut = undefined;
       const held = link.held.splice(0);
       link.heldBytes = 0;
@@ -172,21 +174,24 @@ export class Network {
   }
 
   shape(links: readonly Link[], shape: Shape | null): void {
-    for (const link of this.#of(links)) link.shape = shape ?? undefined;
+    for (const link of this.#statesOf(links)) link.shape = shape ?? undefined;
   }
 
   /** Removes background network faults, because recovery is only checked on a healthy network. */
   calm(): void {
     const { latency } = this.#settings;
-    this.#settings = { ...QUIET, latency: latency.max <= QUIET.latency.max ? latency : QUIET.latency };
+    this.#settings = {
+      ...HEALTHY_SETTINGS,
+      latency: latency.max <= HEALTHY_SETTINGS.latency.max ? latency : HEALTHY_SETTINGS.latency,
+    };
   }
 
   counters(links: readonly Link[]): readonly LinkCounters[] {
-    return this.#of(links).map(({ offered, delivered, mangled }) => ({ offered, delivered, mangled }));
+    return this.#statesOf(links).map(({ offered, delivered, mangled }) => ({ offered, delivered, mangled }));
   }
 
-  #dispatch(link: LinkState, parcel: Parcel, outOfOrder: boolean): void {
-    if (link.underWay >= MAX_UNDER_WAY) return;
+  #dispatch(link: LinkState, parcel: MessageInFlight, outOfOrder: boolean): void {
+    if (link.underWay >= MAX_IN_TRANSIT) return;
     link.underWay++;
     const time = this.#queue.now + this.#latency(link, outOfOrder);
     if (!outOfOrder) link.last = Math.max(link.last, time);
@@ -194,14 +199,14 @@ export class Network {
     this.#queue.put(outOfOrder ? time : link.last, parcel);
   }
 
-  #parcel(
+  #createMessage(
     link: LinkState,
     message: Serialised,
-    arrive: Arrive<unknown>,
+    arrive: DeliverMessage<unknown>,
     receiver: unknown,
     sent: number,
     client: string | undefined,
-  ): Parcel {
+  ): MessageInFlight {
     const { name: label } = link;
     const more: unknown = undefined;
     const parcel = {
@@ -223,7 +228,7 @@ export class Network {
   }
 
   /** Shared by all messages, to avoid a closure for each. */
-  readonly #arrive = (link: LinkState, parcel: Parcel): void => {
+  readonly #arrive = (link: LinkState, parcel: MessageInFlight): void => {
     link.underWay--;
     if (this.gate === undefined) this.admit(link, parcel);
     else this.gate(link, parcel);
@@ -234,7 +239,7 @@ export class Network {
     const { min, max } = this.#settings.latency;
     const tail = link.draw('latency');
     let latency = min + (max - min) * link.length * tail * tail * tail;
-    if (outOfOrder) latency += REORDERED * max * link.draw('held back');
+    if (outOfOrder) latency += REORDER_DELAY_FACTOR * max * link.draw('held back');
     const { shape } = link;
     if (shape !== undefined) {
       latency += shape.delay;
@@ -247,7 +252,7 @@ export class Network {
    * Decides at random whether a message is lost, duplicated or reordered, given the background probability (`always`)
    * and that of a fault (`shaped`). Draws no random number if both are 0.
    */
-  #happens(link: LinkState, what: string, always: number, shaped: number | undefined): boolean {
+  #withProbability(link: LinkState, what: string, always: number, shaped: number | undefined): boolean {
     const chance = shaped === undefined ? always : 1 - (1 - always) * (1 - shaped);
     if (chance <= 0 || link.draw(what) >= chance) return false;
     // Count the message as affected by a fault only while a fault shapes the link.
@@ -255,7 +260,7 @@ export class Network {
     return true;
   }
 
-  #of(links: readonly Link[]): LinkState[] {
+  #statesOf(links: readonly Link[]): LinkState[] {
     return links.map(({ from, to }) => this.link(from, to));
   }
 }

@@ -2,7 +2,7 @@
  * One simulated node across restarts: its `Env`, its disk, and pause, crash and restart. Handlers run one at a time,
  * each to completion, and are guarded against nondeterminism.
  */
-import { extended } from '../../../history/extended.ts';
+import { extendObject } from '../../../history/extend-object.ts';
 import type { NodeState, Skew } from '../../../nemesis/host.ts';
 import type {
   Disk,
@@ -18,14 +18,14 @@ import type {
   SystemConfig,
   TimerId,
 } from '../../../systems/contract.ts';
-import { LOSE_ALL, SimDisk, type Survival } from './disk.ts';
-import type { Draw } from './draws.ts';
+import { LOSE_ALL, SimDisk, type CrashSurvival } from './disk.ts';
+import type { RandomDraw } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import { asHarness, asNode, NondeterminismError, onlyInHandler } from './guard.ts';
 
 /** Maximum events queued for a paused node. Further events are dropped. */
-const MAX_WAITING = 1_000_000;
+const MAX_QUEUED_EVENTS = 1_000_000;
 
 export interface SimNodeOptions {
   readonly id: NodeId;
@@ -33,7 +33,7 @@ export interface SimNodeOptions {
   readonly system: System;
   readonly config: SystemConfig;
   readonly queue: EventQueue;
-  readonly draw: Draw;
+  readonly draw: RandomDraw;
   /** How long the disk's next sync takes, ms. */
   readonly fsync: () => number;
   readonly send: (from: NodeId, to: NodeId, message: Message) => void;
@@ -64,7 +64,7 @@ export class SimNode {
    * The node's generation: a counter incremented on every start and exit. Events for an earlier generation are never
    * delivered.
    */
-  #life = 0;
+  #generation = 0;
   #timers = new Map<TimerId, Timer>();
   #lastTimer = 0;
   /** Events queued while paused, to run on resume. */
@@ -83,14 +83,14 @@ export class SimNode {
     this.disk = new SimDisk({
       now: () => queue.now,
       duration: fsync,
-      schedule: (time, finish) => void queue.at(time, label, this.#finish, finish, this.#life),
+      schedule: (time, finish) => void queue.at(time, label, this.#finish, finish, this.#generation),
       complete: (completion) => this.toNode(onDisk, completion),
       fail: (completion) => this.#failures.push(completion),
     });
   }
 
   readonly #finish = (finish: () => void, life: number): void => {
-    if (this.#life === life) finish();
+    if (this.#generation === life) finish();
   };
 
   get state(): NodeState {
@@ -103,18 +103,18 @@ export class SimNode {
   }
 
   get life(): number {
-    return this.#life;
+    return this.#generation;
   }
 
   start(): void {
     if (this.#node !== undefined) throw new Error(`${this.id} is ${this.#state}, so it can't be started`);
-    this.#life++;
+    this.#generation++;
     this.#timers = new Map();
     this.#state = 'up';
     // Discard the unsynced data of a node that ended on its own.
     this.disk.crash(LOSE_ALL);
     const { system, config } = this.#options;
-    this.#guarded(
+    this.#runGuarded(
       (env: Env) => {
         this.#node = system.createNode(env, config);
         this.#node.onStart();
@@ -139,7 +139,7 @@ export class SimNode {
   }
 
   /** Ends the node immediately. `survival` decides which unsynced data remains. */
-  crash(survival: Survival): void {
+  crash(survival: CrashSurvival): void {
     this.#end('down');
     this.disk.crash(survival);
   }
@@ -150,20 +150,20 @@ export class SimNode {
   toNode<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void;
   toNode<A, B>(handler: (node: Node, given: A, more: B) => void, given?: A, more?: B): void {
     if (this.#state === 'up') {
-      if (this.#node !== undefined) this.#guarded(handler, this.#node, given as A, more as B);
-    } else if (this.#state === 'paused') this.#keep(handler, given as A, more as B);
+      if (this.#node !== undefined) this.#runGuarded(handler, this.#node, given as A, more as B);
+    } else if (this.#state === 'paused') this.#deferCall(handler, given as A, more as B);
   }
 
   /** Separate from `toNode`, because capturing parameters in a closure would allocate on every call. */
-  #keep<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void {
-    if (this.#waiting.length < MAX_WAITING) this.#waiting.push(() => this.toNode(handler, given, more));
+  #deferCall<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void {
+    if (this.#waiting.length < MAX_QUEUED_EVENTS) this.#waiting.push(() => this.toNode(handler, given, more));
   }
 
   status(): NodeStatus | undefined {
     const node = this.#node;
     if (this.#state !== 'up' || node === undefined) return undefined;
     let status: NodeStatus | undefined;
-    this.#guarded(
+    this.#runGuarded(
       (node: Node) => {
         status = node.status();
       },
@@ -180,11 +180,11 @@ export class SimNode {
     for (const timer of this.#timers) if (first === undefined || timer[1].due < first[1].due) first = timer;
     if (first === undefined) return;
     if (first[1].event !== undefined) this.#queue.cancel(first[1].event);
-    this.#fire(first[0], this.#life);
+    this.#fire(first[0], this.#generation);
   }
 
   set skew(skew: Skew | null) {
-    this.#skew = skew === null ? undefined : extended(skew, { since: this.#queue.now });
+    this.#skew = skew === null ? undefined : extendObject(skew, { since: this.#queue.now });
   }
 
   /** Returns the node's clock reading, in ms. */
@@ -196,15 +196,15 @@ export class SimNode {
   }
 
   /** Runs node code. An exception ends the node, as it would end a process; nondeterminism ends the run. */
-  #guarded<A, B, C>(code: (given: A, more: B, last: C) => void, given: A, more: B, last: C): void {
-    const life = this.#life;
+  #runGuarded<A, B, C>(code: (given: A, more: B, last: C) => void, given: A, more: B, last: C): void {
+    const life = this.#generation;
     try {
       asNode(this.id, code, given, more, last);
     } catch (error) {
       if (error instanceof NondeterminismError) throw error;
-      if (this.#life === life) this.#fail(error);
+      if (this.#generation === life) this.#fail(error);
     }
-    if (this.#failures.length > 0) this.#tellFailures();
+    if (this.#failures.length > 0) this.#deliverDiskFailures();
   }
 
   /**
@@ -212,14 +212,14 @@ export class SimNode {
    * by the time a disk fault ends. Failures of immediate retries are delayed, or a node that retries at once would loop
    * forever.
    */
-  #tellFailures(): void {
+  #deliverDiskFailures(): void {
     const failures = this.#failures;
     this.#failures = [];
     for (const failure of failures) {
       if (this.#isTelling) {
-        const life = this.#life;
+        const life = this.#generation;
         this.#queue.after(this.#options.fsync(), `${this.id} disk`, () => {
-          if (this.#life === life) this.toNode((node) => node.onDisk(failure));
+          if (this.#generation === life) this.toNode((node) => node.onDisk(failure));
         });
       } else {
         this.#isTelling = true;
@@ -241,7 +241,7 @@ export class SimNode {
   #end(state: NodeState): void {
     this.#node = undefined;
     this.#state = state;
-    this.#life++;
+    this.#generation++;
     this.#waiting = [];
     this.#failures = [];
     for (const { event } of this.#timers.values()) if (event !== undefined) this.#queue.cancel(event);
@@ -252,17 +252,17 @@ export class SimNode {
 
   /** A due timer can still be cancelled before a paused node handles it. */
   readonly #onTimer = (node: Node, timer: TimerId, life: number): void => {
-    if (this.#life === life && this.#timers.delete(timer)) node.onTimer(timer);
+    if (this.#generation === life && this.#timers.delete(timer)) node.onTimer(timer);
   };
 
   #env(): Env {
     const { id, peers, draw, send, reply, onLog, onMark, onEnd, handTimers } = this.#options;
-    const life = this.#life;
+    const life = this.#generation;
     const label = `${id} timer`;
     /** Throws outside a handler. Returns false if this `Env` belongs to an earlier generation of the node. */
     const mustBeHandler = (what: string): boolean => {
       onlyInHandler(id, what);
-      return this.#life === life;
+      return this.#generation === life;
     };
     return {
       id,

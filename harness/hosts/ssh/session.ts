@@ -8,7 +8,7 @@ import { within } from '../../../systems/programs/wire/within.ts';
 const GREETING = 'faultline-session\n';
 /** In ms. Covers a jump host, and a key that waits for a touch. */
 const OPEN_TIMEOUT = 60_000;
-const MAX_ERROR = 2000;
+const MAX_ERROR_LENGTH = 2000;
 
 /** `ssh` uses the first value of an option, so the plan's own options take precedence over these. */
 const OPTIONS = [
@@ -23,7 +23,7 @@ const OPTIONS = [
 ].flatMap((option) => ['-o', option]);
 
 /** By default, sshd drops connections when more than ten are logging in. All of them may share one jump host. */
-const whenFewAreOpening = pLimit(8);
+const limitConcurrentOpens = pLimit(8);
 
 export interface Destination {
   /** The `ssh` command with the plan's options. */
@@ -49,7 +49,7 @@ export class Session {
     let errors = '';
     child.stderr
       .setEncoding('utf8')
-      .on('data', (text: string) => (errors = (errors + text).slice(-MAX_ERROR)));
+      .on('data', (text: string) => (errors = (errors + text).slice(-MAX_ERROR_LENGTH)));
     this.closed = new Promise((resolve) => {
       child.once('error', (error) => resolve(`cannot run ${program}: ${error.message}`));
       child.once('close', (code, signal) => {
@@ -63,12 +63,12 @@ export class Session {
 
   /** Runs `setup` and then `script`. Resolves between the two, after which `input` goes to `script`. */
   static open(destination: Destination, setup: string, script: string): Promise<Session> {
-    return whenFewAreOpening(async () => {
+    return limitConcurrentOpens(async () => {
       const session = new Session(destination);
       // The shell parses the whole group before it runs any of it, so it consumes none of the later input.
       session.input.write(`{\n${setup}\necho ${GREETING}${script}\n}\n`);
       const closed = session.closed.then((reason) => reason ?? 'the login did not start a shell');
-      const problem = await within(OPEN_TIMEOUT, Promise.race([session.#greeted(), closed]));
+      const problem = await within(OPEN_TIMEOUT, Promise.race([session.#waitForGreeting(), closed]));
       if (problem === null) return session;
       session.kill();
       throw new Error(problem ?? `no response within ${OPEN_TIMEOUT / 1000} s`);
@@ -81,7 +81,7 @@ export class Session {
     for (const stream of this.#child.stdio) stream?.destroy();
   }
 
-  #greeted(): Promise<null> {
+  #waitForGreeting(): Promise<null> {
     return new Promise((resolve) => {
       let received = Buffer.alloc(0);
       const read = (): void => {

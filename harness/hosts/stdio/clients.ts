@@ -1,9 +1,10 @@
 /** Connects clients to the network. Each client has its own name and matches responses by `in_reply_to`. */
+import type { Branching } from '../../../nemesis/branching.ts';
 import type { Answer, ClientEnv, Json, Message as Asked, NodeId } from '../../../systems/contract.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
 import type { Body } from './message.ts';
-import { GREETER, type Network } from './network.ts';
+import { INIT_CLIENT, type Network } from './network.ts';
 
 /** The clock and timers of the clients, in ms. */
 export interface ClientTime {
@@ -11,16 +12,18 @@ export interface ClientTime {
   after(ms: number, fire: () => void): () => void;
 }
 
-const REAL: ClientTime = { now: () => performance.now(), after: setTimer };
+const REAL_TIME: ClientTime = { now: () => performance.now(), after: setTimer };
 
 export class Clients {
   readonly #nodes: readonly NodeId[];
   readonly #network: Network;
   readonly #time: ClientTime;
   readonly #timeouts = new Set<() => void>();
+  readonly #branching: Branching | undefined;
   #names = 0;
 
-  constructor(nodes: readonly NodeId[], network: Network, time = REAL) {
+  constructor(nodes: readonly NodeId[], network: Network, time = REAL_TIME, branching?: Branching) {
+    this.#branching = branching;
     this.#nodes = nodes;
     this.#network = network;
     this.#time = time;
@@ -28,7 +31,7 @@ export class Clients {
 
   /** Returns the environment of client `number`, counted from 0. Each client always talks to the same node. */
   env(seed: number, number: number): ClientEnv {
-    const draw = uniform(seed);
+    const draw = uniform(seed, this.#branching);
     const request = this.#connect(this.#time);
     return {
       nodes: this.#nodes,
@@ -42,7 +45,7 @@ export class Clients {
 
   /** Returns the client that initializes nodes. It uses real time even in lockstep. */
   greeter(): ClientEnv['request'] {
-    return this.#connect(REAL, GREETER);
+    return this.#connect(REAL_TIME, INIT_CLIENT);
   }
 
   /** Cancels pending timeouts, which would keep the process alive. */

@@ -19,7 +19,7 @@ import { Clients } from './clients.ts';
 import { CLERKS, LabRpc, STATUS, longestDelay } from './labrpc.ts';
 import type { Lockstep } from './lockstep.ts';
 import { verbatimMessage, withId, type Body, type Message } from './message.ts';
-import { GREETER, Network, type NetworkOptions } from './network.ts';
+import { INIT_CLIENT, Network, type NetworkOptions } from './network.ts';
 import { Node } from './node.ts';
 import { services } from './services.ts';
 import type { NetworkSettings } from './settings.ts';
@@ -32,7 +32,7 @@ const TOPOLOGY_LIMIT = 5000;
 
 export interface StdioHostOptions extends Pick<
   HostOptions,
-  'nodes' | 'directory' | 'seed' | 'onEvent' | 'onMisfit'
+  'nodes' | 'directory' | 'seed' | 'branching' | 'onEvent' | 'onMisfit'
 > {
   readonly command: Command;
   /** Whether the nodes use `protocol: labrpc`. */
@@ -80,9 +80,9 @@ class StdioHost implements Host {
   /** Why each node exited since its last start. */
   readonly #failures = new Map<NodeId, string>();
   /** Callbacks that stop waiting for a node's response to `init` or `topology`. */
-  readonly #greeting = new Map<NodeId, () => void>();
+  readonly #greetingWaiters = new Map<NodeId, () => void>();
   /** Nodes that are starting. Their messages bypass lockstep, because a start takes real time. */
-  readonly #starting = new Set<NodeId>();
+  readonly #startingNodes = new Set<NodeId>();
   #isUp = false;
   #delivered = 0;
   /** Runs at a normal exit. The supervisor handles every other end of the harness. */
@@ -96,6 +96,7 @@ class StdioHost implements Host {
       nodes,
       network: settings,
       seed,
+      branching,
       now,
       onFate,
       onSend,
@@ -108,15 +109,18 @@ class StdioHost implements Host {
     this.#options = options;
     const schedule =
       lockstep && ((time: number, arrive: () => void) => void lockstep.queue.at(time, 'message', arrive));
-    const isAtOnce = (name: string): boolean => name === GREETER || this.#starting.has(name);
+    const isAtOnce = (name: string): boolean => name === INIT_CLIENT || this.#startingNodes.has(name);
     const lab = options.isLab
-      ? new LabRpc(uniform(subSeed(seed, 'labrpc')), (message, delay) => this.#network.notify(message, delay))
+      ? new LabRpc(uniform(subSeed(seed, 'labrpc'), branching), (message, delay) =>
+          this.#network.notify(message, delay),
+        )
       : undefined;
     this.#lab = lab;
     this.#network = new Network({
       nodes,
       settings,
       seed: subSeed(seed, 'network'),
+      branching,
       now,
       schedule,
       isAtOnce,
@@ -129,9 +133,9 @@ class StdioHost implements Host {
         : onFate,
       onSend,
     });
-    this.#clients = new Clients(nodes, this.#network, lockstep?.timeline);
+    this.#clients = new Clients(nodes, this.#network, lockstep?.timeline, branching);
     this.#ask = this.#clients.greeter();
-    lockstep?.carriedBy(({ from, message, line }) => this.#carry(from, message, line));
+    lockstep?.carriedBy(({ from, message, line }) => this.#routeMessage(from, message, line));
     const turn = new EndOfTurn();
     for (const id of lab ? [...nodes, CLERKS] : nodes) {
       const node = new Node({
@@ -145,11 +149,11 @@ class StdioHost implements Host {
         onMessage: (message, line) => {
           if (lab && message.dest === STATUS) lab.onStatus(id, message);
           else if (lockstep === undefined || isAtOnce(id) || isAtOnce(message.dest))
-            this.#carry(id, message, line);
+            this.#routeMessage(id, message, line);
           else lockstep.hear(id, message, line);
         },
-        onMisfit: (line, why) => this.#complain(id, why, `${shortened(line)}: ${why}`),
-        onEnd: (reason) => this.#ended(id, reason),
+        onMisfit: (line, why) => this.#reportProblem(id, why, `${truncate(line)}: ${why}`),
+        onEnd: (reason) => this.#onEnded(id, reason),
       });
       this.#nodes.set(id, node);
       this.#network.attach(id, (message, line) => {
@@ -157,7 +161,7 @@ class StdioHost implements Host {
         return node.give(withId(this.#delivered++, message, line));
       });
     }
-    for (const [name, service] of services((name) => uniform(subSeed(seed, name)))) {
+    for (const [name, service] of services((name) => uniform(subSeed(seed, name), branching))) {
       this.#network.attach(name, (_, line) => {
         const { src, body } = verbatimMessage(line);
         const answer = { ...service(src, body), in_reply_to: body['msg_id'] ?? null };
@@ -173,13 +177,13 @@ class StdioHost implements Host {
   async start(): Promise<void> {
     await this.#supervisor?.ready();
     for (const [id, node] of this.#nodes) {
-      this.#starting.add(id);
+      this.#startingNodes.add(id);
       node.start();
     }
     await Promise.all([...this.#nodes.keys()].map((node) => this.#greet(node)));
     await Promise.all(this.nodes.map((node) => this.#introduce(node)));
     for (const node of this.#nodes.keys()) this.#checkAlive(node);
-    this.#starting.clear();
+    this.#startingNodes.clear();
     this.#isUp = true;
   }
 
@@ -205,36 +209,36 @@ class StdioHost implements Host {
   }
 
   pause(node: NodeId): Promise<void> {
-    return this.#during(this.#node(node).pause());
+    return this.#runWithLockstep(this.#node(node).pause());
   }
 
   resume(node: NodeId): Promise<void> {
     this.#options.lockstep?.woke(this.#node(node));
-    return this.#during(this.#node(node).resume());
+    return this.#runWithLockstep(this.#node(node).resume());
   }
 
   crash(node: NodeId): Promise<void> {
     const killed = this.#node(node).kill();
-    return this.#during(killed.then(() => this.#lab?.onExit(node)));
+    return this.#runWithLockstep(killed.then(() => this.#lab?.onExit(node)));
   }
 
   restart(node: NodeId): Promise<void> {
-    return this.#during(this.#startAgain(node));
+    return this.#runWithLockstep(this.#startAgain(node));
   }
 
-  #during<T>(work: Promise<T>): Promise<T> {
+  #runWithLockstep<T>(work: Promise<T>): Promise<T> {
     return this.#options.lockstep?.during(work) ?? work;
   }
 
   async #startAgain(node: NodeId): Promise<void> {
     this.#failures.delete(node);
-    this.#starting.add(node);
+    this.#startingNodes.add(node);
     try {
       this.#node(node).start();
       await this.#greet(node);
       await this.#introduce(node);
     } finally {
-      this.#starting.delete(node);
+      this.#startingNodes.delete(node);
     }
   }
 
@@ -297,7 +301,7 @@ class StdioHost implements Host {
     const body = { type: 'topology', topology: topology(name, this.nodes) };
     const answer = await this.#answer(id, body, TOPOLOGY_LIMIT);
     if (answer === undefined && this.#node(id).state === 'up' && this.#options.signal?.aborted !== true)
-      this.#complain(id, 'topology', 'it did not answer `topology`');
+      this.#reportProblem(id, 'topology', 'it did not answer `topology`');
   }
 
   /** Resolves with undefined on a timeout, if the node has exited, or if the run is interrupted. */
@@ -311,34 +315,35 @@ class StdioHost implements Host {
         resolve(response);
       };
       signal?.addEventListener('abort', abort);
-      this.#greeting.set(node, finish);
+      this.#greetingWaiters.set(node, finish);
       this.#ask(node, body, timeout, (answer) =>
         finish(answer.kind === 'reply' ? (answer.body as Body) : undefined),
       );
     });
   }
 
-  #carry(from: NodeId, message: Message, line: string): void {
+  #routeMessage(from: NodeId, message: Message, line: string): void {
     const { src, dest } = message;
     // A node may forward a request under the client's name, so that the response goes to the client.
     if (src !== from && !/^c\d+$/.test(src))
-      this.#complain(from, 'src', `it sends messages as "${shortened(src)}", not by its own name`);
+      this.#reportProblem(from, 'src', `it sends messages as "${truncate(src)}", not by its own name`);
     // A message to a client that has closed is not the node's error.
     if (this.#network.knows(dest) || /^c\d+$/.test(dest)) this.#network.send(message, line);
-    else this.#complain(from, 'dest', `it sent to "${shortened(dest)}", and there is no node of that name`);
+    else
+      this.#reportProblem(from, 'dest', `it sent to "${truncate(dest)}", and there is no node of that name`);
   }
 
-  #complain(node: NodeId, kind: string, what: string): void {
+  #reportProblem(node: NodeId, kind: string, what: string): void {
     const key = `${node} ${kind}`;
     if (this.#reported.has(key)) return;
     this.#reported.add(key);
     this.#options.onMisfit?.(node, what);
   }
 
-  #ended(node: NodeId, reason: string): void {
+  #onEnded(node: NodeId, reason: string): void {
     this.#failures.set(node, reason);
     this.#lab?.onExit(node);
-    this.#greeting.get(node)?.();
+    this.#greetingWaiters.get(node)?.();
     if (this.#isUp) this.#options.onEvent({ node, state: 'exited', reason });
   }
 
@@ -349,8 +354,8 @@ class StdioHost implements Host {
   }
 }
 
-const SHOWN = 120;
+const MAX_SHOWN_LENGTH = 120;
 
-function shortened(text: string): string {
-  return text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text;
+function truncate(text: string): string {
+  return text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
 }

@@ -3,7 +3,7 @@ import type { CutMode, Shape } from '../../../nemesis/host.ts';
 import type { NetworkSettings } from './settings.ts';
 
 /** How long a message is held back so that later ones overtake it, ms. */
-const HELD_BACK = { min: 10, max: 100 } as const;
+const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
 
 export class Link {
   mode: 'open' | CutMode = 'open';
@@ -32,13 +32,15 @@ export class Link {
     const { shape } = this;
     if (shape === null && loss === 0 && duplicate === 0 && reorder === 0)
       return [this.#latency(latency, spread)];
-    const isLost = this.#happens(either(loss, shape?.loss));
-    const isTwice = this.#happens(either(duplicate, shape?.duplicate));
-    const isLate = this.#happens(either(reorder, shape?.reorder));
+    const isLost = this.#withProbability(probabilityOfEither(loss, shape?.loss));
+    const isTwice = this.#withProbability(probabilityOfEither(duplicate, shape?.duplicate));
+    const isLate = this.#withProbability(probabilityOfEither(reorder, shape?.reorder));
     if (isLost || isTwice || isLate) this.mangled++;
     if (isLost) return [];
     const added = shape === null ? 0 : shape.delay + this.#random() * shape.jitter;
-    const held = isLate ? HELD_BACK.min + this.#random() * (HELD_BACK.max - HELD_BACK.min) : 0;
+    const held = isLate
+      ? REORDER_DELAY_MS.min + this.#random() * (REORDER_DELAY_MS.max - REORDER_DELAY_MS.min)
+      : 0;
     const copies = isTwice ? 2 : 1;
     return Array.from({ length: copies }, () => {
       const usual = this.#latency(latency, spread);
@@ -52,12 +54,12 @@ export class Link {
     return average * (spread === 'uniform' ? 2 * draw : -Math.log(1 - draw));
   }
 
-  #happens(probability: number): boolean {
+  #withProbability(probability: number): boolean {
     return probability > 0 && this.#random() < probability;
   }
 }
 
 /** Returns the probability that at least one of two independent events happens. */
-function either(one: number, other = 0): number {
+function probabilityOfEither(one: number, other = 0): number {
   return 1 - (1 - one) * (1 - other);
 }

@@ -18,7 +18,7 @@ export interface Worker {
   isAtRest(): Promise<boolean>;
 }
 
-interface Heard {
+interface ReceivedMessage {
   readonly from: string;
   readonly message: Message;
   readonly line: string;
@@ -27,12 +27,12 @@ interface Heard {
 /** Maximum time to wait for busy workers, in ms. */
 const TIMEOUT_MS = 10_000;
 /** Real-time limit of a run: `least` ms plus `times` the elapsed virtual time. */
-const SLOW = { least: 60_000, times: 20 } as const;
+const REAL_TIME_LIMIT = { least: 60_000, times: 20 } as const;
 /**
  * Maximum lag behind real time, in ms, before all due events run in one batch. Nodes with timers can send messages
  * faster than they can be delivered one by one.
  */
-const MAX_BEHIND = 1000;
+const MAX_LAG_MS = 1000;
 
 export class Lockstep {
   readonly queue = new EventQueue();
@@ -41,25 +41,25 @@ export class Lockstep {
   readonly wallTime = (): number => this.#started + this.queue.now;
   readonly #started = Date.now();
   readonly #busy = new Set<Promise<unknown>>();
-  readonly #woken = new Set<Worker>();
-  #heard: Heard[] = [];
+  readonly #wokenWorkers = new Set<Worker>();
+  #receivedMessages: ReceivedMessage[] = [];
   #onHeard = (): void => undefined;
   /** Real and virtual time at which pacing began, in ms. */
-  #paced: { readonly real: number; readonly virtual: number } | undefined;
-  #carry: (heard: Heard) => void = () => undefined;
+  #pacingStart: { readonly real: number; readonly virtual: number } | undefined;
+  #routeMessage: (heard: ReceivedMessage) => void = () => undefined;
 
   /** Sets the callback that routes the nodes' messages. */
-  carriedBy(carry: (heard: Heard) => void): void {
-    this.#carry = carry;
+  carriedBy(carry: (heard: ReceivedMessage) => void): void {
+    this.#routeMessage = carry;
   }
 
   /** Marks a worker as busy. No event runs until it is idle. */
   woke(worker: Worker): void {
-    this.#woken.add(worker);
+    this.#wokenWorkers.add(worker);
   }
 
   hear(from: string, message: Message, line: string): void {
-    this.#heard.push({ from, message, line });
+    this.#receivedMessages.push({ from, message, line });
     this.#onHeard();
   }
 
@@ -73,7 +73,7 @@ export class Lockstep {
 
   /** From now on virtual time is no faster than real time. */
   pace(): void {
-    this.#paced ??= { real: performance.now(), virtual: this.queue.now };
+    this.#pacingStart ??= { real: performance.now(), virtual: this.queue.now };
   }
 
   /** Advances virtual time until `work` settles, up to `limit` ms. */
@@ -86,17 +86,17 @@ export class Lockstep {
       await this.#settle();
       if (end.reached) return work;
       const took = performance.now() - start;
-      if (took > SLOW.least + SLOW.times * this.queue.now)
-        throw new SetupError(tooSlow(this.queue.now, took));
-      const ahead = this.#ahead;
+      if (took > REAL_TIME_LIMIT.least + REAL_TIME_LIMIT.times * this.queue.now)
+        throw new SetupError(slowRunError(this.queue.now, took));
+      const ahead = this.#timeUntilDue;
       if (ahead > 0) {
         await this.#wait(ahead);
         continue;
       }
       if (!this.queue.step(limit))
         throw new Error(`the run did not end within ${limit / 1000} s of virtual time`);
-      if (ahead < -MAX_BEHIND)
-        while (!this.timeline.takeSettled() && this.#ahead < 0 && this.queue.step(limit));
+      if (ahead < -MAX_LAG_MS)
+        while (!this.timeline.takeSettled() && this.#timeUntilDue < 0 && this.queue.step(limit));
     }
   }
 
@@ -107,28 +107,29 @@ export class Lockstep {
       await Promise.allSettled(this.#busy);
       await turn();
     }
-    if (this.#woken.size === 0 && this.#heard.length === 0) return;
+    if (this.#wokenWorkers.size === 0 && this.#receivedMessages.length === 0) return;
     const deadline = performance.now() + TIMEOUT_MS;
-    for (const worker of this.#woken) while (!(await worker.isAtRest()) && performance.now() < deadline);
-    this.#woken.clear();
-    for (let known = -1; known < this.#heard.length;) {
-      known = this.#heard.length;
+    for (const worker of this.#wokenWorkers)
+      while (!(await worker.isAtRest()) && performance.now() < deadline);
+    this.#wokenWorkers.clear();
+    for (let known = -1; known < this.#receivedMessages.length;) {
+      known = this.#receivedMessages.length;
       await turn();
       await turn();
     }
     // Sort, because nodes and their threads may have written in any order.
-    const heard = this.#heard.sort(
+    const heard = this.#receivedMessages.sort(
       (a, b) => compare(a.from, b.from) || compare(a.message.dest, b.message.dest),
     );
-    this.#heard = [];
-    for (const one of heard) this.#carry(one);
+    this.#receivedMessages = [];
+    for (const one of heard) this.#routeMessage(one);
   }
 
   /** Real time until the next event is due, in ms; negative if late. 0 if not pacing or there is no event. */
-  get #ahead(): number {
+  get #timeUntilDue(): number {
     const { next } = this.queue;
-    if (this.#paced === undefined || next === undefined) return 0;
-    const { real, virtual } = this.#paced;
+    if (this.#pacingStart === undefined || next === undefined) return 0;
+    const { real, virtual } = this.#pacingStart;
     return next - virtual - (performance.now() - real);
   }
 
@@ -142,7 +143,7 @@ export class Lockstep {
 }
 
 /** Returns the error for a slow run. Timers that fire before a reply can arrive cause retries, slowing it further. */
-function tooSlow(virtual: number, real: number): string {
+function slowRunError(virtual: number, real: number): string {
   return `${milliseconds(virtual)} of the run took ${milliseconds(real)} in lockstep; at that speed, nodes with their own timers send more and more retries. Lower the rate, or run it without lockstep`;
 }
 

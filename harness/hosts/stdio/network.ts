@@ -11,6 +11,7 @@ import {
   type Shape,
 } from '../../../nemesis/host.ts';
 import { jsonText } from '../../../history/numbers.ts';
+import type { Branching } from '../../../nemesis/branching.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Fate } from '../host.ts';
@@ -19,18 +20,19 @@ import { EventQueue } from '../sim/event-queue.ts';
 import { CLERKS } from './labrpc.ts';
 import { Link } from './link.ts';
 import type { Message } from './message.ts';
-import { PERFECT, type NetworkSettings } from './settings.ts';
+import { PERFECT_NETWORK, type NetworkSettings } from './settings.ts';
 
 /** Receives a message and its text. Returns false if the receiver is down. */
 export type Inbox = (message: Message, line: string) => boolean;
 
 /** The client that sends `init` and `topology`. */
-export const GREETER = 'c0';
+export const INIT_CLIENT = 'c0';
 
 export interface NetworkOptions {
   readonly nodes: readonly NodeId[];
   readonly settings: NetworkSettings;
   readonly seed: number;
+  readonly branching?: Branching | undefined;
   /** Returns the current time in ms. */
   readonly now: () => number;
   /** Schedules a delivery at `time`, ms. By default the network uses real timers. */
@@ -47,7 +49,7 @@ export interface NetworkOptions {
     | undefined;
 }
 
-export interface Traffic {
+export interface MessageCounts {
   /** The number of messages between nodes and services, including lost ones. */
   readonly messages: number;
   readonly types: { readonly [type: string]: number };
@@ -98,19 +100,22 @@ export class Network {
     const { schedule, isAtOnce } = this.#options;
     if (schedule !== undefined && (isAtOnce?.(src) === true || isAtOnce?.(dest) === true))
       return this.#arrive(link, sent, message, line);
-    const delays = link.delays(isNear ? PERFECT : this.#settings, this.#options.longestDelay?.(message));
+    const delays = link.delays(
+      isNear ? PERFECT_NETWORK : this.#settings,
+      this.#options.longestDelay?.(message),
+    );
     if (delays.length === 0) this.#options.onFate?.('lost', sent, sent, message, line);
     for (const delay of delays) {
       const arrive = (): void => this.#arrive(link, sent, message, line);
       if (schedule !== undefined) schedule(sent + delay, arrive);
       else if (delay === 0) arrive();
-      else this.#later(sent + delay, arrive);
+      else this.#scheduleArrival(sent + delay, arrive);
     }
   }
 
   /** Delivers a message from the host after `delay` ms. It crosses no link and is not recorded. */
   notify(message: Message, delay: number): void {
-    const { now, schedule = this.#later.bind(this) } = this.#options;
+    const { now, schedule = this.#scheduleArrival.bind(this) } = this.#options;
     schedule(now() + delay, () => this.#inboxes.get(message.dest)?.(message, jsonText(message)));
   }
 
@@ -140,10 +145,10 @@ export class Network {
   /** Stops random loss, duplication and reordering. */
   calm(): void {
     const { latency, spread } = this.#settings;
-    this.#settings = { ...PERFECT, latency, spread };
+    this.#settings = { ...PERFECT_NETWORK, latency, spread };
   }
 
-  get traffic(): Traffic {
+  get traffic(): MessageCounts {
     const types = Object.fromEntries(this.#types);
     return { messages: [...this.#types.values()].reduce((sum, count) => sum + count, 0), types };
   }
@@ -166,7 +171,7 @@ export class Network {
     this.#options.onFate?.(isCut ? 'cut' : isTaken ? 'ok' : 'down', sent, at, message, line);
   }
 
-  #later(time: number, arrive: () => void): void {
+  #scheduleArrival(time: number, arrive: () => void): void {
     this.#inFlight.at(time, '', arrive);
     if (time < this.#wakesAt) this.#wakeAt(time);
   }
@@ -197,7 +202,7 @@ export class Network {
     if (row === undefined) this.#links.set(from, (row = new Map()));
     let link = row.get(to);
     if (link === undefined) {
-      link = new Link(uniform(subSeed(this.#options.seed, `link/${from}/${to}`)));
+      link = new Link(uniform(subSeed(this.#options.seed, `link/${from}/${to}`), this.#options.branching));
       row.set(to, link);
     }
     return link;

@@ -3,7 +3,7 @@ import type { Completion, Invocation } from '../../../systems/contract.ts';
 import type { ProgramEnv } from '../../../systems/program.ts';
 import type { Attempt } from '../../../systems/programs/kit/attempt.ts';
 import type { Adapter } from '../../../systems/programs/kit/client.ts';
-import { DECLINED, type Outcome } from '../../../systems/programs/kit/outcome.ts';
+import { DECLINED_ERRORS, type Outcome } from '../../../systems/programs/kit/outcome.ts';
 import type { LinePool, PooledProgram } from './line-pool.ts';
 
 export class LineAdapter implements Adapter {
@@ -11,20 +11,21 @@ export class LineAdapter implements Adapter {
   readonly #env: ProgramEnv;
   readonly #pool: LinePool;
   readonly #number: number;
-  #pooled: PooledProgram | undefined;
+  #pooledProgram: PooledProgram | undefined;
 
   /** `number` identifies this client if several clients share one process. */
   constructor(env: ProgramEnv, pool: LinePool, number: number) {
     this.#env = env;
     this.#pool = pool;
     this.#number = number;
-    this.#pooled = pool.take(env);
+    this.#pooledProgram = pool.take(env);
   }
 
   async invoke({ f, key, value, object, final }: Invocation, attempt: Attempt): Promise<Outcome> {
     const [env, pool] = [this.#env, this.#pool];
-    if (this.#pooled === undefined || this.#pooled.program.hasEnded) this.#pooled = pool.take(env);
-    const pooled = this.#pooled;
+    if (this.#pooledProgram === undefined || this.#pooledProgram.program.hasEnded)
+      this.#pooledProgram = pool.take(env);
+    const pooled = this.#pooledProgram;
     if (final) pool.checkAlive(env, pooled);
     // Mark the attempt as connected, so that a slow start of the client program does not cause a switch to another
     // node.
@@ -45,7 +46,7 @@ export class LineAdapter implements Adapter {
       if (!isWaiting) return;
       forget();
       pool.timedOut(env, pooled);
-      this.#pooled = undefined;
+      this.#pooledProgram = undefined;
     });
     try {
       const completion = await answer;
@@ -63,8 +64,8 @@ export class LineAdapter implements Adapter {
   }
 
   close(): void {
-    if (this.#pooled !== undefined) this.#pool.release(this.#pooled);
-    this.#pooled = undefined;
+    if (this.#pooledProgram !== undefined) this.#pool.release(this.#pooledProgram);
+    this.#pooledProgram = undefined;
   }
 }
 
@@ -72,5 +73,9 @@ function outcomeOf({ type, value, error = `the client program answered ${type}` 
   const result = value !== undefined && { value };
   if (type === 'ok') return { kind: 'ok', ...result };
   if (type === 'info') return { kind: 'error', error, ...result };
-  return { kind: Object.values<string>(DECLINED).includes(error) ? 'declined' : 'refused', error, ...result };
+  return {
+    kind: Object.values<string>(DECLINED_ERRORS).includes(error) ? 'declined' : 'refused',
+    error,
+    ...result,
+  };
 }

@@ -2,7 +2,7 @@
 import type { SystemEntry } from '../../fields/catalogue.ts';
 import type { Trial } from '../../trial/trial.ts';
 import type { Pass } from '../failing.ts';
-import { fewerLanes, lessLoad, listedOneByOne, sooner } from './drawn.ts';
+import { fewerBranches, fewerLanes, lessLoad, listedOneByOne, fasterSeed } from './drawn.ts';
 import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerHolds, noHolds } from './holds.ts';
 import { fewerNodes } from './nodes.ts';
@@ -12,18 +12,27 @@ import {
   fewerKeys,
   fewerOperations,
   mergedClients,
-  noGaps,
-  thinned,
-  thinnedAround,
+  removeUnusedIds,
+  everySecondOperation,
+  thinAroundCounterexample,
   untilViolation,
 } from './operations.ts';
 import { fewerQueued } from './queued.ts';
 import { fewerSteps } from './steps.ts';
-import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainMessages, plainNetwork } from './settings.ts';
+import {
+  defaultOptions,
+  fewerBugs,
+  lowCounts,
+  noBursts,
+  noStartupFaults,
+  onlyCheck,
+  plainMessages,
+  plainNetwork,
+} from './settings.ts';
 import { closedGaps, endsWithViolation, roundTimes, shorterRun } from './times.ts';
 
 /** Gaps of at least this fraction of the run are closed before individual operations are removed. */
-const LARGE = 0.1;
+const LARGE_GAP_SHARE = 0.1;
 
 /** Returns the passes, coarse ones first so that the many fine-grained attempts are cheap. */
 export function passesFor(system: SystemEntry, checker: string, trial: Trial): readonly Pass[] {
@@ -38,7 +47,7 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
   return [
     onlyCheck(checker),
     endsWithViolation,
-    sooner,
+    fasterSeed,
     endsWithViolation,
     fewerLanes,
     fewerNodes(nodes.min),
@@ -47,23 +56,24 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
     endsWithViolation,
     listedOneByOne,
     untilViolation,
-    thinned,
+    everySecondOperation,
     fewerFaults,
     fewerNodes(nodes.min),
     lowCounts(options),
     counterexample,
     endsWithViolation,
-    thinned,
+    everySecondOperation,
     fewerClients,
     fewerKeys,
-    closedGaps(LARGE),
+    closedGaps(LARGE_GAP_SHARE),
     fewerOperations,
     fewerFaults,
     shorterRun,
-    noGaps,
+    removeUnusedIds,
     fewerSteps,
     fewerOperations,
     mergedClients,
+    fewerBranches,
     plainNetwork,
     fewerBugs,
     defaultOptions(options),
@@ -85,6 +95,8 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
   const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
   return [
     patiently(noHolds),
+    noStartupFaults,
+    noBursts,
     // An explicit schedule names nodes instead of roles. Try it first only if the roles repeat in the next run.
     ...(isDeterministic ? [listedOneByOne] : []),
     // First remove faults with one run per candidate. Then spend retries only on the faults that remain.
@@ -97,16 +109,17 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
     movedFault,
     patiently(fewerFaults),
     fewerHolds,
+    fewerBranches,
     shorterRun,
     counterexample,
     fewerNodes(leastNodes),
-    thinned,
+    everySecondOperation,
     simplerFaults,
     fewerKeys,
     fewerClients,
-    closedGaps(LARGE),
+    closedGaps(LARGE_GAP_SHARE),
     fewerOperations,
-    noGaps,
+    removeUnusedIds,
     shorterRun,
     roundTimes,
   ];
@@ -123,16 +136,17 @@ function maelstromPasses(checker: string): readonly Pass[] {
     untilViolation,
     endsWithViolation,
     counterexample,
-    thinnedAround,
+    thinAroundCounterexample,
     // The next two passes apply only if the plan still generates its faults and operations.
     fewerLanes,
     lessLoad,
     fewerFaults,
-    closedGaps(LARGE),
+    closedGaps(LARGE_GAP_SHARE),
+    fewerBranches,
     plainMessages,
     fewerOperations,
     fewerNodes(1),
-    noGaps,
+    removeUnusedIds,
     shorterRun,
     closedGaps(),
     shorterRun,

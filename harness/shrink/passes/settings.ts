@@ -1,12 +1,13 @@
 /** Passes that simplify settings: default options, a reliable network, and only the relevant check. */
+import { asksForInvariants } from '../../programs/chosen-invariants.ts';
 import type { OptionSpec } from '../../../systems/contract.ts';
 import type { CheckName, Plan } from '../../plan/index.ts';
 import { withEffect, type Fault } from '../change.ts';
-import type { Failing, Pass } from '../failing.ts';
+import type { FailingRun, Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
 /** Constant message latency and fsync time, in ms. */
-const STEADY = { min: 1, max: 1 };
+const CONSTANT_LATENCY = { min: 1, max: 1 };
 
 export const defaultOptions = (options: { readonly [name: string]: OptionSpec }): Pass => ({
   name: 'default options',
@@ -78,13 +79,19 @@ export const fewerBugs: Pass = {
 export const plainNetwork: Pass = {
   name: 'a plain network',
   async shrink(from, attempt) {
-    const steps = [{ loss: 0 }, { duplicate: 0 }, { reorder: 0 }, { latency: STEADY }, { fsync: STEADY }];
+    const steps = [
+      { loss: 0 },
+      { duplicate: 0 },
+      { reorder: 0 },
+      { latency: CONSTANT_LATENCY },
+      { fsync: CONSTANT_LATENCY },
+    ];
     const with_ = (plan: Plan, step: Partial<Plan['sim']>): Plan => ({
       ...plan,
       sim: { ...plan.sim, ...step },
     });
     const all = Object.assign({}, ...steps) as Partial<Plan['sim']>;
-    let best: Failing = from;
+    let best: FailingRun = from;
     for (const step of [all, ...steps]) {
       const candidate = with_(best.plan, step);
       if (JSON.stringify(candidate.sim) === JSON.stringify(best.plan.sim)) continue;
@@ -102,12 +109,12 @@ export const plainMessages: Pass = {
   name: 'a plain network',
   retries: 1,
   async shrink(from, attempt) {
-    let best: Failing = from;
+    let best: FailingRun = from;
     for (const simplify of [
-      withoutChance('duplicate'),
+      withoutRandomFault('duplicate'),
       withoutStalls,
-      withoutChance('reorder'),
-      withoutChance('loss'),
+      withoutRandomFault('reorder'),
+      withoutRandomFault('loss'),
     ]) {
       const candidate = simplify(best.plan);
       if (JSON.stringify(candidate) !== JSON.stringify(best.plan)) best = (await attempt(candidate)) ?? best;
@@ -116,12 +123,12 @@ export const plainMessages: Pass = {
   },
 };
 
-const withoutChance =
+const withoutRandomFault =
   (chance: 'duplicate' | 'reorder' | 'loss') =>
   (plan: Plan): Plan => ({
     ...plan,
     ...(plan.network && { network: { ...plan.network, [chance]: 0 } }),
-    ...(plan.schedule && { schedule: plan.schedule.flatMap((fault) => without(chance, fault)) }),
+    ...(plan.schedule && { schedule: plan.schedule.flatMap((fault) => withoutPacketEffect(chance, fault)) }),
   });
 
 function withoutStalls(plan: Plan): Plan {
@@ -133,7 +140,7 @@ function withoutStalls(plan: Plan): Plan {
   return { ...plan, ...(schedule && { schedule }) };
 }
 
-function without(chance: 'duplicate' | 'reorder' | 'loss', fault: Fault): readonly Fault[] {
+function withoutPacketEffect(chance: 'duplicate' | 'reorder' | 'loss', fault: Fault): readonly Fault[] {
   if (fault.effect.fault !== 'packet' || fault.effect[chance] === 0) return [fault];
   const effect = { ...fault.effect, [chance]: 0 };
   return effect.duplicate + effect.reorder + effect.loss === 0 ? [] : [withEffect(fault, effect)];
@@ -144,8 +151,29 @@ export const onlyCheck = (check: string): Pass => ({
   name: 'other checks',
   async shrink(from, attempt) {
     const { plan } = from;
-    const checks = plan.checks.filter((name: CheckName) => name === check);
-    if (checks.length === 0 || checks.length === plan.checks.length) return from;
+    // A stored plan that declares invariants checks them, and the status requests are part of the run.
+    const isKept = asksForInvariants(plan.system.described ?? plan.system.extension);
+    const checks = plan.checks.filter(
+      (name: CheckName) => name === check || (isKept && name === 'invariants'),
+    );
+    if (!checks.some((name) => name === check) || checks.length === plan.checks.length) return from;
     return (await firstOf(from, [{ ...plan, checks }], attempt)) ?? from;
   },
 });
+
+export const noStartupFaults: Pass = {
+  name: 'no startup faults',
+  retries: 1,
+  async shrink(from, attempt) {
+    const { startup, ...plan } = from.plan;
+    return (startup && (await attempt(plan))) ?? from;
+  },
+};
+
+export const noBursts: Pass = {
+  name: 'no bursts',
+  async shrink(from, attempt) {
+    const { burst, ...workload } = from.plan.workload;
+    return (burst && (await attempt({ ...from.plan, workload }))) ?? from;
+  },
+};

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadCatalogue } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
-import type { Failing } from '../failing.ts';
+import type { FailingRun } from '../failing.ts';
 import { fewerSteps } from './steps.ts';
 
 const PLAN = `
@@ -14,10 +14,10 @@ workload:
     - { at: 1ms, client: 1, f: txn, value: [[r, k2, null]] }
 `;
 
-test('keeps only the steps that the failure needs', async () => {
+test('shrinking keeps only the transaction steps that the failure needs', async () => {
   const resolved = resolvePlan(PLAN, 'p.yaml', {}, await loadCatalogue());
   if (!('plan' in resolved)) throw new Error(JSON.stringify(resolved.problems));
-  const failing = { plan: resolved.plan } as Failing;
+  const failing = { plan: resolved.plan } as FailingRun;
   const shrunk = await fewerSteps.shrink(failing, (plan) => {
     const fails = JSON.stringify(plan.workload.operations).includes('["append","k1",1]');
     return Promise.resolve(fails ? { ...failing, plan } : undefined);

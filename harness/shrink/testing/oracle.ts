@@ -1,8 +1,8 @@
 /** Plans and fake runs for shrinking tests. Each test decides which plans fail. */
 import type { Plan, PlanOperation } from '../../plan/index.ts';
 import { scheduledFault } from '../../plan/index.ts';
-import type { Simulated } from '../../runner/run-in-memory.ts';
-import type { Attempt, Failing } from '../failing.ts';
+import type { SimulationResult } from '../../runner/run-in-memory.ts';
+import type { Attempt, FailingRun } from '../failing.ts';
 
 export type Fault = NonNullable<Plan['schedule']>[number];
 
@@ -15,7 +15,7 @@ export const operation = (at: number, client: number, key: string, value = `v${a
 });
 
 /** Returns a partition that cuts both directions between each pair, such as `n1-n2`. */
-export function cut(at: number, until: number, ...pairs: string[]): Fault {
+export function partitionBetween(at: number, until: number, ...pairs: string[]): Fault {
   const links = pairs.flatMap((pair) => {
     const [from, to] = pair.split('-');
     return [
@@ -83,7 +83,7 @@ export function runOf(
   plan: Plan,
   verdict: 'valid' | 'invalid' | 'unknown',
   checker = 'linearizable',
-): Simulated {
+): SimulationResult {
   return {
     verdict,
     ops: plan.workload.operations?.length ?? 0,
@@ -104,11 +104,11 @@ export function attempts(fails: (plan: Plan) => boolean): { attempt: Attempt; tr
     tried,
     attempt: (plan) => {
       tried.push(plan);
-      return Promise.resolve(fails(plan) ? failing(plan) : undefined);
+      return Promise.resolve(fails(plan) ? failingRun(plan) : undefined);
     },
   };
 }
 
-export function failing(plan: Plan): Failing {
+export function failingRun(plan: Plan): FailingRun {
   return { plan, run: runOf(plan, 'invalid') };
 }

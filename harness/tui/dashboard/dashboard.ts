@@ -3,21 +3,21 @@
  * ten redraws per second; a key press redraws immediately.
  */
 import type { RunEvent } from '../../runner/events.ts';
-import type { Live, RunHandle } from '../../runner/live.ts';
+import type { LiveControl, RunHandle } from '../../runner/live.ts';
 import { systemOf } from '../../programs/system-of.ts';
 import type { Size, View } from '../screen.ts';
 import type { KeyName } from '../keys.ts';
 import type { Line } from '../spans.ts';
 import { frameOf, type Frame } from './frame.ts';
-import type { ManualFaultKind } from '../../faults/by-hand.ts';
+import type { ManualFaultKind } from '../../faults/manual.ts';
 import { faultMenu } from './fault-menu.ts';
 import { LogTail } from './log-tail.ts';
-import { NOTHING_YET, pictureAfter, type Picture } from './picture.ts';
-import { FIRST_UI, press, uiAfter, type Action, type Decision, type Ui } from './ui.ts';
+import { INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
+import { INITIAL_UI, press, uiAfter, type Action, type Decision, type Ui } from './ui.ts';
 
 const FRAME_MS = 100;
 /** How long to wait for the user's decision after a violation before following the plan, in ms. */
-const THINKING_MS = 10_000;
+const DECISION_TIMEOUT_MS = 10_000;
 
 export interface DashboardOptions {
   /** The 1-based number of this run out of `turns`. */
@@ -29,8 +29,8 @@ export interface DashboardOptions {
 
 export class Dashboard implements View {
   readonly #options: DashboardOptions;
-  #picture: Picture = NOTHING_YET;
-  #ui: Ui = FIRST_UI;
+  #state: DashboardState = INITIAL_STATE;
+  #ui: Ui = INITIAL_UI;
   #menu: readonly ManualFaultKind[] = [];
   #frame: Pick<Frame, 'length' | 'height'> = { length: 0, height: 0 };
   #tail: LogTail | undefined;
@@ -38,16 +38,16 @@ export class Dashboard implements View {
   /** The value of `performance.now()` at the start of the run. */
   #start = performance.now();
   /** The pending prompt after a violation: its deadline, and a callback that stops or continues the run. */
-  #thinking: { readonly until: number; readonly ends: (ends: boolean) => void } | undefined;
+  #pendingPrompt: { readonly until: number; readonly ends: (ends: boolean) => void } | undefined;
   #version = 0;
-  #changed: () => void = () => {};
+  #onChange: () => void = () => {};
   #lastDrawn = -Infinity;
   #next: NodeJS.Timeout | undefined;
   readonly #clock: NodeJS.Timeout;
 
-  readonly live: Live = {
+  readonly live: LiveControl = {
     onHandle: (handle) => (this.#handle = handle),
-    mayEnd: () => this.#asked(),
+    mayEnd: () => this.#askWhetherToStop(),
   };
 
   constructor(options: DashboardOptions) {
@@ -62,10 +62,10 @@ export class Dashboard implements View {
   }
 
   readonly onEvent = (event: RunEvent): void => {
-    const before = this.#picture;
-    this.#picture = pictureAfter(before, event);
-    this.#ui = uiAfter(this.#ui, before, this.#picture);
-    if (event.kind === 'started') this.#started(event);
+    const before = this.#state;
+    this.#state = stateAfter(before, event);
+    this.#ui = uiAfter(this.#ui, before, this.#state);
+    if (event.kind === 'started') this.#onStarted(event);
     if ('ms' in event) this.#start = performance.now() - event.ms;
     // Do not stop a run that is already finishing, because its final reads may reveal more about the violation.
     if (event.kind === 'ending' || event.kind === 'final-reads') this.#decide(false);
@@ -74,8 +74,8 @@ export class Dashboard implements View {
 
   /** Adds a CLI message to the timeline, since nothing can be printed while the dashboard is open. */
   note(text: string): void {
-    const { timeline, ms } = this.#picture;
-    this.#picture = { ...this.#picture, timeline: [...timeline, { ms, text: text.trim(), tone: 'bad' }] };
+    const { timeline, ms } = this.#state;
+    this.#state = { ...this.#state, timeline: [...timeline, { ms, text: text.trim(), tone: 'bad' }] };
     this.#redraw();
   }
 
@@ -88,7 +88,7 @@ export class Dashboard implements View {
 
   frame({ columns, rows }: Size): readonly Line[] {
     const { turn, turns } = this.#options;
-    const picture = this.#picture;
+    const picture = this.#state;
     const node = picture.nodes[this.#ui.node]?.node;
     const isLogShown = this.#ui.tab === 'log' || columns >= 120;
     const frame = frameOf(
@@ -101,7 +101,7 @@ export class Dashboard implements View {
         now: picture.phase === 'judging' || picture.phase === 'judged' ? picture.ms : this.#elapsed(),
         log: (isLogShown && node !== undefined && this.#tail?.linesOf(node)) || [],
         epoch: Date.now() - this.#elapsed(),
-        endsIn: this.#thinking && this.#thinking.until - performance.now(),
+        endsIn: this.#pendingPrompt && this.#pendingPrompt.until - performance.now(),
       },
       columns,
       rows,
@@ -111,7 +111,7 @@ export class Dashboard implements View {
   }
 
   key(name: KeyName): void {
-    const seen = { picture: this.#picture, menu: this.#menu, ...this.#frame };
+    const seen = { picture: this.#state, menu: this.#menu, ...this.#frame };
     const { ui, action } = press(this.#ui, name, seen);
     this.#ui = ui;
     if (action !== undefined) this.#act(action);
@@ -119,13 +119,13 @@ export class Dashboard implements View {
   }
 
   readonly subscribe = (changed: () => void): (() => void) => {
-    this.#changed = changed;
-    return () => (this.#changed = () => {});
+    this.#onChange = changed;
+    return () => (this.#onChange = () => {});
   };
 
   readonly version = (): number => this.#version;
 
-  #started({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
+  #onStarted({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
     this.#start = performance.now();
     this.#tail = new LogTail(folder);
     this.#menu = faultMenu({ nodes, leaderRole: 'leader' });
@@ -149,10 +149,10 @@ export class Dashboard implements View {
       case 'end':
         return handle?.end();
       case 'start':
-        return this.#told(handle?.startFault(action.entry));
+        return this.#showIfRefused(handle?.startFault(action.entry));
       case 'decide': {
         const ends = action.decision !== 'continue';
-        if (this.#thinking) this.#decide(ends);
+        if (this.#pendingPrompt) this.#decide(ends);
         else if (ends) handle?.end();
         return;
       }
@@ -160,31 +160,31 @@ export class Dashboard implements View {
   }
 
   /** Shows a hint if a manual fault was refused. The result is a promise if the run is in another process. */
-  #told(isStarted: boolean | Promise<boolean> | undefined): void {
-    if (isStarted instanceof Promise) return void isStarted.then((now) => this.#told(now));
+  #showIfRefused(isStarted: boolean | Promise<boolean> | undefined): void {
+    if (isStarted instanceof Promise) return void isStarted.then((now) => this.#showIfRefused(now));
     if (isStarted !== false) return;
     this.#ui = { ...this.#ui, hint: 'no fault can be started now' };
     this.#redraw();
   }
 
   /** Asks the user whether to stop after a violation. With several plans to run, stops without asking. */
-  #asked(): Promise<boolean> {
+  #askWhetherToStop(): Promise<boolean> {
     if (this.#options.turns > 1) {
       this.#ui = { ...this.#ui, decision: 'stop' };
       return Promise.resolve(true);
     }
     return new Promise((ends) => {
-      this.#thinking = { until: performance.now() + THINKING_MS, ends };
+      this.#pendingPrompt = { until: performance.now() + DECISION_TIMEOUT_MS, ends };
     });
   }
 
   #decide(ends: boolean): void {
-    this.#thinking?.ends(ends);
-    this.#thinking = undefined;
+    this.#pendingPrompt?.ends(ends);
+    this.#pendingPrompt = undefined;
   }
 
   #tick(): void {
-    if (this.#thinking && performance.now() > this.#thinking.until) {
+    if (this.#pendingPrompt && performance.now() > this.#pendingPrompt.until) {
       this.#ui = { ...this.#ui, decision: 'stop' };
       this.#decide(true);
     }
@@ -206,6 +206,6 @@ export class Dashboard implements View {
     this.#next = undefined;
     this.#lastDrawn = performance.now();
     this.#version++;
-    this.#changed();
+    this.#onChange();
   }
 }

@@ -7,26 +7,26 @@ import { plural } from '../../words/text.ts';
 import type { Counterexample, Order, Step } from '../../report/page/data.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
-import { fit, line, span, wrapped, type Line } from '../spans.ts';
+import { fit, line, span, wrapText, type Line } from '../spans.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
 import { logsPane } from './logs-pane.ts';
 import type { Run } from './run.ts';
 import { faultRows, layoutOf, progressOf, scaleLine, timelineLines, TIMELINE_LABEL } from './timeline.ts';
 
 /** Below this many columns, the header omits secondary details. */
-const ROOMY = 80;
+const MIN_DETAIL_COLUMNS = 80;
 
 export class CounterexamplePane implements Pane {
   readonly #run: Run;
   readonly #host: PaneHost;
   readonly #jump: (index: number) => void;
-  #all: readonly Counterexample[] | undefined;
+  #counterexamples: readonly Counterexample[] | undefined;
   #problem: string | undefined;
-  #nth = 0;
+  #currentIndex = 0;
   #order = 0;
   #step = 0;
   /** The scroll offset, which applies first to the process rows and then to the remaining operations. */
-  #down = 0;
+  #scrollOffset = 0;
 
   /** `jump` is a callback that selects an op in the list of all ops. */
   constructor(run: Run, host: PaneHost, jump: (index: number) => void) {
@@ -41,7 +41,7 @@ export class CounterexamplePane implements Pane {
     const [run, host] = [this.#run, this.#host];
     run.counterexamples().then(
       (all) => {
-        this.#all = all;
+        this.#counterexamples = all;
         this.#step = this.#steps.length - 1;
         host.changed();
       },
@@ -53,37 +53,37 @@ export class CounterexamplePane implements Pane {
   }
 
   frame(size: Size): readonly Line[] {
-    const shown = this.#shown;
-    return shown === undefined ? this.#nothing(size.columns) : this.#draw(shown, size);
+    const shown = this.#current;
+    return shown === undefined ? this.#emptyStateLines(size.columns) : this.#draw(shown, size);
   }
 
   key(name: KeyName): boolean {
-    const shown = this.#shown;
+    const shown = this.#current;
     if (shown === undefined) return this.#scroll(name);
     const last = this.#steps.length - 1;
     switch (name) {
       case 'left':
-        return this.#go(this.#step - 1);
+        return this.#goToStep(this.#step - 1);
       case 'right':
-        return this.#go(this.#step + 1);
+        return this.#goToStep(this.#step + 1);
       case 'home':
-        return this.#go(0);
+        return this.#goToStep(0);
       case 'end':
-        return this.#go(last);
+        return this.#goToStep(last);
       case 'up':
-        this.#down = Math.max(0, this.#down - 1);
+        this.#scrollOffset = Math.max(0, this.#scrollOffset - 1);
         return true;
       case 'down':
-        this.#down++;
+        this.#scrollOffset++;
         return true;
       case 'o':
         this.#order = (this.#order + 1) % Math.max(1, shown.orders.length);
-        return this.#go(this.#steps.length - 1);
+        return this.#goToStep(this.#steps.length - 1);
       case 'n':
-        this.#nth = (this.#nth + 1) % this.#all!.length;
+        this.#currentIndex = (this.#currentIndex + 1) % this.#counterexamples!.length;
         this.#order = 0;
-        this.#down = 0;
-        return this.#go(this.#steps.length - 1);
+        this.#scrollOffset = 0;
+        return this.#goToStep(this.#steps.length - 1);
       case 'v':
         this.#jump(shown.blocked);
         return true;
@@ -104,51 +104,51 @@ export class CounterexamplePane implements Pane {
   #scroll(name: KeyName): boolean {
     const by = { up: -1, down: 1, pageup: -10, pagedown: 10, home: -Infinity }[name];
     if (by === undefined) return false;
-    this.#down = Math.max(0, this.#down + by);
+    this.#scrollOffset = Math.max(0, this.#scrollOffset + by);
     return true;
   }
 
   hints(): readonly KeyHint[] {
-    const shown = this.#shown;
+    const shown = this.#current;
     if (shown === undefined) return [{ key: '↑↓', does: 'scroll' }];
     return [
       { key: '←→', does: 'step' },
       { key: 'Home/End', does: 'first, last' },
       ...(shown.orders.length > 1 ? [{ key: 'o', does: 'another order' }] : []),
-      ...((this.#all?.length ?? 0) > 1 ? [{ key: 'n', does: 'next key' }] : []),
+      ...((this.#counterexamples?.length ?? 0) > 1 ? [{ key: 'n', does: 'next key' }] : []),
       { key: 'Enter', does: 'go to op' },
       { key: 'l', does: 'node logs' },
     ];
   }
 
-  get #shown(): Counterexample | undefined {
-    return this.#all?.[this.#nth];
+  get #current(): Counterexample | undefined {
+    return this.#counterexamples?.[this.#currentIndex];
   }
 
   get #steps(): Order['steps'] {
-    return this.#shown?.orders[this.#order]?.steps ?? [];
+    return this.#current?.orders[this.#order]?.steps ?? [];
   }
 
-  #go(step: number): true {
+  #goToStep(step: number): true {
     this.#step = Math.max(0, Math.min(this.#steps.length - 1, step));
     return true;
   }
 
-  #nothing(width: number): readonly Line[] {
-    if (this.#problem !== undefined) return wrapped(this.#problem, width, 'bad');
-    if (this.#all === undefined) return [line('  reading …', 'dim')];
+  #emptyStateLines(width: number): readonly Line[] {
+    if (this.#problem !== undefined) return wrapText(this.#problem, width, 'bad');
+    if (this.#counterexamples === undefined) return [line('  reading …', 'dim')];
     const { findings } = this.#run;
     if (findings === undefined)
       return [line('  Not checked yet: press J to check it, as faultline check does.')];
     const broken = findings.checks.find((check) => check.verdict === 'invalid');
     if (broken === undefined) return [line('  There is no violation in this run.', 'dim')];
     const details = JSON.stringify(broken.details ?? null, tagsAsText, 2).split('\n');
-    this.#down = Math.min(this.#down, details.length - 1);
+    this.#scrollOffset = Math.min(this.#scrollOffset, details.length - 1);
     return [
-      ...wrapped(`${broken.checker}: ${broken.summary}`, width, 'bad'),
+      ...wrapText(`${broken.checker}: ${broken.summary}`, width, 'bad'),
       [],
       line('This check has no operation order to step through. Its details:', 'dim'),
-      ...details.slice(this.#down, this.#down + 500).map((one) => line(one)),
+      ...details.slice(this.#scrollOffset, this.#scrollOffset + 500).map((one) => line(one)),
     ];
   }
 
@@ -173,7 +173,7 @@ export class CounterexamplePane implements Pane {
     const below = [
       [],
       ...(step === undefined
-        ? noOrder(shown, columns)
+        ? whyNoOrder(shown, columns)
         : stepLines(shown, step, `step ${this.#step} of ${this.#steps.length - 1}`, columns)),
     ];
     const processes = timelineLines(layout, blocked, progress, undefined, from, columns);
@@ -183,10 +183,13 @@ export class CounterexamplePane implements Pane {
     const left = Math.max(0, room - height);
     const hidden = Math.max(0, processes.length - height);
     const spare = Math.max(0, below.length - left);
-    this.#down = Math.min(this.#down, hidden + spare);
+    this.#scrollOffset = Math.min(this.#scrollOffset, hidden + spare);
     const focusRow = layout.processes.indexOf(focus?.operation.process ?? '');
-    const top = Math.max(0, Math.min(hidden, this.#down > 0 ? this.#down : focusRow - height + 1));
-    const skipped = Math.max(0, Math.min(spare, this.#down - hidden));
+    const top = Math.max(
+      0,
+      Math.min(hidden, this.#scrollOffset > 0 ? this.#scrollOffset : focusRow - height + 1),
+    );
+    const skipped = Math.max(0, Math.min(spare, this.#scrollOffset - hidden));
     return [
       ...head,
       ...processes.slice(top, top + height),
@@ -209,11 +212,11 @@ function headLines(
     others.length > 0
       ? `; the proof needs ${operations.length - others.length}`
       : `, ${minimal ? 'none can be left out' : 'possibly not minimal'}`;
-  const before = others.length === 0 || width < ROOMY ? '' : ` (context: ${others.join(', ')})`;
+  const before = others.length === 0 || width < MIN_DETAIL_COLUMNS ? '' : ` (context: ${others.join(', ')})`;
   const failing = operations.find(({ id }) => id === blocked);
   const which = orders.length > 1 ? ` · order ${nth + 1} of ${orders.length}` : '';
   return [
-    ...wrapped(
+    ...wrapText(
       `${operations.length} of the ${plural(of, 'operation')}${named} are enough to show it${size}${before}${which}`,
       width,
       'bold',
@@ -238,13 +241,13 @@ function stepLines(shown: Counterexample, step: Step, place: string, width: numb
       : `other orders of ${plural(placed, 'operation')} lead to ${others.join(' or ') || 'the same'}${more ? ', and more' : ''}`;
   const after = step.operation === undefined ? 'before any of them' : `after ${textOf(step.operation)}`;
   return [
-    ...wrapped(`${place}, ${after}`, width, 'title'),
-    ...wrapped(`state: ${step.state}${placed === 0 ? '' : `; ${reached}`}`, width),
+    ...wrapText(`${place}, ${after}`, width, 'title'),
+    ...wrapText(`state: ${step.state}${placed === 0 ? '' : `; ${reached}`}`, width),
     ...(step.remaining.length === 0 ? [line('none is left')] : []),
     ...step.remaining.flatMap(({ operation, why, possible }) => {
       const sign = operation === blocked ? '✗' : possible ? '▸' : '×';
       const style = operation === blocked ? 'bad' : possible ? 'bold' : 'plain';
-      return wrapped(`${textOf(operation)}: ${why}`, Math.max(10, width - 4)).map((part, row): Line => [
+      return wrapText(`${textOf(operation)}: ${why}`, Math.max(10, width - 4)).map((part, row): Line => [
         span(row === 0 ? `  ${sign} ` : '    ', style),
         ...part.map(({ text }) => span(text, style)),
       ]);
@@ -253,9 +256,9 @@ function stepLines(shown: Counterexample, step: Step, place: string, width: numb
 }
 
 /** Explains why there is nothing to step through: the counterexample was truncated, or the model is unknown. */
-function noOrder(shown: Counterexample, width: number): readonly Line[] {
+function whyNoOrder(shown: Counterexample, width: number): readonly Line[] {
   const operation = shown.operations.find(({ id }) => id === shown.blocked);
-  return wrapped(
+  return wrapText(
     `Nothing explains op ${shown.blocked}, process ${operation?.process}: ${operation?.text}. Stepping is not available, because there are too many operations or the plan's model is unknown.`,
     width,
   );

@@ -19,7 +19,7 @@ export class LoadedHistory implements HistorySource {
   readonly counts: Counts = { invoke: 0, ok: 0, fail: 0, info: 0 };
   readonly faults = new Faults();
   readonly activity = new Activity();
-  readonly #reading: ReadOptions;
+  readonly #readOptions: ReadOptions;
   readonly #ops: Op[] = [];
   /** A truncated last line, as left by a writer that was killed. */
   #torn: Row | undefined;
@@ -31,7 +31,7 @@ export class LoadedHistory implements HistorySource {
   constructor(file: string, size: number, reading: ReadOptions = {}) {
     this.file = file;
     this.#size = size;
-    this.#reading = reading;
+    this.#readOptions = reading;
   }
 
   get length(): number {
@@ -50,7 +50,7 @@ export class LoadedHistory implements HistorySource {
   async #read(onChange: () => void): Promise<void> {
     try {
       this.format = await readOps(this.file, (op) => this.#push(op), {
-        ...this.#reading,
+        ...this.#readOptions,
         onTorn: ({ text }) => {
           this.#torn = { kind: 'broken', text, problem: 'the line is truncated' };
         },
@@ -76,12 +76,12 @@ export class LoadedHistory implements HistorySource {
   }
 
   rowAt(time: number): number {
-    return this.#first((op) => op.time >= time);
+    return this.#findFirst((op) => op.time >= time);
   }
 
   /** Uses binary search, because other tools' histories can have gaps in their indexes. */
   rowOf(index: number): number | undefined {
-    const at = this.#first((op) => op.index >= index);
+    const at = this.#findFirst((op) => op.index >= index);
     return this.#ops[at]?.index === index ? at : undefined;
   }
 
@@ -112,7 +112,7 @@ export class LoadedHistory implements HistorySource {
   }
 
   /** Binary search for the first op that satisfies `holds`, which must be monotonic. */
-  #first(holds: (op: Op) => boolean): number {
+  #findFirst(holds: (op: Op) => boolean): number {
     let [low, high] = [0, this.#ops.length];
     while (low < high) {
       const middle = (low + high) >> 1;

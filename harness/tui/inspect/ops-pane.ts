@@ -74,7 +74,7 @@ export class OpsPane implements Pane {
       table.line(row, at, indexWidth, top + place === this.#cursor.at),
     );
     const status = this.#status(length);
-    return [status, table.head(indexWidth), ...(lines.length > 0 ? lines : this.#nothing(columns))];
+    return [status, table.head(indexWidth), ...(lines.length > 0 ? lines : this.#emptyStateLines(columns))];
   }
 
   key(name: KeyName): boolean {
@@ -90,7 +90,7 @@ export class OpsPane implements Pane {
         this.filterBy('');
         return true;
       case 'g':
-        this.#askPlace();
+        this.#promptForPosition();
         return true;
       case 'v':
         this.#nextViolation();
@@ -170,7 +170,7 @@ export class OpsPane implements Pane {
     ];
   }
 
-  #nothing(columns: number): readonly Line[] {
+  #emptyStateLines(columns: number): readonly Line[] {
     const { history } = this.#run;
     if (!history.isComplete || (this.#terms.length > 0 && this.#search?.isComplete !== true)) return [];
     const text =
@@ -197,7 +197,7 @@ export class OpsPane implements Pane {
     return history.isComplete ? unknownFault(parsed.filter, text, windows) : undefined;
   }
 
-  #askPlace(): void {
+  #promptForPosition(): void {
     this.#host.ask({
       label: 'go to',
       text: '',

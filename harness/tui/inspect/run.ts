@@ -11,7 +11,7 @@ import { logsAround } from '../../report/node-logs.ts';
 import type { Counterexample, LogLine } from '../../report/page/data.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { findRunFolder, type RunFolder } from '../../store/run-folder.ts';
-import { seeAgain } from '../../store/see-again.ts';
+import { followUpCommands } from '../../store/follow-up-commands.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { Model } from 'porcupine-ts';
 import type { HistorySource } from './history-source.ts';
@@ -37,11 +37,11 @@ export class Run {
   violations: readonly number[] = [];
   /** The indexes of all ops in the counterexamples. */
   involved: ReadonlySet<number> = new Set();
-  #judged: Findings | undefined;
+  #findings: Findings | undefined;
   #model: Promise<Model | undefined> | undefined;
   #counterexamples: Promise<readonly Counterexample[]> | undefined;
   /** Extra arguments for `check`, such as `--model`. */
-  readonly #said: readonly string[];
+  readonly #checkArguments: readonly string[];
   readonly #closed = new AbortController();
 
   constructor(
@@ -53,7 +53,7 @@ export class Run {
     this.name = relative(process.cwd(), folder?.path ?? path) || '.';
     this.folder = folder;
     this.history = history;
-    this.#said = said;
+    this.#checkArguments = said;
     if (folder === undefined) {
       this.#problem = 'not judged';
       return;
@@ -74,21 +74,21 @@ export class Run {
 
   /** The recorded verdict, or else the result of `judge`. */
   get findings(): Findings | undefined {
-    return this.verdict ?? this.#judged;
+    return this.verdict ?? this.#findings;
   }
 
   /** Checks the history. Resolves to an error message, or to undefined on success. */
   async judge(): Promise<string | undefined> {
     const judgement = await judgeHistory(
       this.folder?.path ?? this.history.file,
-      this.#said,
+      this.#checkArguments,
       this.#closed.signal,
     );
     if ('problem' in judgement) {
       this.#problem = `not checked: ${judgement.problem}`;
       return judgement.problem;
     }
-    this.#judged = judgement.findings;
+    this.#findings = judgement.findings;
     this.#model = Promise.resolve(judgement.model);
     this.#counterexamples = undefined;
     this.#note(judgement.findings, undefined);
@@ -114,10 +114,11 @@ export class Run {
     const { folder, verdict } = this;
     const name = shellWord(this.name);
     const commands =
-      verdict?.reproduce ?? (folder === undefined ? [] : seeAgain(folder, [`faultline replay ${name}`]));
+      verdict?.reproduce ??
+      (folder === undefined ? [] : followUpCommands(folder, [`faultline replay ${name}`]));
     return commands.length > 0
       ? commands
-      : [['faultline check', name, ...this.#said.map(shellWord)].join(' ')];
+      : [['faultline check', name, ...this.#checkArguments.map(shellWord)].join(' ')];
   }
 
   /** Returns each node's log lines between `from` and `until`, in ns. */
@@ -130,7 +131,7 @@ export class Run {
   #note({ checks }: Findings, seen: number | undefined): void {
     const shown = invalidKeys(checks).flatMap(({ counterexample }) => counterexample ?? []);
     const blocked = shown.map((one) => one.blocked);
-    this.violations = blocked.length > 0 ? blocked : seen !== undefined ? [seen] : named(checks);
+    this.violations = blocked.length > 0 ? blocked : seen !== undefined ? [seen] : citedOps(checks);
     this.involved = new Set(
       shown.flatMap(({ operations }) =>
         operations.flatMap(({ invoke, complete }) => (complete === null ? [invoke] : [invoke, complete])),
@@ -149,7 +150,7 @@ export class Run {
 }
 
 /** Extracts failing ops from check summaries such as `… (op 521); and 27 more`. */
-function named(checks: Findings['checks']): readonly number[] {
+function citedOps(checks: Findings['checks']): readonly number[] {
   return checks
     .filter(({ verdict }) => verdict === 'invalid')
     .flatMap(({ summary }) =>
@@ -158,7 +159,7 @@ function named(checks: Findings['checks']): readonly number[] {
 }
 
 /** Passing one of these files opens the run folder that contains it. */
-const OF_A_RUN = [
+const RUN_FILES = [
   'history.jsonl',
   'history.jsonl.gz',
   'verdict.json',
@@ -175,7 +176,7 @@ export function openRun(path: string, said: readonly string[] = []): Run {
   if (path !== '-' && !existsSync(path))
     throw new NoRunOrHistoryError(`no run at ${path}: run a plan first, or name a run's folder or a history`);
   const isFolder = path !== '-' && statSync(path).isDirectory();
-  const folder = isFolder || OF_A_RUN.includes(basename(path)) ? findRunFolder(path) : undefined;
+  const folder = isFolder || RUN_FILES.includes(basename(path)) ? findRunFolder(path) : undefined;
   if (folder !== undefined)
     return new Run(path, said.length > 0 ? undefined : folder, historyOf(folder.history), said);
   try {

@@ -5,11 +5,11 @@ import { typeable } from '../../words/own-name.ts';
 import { count, plural } from '../../words/text.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
-import { cell, numberCell, span, wrapped, type Line } from '../spans.ts';
+import { cell, numberCell, span, wrapText, type Line } from '../spans.ts';
 import { Cursor } from './cursor.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
 import { stateOf, type RunPlace, type RunState } from './runs.ts';
-import { metSpan, verdictSpan } from './words.ts';
+import { expectationSpan, verdictSpan } from './words.ts';
 
 const SLICE_MS = 8;
 
@@ -27,7 +27,7 @@ export class RunsPane implements Pane {
   readonly #host: PaneHost;
   readonly #cursor = new Cursor();
   /** The run marked for comparison. */
-  #marked: RunPlace | undefined;
+  #markedRun: RunPlace | undefined;
   #isClosed = false;
 
   /** `places` are the runs under `root`. The latest run is selected initially. */
@@ -58,18 +58,18 @@ export class RunsPane implements Pane {
       const hint = typeable(
         'No runs yet. faultline run PLAN starts one; faultline inspect FILE opens a history.',
       );
-      return [title, [], ...wrapped(hint, columns)];
+      return [title, [], ...wrapText(hint, columns)];
     }
     const height = Math.max(1, rows - 2);
     const top = this.#cursor.topFor(length, height);
     const widths = widthsFor(columns);
     const head = [
       cell('   when', widths.when + 3, 'dim'),
-      cell('verdict', VERDICT + MET, 'dim'),
+      cell('verdict', VERDICT_WIDTH + EXPECTATION_WIDTH, 'dim'),
       cell('plan', widths.plan, 'dim'),
-      numberCell('seed', SEED, 'dim'),
-      cell('  host', HOST, 'dim'),
-      numberCell('ops', OPS, 'dim'),
+      numberCell('seed', SEED_WIDTH, 'dim'),
+      cell('  host', HOST_WIDTH, 'dim'),
+      numberCell('ops', OPS_WIDTH, 'dim'),
     ];
     return [
       title,
@@ -99,7 +99,7 @@ export class RunsPane implements Pane {
     return [
       { key: 'Enter', does: 'open' },
       { key: '↑↓', does: 'choose' },
-      { key: 'd', does: this.#marked === undefined ? 'mark to compare' : 'compare with marked run' },
+      { key: 'd', does: this.#markedRun === undefined ? 'mark to compare' : 'compare with marked run' },
     ];
   }
 
@@ -108,13 +108,13 @@ export class RunsPane implements Pane {
   }
 
   #mark(place: RunPlace): void {
-    const marked = this.#marked;
+    const marked = this.#markedRun;
     if (marked === undefined) {
-      this.#marked = place;
+      this.#markedRun = place;
       this.#host.say('marked; press d on another run to compare');
       return;
     }
-    this.#marked = undefined;
+    this.#markedRun = undefined;
     if (marked !== place) this.#actions.compare(marked.path, place.path);
   }
 
@@ -123,29 +123,29 @@ export class RunsPane implements Pane {
     const state = (this.#states[at] ??= stateOf(place));
     const begin = [
       span(isChosen ? '▶' : ' ', 'bold'),
-      span(place === this.#marked ? 'd' : ' ', 'fault'),
+      span(place === this.#markedRun ? 'd' : ' ', 'fault'),
       span(place.isLatest ? '*' : ' ', 'bold'),
     ];
     if ('problem' in state) {
       return [
         ...begin,
-        cell(whenText(place.started, widths.when), widths.when, 'dim'),
-        cell('?', VERDICT, 'unsure'),
-        cell(state.problem, MET, 'unsure'),
+        cell(formatLocalTime(place.started, widths.when), widths.when, 'dim'),
+        cell('?', VERDICT_WIDTH, 'unsure'),
+        cell(state.problem, EXPECTATION_WIDTH, 'unsure'),
         span(place.name, isChosen ? 'bold' : 'plain'),
       ];
     }
     const { plan, seed, host, started, verdict, pattern, ops, interrupted } = state.headline;
-    const met = metSpan(state.headline);
+    const met = expectationSpan(state.headline);
     return [
       ...begin,
-      cell(whenText(new Date(started), widths.when), widths.when, 'dim'),
-      cell(verdictSpan(verdict).text, VERDICT, verdictSpan(verdict).style),
-      cell(met.text, MET, met.style),
+      cell(formatLocalTime(new Date(started), widths.when), widths.when, 'dim'),
+      cell(verdictSpan(verdict).text, VERDICT_WIDTH, verdictSpan(verdict).style),
+      cell(met.text, EXPECTATION_WIDTH, met.style),
       cell(plan, widths.plan, isChosen ? 'bold' : 'plain'),
-      numberCell(String(seed), SEED),
-      cell(`  ${host}`, HOST),
-      numberCell(count(ops), OPS),
+      numberCell(String(seed), SEED_WIDTH),
+      cell(`  ${host}`, HOST_WIDTH),
+      numberCell(count(ops), OPS_WIDTH),
       ...(pattern === null || !widths.isWide ? [] : [span(`  ${pattern}`)]),
       ...(interrupted && widths.isWide ? [span('  interrupted', 'unsure')] : []),
     ];
@@ -171,22 +171,22 @@ interface Widths {
   readonly isWide: boolean;
 }
 
-const VERDICT = 10;
-const MET = 17;
-const SEED = 7;
-const HOST = 9;
-const OPS = 9;
+const VERDICT_WIDTH = 10;
+const EXPECTATION_WIDTH = 17;
+const SEED_WIDTH = 7;
+const HOST_WIDTH = 9;
+const OPS_WIDTH = 9;
 
 /** Computes the column widths. Narrow terminals omit the year. */
 function widthsFor(columns: number): Widths {
   const isWide = columns >= 100;
   const when = isWide ? 17 : 12;
-  const rest = columns - 3 - when - VERDICT - MET - SEED - HOST - OPS;
+  const rest = columns - 3 - when - VERDICT_WIDTH - EXPECTATION_WIDTH - SEED_WIDTH - HOST_WIDTH - OPS_WIDTH;
   return { when, plan: Math.max(12, Math.min(32, rest - (isWide ? 24 : 0))), isWide };
 }
 
 /** Formats a date in the local time zone. */
-function whenText(date: Date, width: number): string {
+function formatLocalTime(date: Date, width: number): string {
   if (Number.isNaN(date.getTime())) return '';
   const two = (n: number): string => String(n).padStart(2, '0');
   const text = `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())} ${two(date.getHours())}:${two(date.getMinutes())}`;

@@ -9,30 +9,30 @@
  *
  * Only one sync is in flight at a time. Data appended meanwhile waits for the next.
  */
-import { extended } from '../../../history/extended.ts';
+import { extendObject } from '../../../history/extend-object.ts';
 import type { Disk, DiskToken, Json } from '../../contract.ts';
 import { isCount, isObject } from '../../../history/json.ts';
 import { crc32 } from '../../kit/crc32.ts';
 import { decodeText, encodeJson, parseJson } from '../../kit/json-records.ts';
 import { anyRecordAfter, encodeRecord, HEADER_BYTES, recordAt } from '../../kit/records.ts';
-import { joined } from '../bytes.ts';
+import { concatenate } from '../bytes.ts';
 import type { Handle } from '../messages.ts';
 import { sumOf } from './sums.ts';
 
 const PREFIX = 'chunk-';
-export const BLOCK = 65_536;
+export const BLOCK_SIZE = 65_536;
 
 export interface Piece {
   readonly head: { readonly [name: string]: Json };
   readonly bytes: Uint8Array;
 }
 
-export type Found =
+export type ScanResult =
   | { readonly state: 'whole'; readonly pieces: readonly Piece[]; readonly torn: number }
   | { readonly state: 'damaged'; readonly offset: number };
 
 /** Returns the handles of the chunks stored on this disk. */
-export function handlesOn(disk: Disk): readonly Handle[] {
+export function storedHandles(disk: Disk): readonly Handle[] {
   return disk.list().flatMap((file) => (file.startsWith(PREFIX) ? [Number(file.slice(PREFIX.length))] : []));
 }
 
@@ -42,7 +42,7 @@ export class ChunkFile {
   /** Save counters: `asked` were requested, `saved` are durable, and `writing` is the sync in flight. */
   #asked = 0;
   #saved = 0;
-  #writing: { readonly token: DiskToken; readonly upTo: number } | undefined;
+  #pendingWrite: { readonly token: DiskToken; readonly upTo: number } | undefined;
   readonly #waiting: { readonly from: number; readonly then: () => void }[] = [];
   #grownBytes = 0;
 
@@ -57,7 +57,7 @@ export class ChunkFile {
   }
 
   /** Reads the file at startup and truncates a torn tail. If `verify` is false, data checksums are skipped. */
-  read(verify: boolean): Found {
+  read(verify: boolean): ScanResult {
     const file = this.#disk.read(this.#name) ?? new Uint8Array(0);
     const pieces: Piece[] = [];
     let end = 0;
@@ -93,8 +93,8 @@ export class ChunkFile {
   }
 
   /** The caller must not modify `bytes` afterwards. */
-  append(head: Piece['head'], bytes: Uint8Array = NOTHING): void {
-    for (const part of encoded({ head, bytes })) {
+  append(head: Piece['head'], bytes: Uint8Array = EMPTY_BYTES): void {
+    for (const part of encodePiece({ head, bytes })) {
       this.#grownBytes += part.length;
       this.#disk.append(this.#name, part);
     }
@@ -104,9 +104,9 @@ export class ChunkFile {
   rewrite(pieces: readonly Piece[]): void {
     this.#grownBytes = 0;
     this.#asked++;
-    const token = this.#disk.replace(this.#name, joined([...pieces.flatMap(encoded), seal()]));
+    const token = this.#disk.replace(this.#name, concatenate([...pieces.flatMap(encodePiece), seal()]));
     // Completions for a file arrive in order, so this one also covers any sync in flight.
-    this.#writing = { token, upTo: this.#asked };
+    this.#pendingWrite = { token, upTo: this.#asked };
   }
 
   /** Calls `then` once everything appended so far is durable, either immediately or from `completed`. */
@@ -117,9 +117,9 @@ export class ChunkFile {
 
   /** Handles a disk completion. Returns false if the token belongs to another file. */
   completed(token: DiskToken): boolean {
-    if (this.#writing?.token !== token) return false;
-    this.#saved = this.#writing.upTo;
-    this.#writing = undefined;
+    if (this.#pendingWrite?.token !== token) return false;
+    this.#saved = this.#pendingWrite.upTo;
+    this.#pendingWrite = undefined;
     if (this.#saved < this.#asked) this.#sync();
     while (this.#waiting.length > 0 && this.#waiting[0]!.from <= this.#saved) this.#waiting.shift()!.then();
     return true;
@@ -128,30 +128,30 @@ export class ChunkFile {
   /** Deletes the file and drops all pending `whenDurable` callbacks. */
   remove(): void {
     this.#waiting.length = 0;
-    this.#writing = undefined;
+    this.#pendingWrite = undefined;
     this.#disk.remove(this.#name);
   }
 
   #save(): void {
     this.#asked++;
-    if (this.#writing === undefined) this.#sync();
+    if (this.#pendingWrite === undefined) this.#sync();
   }
 
   #sync(): void {
     this.#disk.append(this.#name, seal());
-    this.#writing = { token: this.#disk.sync(this.#name), upTo: this.#asked };
+    this.#pendingWrite = { token: this.#disk.sync(this.#name), upTo: this.#asked };
   }
 }
 
-const NOTHING = new Uint8Array(0);
+const EMPTY_BYTES = new Uint8Array(0);
 
 function seal(): Uint8Array {
-  return encodeRecord(NOTHING);
+  return encodeRecord(EMPTY_BYTES);
 }
 
 /** Returns large data as a separate array, to avoid copying it after the header. */
-function encoded({ head, bytes }: Piece): readonly Uint8Array[] {
+function encodePiece({ head, bytes }: Piece): readonly Uint8Array[] {
   if (bytes.length === 0) return [encodeJson(head)];
-  const parts = [encodeJson(extended(head, { bytes: bytes.length, sum: sumOf(bytes) })), bytes];
-  return bytes.length < BLOCK ? [joined(parts)] : parts;
+  const parts = [encodeJson(extendObject(head, { bytes: bytes.length, sum: sumOf(bytes) })), bytes];
+  return bytes.length < BLOCK_SIZE ? [concatenate(parts)] : parts;
 }

@@ -2,11 +2,11 @@
 import type { NodeId } from '../../contract.ts';
 import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
-import { travelling, type Handle, type Holding, type Message } from '../messages.ts';
+import { toWireMessage, type Handle, type ReplicaReport, type Message } from '../messages.ts';
 import type { Settings } from '../settings.ts';
-import { handlesOn } from './chunk-file.ts';
+import { storedHandles } from './chunk-file.ts';
 import { Chunk } from './chunk.ts';
-import type { Lead } from './lead.ts';
+import type { ChunkPrimary } from './primary.ts';
 import { PushBuffer } from './push-buffer.ts';
 
 export class Holdings {
@@ -14,7 +14,7 @@ export class Holdings {
   readonly settings: Settings;
   readonly bugs: Bugs;
   readonly chunks = new Map<Handle, Chunk>();
-  readonly leads = new Map<Handle, Lead>();
+  readonly leads = new Map<Handle, ChunkPrimary>();
   readonly pushed: PushBuffer;
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
@@ -25,8 +25,8 @@ export class Holdings {
   }
 
   recover(): void {
-    for (const handle of handlesOn(this.env.disk)) {
-      const chunk = this.#fresh(handle);
+    for (const handle of storedHandles(this.env.disk)) {
+      const chunk = this.#createChunk(handle);
       const found = chunk.recover(!this.bugs.has('no-checksum'));
       if (found === undefined) chunk.file.remove();
       else this.chunks.set(handle, chunk);
@@ -44,7 +44,7 @@ export class Holdings {
   /** Creates an empty replica of a chunk, replacing any existing replica. */
   renew(handle: Handle): Chunk {
     this.remove(handle);
-    const chunk = this.#fresh(handle);
+    const chunk = this.#createChunk(handle);
     this.chunks.set(handle, chunk);
     return chunk;
   }
@@ -65,10 +65,10 @@ export class Holdings {
   }
 
   send(to: NodeId, message: Message): void {
-    this.env.send(to, travelling(message));
+    this.env.send(to, toWireMessage(message));
   }
 
-  get list(): readonly Holding[] {
+  get list(): readonly ReplicaReport[] {
     return [...this.chunks.values()].map(({ handle, version, damaged, learning }) => [
       handle,
       version,
@@ -76,7 +76,7 @@ export class Holdings {
     ]);
   }
 
-  #fresh(handle: Handle): Chunk {
+  #createChunk(handle: Handle): Chunk {
     const { chunkSize: size, strong, compactAfter } = this.settings;
     const onCompacted = (): void => this.env.reached('compacted');
     return new Chunk(this.env.disk, handle, { size, strong, compactAfter, onCompacted });

@@ -18,13 +18,13 @@ import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
 import type { Grant, Handle, ToMaster, Version } from '../messages.ts';
 import type { Settings } from '../settings.ts';
-import type { Lease, LeaseState, Raising, Wanted } from './lease-state.ts';
+import type { Lease, LeaseState, PendingRaise, RaiseOptions } from './lease-state.ts';
 import type { Ledger } from './ledger.ts';
 import { placeCopy, placeNewChunk, placeNextVersion, type Placement } from './placement.ts';
 import type { Servers } from './servers.ts';
 
 /** The limit on concurrent re-replications. */
-const MAX_REPLICATING = 4;
+const MAX_CONCURRENT_REPLICATIONS = 4;
 
 export class Leases {
   readonly #env: MarkingEnv;
@@ -37,7 +37,7 @@ export class Leases {
   #blocked: ReadonlySet<Handle> = new Set();
   /** Until this time, a lease granted before the master restarted may still be valid. */
   #graceUntil = 0;
-  readonly #changed: () => void;
+  readonly #onChange: () => void;
 
   constructor(
     env: MarkingEnv,
@@ -52,7 +52,7 @@ export class Leases {
     this.#bugs = bugs;
     this.#ledger = ledger;
     this.#servers = servers;
-    this.#changed = changed;
+    this.#onChange = changed;
   }
 
   start(): void {
@@ -105,7 +105,7 @@ export class Leases {
   }
 
   /** Starts raising the chunk's version, if that is currently allowed. */
-  want(handle: Handle, wanted: Wanted): void {
+  want(handle: Handle, wanted: RaiseOptions): void {
     const state = this.#state(handle);
     const { raising, lease, notBefore } = state;
     if (raising !== undefined || this.#blocked.has(handle) || this.#env.now() < notBefore) return;
@@ -150,7 +150,7 @@ export class Leases {
     if (state.lease?.primary !== from || state.lease.version !== version) return;
     if (state.lease.expires === -Infinity) return;
     state.lease = { ...state.lease, expires: -Infinity };
-    this.#changed();
+    this.#onChange();
   }
 
   onDrop(from: NodeId, { handle, version, failed }: ToMaster & { readonly type: 'drop' }): void {
@@ -190,7 +190,7 @@ export class Leases {
       if (raising.phase === 'settling') this.#settle(handle, raising);
       else if (raising.phase === 'telling') {
         if (this.#env.now() > raising.deadline) this.#narrow(handle, raising);
-        else this.#tell(handle, raising);
+        else this.#sendRaises(handle, raising);
       }
     }
   }
@@ -201,7 +201,7 @@ export class Leases {
     const { living } = this.#servers;
     const enough = Math.min(this.#settings.replicas, living.length);
     for (const [handle, { inForce }] of this.#ledger.tables.chunks) {
-      if (under >= MAX_REPLICATING) return;
+      if (under >= MAX_CONCURRENT_REPLICATIONS) return;
       const whole = this.whole(handle);
       if (inForce === 0 || whole.length === 0 || whole.length >= enough || this.#isLearnt(handle)) continue;
       this.want(handle, { replicate: true });
@@ -234,7 +234,7 @@ export class Leases {
     return lease.learners.some((id) => this.#servers.lives(id) && !whole.includes(id));
   }
 
-  #placement(handle: Handle, wanted: Wanted): Placement {
+  #placement(handle: Handle, wanted: RaiseOptions): Placement {
     const { replicas } = this.#settings;
     if (wanted.copy !== undefined) {
       const lease = this.usable(wanted.copy.of);
@@ -245,7 +245,7 @@ export class Leases {
     return placeNextVersion(this.#servers, replicas, current, wanted);
   }
 
-  #raise(handle: Handle, raising: Raising): void {
+  #raise(handle: Handle, raising: PendingRaise): void {
     const { raised, inForce } = this.#row(handle);
     raising.version = Math.max(raised, inForce, this.#servers.highest(handle)) + 1;
     raising.confirmed = new Map();
@@ -256,11 +256,11 @@ export class Leases {
       if (this.#state(handle).raising !== raising) return;
       raising.phase = 'telling';
       raising.deadline = this.#env.now() + this.#settings.secondaryTimeout;
-      this.#tell(handle, raising);
+      this.#sendRaises(handle, raising);
     });
   }
 
-  #tell(handle: Handle, { version, told, confirmed, wanted }: Raising): void {
+  #sendRaises(handle: Handle, { version, told, confirmed, wanted }: PendingRaise): void {
     const { inForce: from } = this.#row(handle);
     for (const [id, how] of told) {
       if (confirmed.has(id)) continue;
@@ -270,7 +270,7 @@ export class Leases {
   }
 
   /** Raises a higher version without the replicas that did not confirm in time. */
-  #narrow(handle: Handle, raising: Raising): void {
+  #narrow(handle: Handle, raising: PendingRaise): void {
     const { told, confirmed } = raising;
     const whole = [...confirmed].filter(([, { whole }]) => whole);
     if (whole.length === 0) {
@@ -288,10 +288,10 @@ export class Leases {
     if (state.raising?.wanted.copy !== undefined) this.#ledger.record(['abandon', handle]);
     state.raising = undefined;
     state.notBefore = this.#env.now() + this.#settings.resend;
-    this.#changed();
+    this.#onChange();
   }
 
-  #settle(handle: Handle, raising: Raising): void {
+  #settle(handle: Handle, raising: PendingRaise): void {
     const { told, confirmed, wanted } = raising;
     if (confirmed.size < told.size) return;
     if (![...confirmed.values()].some(({ whole }) => whole)) {
@@ -321,7 +321,7 @@ export class Leases {
     this.#ledger.log.whenDurable(() => this.#grant(handle, raising));
   }
 
-  #grant(handle: Handle, { version, confirmed }: Raising): void {
+  #grant(handle: Handle, { version, confirmed }: PendingRaise): void {
     const state = this.#state(handle);
     const whole = [...confirmed].flatMap(([id, { whole }]) => (whole ? [id] : []));
     const learners = [...confirmed.keys()].filter((id) => !whole.includes(id));
@@ -337,7 +337,7 @@ export class Leases {
     const grants: readonly Grant[] = [[handle, version, whole, learners]];
     const since = confirmed.get(primary)!.sentAt;
     this.#env.send(primary, { type: 'lease', since, duration, grants, garbage: [] });
-    this.#changed();
+    this.#onChange();
   }
 
   /** Adopts a lease granted before the master restarted, if its version is in force and no higher one was raised. */
@@ -349,7 +349,7 @@ export class Leases {
     // The lease predates the restart, so it expires by the end of the grace period unless extended.
     state.lease = { primary: from, version, members, learners, expires: this.#graceUntil };
     this.#env.reached('lease-adopted');
-    this.#changed();
+    this.#onChange();
   }
 
   #mayBeForgotten(handle: Handle): boolean {

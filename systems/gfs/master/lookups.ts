@@ -5,7 +5,7 @@
  *
  * A lookup that depends on such work waits. All waiting lookups are retried whenever the master's state changes.
  */
-import { extended } from '../../../history/extended.ts';
+import { extendObject } from '../../../history/extend-object.ts';
 import type { RequestId } from '../../contract.ts';
 import type { MarkingEnv } from '../marks.ts';
 import type { Handle } from '../messages.ts';
@@ -16,21 +16,21 @@ import type { Ledger } from './ledger.ts';
 
 export type Lookup = MasterRequest & { readonly f: 'locate' };
 
-interface Asked {
+interface PendingLookup {
   readonly request: RequestId;
   readonly lookup: Lookup;
   readonly until: number;
 }
 
 /** The limit on waiting lookups. Further lookups are refused. */
-const MAX_WAITING = 10_000;
+const MAX_WAITING_LOOKUPS = 10_000;
 
 export class Lookups {
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
   readonly #ledger: Ledger;
   readonly #leases: Leases;
-  #waiting: Asked[] = [];
+  #waiting: PendingLookup[] = [];
   /** The copy-on-write operations in progress. */
   #copies: {
     readonly path: string;
@@ -39,7 +39,7 @@ export class Lookups {
     readonly copy: Handle;
   }[] = [];
   /** Copies that all replicas have confirmed. Each waits for the original chunk's lease to end before replacing it. */
-  readonly #settled = new Set<Handle>();
+  readonly #confirmedCopies = new Set<Handle>();
 
   constructor(env: MarkingEnv, settings: Settings, ledger: Ledger, leases: Leases) {
     this.#env = env;
@@ -50,7 +50,7 @@ export class Lookups {
 
   onRequest(request: RequestId, lookup: Lookup): void {
     if (this.#tryToAnswer(request, lookup)) return;
-    if (this.#waiting.length >= MAX_WAITING) {
+    if (this.#waiting.length >= MAX_WAITING_LOOKUPS) {
       this.#answer(request, { refused: 'overloaded' });
       return;
     }
@@ -70,7 +70,7 @@ export class Lookups {
 
   /** The chunks whose leases must be revoked because a copy is about to replace them in a file. */
   get beingReplaced(): readonly Handle[] {
-    return this.#copies.flatMap(({ shared, copy }) => (this.#settled.has(copy) ? [shared] : []));
+    return this.#copies.flatMap(({ shared, copy }) => (this.#confirmedCopies.has(copy) ? [shared] : []));
   }
 
   /** Answers a lookup if possible. Returns false if the lookup must wait. */
@@ -90,7 +90,7 @@ export class Lookups {
     let handle = chunks[index] ?? null;
     if (handle === null) {
       if (!isMutation) {
-        this.#answer(request, { ok: nowhere(chunks.length, index) });
+        this.#answer(request, { ok: missingLocation(chunks.length, index) });
         return true;
       }
       if (index > MAX_INDEX) {
@@ -104,17 +104,17 @@ export class Lookups {
       this.#copy(path, index, handle);
       return false;
     }
-    const location = isMutation || this.#settings.strong ? this.#ledBy(handle) : this.#heldBy(handle);
+    const location = isMutation || this.#settings.strong ? this.#leaseLocation(handle) : this.#heldBy(handle);
     if (location === undefined) {
       this.#leases.want(handle, {});
       return false;
     }
     const count = tables.files.get(path)?.length ?? 0;
-    this.#answer(request, { ok: extended(location, { count, index, handle }) });
+    this.#answer(request, { ok: extendObject(location, { count, index, handle }) });
     return true;
   }
 
-  #ledBy(handle: Handle): Pick<Location, 'version' | 'primary' | 'replicas'> | undefined {
+  #leaseLocation(handle: Handle): Pick<Location, 'version' | 'primary' | 'replicas'> | undefined {
     const lease = this.#leases.usable(handle);
     if (lease === undefined) return undefined;
     const { version, primary, members, learners } = lease;
@@ -142,9 +142,9 @@ export class Lookups {
       copy: {
         of: shared,
         settled: () => {
-          const answer = this.#mayOwn(path, index, shared);
-          if (answer === 'wait') this.#settled.add(copy);
-          else this.#settled.delete(copy);
+          const answer = this.#mayReplaceShared(path, index, shared);
+          if (answer === 'wait') this.#confirmedCopies.add(copy);
+          else this.#confirmedCopies.delete(copy);
           if (answer === 'yes') this.#env.reached('copy-on-write');
           return answer;
         },
@@ -158,7 +158,7 @@ export class Lookups {
    * Decides whether a copy may replace the shared chunk. The shared chunk must have no lease, so that clients with a
    * cached location are forced to look up the copy.
    */
-  #mayOwn(path: string, index: number, shared: Handle): 'yes' | 'wait' | 'no' {
+  #mayReplaceShared(path: string, index: number, shared: Handle): 'yes' | 'wait' | 'no' {
     const { files, chunks } = this.#ledger.tables;
     if (files.get(path)?.[index] !== shared || (chunks.get(shared)?.shares ?? 0) < 2) return 'no';
     return this.#leases.isLeased(shared) ? 'wait' : 'yes';
@@ -176,6 +176,6 @@ export class Lookups {
 /** The highest allowed chunk index, because each file's chunk list is kept in memory. */
 const MAX_INDEX = 1_000_000;
 
-function nowhere(count: number, index: number): Location {
+function missingLocation(count: number, index: number): Location {
   return { count, index, handle: null, version: 0, primary: null, replicas: [] };
 }

@@ -13,9 +13,9 @@ import type { Requester, NameChange, Refusal, Response } from '../requests.ts';
 import type { Settings } from '../settings.ts';
 import type { Leases } from './leases.ts';
 import type { Ledger } from './ledger.ts';
-import type { Answered, Change } from './tables.ts';
+import type { LastResponse, Change } from './tables.ts';
 
-interface Asked {
+interface PendingNameChange {
   /** The request of the latest attempt, which receives the response. */
   request: RequestId;
   attempt: number;
@@ -23,14 +23,14 @@ interface Asked {
 }
 
 /** The limit on changes waiting for leases. Further changes are refused. */
-const MAX_WAITING = 1000;
+const MAX_WAITING_CHANGES = 1000;
 
 export class Names {
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
   readonly #ledger: Ledger;
   readonly #leases: Leases;
-  #waiting: Asked[] = [];
+  #waiting: PendingNameChange[] = [];
   #alsoBlocked: readonly Handle[] = [];
 
   constructor(env: MarkingEnv, settings: Settings, ledger: Ledger, leases: Leases) {
@@ -49,7 +49,7 @@ export class Names {
       same.attempt = attempt;
       return;
     }
-    if (this.#waiting.length >= MAX_WAITING) {
+    if (this.#waiting.length >= MAX_WAITING_CHANGES) {
       this.#answer(request, { refused: 'overloaded' });
       return;
     }
@@ -67,7 +67,7 @@ export class Names {
       const isFirst = !needed.some((handle) => blocked.has(handle) && !also.includes(handle));
       if (isFirst && !needed.some((handle) => this.#leases.isLeased(handle))) {
         for (const handle of needed) this.#leases.end(handle);
-        this.#carryOut(asked);
+        this.#applyChange(asked);
         return false;
       }
       for (const handle of needed) blocked.add(handle);
@@ -85,7 +85,7 @@ export class Names {
     return chunks.flatMap((handle) => (handle === null ? [] : [handle]));
   }
 
-  #carryOut({ request, attempt, change }: Asked): void {
+  #applyChange({ request, attempt, change }: PendingNameChange): void {
     const { client, seq } = change;
     const [lastSeq, lastOutcome] = this.#ledger.tables.answered.get(client) ?? [0, ''];
     if (lastSeq >= seq) {
@@ -94,7 +94,7 @@ export class Names {
       return;
     }
     const outcome = this.#outcomeOf(change);
-    const by: Answered = [client, seq, outcome];
+    const by: LastResponse = [client, seq, outcome];
     if (outcome === 'ok') {
       this.#ledger.record(this.#recordOf(change), by);
       if (change.f === 'snapshot') this.#env.reached('snapshot-taken');

@@ -4,15 +4,19 @@ import type { NodeId, OptionValues } from '../../contract.ts';
 import type { NodesByKind, ProgramEnv } from '../../program.ts';
 import { errorText } from '../kit/outcome.ts';
 import { COLLECTIONS } from './client.ts';
-import { command, databaseOf, PORT, type Document, type MongoError } from './driver.ts';
+import { command, databaseOf, PORT, type Document, type MongoError } from './library.ts';
 
 /** How long each command is repeated while the servers start and elect primaries, ms. */
 const FORMING_TIMEOUT = 120_000;
 /** Errors that mean that an earlier attempt of the same command succeeded. */
-const DONE_BEFORE = ['AlreadyInitialized', 'NamespaceExists'];
+const ALREADY_DONE_ERRORS = ['AlreadyInitialized', 'NamespaceExists'];
 
 /** By default, an election starts only after ten seconds. */
-const ELECTIONS = { electionTimeoutMillis: 1000, heartbeatIntervalMillis: 300, catchUpTimeoutMillis: 1000 };
+const ELECTION_SETTINGS = {
+  electionTimeoutMillis: 1000,
+  heartbeatIntervalMillis: 300,
+  catchUpTimeoutMillis: 1000,
+};
 
 export const CONFIG_SET = 'config';
 
@@ -41,7 +45,7 @@ export async function formCluster(env: ProgramEnv, options: OptionValues): Promi
       const config = {
         _id: name,
         members,
-        settings: ELECTIONS,
+        settings: ELECTION_SETTINGS,
         ...(name === CONFIG_SET && { configsvr: true }),
       };
       return repeat(env, [nodes[0]!], { replSetInitiate: config });
@@ -81,7 +85,7 @@ async function repeat(
       await command(env, nodes[tries % nodes.length]!, document, { database, timeout: 30_000 });
       return;
     } catch (error) {
-      if (DONE_BEFORE.includes((error as MongoError).codeName ?? '')) return;
+      if (ALREADY_DONE_ERRORS.includes((error as MongoError).codeName ?? '')) return;
       if (env.now() > deadline)
         throw new Error(`${Object.keys(document)[0]} failed: ${errorText(error)}`, { cause: error });
     }

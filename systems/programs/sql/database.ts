@@ -4,23 +4,23 @@ import { ActionSkipped, type ProgramEnv } from '../../program.ts';
 import { errorText } from '../kit/outcome.ts';
 import {
   forEachTable,
-  GROUPS,
+  FORM_GROUPS,
   textOf,
   type Catalogue,
   type Form,
   type Forms,
   type Values,
 } from './catalogue.ts';
-import { limited, type Connection, type Dialect, type Result } from './dialect.ts';
+import { withQueryTimeout, type Connection, type Dialect, type Result } from './dialect.ts';
 import { PreparedTransactions } from './prepared.ts';
 import { CONNECT_TIMEOUT, findServer } from './servers.ts';
 import { SetUp } from './set-up.ts';
-import { selected, type Settings } from './settings.ts';
+import { selectForms, type Settings } from './settings.ts';
 
 /** Time allowed for creating the schema and for one action, ms. */
 const SLOW_TIMEOUT = 60_000;
 /** How often an action is tried if it loses a race for a lock. */
-const TRIES = 3;
+const MAX_ATTEMPTS = 3;
 
 export class Database {
   readonly dialect: Dialect;
@@ -37,8 +37,8 @@ export class Database {
   constructor(dialect: Dialect, settings: Settings) {
     this.dialect = dialect;
     this.settings = settings;
-    this.catalogue = selected(dialect.catalogue, settings);
-    this.fallback = selected(dialect.catalogue, { ...settings, statements: 'basic', subset: 0 }).forms;
+    this.catalogue = selectForms(dialect.catalogue, settings);
+    this.fallback = selectForms(dialect.catalogue, { ...settings, statements: 'basic', subset: 0 }).forms;
     this.prepared = new PreparedTransactions(dialect, () => this.catalogue);
   }
 
@@ -63,7 +63,7 @@ export class Database {
 
   /** Sends statements on a new connection, and returns the last result. */
   once(env: ProgramEnv, node: NodeId, texts: readonly string[], timeout = SLOW_TIMEOUT): Promise<Result> {
-    return once(this.dialect, env, node, this.settings.login, texts, timeout);
+    return queryOnNewConnection(this.dialect, env, node, this.settings.login, texts, timeout);
   }
 
   /** Creates the schema and leaves out the forms that the server does not support. */
@@ -81,7 +81,7 @@ export class Database {
       this.prepared.prefix,
       async (work) => {
         const connection = await this.connect(env, node);
-        return limited(connection, SLOW_TIMEOUT, work(connection)).finally(() => connection.close());
+        return withQueryTimeout(connection, SLOW_TIMEOUT, work(connection)).finally(() => connection.close());
       },
     );
     const { forms, schema, unsupported } = await setUp.run();
@@ -116,7 +116,7 @@ export class Database {
   sessionStatements(random: () => number): readonly string[] {
     const { session, forms } = this.catalogue;
     const setting = forms.setting[Math.floor(random() * forms.setting.length)]?.send.map(textOf) ?? [];
-    const forForms = GROUPS.flatMap((group) => forms[group].flatMap((form) => form.session ?? []));
+    const forForms = FORM_GROUPS.flatMap((group) => forms[group].flatMap((form) => form.session ?? []));
     const { tables, isolation } = this.settings;
     return forEachTable([...session, ...setting, ...new Set(forForms)], tables, { isolation });
   }
@@ -144,7 +144,7 @@ export class Database {
         const code = this.dialect.codeOf(error);
         if (code !== undefined && !this.dialect.conflicts.includes(code)) throw error;
         // Another fault has made the node unavailable, or transactions keep winning the locks.
-        if (code === undefined || tries === TRIES) throw new ActionSkipped(errorText(error));
+        if (code === undefined || tries === MAX_ATTEMPTS) throw new ActionSkipped(errorText(error));
       }
     }
   }
@@ -175,7 +175,7 @@ function loginFor(env: ProgramEnv, node: NodeId, login: Settings['login']): Sett
 }
 
 /** Sends statements on a new connection, and returns the last result. */
-export async function once(
+export async function queryOnNewConnection(
   dialect: Dialect,
   env: ProgramEnv,
   node: NodeId,
@@ -189,5 +189,5 @@ export async function once(
     for (const text of texts) result = await connection.query(text);
     return result;
   };
-  return limited(connection, timeout, sendAll()).finally(() => connection.close());
+  return withQueryTimeout(connection, timeout, sendAll()).finally(() => connection.close());
 }

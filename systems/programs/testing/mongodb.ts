@@ -4,13 +4,13 @@ import { BSON } from 'mongodb';
 import { mockServer, type Mock } from './mock.ts';
 
 const [OP_REPLY, OP_QUERY, OP_MSG] = [1, 2004, 2013];
-const HELLO = {
+const HELLO_REPLY = {
   ok: 1,
   ismaster: true,
   isWritablePrimary: true,
   minWireVersion: 0,
   maxWireVersion: 17,
-  // The driver retries writes only on a replica set with sessions.
+  // The client library retries writes only on a replica set with sessions.
   setName: 'rs',
   logicalSessionTimeoutMinutes: 30,
   maxBsonObjectSize: 2 ** 24,
@@ -25,11 +25,11 @@ export function mongoAnswer(document: object, operation = OP_MSG): Buffer {
   return Buffer.concat([header, body]);
 }
 
-/** Answers the driver's handshakes and heartbeats, and passes reads and writes to `answer`. */
+/** Answers the client library's handshakes and heartbeats, and passes reads and writes to `answer`. */
 export function mongoServer(answer: (socket: Socket) => void): Promise<Mock> {
   return mockServer((text, socket, _, bytes) => {
-    if (bytes.readInt32LE(12) === OP_QUERY) socket.write(mongoAnswer(HELLO, OP_REPLY));
+    if (bytes.readInt32LE(12) === OP_QUERY) socket.write(mongoAnswer(HELLO_REPLY, OP_REPLY));
     else if (text.includes('documents')) answer(socket);
-    else socket.write(mongoAnswer(HELLO));
+    else socket.write(mongoAnswer(HELLO_REPLY));
   });
 }

@@ -11,11 +11,11 @@ import type { Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { Collection, ElementKey, Operation } from '../model.ts';
 import { inLayers, type Read, type Step } from './layers.ts';
-import type { Span } from './reading.ts';
-import type { Moment } from './sequence.ts';
+import type { Span } from './parse-history.ts';
+import type { LinearizationPoint } from './sequence.ts';
 
 /** The insertion of one element, and the membership tests that found or missed the element. */
-interface Story {
+interface ElementOperations {
   readonly insert: Span;
   readonly found: Span[];
   readonly missed: Span[];
@@ -26,10 +26,10 @@ export function growOnly<I, O>(
   operations: readonly Operation<I, O>[],
   budget: Budget,
 ): Answer {
-  const stories = new Map<ElementKey, Story>();
+  const stories = new Map<ElementKey, ElementOperations>();
   const looks: { readonly element: ElementKey; readonly isThere: boolean; readonly span: Span }[] = [];
   const reads: Read[] = [];
-  const loose: Moment[] = [];
+  const loose: LinearizationPoint[] = [];
   for (const span of operations) {
     budget.tick();
     const event = collection.event(span.input, span.output);
@@ -64,17 +64,17 @@ export function growOnly<I, O>(
 }
 
 function decide(
-  stories: ReadonlyMap<ElementKey, Story>,
+  stories: ReadonlyMap<ElementKey, ElementOperations>,
   reads: readonly Read[],
-  loose: readonly Moment[],
+  loose: readonly LinearizationPoint[],
   budget: Budget,
 ): Answer {
   const inserts = new Map([...stories].map(([element, story]) => [element, insertion(story)]));
   const seen = new Map([...stories.values()].map((story) => [story.insert.id, story]));
   const layered = inLayers(inserts, reads, budget);
   if (layered.kind !== 'layers') return layered;
-  const placed: Moment[] = [];
-  const found: Moment[] = [];
+  const placed: LinearizationPoint[] = [];
+  const found: LinearizationPoint[] = [];
   let latest = { step: stepOf({ id: -1, call: -Infinity, return: Infinity }), layer: 0 };
   for (const next of layered.steps) {
     if (next.step.from >= latest.step.from) latest = next;
@@ -97,7 +97,7 @@ function stepOf({ id, call, return: returned }: Span): Step {
   return { id, from: call, by: returned, because: [id] };
 }
 
-function insertion({ insert, found, missed }: Story): Step {
+function insertion({ insert, found, missed }: ElementOperations): Step {
   let { call: from, return: by } = insert;
   const because = new Set([insert.id]);
   const last = missed.reduce<Span | undefined>((a, b) => (a && a.call >= b.call ? a : b), undefined);

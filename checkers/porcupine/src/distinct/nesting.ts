@@ -18,26 +18,26 @@ import type { Lifetime } from './lifetime.ts';
 import { Tournament } from './tournament.ts';
 
 /** A push or a pop at a given time. */
-export interface Move {
+export interface StackEvent {
   readonly lifetime: Lifetime;
   readonly at: number;
   readonly isRemoval: boolean;
 }
 
-export type Nesting =
-  | { readonly kind: 'moves'; readonly moves: readonly Move[] }
+export type NestingResult =
+  | { readonly kind: 'moves'; readonly moves: readonly StackEvent[] }
   /** No element of `stretch` can be at the bottom for the whole stretch. */
   | { readonly kind: 'bottomless'; readonly stretch: readonly Lifetime[] };
 
 /** Nests the elements. Each of `lifetimes` must be certainly present at some time. */
-export function nest(lifetimes: readonly Lifetime[], budget: Budget): Nesting {
-  return new Stretches(lifetimes, budget).run();
+export function nest(lifetimes: readonly Lifetime[], budget: Budget): NestingResult {
+  return new NonEmptyIntervals(lifetimes, budget).run();
 }
 
 /** An entry of the work stack: a range of elements to nest, or a pop to emit. */
-type Task = Move | { readonly from: number; readonly end: number };
+type Task = StackEvent | { readonly from: number; readonly end: number };
 
-class Stretches {
+class NonEmptyIntervals {
   readonly #budget: Budget;
   /** Sorted by insertion deadline (`insertBy`). */
   readonly #lifetimes: readonly Lifetime[];
@@ -45,16 +45,16 @@ class Stretches {
   readonly #times: Float64Array;
   readonly #coverage: Coverage;
   /** Elements not yet considered for the bottom of the stack, ranked by how early they can be pushed. */
-  readonly #early: Tournament;
+  readonly #byEarliestPush: Tournament;
   /** Elements that can be pushed early enough to be at the bottom, ranked by how late they can be popped. */
-  readonly #late: Tournament;
+  readonly #byLatestPop: Tournament;
   /**
    * A linked list for skipping placed elements: an unplaced element points to itself, and a placed element points
    * toward the next unplaced one.
    */
   readonly #next: Int32Array;
   readonly #tasks: Task[] = [];
-  readonly #moves: Move[] = [];
+  readonly #moves: StackEvent[] = [];
 
   constructor(lifetimes: readonly Lifetime[], budget: Budget) {
     this.#budget = budget;
@@ -67,21 +67,21 @@ class Stretches {
     });
     this.#times = times.sort().filter((time, i, all) => i === 0 || time !== all[i - 1]);
     this.#coverage = new Coverage(this.#times.length);
-    this.#early = new Tournament(count);
-    this.#late = new Tournament(count);
+    this.#byEarliestPush = new Tournament(count);
+    this.#byLatestPop = new Tournament(count);
     this.#next = Int32Array.from({ length: count + 1 }, (_, i) => i);
   }
 
-  run(): Nesting {
+  run(): NestingResult {
     this.#lifetimes.forEach((lifetime, i) => {
-      this.#early.set(i, -lifetime.insertFrom);
+      this.#byEarliestPush.set(i, -lifetime.insertFrom);
       this.#cover(lifetime, 1);
     });
     this.#split(0, this.#lifetimes.length);
     for (let task = this.#tasks.pop(); task; task = this.#tasks.pop()) {
       this.#budget.tick();
       if ('lifetime' in task) this.#moves.push(task);
-      else if (!this.#place(task.from, task.end)) {
+      else if (!this.#chooseBottom(task.from, task.end)) {
         const stretch = this.#lifetimes.slice(task.from, task.end);
         return { kind: 'bottomless', stretch: stretch.filter((_, i) => this.#isLeft(task.from + i)) };
       }
@@ -93,18 +93,18 @@ class Stretches {
    * Chooses the element that stays at the bottom of the stack throughout an interval in which the stack is never empty.
    * Returns false if no element fits.
    */
-  #place(from: number, end: number): boolean {
+  #chooseBottom(from: number, end: number): boolean {
     const begins = this.#lifetimes[from]!.insertBy;
     const ends = this.#times[this.#coverage.firstFree(this.#pointOf(begins) + 1)]!;
-    for (let i = this.#early.best(from, end); i >= 0; i = this.#early.best(from, end)) {
-      if (-this.#early.get(i) > begins) break;
-      this.#early.set(i, -Infinity);
-      this.#late.set(i, this.#lifetimes[i]!.removeBy);
+    for (let i = this.#byEarliestPush.best(from, end); i >= 0; i = this.#byEarliestPush.best(from, end)) {
+      if (-this.#byEarliestPush.get(i) > begins) break;
+      this.#byEarliestPush.set(i, -Infinity);
+      this.#byLatestPop.set(i, this.#lifetimes[i]!.removeBy);
     }
-    const bottom = this.#late.best(from, end);
-    if (bottom < 0 || this.#late.get(bottom) < ends) return false;
+    const bottom = this.#byLatestPop.best(from, end);
+    if (bottom < 0 || this.#byLatestPop.get(bottom) < ends) return false;
     const lifetime = this.#lifetimes[bottom]!;
-    this.#late.set(bottom, -Infinity);
+    this.#byLatestPop.set(bottom, -Infinity);
     this.#next[bottom] = bottom + 1;
     this.#cover(lifetime, -1);
     this.#moves.push({ lifetime, at: begins, isRemoval: false });
@@ -119,12 +119,12 @@ class Stretches {
    */
   #split(from: number, end: number): void {
     const stretches: Task[] = [];
-    for (let first = this.#left(from); first < end;) {
+    for (let first = this.#nextUnplaced(from); first < end;) {
       this.#budget.tick();
       const free = this.#coverage.firstFree(this.#pointOf(this.#lifetimes[first]!.insertBy) + 1);
-      const next = this.#firstFrom(this.#times[free]!, end);
+      const next = this.#firstWithDeadlineFrom(this.#times[free]!, end);
       stretches.push({ from: first, end: next });
-      first = this.#left(next);
+      first = this.#nextUnplaced(next);
     }
     for (const stretch of stretches.reverse()) this.#tasks.push(stretch);
   }
@@ -138,7 +138,7 @@ class Stretches {
   }
 
   /** Returns the first element whose insertion deadline is at or after `time`. */
-  #firstFrom(time: number, end: number): number {
+  #firstWithDeadlineFrom(time: number, end: number): number {
     let low = 0;
     let high = end;
     while (low < high) {
@@ -154,7 +154,7 @@ class Stretches {
   }
 
   /** Returns the first unplaced element at or after `element`. */
-  #left(element: number): number {
+  #nextUnplaced(element: number): number {
     let last = element;
     while (this.#next[last] !== last) last = this.#next[last]!;
     for (let i = element; i !== last;) {

@@ -8,7 +8,7 @@
  */
 import { countUpTo } from './ascending.ts';
 import type { Lifetime } from './lifetime.ts';
-import type { Span } from './reading.ts';
+import type { Span } from './parse-history.ts';
 
 /** An operation that saw the collection empty, and the time assigned to the operation. */
 export interface EmptyObservation {
@@ -16,7 +16,7 @@ export interface EmptyObservation {
   readonly at: number;
 }
 
-export interface Moment {
+export interface LinearizationPoint {
   readonly id: number;
   readonly at: number;
 }
@@ -25,7 +25,7 @@ export interface Moment {
  * `section` is odd for an operation that saw the collection empty, and even between such operations. At equal times,
  * insertions come first.
  */
-interface Placed extends Moment {
+interface SectionedPoint extends LinearizationPoint {
   readonly section: number;
   readonly isRemoval: boolean;
 }
@@ -42,7 +42,7 @@ export function sequence(
 ): number[] {
   const seen = [...glimpses].sort((a, b) => a.at - b.at);
   const times = Float64Array.from(seen, ({ at }) => at);
-  const placed: Placed[] = seen.map(({ empty, at }, i) => {
+  const placed: SectionedPoint[] = seen.map(({ empty, at }, i) => {
     return { id: empty.id, at, section: 2 * i + 1, isRemoval: false };
   });
   const inserted = new Float64Array(times.length + 1).fill(-Infinity);
@@ -65,7 +65,7 @@ export function sequence(
 }
 
 /** Merges `others`, which are legal at any time, into `moments` at their call times. Returns the ids in order. */
-export function merge(moments: readonly Moment[], others: readonly Span[]): number[] {
+export function merge(moments: readonly LinearizationPoint[], others: readonly Span[]): number[] {
   const waiting = [...others].sort((a, b) => a.call - b.call);
   const ids: number[] = [];
   let next = 0;

@@ -15,15 +15,15 @@ import type { Steps } from './steps.ts';
  * Maximum number of substitutes (`rivals`) recorded per operation. Omitting one causes repeated work, never a wrong
  * verdict.
  */
-const MOST_RIVALS = 8;
+const MAX_RIVALS = 8;
 
 export interface Layout {
   readonly count: number;
-  /** Id, class and lane of each operation. A lane is a slot that no concurrent operation shares. */
+  /** Id, class and slot of each operation. A slot is a number that no concurrent operation shares. */
   readonly ids: readonly number[];
   readonly classOf: Int32Array;
-  readonly laneOf: Int32Array;
-  readonly lanes: number;
+  readonly slotOf: Int32Array;
+  readonly slots: number;
   /**
    * For each operation, its substitutes: concurrent operations of the same class that return earlier. The search tries
    * only the earliest.
@@ -33,13 +33,13 @@ export interface Layout {
   readonly returns: Int32Array;
   readonly called: Int32Array;
   /** Operations of unknown outcome, in call order. */
-  readonly lost: readonly Lost[];
+  readonly lost: readonly UnknownOperation[];
   /** Operations of unknown outcome grouped by class, in order of each group's first call. */
   readonly groups: readonly Group[];
 }
 
 /** An operation of unknown outcome. */
-export interface Lost {
+export interface UnknownOperation {
   readonly id: number;
   /** Index in `returns` of the first return at or after this operation's call. */
   readonly since: number;
@@ -62,37 +62,37 @@ export function layOut<S, I, O>(
   const count = known.length;
   const returns = Int32Array.from(known.keys()).sort((a, b) => known[a]!.return - known[b]!.return || a - b);
   const classOf = new Int32Array(count);
-  const laneOf = new Int32Array(count);
+  const slotOf = new Int32Array(count);
   const called = new Int32Array(count);
-  const open = new Open(known);
+  const open = new PendingOperations(known);
   const rivals = known.map((): number[] => []);
   const free: number[] = [];
-  let lanes = 0;
+  let slots = 0;
   let next = 0;
   returns.forEach((back, k) => {
     // Intervals are closed: at equal times, a call comes before a return.
     for (; next < count && known[next]!.call <= known[back]!.return; next++) {
       budget.tick();
       classOf[next] = steps.classOf(known[next]!);
-      laneOf[next] = free.pop() ?? lanes++;
+      slotOf[next] = free.pop() ?? slots++;
       open.add(next, classOf[next]!, rivals);
     }
     called[k] = next;
     open.delete(back, classOf[back]!);
-    free.push(laneOf[back]!);
+    free.push(slotOf[back]!);
   });
   const ids = known.map(({ id }) => id);
-  const unknown = lostOf(byCall, known, returns, steps, budget);
-  return { count, ids, classOf, laneOf, lanes, rivals, returns, called, ...unknown };
+  const unknown = unknownOperationsOf(byCall, known, returns, steps, budget);
+  return { count, ids, classOf, slotOf, slots, rivals, returns, called, ...unknown };
 }
 
 /** The pending operations of known outcome, grouped by class (equal input and output). */
-class Open {
-  readonly #known: readonly Operation[];
+class PendingOperations {
+  readonly #knownOperations: readonly Operation[];
   readonly #byClass = new Map<number, number[]>();
 
   constructor(known: readonly Operation[]) {
-    this.#known = known;
+    this.#knownOperations = known;
   }
 
   /**
@@ -105,10 +105,11 @@ class Open {
       this.#byClass.set(of, [operation]);
       return;
     }
-    const end = this.#known[operation]!.return;
+    const end = this.#knownOperations[operation]!.return;
     for (const other of others) {
-      const [first, second] = this.#known[other]!.return <= end ? [other, operation] : [operation, other];
-      if (rivals[second]!.length < MOST_RIVALS) rivals[second]!.push(first);
+      const [first, second] =
+        this.#knownOperations[other]!.return <= end ? [other, operation] : [operation, other];
+      if (rivals[second]!.length < MAX_RIVALS) rivals[second]!.push(first);
     }
     others.push(operation);
   }
@@ -119,14 +120,14 @@ class Open {
   }
 }
 
-function lostOf<S, I, O>(
+function unknownOperationsOf<S, I, O>(
   byCall: readonly Operation<I, O>[],
   known: readonly Operation<I, O>[],
   returns: Int32Array,
   steps: Steps<S, I, O>,
   budget: Budget,
 ): Pick<Layout, 'lost' | 'groups'> {
-  const lost: Lost[] = [];
+  const lost: UnknownOperation[] = [];
   const groups = new Map<number, { of: number; members: number[] }>();
   let since = 0;
   for (const operation of byCall) {

@@ -19,7 +19,7 @@
 import type { Budget } from '../budget.ts';
 import type { Layout } from './layout.ts';
 import { Memo } from './memo.ts';
-import { Remaining } from './remaining.ts';
+import { RemainingOperations } from './remaining.ts';
 import { EMPTY_SET, Sets } from './sets.ts';
 import { NO_STATE, type Steps } from './steps.ts';
 
@@ -31,10 +31,10 @@ export type Unknowns = 'early' | 'late';
  * return next, then those that make that operation legal, then the rest. Any order is correct; this one rules out the
  * fewest later choices.
  */
-const SAME = 0;
-const DUE = 1;
-const HELPS = 2;
-const OTHER = 3;
+const RANK_SAME_STATE = 0;
+const RANK_DUE = 1;
+const RANK_HELPS = 2;
+const RANK_OTHER = 3;
 
 /** A return index after every real return. Marks an exhausted group. */
 const NONE_LEFT = 2 ** 31 - 1;
@@ -43,7 +43,7 @@ const NONE_LEFT = 2 ** 31 - 1;
  * Integers per stack frame: the linearized operation, then the values to restore on backtracking (the group, the return
  * index `k`, the state, the set of used operations of unknown outcome, and the length of `#pending`).
  */
-const FRAME = 6;
+const FRAME_SIZE = 6;
 
 export class Search<S, I, O> {
   readonly #layout: Layout;
@@ -53,9 +53,9 @@ export class Search<S, I, O> {
   readonly #sets: Sets;
   readonly unknowns: Unknowns;
   readonly #memo: Memo;
-  readonly #remaining: Remaining;
+  readonly #remaining: RemainingOperations;
   #state: number;
-  #spent = EMPTY_SET;
+  #usedUnknowns = EMPTY_SET;
   /**
    * Stack of the completed operations not yet tried, for all search depths. `#group` is the next group of
    * interchangeable operations of unknown outcome to try.
@@ -64,13 +64,13 @@ export class Search<S, I, O> {
   #pendingEnd = 0;
   #group = 0;
   /** For each group of interchangeable operations of unknown outcome, how many are linearized, in call order. */
-  readonly #used: Int32Array;
+  readonly #usedPerGroup: Int32Array;
   /** For each group, the index of the first return at or after the call of its next member. */
-  readonly #since: Int32Array;
+  readonly #nextAvailableAt: Int32Array;
   /** Buffers for `#collect`: the candidate operations and their ranks. */
-  readonly #found: Int32Array;
+  readonly #candidates: Int32Array;
   readonly #ranks: Int32Array;
-  #frames = new Int32Array(FRAME << 8);
+  #frames = new Int32Array(FRAME_SIZE << 8);
   #depth = 0;
   /**
    * The deepest dead end so far: the return that it reached, its path, and how many steps the current path shares with
@@ -89,15 +89,15 @@ export class Search<S, I, O> {
     this.#steps = steps;
     this.#budget = budget;
     this.#hold = hold;
-    this.#remaining = new Remaining(layout);
+    this.#remaining = new RemainingOperations(layout);
     this.#sets = new Sets(layout.lost.length);
     this.#memo = new Memo(this.#remaining.done.length, this.#sets);
     this.#state = steps.initial;
-    this.#used = new Int32Array(layout.groups.length);
-    this.#since = Int32Array.from(layout.groups, ({ members }) => layout.lost[members[0]!]!.since);
+    this.#usedPerGroup = new Int32Array(layout.groups.length);
+    this.#nextAvailableAt = Int32Array.from(layout.groups, ({ members }) => layout.lost[members[0]!]!.since);
     this.#tries = new Float64Array(layout.groups.length);
-    this.#found = new Int32Array(layout.lanes);
-    this.#ranks = new Int32Array(layout.lanes);
+    this.#candidates = new Int32Array(layout.slots);
+    this.#ranks = new Int32Array(layout.slots);
     if (layout.count > 0) this.#collect();
   }
 
@@ -132,7 +132,7 @@ export class Search<S, I, O> {
     const { count } = this.#layout;
     for (let left = most; this.#remaining.k < count; left--) {
       if (left === 0) return undefined;
-      if (!this.#linearizeNext() && !this.#back()) return false;
+      if (!this.#linearizeNext() && !this.#stepBack()) return false;
     }
     return true;
   }
@@ -149,20 +149,20 @@ export class Search<S, I, O> {
       const of = classOf[at]!;
       const result = this.#steps.result(this.#state, of);
       if (result === NO_STATE || this.#remaining.hasRival(at) || this.#isWasted(of, result)) continue;
-      this.#found[found] = at;
+      this.#candidates[found] = at;
       this.#ranks[found++] = this.#rankOf(at, result, due);
     }
     if (this.#pendingEnd + found > this.#pending.length) this.#growPending(found);
-    for (let rank = OTHER; rank >= 0; rank--) {
+    for (let rank = RANK_OTHER; rank >= 0; rank--) {
       for (let i = found - 1; i >= 0; i--)
-        if (this.#ranks[i] === rank) this.#pending[this.#pendingEnd++] = this.#found[i]!;
+        if (this.#ranks[i] === rank) this.#pending[this.#pendingEnd++] = this.#candidates[i]!;
     }
   }
 
   #rankOf(operation: number, result: number, due: number): number {
-    if (result === this.#state) return SAME;
-    if (operation === due) return DUE;
-    return this.#steps.result(result, this.#layout.classOf[due]!) === NO_STATE ? OTHER : HELPS;
+    if (result === this.#state) return RANK_SAME_STATE;
+    if (operation === due) return RANK_DUE;
+    return this.#steps.result(result, this.#layout.classOf[due]!) === NO_STATE ? RANK_OTHER : RANK_HELPS;
   }
 
   /** Linearizes the next candidate operation. Returns false if no candidate is left. */
@@ -172,7 +172,7 @@ export class Search<S, I, O> {
   }
 
   #nextKnown(): boolean {
-    const start = this.#depth === 0 ? 0 : this.#frames[(this.#depth - 1) * FRAME + 5]!;
+    const start = this.#depth === 0 ? 0 : this.#frames[(this.#depth - 1) * FRAME_SIZE + 5]!;
     while (this.#pendingEnd > start) {
       const operation = this.#pending[--this.#pendingEnd]!;
       this.#push(operation);
@@ -187,21 +187,21 @@ export class Search<S, I, O> {
     const { groups } = this.#layout;
     const { k } = this.#remaining;
     for (; this.#group < groups.length; this.#group++) {
-      if (this.#since[this.#group]! > k) {
+      if (this.#nextAvailableAt[this.#group]! > k) {
         // Groups are sorted by their first call, so if this group has not been called yet, no later group has.
-        if (this.#used[this.#group] === 0) return false;
+        if (this.#usedPerGroup[this.#group] === 0) return false;
         continue;
       }
       this.#budget.tick();
       const { of, members } = groups[this.#group]!;
       const result = this.#steps.result(this.#state, of);
       if (result === NO_STATE || result === this.#state || this.#isWasted(of, result)) continue;
-      const operation = members[this.#used[this.#group]!]!;
+      const operation = members[this.#usedPerGroup[this.#group]!]!;
       this.#push(~operation);
       this.#tries[this.#group]!++;
       this.#use(1);
       this.#state = result;
-      this.#spent = this.#sets.add(this.#spent, operation);
+      this.#usedUnknowns = this.#sets.add(this.#usedUnknowns, operation);
       if (this.#isNew()) return true;
     }
     return false;
@@ -210,9 +210,9 @@ export class Search<S, I, O> {
   /** Adjusts the number of linearized members of the current group by `more`. */
   #use(more: 1 | -1): void {
     const { groups, lost } = this.#layout;
-    const used = (this.#used[this.#group]! += more);
+    const used = (this.#usedPerGroup[this.#group]! += more);
     const next = groups[this.#group]!.members[used];
-    this.#since[this.#group] = next === undefined ? NONE_LEFT : lost[next]!.since;
+    this.#nextAvailableAt[this.#group] = next === undefined ? NONE_LEFT : lost[next]!.since;
   }
 
   #growPending(by: number): void {
@@ -226,14 +226,14 @@ export class Search<S, I, O> {
    * state `result` without it.
    */
   #isWasted(of: number, result: number): boolean {
-    const top = (this.#depth - 1) * FRAME;
+    const top = (this.#depth - 1) * FRAME_SIZE;
     if (this.unknowns === 'early' || top < 0 || this.#frames[top]! >= 0) return false;
     return this.#steps.result(this.#frames[top + 3]!, of) === result;
   }
 
   /** Returns whether the current configuration is new. If not, undoes the last step. */
   #isNew(): boolean {
-    if (!this.#memo.covers(this.#remaining.k, this.#state, this.#spent, this.#remaining.done)) {
+    if (!this.#memo.covers(this.#remaining.k, this.#state, this.#usedUnknowns, this.#remaining.done)) {
       if (this.#remaining.k < this.#layout.count) this.#collect();
       if ((this.#memo.count & 1023) === 0) this.#hold();
       return true;
@@ -243,38 +243,38 @@ export class Search<S, I, O> {
   }
 
   #push(choice: number): void {
-    if ((this.#depth + 1) * FRAME > this.#frames.length) {
+    if ((this.#depth + 1) * FRAME_SIZE > this.#frames.length) {
       const larger = new Int32Array(this.#frames.length * 2);
       larger.set(this.#frames);
       this.#frames = larger;
     }
-    const frame = this.#depth++ * FRAME;
+    const frame = this.#depth++ * FRAME_SIZE;
     this.#frames[frame] = choice;
     this.#frames[frame + 1] = this.#group;
     this.#frames[frame + 2] = this.#remaining.k;
     this.#frames[frame + 3] = this.#state;
-    this.#frames[frame + 4] = this.#spent;
+    this.#frames[frame + 4] = this.#usedUnknowns;
     this.#frames[frame + 5] = this.#pendingEnd;
   }
 
   /** Undoes the last step. */
   #pop(): number {
-    const frame = --this.#depth * FRAME;
+    const frame = --this.#depth * FRAME_SIZE;
     const choice = this.#frames[frame]!;
     this.#group = this.#frames[frame + 1]!;
     if (choice < 0) this.#use(-1);
     else this.#remaining.putBack(choice, this.#frames[frame + 2]!);
     this.#state = this.#frames[frame + 3]!;
-    this.#spent = this.#frames[frame + 4]!;
+    this.#usedUnknowns = this.#frames[frame + 4]!;
     return choice;
   }
 
   /** Backtracks one step. Returns false if there is no step to undo. */
-  #back(): boolean {
+  #stepBack(): boolean {
     if (this.#remaining.k > this.#furthest) {
       this.#furthest = this.#remaining.k;
       this.#longest.length = this.#shared;
-      for (let i = this.#shared; i < this.#depth; i++) this.#longest.push(this.#frames[i * FRAME]!);
+      for (let i = this.#shared; i < this.#depth; i++) this.#longest.push(this.#frames[i * FRAME_SIZE]!);
       this.#shared = this.#depth;
     }
     if (this.#depth === 0) return false;
@@ -285,7 +285,7 @@ export class Search<S, I, O> {
   }
 
   #choices(): number[] {
-    return Array.from({ length: this.#depth }, (_, i) => this.#frames[i * FRAME]!);
+    return Array.from({ length: this.#depth }, (_, i) => this.#frames[i * FRAME_SIZE]!);
   }
 
   #idsOf(choices: readonly number[]): number[] {

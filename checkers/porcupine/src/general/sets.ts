@@ -7,8 +7,8 @@ import { NO_ENTRY, Pairs } from '../pairs.ts';
 export const EMPTY_SET = 0;
 
 export class Sets {
-  /** The children of each node. A leaf stores its word in `#left`. Node 0 is the empty set at any depth. */
-  #left = new Int32Array(1 << 8);
+  /** The children of each node. A leaf stores its word in `#leftChildren`. Node 0 is the empty set at any depth. */
+  #leftChildren = new Int32Array(1 << 8);
   #right = new Int32Array(1 << 8);
   #count = 1;
   readonly #nodes = new Pairs();
@@ -23,7 +23,7 @@ export class Sets {
   }
 
   get bytes(): number {
-    return this.#left.byteLength * 2 + this.#nodes.bytes + this.#leaves.bytes;
+    return this.#leftChildren.byteLength * 2 + this.#nodes.bytes + this.#leaves.bytes;
   }
 
   add(set: number, item: number): number {
@@ -32,11 +32,11 @@ export class Sets {
 
   /** Returns whether `a` is a subset of `b`. */
   within(a: number, b: number): boolean {
-    return this.#within(a, b, this.#depth);
+    return this.#isSubset(a, b, this.#depth);
   }
 
   #add(set: number, item: number, depth: number): number {
-    const left = this.#left[set]!;
+    const left = this.#leftChildren[set]!;
     if (depth === 0) return this.#leaf(left | (1 << (item & 31)));
     const right = this.#right[set]!;
     const isRight = ((item >> (4 + depth)) & 1) === 1;
@@ -45,13 +45,13 @@ export class Sets {
       : this.#node(this.#add(left, item, depth - 1), right);
   }
 
-  #within(a: number, b: number, depth: number): boolean {
+  #isSubset(a: number, b: number, depth: number): boolean {
     if (a === b || a === EMPTY_SET) return true;
     if (b === EMPTY_SET) return false;
-    if (depth === 0) return (this.#left[a]! & ~this.#left[b]!) === 0;
+    if (depth === 0) return (this.#leftChildren[a]! & ~this.#leftChildren[b]!) === 0;
     return (
-      this.#within(this.#left[a]!, this.#left[b]!, depth - 1) &&
-      this.#within(this.#right[a]!, this.#right[b]!, depth - 1)
+      this.#isSubset(this.#leftChildren[a]!, this.#leftChildren[b]!, depth - 1) &&
+      this.#isSubset(this.#right[a]!, this.#right[b]!, depth - 1)
     );
   }
 
@@ -60,7 +60,7 @@ export class Sets {
     const low = word & 0xffff;
     const known = this.#leaves.get(high, low);
     if (known !== NO_ENTRY) return known;
-    const leaf = this.#new(word, 0);
+    const leaf = this.#createNode(word, 0);
     this.#leaves.add(high, low, leaf);
     return leaf;
   }
@@ -68,23 +68,23 @@ export class Sets {
   #node(left: number, right: number): number {
     const known = this.#nodes.get(left, right);
     if (known !== NO_ENTRY) return known;
-    const node = this.#new(left, right);
+    const node = this.#createNode(left, right);
     this.#nodes.add(left, right, node);
     return node;
   }
 
-  #new(left: number, right: number): number {
-    if (this.#count === this.#left.length) {
-      this.#left = doubled(this.#left);
-      this.#right = doubled(this.#right);
+  #createNode(left: number, right: number): number {
+    if (this.#count === this.#leftChildren.length) {
+      this.#leftChildren = withDoubleCapacity(this.#leftChildren);
+      this.#right = withDoubleCapacity(this.#right);
     }
-    this.#left[this.#count] = left;
+    this.#leftChildren[this.#count] = left;
     this.#right[this.#count] = right;
     return this.#count++;
   }
 }
 
-function doubled(items: Int32Array): Int32Array<ArrayBuffer> {
+function withDoubleCapacity(items: Int32Array): Int32Array<ArrayBuffer> {
   const larger = new Int32Array(items.length * 2);
   larger.set(items);
   return larger;

@@ -8,7 +8,7 @@
  * - An operation that is legal in every state is not tried if its effect would be overwritten unobserved. It can be
  *   placed just before the overwriting write instead (`Position.either`), or omitted if its outcome is unknown. So the
  *   operations from one write to the next must include a pending operation that becomes legal, a compare-and-set (cas),
- *   or the returning operation if that depends on the state. Other choices are pruned (`#useful`).
+ *   or the returning operation if that depends on the state. Other choices are pruned (`#isUsefulState`).
  *
  *       w?(1) w?(2) … w?(99) of unknown outcome; r → 7 returns     only w?(7) is tried
  *
@@ -22,20 +22,20 @@
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, CAS, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
-import { Foresight } from './foresight.ts';
-import { has, lowest } from './lanes.ts';
-import { LANE, PASS, TAKE, type Position } from './position.ts';
+import { Lookahead } from './lookahead.ts';
+import { has, lowest } from './slots.ts';
+import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE, type Position } from './position.ts';
 
 const NONE = -1;
 
 /**
  * Fixed priorities of search choices; lower is tried first. A choice that makes a pending operation legal ranks between
- * `OWN` and `UNASKED`: its priority is the event position of that operation's return.
+ * `PRIORITY_OWN` and `PRIORITY_UNREQUESTED`: its priority is the event position of that operation's return.
  */
-const NOW = -2;
-const OWN = -1;
-const UNASKED = 2 ** 30;
-const LAST = 2 ** 31 - 1;
+const PRIORITY_NOW = -2;
+const PRIORITY_OWN = -1;
+const PRIORITY_UNREQUESTED = 2 ** 30;
+const PRIORITY_LAST = 2 ** 31 - 1;
 
 export class Branches {
   readonly choices: Int32Array;
@@ -44,7 +44,7 @@ export class Branches {
   readonly #ranks: Int32Array;
   readonly #position: Position;
   readonly #problem: Problem;
-  readonly #foresight: Foresight;
+  readonly #lookahead: Lookahead;
   readonly #updates: boolean;
   readonly #knownAttempts: boolean;
   /**
@@ -70,11 +70,11 @@ export class Branches {
 
   constructor(position: Position) {
     const { problem } = position;
-    const { classes, classOf, laneOf, lanes, horizon, states } = problem;
+    const { classes, classOf, slotOf, slots, horizon, states } = problem;
     this.#position = position;
     this.#problem = problem;
     this.#updates = classes.kind.includes(UPDATE);
-    this.#foresight = new Foresight(position);
+    this.#lookahead = new Lookahead(position);
     this.#targeted = new Int32Array(this.#updates || problem.opaque ? 0 : states.size);
     this.#targets = new Int32Array(this.#targeted.length);
     this.#awaitedUntil = new Int32Array(states.size);
@@ -82,7 +82,7 @@ export class Branches {
     this.#writers = new Int32Array(states.size).fill(NONE);
     this.#attemptsTo = new Chains(states.size, classes.size);
     this.#attemptsFrom = new Chains(states.size, classes.size);
-    this.choices = new Int32Array(2 + lanes + classes.size);
+    this.choices = new Int32Array(2 + slots + classes.size);
     this.#ranks = new Int32Array(this.choices.length);
     this.#unknown = [...problem.seen.keys()];
     for (const of of this.#unknown) {
@@ -93,7 +93,7 @@ export class Branches {
     let knownAttempts = false;
     if (classes.kind.includes(ATTEMPT)) {
       for (let i = 0; i < classOf.length && !knownAttempts; i++)
-        knownAttempts = laneOf[i]! >= 0 && classes.kind[classOf[i]!] === ATTEMPT;
+        knownAttempts = slotOf[i]! >= 0 && classes.kind[classOf[i]!] === ATTEMPT;
     }
     this.#knownAttempts = knownAttempts;
     // Iterate backward, so that each linked list, which starts with the class added last, is in ascending order.
@@ -110,36 +110,37 @@ export class Branches {
    * - the returning operation;
    * - operations leading to a state that a pending read or cas needs, ordered by the earliest return of those waiting;
    * - other operations;
-   * - `PASS`, which counts the returning operation as linearized earlier and leaves the state unchanged.
+   * - `CHOICE_PASS`, which counts the returning operation as linearized earlier and leaves the state unchanged.
    */
   collect(): void {
     this.count = 0;
     // The dead-end check is needed only if the current state cannot be produced again, which is rare.
-    const comesAgain = this.#foresight.comesAgain();
-    if (!comesAgain && this.#foresight.isDeadEnd()) return;
+    const comesAgain = this.#lookahead.comesAgain();
+    if (!comesAgain && this.#lookahead.isDeadEnd()) return;
     this.#gather();
     let kept = 0;
     for (let i = 0; i < this.count; i++) {
       const choice = this.choices[i]!;
-      if ((comesAgain && choice !== PASS) || this.#foresight.permits(choice)) this.choices[kept++] = choice;
+      if ((comesAgain && choice !== CHOICE_PASS) || this.#lookahead.permits(choice))
+        this.choices[kept++] = choice;
     }
     this.count = kept;
   }
 
   #gather(): void {
     const position = this.#position;
-    const { classes, classOf, laneOf } = this.#problem;
+    const { classes, classOf, slotOf } = this.#problem;
     const operation = position.deadline;
     const of = classOf[operation]!;
     const kind = classes.kind[of]!;
-    const lane = laneOf[operation]!;
-    const hidden = has(position.either, lane);
-    const result = has(position.pure, lane) ? NO_STATE : position.resultOf(TAKE);
-    if (hidden && !this.#passOrTake(kind, result)) return;
-    if (!hidden && result !== NO_STATE) this.#add(TAKE, OWN);
+    const slot = slotOf[operation]!;
+    const hidden = has(position.either, slot);
+    const result = has(position.pure, slot) ? NO_STATE : position.resultOf(CHOICE_TAKE);
+    if (hidden && !this.#addReturnChoices(kind, result)) return;
+    if (!hidden && result !== NO_STATE) this.#add(CHOICE_TAKE, PRIORITY_OWN);
     this.#aim(kind);
     if (!this.#any && !this.#updates && this.#targetCount === 0) return;
-    this.#addLanes(lane);
+    this.#addSlots(slot);
     if (this.#any || this.#updates) this.#addAnyUnknown(kind);
     else this.#addUnknownProducers();
   }
@@ -148,14 +149,14 @@ export class Branches {
    * Adds the choices for a returning operation that may count as linearized earlier. Returns false if no other choices
    * are needed.
    */
-  #passOrTake(kind: number, result: number): boolean {
+  #addReturnChoices(kind: number, result: number): boolean {
     const { horizon, opaque } = this.#problem;
     const { state, event } = this.#position;
     if (kind !== WRITE || opaque) {
       const seen = kind === UPDATE && horizon.lastOf(result) > event;
-      if (seen && result !== state) this.#add(TAKE, OWN);
-      this.#add(PASS, LAST);
-      if (!seen && result !== NO_STATE && result !== state) this.#add(TAKE, OWN);
+      if (seen && result !== state) this.#add(CHOICE_TAKE, PRIORITY_OWN);
+      this.#add(CHOICE_PASS, PRIORITY_LAST);
+      if (!seen && result !== NO_STATE && result !== state) this.#add(CHOICE_TAKE, PRIORITY_OWN);
       // A compare-and-set can count as linearized earlier only if it stores the state that it expects, so applying it
       // now is not a separate choice.
       return kind !== CAS;
@@ -163,12 +164,12 @@ export class Branches {
     const dead = horizon.lastOf(result) <= event;
     if (result === state || (dead && horizon.lastOf(state) <= event)) {
       // Apply the write now: it leads to the same or an equivalent state, and can overwrite more pending operations.
-      this.#add(TAKE, OWN);
+      this.#add(CHOICE_TAKE, PRIORITY_OWN);
       return true;
     }
-    this.#add(PASS, LAST);
+    this.#add(CHOICE_PASS, PRIORITY_LAST);
     if (dead && this.#canWait()) return false;
-    this.#add(TAKE, OWN);
+    this.#add(CHOICE_TAKE, PRIORITY_OWN);
     return true;
   }
 
@@ -249,10 +250,10 @@ export class Branches {
 
   /** Returns the rank of a choice leading to `state`. States that no operation waits for rank late. */
   #rankOf(state: number): number {
-    return this.#awaitedIn[state] === this.#round ? this.#awaitedUntil[state]! : UNASKED;
+    return this.#awaitedIn[state] === this.#round ? this.#awaitedUntil[state]! : PRIORITY_UNREQUESTED;
   }
 
-  #useful(state: number, deadlineKind: number): boolean {
+  #isUsefulState(state: number, deadlineKind: number): boolean {
     if (this.#any) return true;
     if (!this.#updates) return this.#targeted[state] === this.#round;
     const { horizon } = this.#problem;
@@ -263,29 +264,30 @@ export class Branches {
     return (last >= event && horizon.firstOf(state) < event) || (deadlineKind === UPDATE && last > event);
   }
 
-  #addLanes(deadlineLane: number): void {
+  #addSlots(deadlineSlot: number): void {
     const { classes, classOf } = this.#problem;
     const position = this.#position;
     const deadlineKind = classes.kind[classOf[position.deadline]!]!;
     for (let w = 0; w < position.words; w++) {
       const open = (position.total[w]! | position.partial[w]!) & ~position.done[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
-        const lane = lowest(w, left);
-        if (lane === deadlineLane) continue;
-        const kind = classes.kind[classOf[position.occupant[lane]!]!];
-        const result = position.resultOf(LANE + lane);
+        const slot = lowest(w, left);
+        if (slot === deadlineSlot) continue;
+        const kind = classes.kind[classOf[position.occupant[slot]!]!];
+        const result = position.resultOf(FIRST_SLOT_CHOICE + slot);
         if (result === NO_STATE) continue;
         if (result === position.state) {
-          if (kind === WRITE && this.#hidesForMore(lane, deadlineLane))
-            this.#add(LANE + lane, this.#rankOf(result));
-        } else if (kind === CAS) this.#add(LANE + lane, NOW);
-        else if (this.#useful(result, deadlineKind)) this.#add(LANE + lane, this.#rankOf(result));
+          if (kind === WRITE && this.#isWorthOverwriting(slot, deadlineSlot))
+            this.#add(FIRST_SLOT_CHOICE + slot, this.#rankOf(result));
+        } else if (kind === CAS) this.#add(FIRST_SLOT_CHOICE + slot, PRIORITY_NOW);
+        else if (this.#isUsefulState(result, deadlineKind))
+          this.#add(FIRST_SLOT_CHOICE + slot, this.#rankOf(result));
       }
     }
   }
 
   #addAnyUnknown(deadlineKind: number): void {
-    const { classes, lanes, opaque, seen } = this.#problem;
+    const { classes, slots, opaque, seen } = this.#problem;
     const { event, state, called, used } = this.#position;
     let deadWrite = false;
     let deadUpdate = false;
@@ -293,9 +295,9 @@ export class Branches {
     for (const of of this.#unknown) {
       const kind = classes.kind[of]!;
       if (called[of] === used[of] || (kind === ATTEMPT && classes.from[of] !== state)) continue;
-      const choice = LANE + lanes + of;
+      const choice = FIRST_SLOT_CHOICE + slots + of;
       if (kind === WRITE && classes.to[of] === state) {
-        if (this.#hidesForMore(-1, -1)) this.#add(choice, this.#rankOf(state));
+        if (this.#isWorthOverwriting(-1, -1)) this.#add(choice, this.#rankOf(state));
         continue;
       }
       const { first, last } = seen.get(of)!;
@@ -305,7 +307,8 @@ export class Branches {
         continue;
       if (!this.#any && first > event && deadlineKind !== UPDATE) continue;
       const result = dead ? NO_STATE : this.#position.resultOf(choice);
-      if (!dead && (result === NO_STATE || result === state || !this.#useful(result, deadlineKind))) continue;
+      if (!dead && (result === NO_STATE || result === state || !this.#isUsefulState(result, deadlineKind)))
+        continue;
       if (dead && kind === WRITE) deadWrite = true;
       else if (dead && kind === UPDATE) deadUpdate = true;
       else if (dead) deadAttempt = true;
@@ -318,19 +321,19 @@ export class Branches {
    * there may be thousands of other such operations.
    */
   #addUnknownProducers(): void {
-    const { classes, lanes } = this.#problem;
+    const { classes, slots } = this.#problem;
     const { state } = this.#position;
     for (let i = 0; i < this.#targetCount; i++) {
       const target = this.#targets[i]!;
       const writer = this.#writers[target]!;
-      if (writer >= 0 && this.#isThere(writer) && (target !== state || this.#hidesForMore(-1, -1)))
-        this.#add(LANE + lanes + writer, this.#rankOf(target));
+      if (writer >= 0 && this.#isThere(writer) && (target !== state || this.#isWorthOverwriting(-1, -1)))
+        this.#add(FIRST_SLOT_CHOICE + slots + writer, this.#rankOf(target));
     }
     const attempts = this.#attemptsFrom;
     for (let of = attempts.first(state); of >= 0; of = attempts.next(of)) {
       const to = classes.to[of]!;
       if (to !== state && this.#targeted[to] === this.#round && this.#isThere(of))
-        this.#add(LANE + lanes + of, this.#rankOf(to));
+        this.#add(FIRST_SLOT_CHOICE + slots + of, this.#rankOf(to));
     }
   }
 
@@ -344,16 +347,16 @@ export class Branches {
    * operations can be linearized just before it and be overwritten. That helps only if there are such operations and an
    * operation that depends on the state, such as a compare-and-set or an append, can follow.
    */
-  #hidesForMore(lane: number, deadlineLane: number): boolean {
+  #isWorthOverwriting(slot: number, deadlineSlot: number): boolean {
     const position = this.#position;
-    const { classes, classOf, opaque, laneOf } = this.#problem;
-    const except = deadlineLane < 0 ? laneOf[position.deadline]! : deadlineLane;
+    const { classes, classOf, opaque, slotOf } = this.#problem;
+    const except = deadlineSlot < 0 ? slotOf[position.deadline]! : deadlineSlot;
     let more = false;
     for (let w = 0; w < position.words && !more; w++) {
       const open = position.total[w]! & ~position.done[w]! & ~position.either[w]!;
       for (let left = open; left !== 0 && !more; left &= left - 1) {
         const other = lowest(w, left);
-        more = other !== lane && other !== except;
+        more = other !== slot && other !== except;
       }
     }
     if (!more || opaque || this.#updates) return more;

@@ -11,7 +11,7 @@ import { ABSENT, type StateTable } from '../states.ts';
 /** The result of a step that is not allowed. */
 export const NO_STATE = -1;
 /** The result of a step that leads to a state without a number. No operation observes such a state. */
-const NAMELESS = -2;
+const UNNUMBERED_STATE = -2;
 
 export class Classes<S, I, O> {
   readonly kind: number[] = [];
@@ -26,7 +26,7 @@ export class Classes<S, I, O> {
   readonly #byKey = new Map<string, number>();
   /** Open-addressing table keyed by (kind, from, to). Holds the class number plus 1, or 0 for an empty slot. */
   #byStates = new Int32Array(1 << 6);
-  #inTable = 0;
+  #tableEntryCount = 0;
   readonly #keys = new Keys();
   readonly #results = new Map<number, number>();
   readonly #model: Model<S, I, O>;
@@ -71,9 +71,9 @@ export class Classes<S, I, O> {
         return this.#add(certain ? CAS : ATTEMPT, from, this.#states.intern(effect.to), operation);
       }
       case 'update':
-        return this.#keyed(UPDATE, operation, effect.shows?.bind(effect));
+        return this.#classByKey(UPDATE, operation, effect.shows?.bind(effect));
       case undefined:
-        return this.#keyed(this.#model.pure?.(input, output) ? PURE : OPAQUE, operation, undefined);
+        return this.#classByKey(this.#model.pure?.(input, output) ? PURE : OPAQUE, operation, undefined);
     }
   }
 
@@ -98,7 +98,7 @@ export class Classes<S, I, O> {
   }
 
   /**
-   * Returns the state after a step, like `result`. If an append-like operation produces a new state, returns `NAMELESS`
+   * Returns the state after a step, like `result`. If an append-like operation produces a new state, returns `UNNUMBERED_STATE`
    * instead of assigning the state a number.
    */
   peek(state: number, of: number): number {
@@ -118,7 +118,7 @@ export class Classes<S, I, O> {
     else {
       result = this.#states.find(next);
       // Not cached, because the state may get a number later.
-      if (result === ABSENT) return NAMELESS;
+      if (result === ABSENT) return UNNUMBERED_STATE;
     }
     this.#results.set(key, result);
     return result;
@@ -132,11 +132,11 @@ export class Classes<S, I, O> {
     return this.#add(kind === CAS && !isKnown ? ATTEMPT : kind, from, to, undefined);
   }
 
-  #keyed(kind: number, operation: Operation<I, O>, shows: ((state: S) => boolean) | undefined): number {
+  #classByKey(kind: number, operation: Operation<I, O>, shows: ((state: S) => boolean) | undefined): number {
     const key = `${kind} ${this.#keys.of(operation.input)} ${this.#keys.of(operation.output)}`;
     const known = this.#byKey.get(key);
     if (known !== undefined) return known;
-    const id = this.#new(kind, NONE, NONE, operation, shows);
+    const id = this.#createClass(kind, NONE, NONE, operation, shows);
     this.#byKey.set(key, id);
     return id;
   }
@@ -145,9 +145,9 @@ export class Classes<S, I, O> {
     const slot = this.#slotOf(kind, from, to);
     const known = this.#byStates[slot]!;
     if (known > 0) return known - 1;
-    const id = this.#new(kind, from, to, operation, undefined);
+    const id = this.#createClass(kind, from, to, operation, undefined);
     this.#byStates[slot] = id + 1;
-    if (2 * ++this.#inTable > this.#byStates.length) this.#grow();
+    if (2 * ++this.#tableEntryCount > this.#byStates.length) this.#grow();
     return id;
   }
 
@@ -168,7 +168,7 @@ export class Classes<S, I, O> {
     }
   }
 
-  #new(
+  #createClass(
     kind: number,
     from: number,
     to: number,

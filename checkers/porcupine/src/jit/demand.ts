@@ -12,36 +12,36 @@
  */
 import type { Classes } from './classes.ts';
 import { ATTEMPT, CAS, READ, WRITE } from '../kinds.ts';
-import type { Horizon, Observed } from './horizon.ts';
+import type { ObservationHorizon, ObservedOperations } from './horizon.ts';
 
 const NEVER = -1;
 const UNSET = -2;
 /** Sentinels for a state that no operation produces, and for a state that several operations produce. */
 const NO_SUPPLIER = -1;
-const SEVERAL = -2;
+const SEVERAL_SUPPLIERS = -2;
 
-export class Demand {
+export class StateDemand {
   /** For each state, the last call of a completed read or successful compare-and-set that found the state. */
-  readonly #called: Int32Array;
+  readonly #lastObservingCall: Int32Array;
   /** For each state, the last call of an operation that needs the state or a state derived from it by appends. */
-  readonly #due: Int32Array;
+  readonly #lastNeedingCall: Int32Array;
   /** For each state, the last return of an operation that can produce that state, directly or through later appends. */
-  readonly #supplied: Int32Array;
+  readonly #lastSupplyingReturn: Int32Array;
   /** For each state, the only operation that can produce that state, directly or through later appends. */
   readonly #supplier: Int32Array;
-  readonly #horizon: Pick<Horizon<unknown, unknown, unknown>, 'parentOf'>;
+  readonly #horizon: Pick<ObservationHorizon<unknown, unknown, unknown>, 'parentOf'>;
 
   constructor(
     { kind, from, to }: Pick<Classes<unknown, unknown, unknown>, 'kind' | 'from' | 'to'>,
-    horizon: Pick<Horizon<unknown, unknown, unknown>, 'parentOf' | 'updates'>,
+    horizon: Pick<ObservationHorizon<unknown, unknown, unknown>, 'parentOf' | 'updates'>,
     states: number,
-    operations: Observed,
+    operations: ObservedOperations,
     initial: number,
   ) {
     this.#horizon = horizon;
-    this.#called = new Int32Array(states).fill(NEVER);
-    this.#due = new Int32Array(states).fill(NEVER);
-    this.#supplied = new Int32Array(states).fill(UNSET);
+    this.#lastObservingCall = new Int32Array(states).fill(NEVER);
+    this.#lastNeedingCall = new Int32Array(states).fill(NEVER);
+    this.#lastSupplyingReturn = new Int32Array(states).fill(UNSET);
     this.#supplier = new Int32Array(states).fill(NO_SUPPLIER);
     const direct = new Int32Array(states).fill(NEVER);
     const source = new Uint8Array(states);
@@ -49,15 +49,18 @@ export class Demand {
     for (let i = 0; i < operations.count; i++) {
       const of = operations.classOf[i]!;
       if (kind[of] === READ || kind[of] === CAS) {
-        this.#called[from[of]!] = Math.max(this.#called[from[of]!]!, operations.calledAt[i]!);
+        this.#lastObservingCall[from[of]!] = Math.max(
+          this.#lastObservingCall[from[of]!]!,
+          operations.calledAt[i]!,
+        );
       }
       if (kind[of] !== WRITE && kind[of] !== CAS && kind[of] !== ATTEMPT) continue;
       source[to[of]!] = 1;
       // Skip writes of unknown outcome if the history has no append-like operations: `Foresight` counts those writes
       // itself.
-      if (kind[of] === WRITE && !horizon.updates && operations.laneOf[i]! < 0) continue;
+      if (kind[of] === WRITE && !horizon.updates && operations.slotOf[i]! < 0) continue;
       direct[to[of]!] = Math.max(direct[to[of]!]!, operations.returnedAt[i]!);
-      this.#supplier[to[of]!] = both(this.#supplier[to[of]!]!, i);
+      this.#supplier[to[of]!] = combineSuppliers(this.#supplier[to[of]!]!, i);
     }
     for (let state = 0; state < states; state++) {
       this.#demand(state, source);
@@ -67,12 +70,12 @@ export class Demand {
 
   /** Returns the last call of an operation that needs the state, or a state derived from it by appends alone. */
   dueUntil(state: number): number {
-    return this.#due[state] ?? NEVER;
+    return this.#lastNeedingCall[state] ?? NEVER;
   }
 
   /** Returns the last call of an operation that needs exactly this state. */
   calledUntil(state: number): number {
-    return this.#called[state] ?? NEVER;
+    return this.#lastObservingCall[state] ?? NEVER;
   }
 
   /**
@@ -88,13 +91,13 @@ export class Demand {
    * before `event`.
    */
   isExhausted(state: number, event: number): boolean {
-    return (this.#supplied[state] ?? NEVER) <= event;
+    return (this.#lastSupplyingReturn[state] ?? NEVER) <= event;
   }
 
   #demand(state: number, source: Uint8Array): void {
-    const called = this.#called[state]!;
-    for (let at = state; at >= 0 && this.#due[at]! < called;) {
-      this.#due[at] = called;
+    const called = this.#lastObservingCall[state]!;
+    for (let at = state; at >= 0 && this.#lastNeedingCall[at]! < called;) {
+      this.#lastNeedingCall[at] = called;
       at = source[at] === 1 ? NEVER : this.#horizon.parentOf(at);
     }
   }
@@ -102,19 +105,19 @@ export class Demand {
   #supply(state: number, direct: Int32Array): void {
     const path: number[] = [];
     let at = state;
-    for (; at >= 0 && this.#supplied[at] === UNSET; at = this.#horizon.parentOf(at)) path.push(at);
-    let supplied = at >= 0 ? this.#supplied[at]! : NEVER;
+    for (; at >= 0 && this.#lastSupplyingReturn[at] === UNSET; at = this.#horizon.parentOf(at)) path.push(at);
+    let supplied = at >= 0 ? this.#lastSupplyingReturn[at]! : NEVER;
     let supplier = at >= 0 ? this.#supplier[at]! : NO_SUPPLIER;
     for (const step of path.reverse()) {
       supplied = Math.max(supplied, direct[step]!);
-      supplier = both(supplier, this.#supplier[step]!);
-      this.#supplied[step] = supplied;
+      supplier = combineSuppliers(supplier, this.#supplier[step]!);
+      this.#lastSupplyingReturn[step] = supplied;
       this.#supplier[step] = supplier;
     }
   }
 }
 
-function both(a: number, b: number): number {
+function combineSuppliers(a: number, b: number): number {
   if (a === NO_SUPPLIER) return b;
-  return b === NO_SUPPLIER ? a : SEVERAL;
+  return b === NO_SUPPLIER ? a : SEVERAL_SUPPLIERS;
 }

@@ -3,13 +3,13 @@
  *
  * Operations are read once. After that, only numeric columns are used, indexed by position in call order.
  */
-import type { Observed } from './horizon.ts';
+import type { ObservedOperations } from './horizon.ts';
 import { sortByTime } from '../by-time.ts';
 
 /** The return position of an operation that never returns. */
 export const NEVER_RETURNS = 2 ** 31 - 1;
 
-const NO_LANE = -1;
+const NO_SLOT = -1;
 
 export interface Columns {
   /** The index of each operation in the input. */
@@ -20,12 +20,12 @@ export interface Columns {
   readonly return: Float64Array;
 }
 
-export interface Layout extends Observed {
+export interface Layout extends ObservedOperations {
   /**
    * The calls and returns in time order, encoded as `operation * 2` for a call and `operation * 2 + 1` for a return.
    */
   readonly events: Int32Array;
-  readonly lanes: number;
+  readonly slots: number;
 }
 
 /** Sorts the operations by call time, omitting those that a negative `classOf` entry marks as dropped. */
@@ -44,11 +44,11 @@ export function inOrderOfCalls(columns: Columns): Columns {
   if (inOrder && staying === positions.length) return columns;
   const places = order.subarray(0, staying);
   if (!inOrder) sortByTime(places, call);
-  return chosen(columns, places);
+  return selectRows(columns, places);
 }
 
 /** Returns the rows at `places`, in that order. */
-export function chosen(from: Columns, places: Int32Array): Columns {
+export function selectRows(from: Columns, places: Int32Array): Columns {
   const columns = columnsFor(places.length);
   const { positions, classOf, call, return: end } = columns;
   for (let i = 0; i < places.length; i++) {
@@ -73,14 +73,14 @@ export function columnsFor(count: number): Columns {
 
 export function layOut({ classOf, call, return: end }: Columns): Layout {
   const count = classOf.length;
-  const returns = knownOf(end);
+  const returns = returningPositions(end);
   sortByTime(returns, end);
   const events = new Int32Array(count + returns.length);
-  const laneOf = new Int32Array(count).fill(NO_LANE);
+  const slotOf = new Int32Array(count).fill(NO_SLOT);
   const calledAt = new Int32Array(count);
   const returnedAt = new Int32Array(count).fill(NEVER_RETURNS);
   const free: number[] = [];
-  let lanes = 0;
+  let slots = 0;
   let called = 0;
   let returned = 0;
   for (let e = 0; e < events.length; e++) {
@@ -88,20 +88,20 @@ export function layOut({ classOf, call, return: end }: Columns): Layout {
     if (called < count && (returned === returns.length || call[called]! <= end[returns[returned]!]!)) {
       events[e] = called * 2;
       calledAt[called] = e;
-      if (end[called] !== Infinity) laneOf[called] = free.pop() ?? lanes++;
+      if (end[called] !== Infinity) slotOf[called] = free.pop() ?? slots++;
       called++;
     } else {
       const back = returns[returned++]!;
       events[e] = back * 2 + 1;
       returnedAt[back] = e;
-      free.push(laneOf[back]!);
+      free.push(slotOf[back]!);
     }
   }
-  return { events, classOf, laneOf, lanes, count, calledAt, returnedAt };
+  return { events, classOf, slotOf, slots, count, calledAt, returnedAt };
 }
 
 /** Positions of the operations that return. */
-function knownOf(end: Float64Array): Int32Array {
+function returningPositions(end: Float64Array): Int32Array {
   const known = new Int32Array(end.length);
   let count = 0;
   for (let i = 0; i < end.length; i++) if (end[i] !== Infinity) known[count++] = i;

@@ -7,9 +7,9 @@
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, NOOP, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
-import { LANE, PASS, TAKE } from './position.ts';
+import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE } from './position.ts';
 import type { Choices } from './search.ts';
-import { has, lowest } from './lanes.ts';
+import { has, lowest } from './slots.ts';
 
 export interface Linearization {
   /** Positions of the operations, in linearization order. */
@@ -20,128 +20,128 @@ export interface Linearization {
 
 /** Replays `choices`. The result covers only as much of the history as the choices do. */
 export function linearize(problem: Problem, choices: Choices): Linearization {
-  return new Walk(problem).follow(choices);
+  return new WitnessBuilder(problem).follow(choices);
 }
 
 const NONE = -1;
 /** The list's head node. The node of an operation is its number + 1. */
-const HEAD = 0;
+const HEAD_NODE = 0;
 
-class Walk {
+class WitnessBuilder {
   readonly #problem: Problem;
   #state: number;
   /** The linearization so far, as a doubly linked list: the successor and predecessor of each entry. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
-  #tail = HEAD;
-  #placed = 0;
+  #tail = HEAD_NODE;
+  #placedCount = 0;
   /**
-   * The pending operations that may still need a place in the linearization, as a bit set of lanes (concurrency slots).
+   * The pending operations that may still need a place in the linearization, as a bit set of slots.
    */
   readonly #open: Int32Array;
-  readonly #byLane: Int32Array;
+  readonly #bySlot: Int32Array;
   /**
    * For each pending operation, by concurrency slot: the list node after which (or before which) the operation may have
    * run, or `NONE`.
    */
-  readonly #behind: Int32Array;
-  readonly #before: Int32Array;
+  readonly #insertAfter: Int32Array;
+  readonly #insertBefore: Int32Array;
   /**
-   * One linked stack per class of the operations of unknown outcome that were called but not linearized. `#unused`
+   * One linked stack per class of the operations of unknown outcome that were called but not linearized. `#unusedByClass`
    * holds the top of each stack, and `#unusedBefore` the entry below each operation.
    */
-  readonly #unused: Int32Array;
+  readonly #unusedByClass: Int32Array;
   readonly #unusedBefore: Int32Array;
 
   constructor(problem: Problem) {
-    const { lanes, classOf, classes, initial } = problem;
+    const { slots, classOf, classes, initial } = problem;
     this.#problem = problem;
     this.#state = initial;
     this.#next = new Int32Array(classOf.length + 1).fill(NONE);
     this.#previous = new Int32Array(classOf.length + 1).fill(NONE);
-    this.#open = new Int32Array(Math.ceil(lanes / 32));
-    this.#byLane = new Int32Array(lanes).fill(NONE);
-    this.#behind = new Int32Array(lanes).fill(NONE);
-    this.#before = new Int32Array(lanes).fill(NONE);
-    this.#unused = new Int32Array(classes.size).fill(NONE);
+    this.#open = new Int32Array(Math.ceil(slots / 32));
+    this.#bySlot = new Int32Array(slots).fill(NONE);
+    this.#insertAfter = new Int32Array(slots).fill(NONE);
+    this.#insertBefore = new Int32Array(slots).fill(NONE);
+    this.#unusedByClass = new Int32Array(classes.size).fill(NONE);
     this.#unusedBefore = new Int32Array(classOf.length).fill(NONE);
   }
 
   follow(choices: Choices): Linearization {
-    const { events, laneOf } = this.#problem;
+    const { events, slotOf } = this.#problem;
     let made = 0;
     for (let e = 0; e < events.length; e++) {
       const operation = events[e]! >> 1;
       if ((events[e]! & 1) === 0) this.#call(operation);
       else {
-        const lane = laneOf[operation]!;
-        while (this.#isOpen(lane) && made < choices.length) this.#make(choices[made++]!, operation);
-        if (this.#isOpen(lane)) break;
+        const slot = slotOf[operation]!;
+        while (this.#isOpen(slot) && made < choices.length) this.#make(choices[made++]!, operation);
+        if (this.#isOpen(slot)) break;
       }
     }
-    const order = new Int32Array(this.#placed);
-    let place = this.#next[HEAD]!;
+    const order = new Int32Array(this.#placedCount);
+    let place = this.#next[HEAD_NODE]!;
     for (let i = 0; i < order.length; i++, place = this.#next[place]!) order[i] = place - 1;
     return { order, state: this.#state };
   }
 
-  #isOpen(lane: number): boolean {
-    return has(this.#open, lane);
+  #isOpen(slot: number): boolean {
+    return has(this.#open, slot);
   }
 
   #call(operation: number): void {
-    const { laneOf, classOf } = this.#problem;
-    const lane = laneOf[operation]!;
-    if (lane < 0) {
+    const { slotOf, classOf } = this.#problem;
+    const slot = slotOf[operation]!;
+    if (slot < 0) {
       const of = classOf[operation]!;
-      this.#unusedBefore[operation] = this.#unused[of]!;
-      this.#unused[of] = operation;
+      this.#unusedBefore[operation] = this.#unusedByClass[of]!;
+      this.#unusedByClass[of] = operation;
       return;
     }
-    this.#byLane[lane] = operation;
-    this.#open[lane >> 5]! |= 1 << (lane & 31);
-    this.#settle(lane);
+    this.#bySlot[slot] = operation;
+    this.#open[slot >> 5]! |= 1 << (slot & 31);
+    this.#settle(slot);
   }
 
   #make(choice: number, deadline: number): void {
-    const { classOf, laneOf, lanes } = this.#problem;
-    const lane = laneOf[deadline]!;
-    if (choice === PASS) {
+    const { classOf, slotOf, slots } = this.#problem;
+    const slot = slotOf[deadline]!;
+    if (choice === CHOICE_PASS) {
       this.#insert(
         deadline,
-        this.#behind[lane]! >= 0 ? this.#behind[lane]! : this.#previous[this.#before[lane]!]!,
+        this.#insertAfter[slot]! >= 0 ? this.#insertAfter[slot]! : this.#previous[this.#insertBefore[slot]!]!,
       );
-      this.#close(lane);
-    } else if (choice === TAKE) {
-      this.#close(lane);
+      this.#close(slot);
+    } else if (choice === CHOICE_TAKE) {
+      this.#close(slot);
       this.#linearize(deadline, classOf[deadline]!, NONE);
     } else {
-      this.#forget(lane);
-      if (choice < LANE + lanes) {
-        const other = choice - LANE;
+      this.#forget(slot);
+      if (choice < FIRST_SLOT_CHOICE + slots) {
+        const other = choice - FIRST_SLOT_CHOICE;
         this.#close(other);
-        this.#linearize(this.#byLane[other]!, classOf[this.#byLane[other]!]!, lane);
+        this.#linearize(this.#bySlot[other]!, classOf[this.#bySlot[other]!]!, slot);
       } else {
-        const of = choice - LANE - lanes;
-        const operation = this.#unused[of]!;
-        this.#unused[of] = this.#unusedBefore[operation]!;
-        this.#linearize(operation, of, lane);
+        const of = choice - FIRST_SLOT_CHOICE - slots;
+        const operation = this.#unusedByClass[of]!;
+        this.#unusedByClass[of] = this.#unusedBefore[operation]!;
+        this.#linearize(operation, of, slot);
       }
     }
   }
 
-  #linearize(operation: number, of: number, deadlineLane: number): void {
+  #linearize(operation: number, of: number, deadlineSlot: number): void {
     const { classes, classOf } = this.#problem;
     this.#insert(operation, this.#tail);
     this.#state = classes.result(this.#state, of);
     const hides = classes.kind[of] === WRITE;
     for (let w = 0; w < this.#open.length; w++) {
       for (let left = this.#open[w]!; left !== 0; left &= left - 1) {
-        const lane = lowest(w, left);
-        if (hides && lane !== deadlineLane && !this.#mayHaveRun(lane)) {
-          if (isTotal(classes.kind[classOf[this.#byLane[lane]!]!]!)) this.#before[lane] = operation + 1;
+        const slot = lowest(w, left);
+        if (hides && slot !== deadlineSlot && !this.#mayHaveRun(slot)) {
+          if (isTotal(classes.kind[classOf[this.#bySlot[slot]!]!]!)) this.#insertBefore[slot] = operation + 1;
         }
-        this.#settle(lane);
+        this.#settle(slot);
       }
     }
   }
@@ -150,30 +150,30 @@ class Walk {
    * Checks a pending operation against the current state. A read-only operation is linearized if it is legal. Any other
    * operation is recorded as possibly having run here if it would leave the state unchanged.
    */
-  #settle(lane: number): void {
+  #settle(slot: number): void {
     const { classes, classOf } = this.#problem;
-    const operation = this.#byLane[lane]!;
+    const operation = this.#bySlot[slot]!;
     const of = classOf[operation]!;
     const result = classes.peek(this.#state, of);
     if (isPure(classes.kind[of]!)) {
       if (result === NO_STATE) return;
       this.#insert(operation, this.#tail);
-      this.#close(lane);
-    } else if (result === this.#state && !this.#mayHaveRun(lane)) this.#behind[lane] = this.#tail;
+      this.#close(slot);
+    } else if (result === this.#state && !this.#mayHaveRun(slot)) this.#insertAfter[slot] = this.#tail;
   }
 
-  #mayHaveRun(lane: number): boolean {
-    return this.#behind[lane]! >= 0 || this.#before[lane]! >= 0;
+  #mayHaveRun(slot: number): boolean {
+    return this.#insertAfter[slot]! >= 0 || this.#insertBefore[slot]! >= 0;
   }
 
-  #forget(lane: number): void {
-    this.#behind[lane] = NONE;
-    this.#before[lane] = NONE;
+  #forget(slot: number): void {
+    this.#insertAfter[slot] = NONE;
+    this.#insertBefore[slot] = NONE;
   }
 
-  #close(lane: number): void {
-    this.#open[lane >> 5]! &= ~(1 << (lane & 31));
-    this.#forget(lane);
+  #close(slot: number): void {
+    this.#open[slot >> 5]! &= ~(1 << (slot & 31));
+    this.#forget(slot);
   }
 
   #insert(operation: number, behind: number): void {
@@ -184,7 +184,7 @@ class Walk {
     this.#next[behind] = place;
     if (next === NONE) this.#tail = place;
     else this.#previous[next] = place;
-    this.#placed++;
+    this.#placedCount++;
   }
 }
 

@@ -2,41 +2,46 @@
  * A configuration is one possible situation at a point in the history: the object's state, the pending operations that
  * already took effect, and the operations of unknown outcome that took effect (called *spent*).
  *
- * As in `jit/position.ts`, one configuration represents several. An operation marked `EITHER` may count as linearized
+ * As in `jit/position.ts`, one configuration represents several. An operation marked `MAYBE_LINEARIZED` may count as linearized
  * or not, because it could have run at a point where it made no difference.
  */
 import type { State } from './state-pool.ts';
 import type { UnknownClass } from './unknown.ts';
 
 /**
- * Marks that say whether a running operation is linearized: not yet (`PENDING`), yes (`DONE`), or whichever is needed
- * later (`EITHER`). A configuration stores one mark per concurrent operation.
+ * Marks that say whether a running operation is linearized: not yet (`PENDING`), yes (`LINEARIZED`), or whichever is needed
+ * later (`MAYBE_LINEARIZED`). A configuration stores one mark per concurrent operation.
  */
 export const PENDING = 0;
-export const DONE = 1;
-export const EITHER = 2;
+export const LINEARIZED = 1;
+export const MAYBE_LINEARIZED = 2;
 
 /** A state that a configuration passed through and the event at which it was entered. Linked newest first. */
-export interface Visit<S> {
+export interface VisitedState<S> {
   readonly state: State<S>;
   readonly at: number;
-  previous: Visit<S> | undefined;
+  previous: VisitedState<S> | undefined;
 }
 
 /** Immutable, because configurations are shared between points in time. */
 export class Configuration<S> {
-  readonly lanes: readonly number[];
+  readonly slots: readonly number[];
   /**
    * The operations of unknown outcome that took effect, as a sorted list with one entry per operation. Each entry is
    * the operation's class: the group of operations with the same effect.
    */
   readonly spent: readonly UnknownClass<S>[];
-  readonly path: Visit<S>;
+  readonly path: VisitedState<S>;
   /** True if lookahead (`Outlook`) shows that no remaining operation observes the state. */
   readonly isDead: boolean;
 
-  constructor(lanes: readonly number[], spent: readonly UnknownClass<S>[], path: Visit<S>, isDead = false) {
-    this.lanes = lanes;
+  constructor(
+    slots: readonly number[],
+    spent: readonly UnknownClass<S>[],
+    path: VisitedState<S>,
+    isDead = false,
+  ) {
+    this.slots = slots;
     this.spent = spent;
     this.path = path;
     this.isDead = isDead;
@@ -46,20 +51,20 @@ export class Configuration<S> {
     return this.path.state;
   }
 
-  withLane(lane: number, mark: number): Configuration<S> {
-    if ((this.lanes[lane] ?? PENDING) === mark) return this;
-    const lanes = padded(this.lanes, lane + 1);
-    lanes[lane] = mark;
-    return new Configuration(lanes, this.spent, this.path, this.isDead);
+  withSlot(slot: number, mark: number): Configuration<S> {
+    if ((this.slots[slot] ?? PENDING) === mark) return this;
+    const slots = padWithPending(this.slots, slot + 1);
+    slots[slot] = mark;
+    return new Configuration(slots, this.spent, this.path, this.isDead);
   }
 
   withDeath(isDead: boolean): Configuration<S> {
-    return isDead === this.isDead ? this : new Configuration(this.lanes, this.spent, this.path, isDead);
+    return isDead === this.isDead ? this : new Configuration(this.slots, this.spent, this.path, isDead);
   }
 
   /** Returns whether the configuration was in a state matching `test` at or after event `since`. */
   visited(since: number, test: (state: State<S>) => boolean): boolean {
-    for (let visit: Visit<S> | undefined = this.path; visit; visit = visit.previous) {
+    for (let visit: VisitedState<S> | undefined = this.path; visit; visit = visit.previous) {
       if (test(visit.state)) return true;
       if (visit.at < since) return false;
     }
@@ -67,9 +72,9 @@ export class Configuration<S> {
   }
 }
 
-/** Returns a copy of `lanes`, padded with `PENDING` to at least `length`. */
-export function padded(lanes: readonly number[], length: number): number[] {
-  const copy = lanes.slice();
+/** Returns a copy of `slots`, padded with `PENDING` to at least `length`. */
+export function padWithPending(slots: readonly number[], length: number): number[] {
+  const copy = slots.slice();
   while (copy.length < length) copy.push(PENDING);
   return copy;
 }

@@ -6,7 +6,7 @@
  * ends with the returning operation. Nothing is assumed about future results. Within a batch:
  *
  * - A read-only operation is linearized as soon as it is legal. Any other operation that leaves the current state
- *   unchanged is marked `EITHER`: it may later count as linearized or as still pending.
+ *   unchanged is marked `MAYBE_LINEARIZED`: it may later count as linearized or as still pending.
  * - An operation that is legal in every state is not tried if its effect would be overwritten unobserved. It can be
  *   placed just before the overwriting write instead, or omitted if its outcome is unknown.
  * - Other operations are tried if they lead toward a state that a pending read returned or a pending compare-and-set
@@ -17,14 +17,22 @@
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Model } from '../model.ts';
 import type { Action } from './action.ts';
-import { Configuration, countOf, DONE, EITHER, padded, PENDING, spend } from './configuration.ts';
-import { isAtLeast, type Moment, type Open } from './frontier.ts';
+import {
+  Configuration,
+  countOf,
+  LINEARIZED,
+  MAYBE_LINEARIZED,
+  padWithPending,
+  PENDING,
+  spend,
+} from './configuration.ts';
+import { isAtLeast, type ComparisonContext, type OpenOperations } from './frontier.ts';
 import type { OnlineOperation } from './operation.ts';
 import type { State, StatePool } from './state-pool.ts';
 import type { UnknownClass, UnknownOperations } from './unknown.ts';
 
 /** Callback that receives a configuration and returns true to stop the expansion. */
-export type Take<S> = (configuration: Configuration<S>) => boolean;
+export type ConfigurationVisitor<S> = (configuration: Configuration<S>) => boolean;
 
 /** For the search's work limit, 2 ** COMPARED_PER_STEP comparisons between configurations count as one step. */
 export const COMPARED_PER_STEP = 4;
@@ -32,19 +40,19 @@ export const COMPARED_PER_STEP = 4;
 export class Expansion<S, I> {
   readonly #model: Pick<Model<S>, 'lineage'>;
   readonly #states: StatePool<S>;
-  readonly #open: Open<S, I>;
+  readonly #open: OpenOperations<S, I>;
   readonly #unknown: UnknownOperations<S>;
   #deadline!: OnlineOperation<S, I>;
-  #moment!: Moment<S, I>;
-  #exact = false;
-  #take!: Take<S>;
-  #entered: Configuration<S>[] = [];
-  #left = 0;
+  #moment!: ComparisonContext<S, I>;
+  #isExact = false;
+  #visit!: ConfigurationVisitor<S>;
+  #enteredConfigurations: Configuration<S>[] = [];
+  #remainingSteps = 0;
   /**
    * The states that the search tries to reach, because they can make a pending read or compare-and-set legal. If `#any`
    * is set, the search tries all other states too.
    */
-  #wanted = new Set<State<S>>();
+  #targetStates = new Set<State<S>>();
   #origins: ReadonlySet<unknown> | undefined;
   #any = false;
   #anyLive = false;
@@ -52,7 +60,7 @@ export class Expansion<S, I> {
   constructor(
     model: Pick<Model<S>, 'lineage'>,
     states: StatePool<S>,
-    open: Open<S, I>,
+    open: OpenOperations<S, I>,
     unknown: UnknownOperations<S>,
   ) {
     this.#model = model;
@@ -69,23 +77,23 @@ export class Expansion<S, I> {
   run(
     from: Configuration<S>,
     deadline: OnlineOperation<S, I>,
-    moment: Moment<S, I>,
+    moment: ComparisonContext<S, I>,
     { steps, exact }: { readonly steps: number; readonly exact: boolean },
-    take: Take<S>,
+    take: ConfigurationVisitor<S>,
   ): boolean {
     this.#deadline = deadline;
     this.#moment = moment;
-    this.#exact = exact;
-    this.#take = take;
-    this.#left = steps;
-    this.#entered = [];
+    this.#isExact = exact;
+    this.#visit = take;
+    this.#remainingSteps = steps;
+    this.#enteredConfigurations = [];
     this.#enter(from);
-    return this.#left >= 0;
+    return this.#remainingSteps >= 0;
   }
 
   /** The number of search steps that the last `run` left unused. */
   get left(): number {
-    return Math.max(0, this.#left);
+    return Math.max(0, this.#remainingSteps);
   }
 
   /**
@@ -93,42 +101,42 @@ export class Expansion<S, I> {
    * step limit stopped the search.
    */
   #enter(from: Configuration<S>): boolean {
-    const { lane, action } = this.#deadline;
-    const mark = from.lanes[lane] ?? PENDING;
-    if (mark === DONE) return this.#take(from.withLane(lane, PENDING));
+    const { slot, action } = this.#deadline;
+    const mark = from.slots[slot] ?? PENDING;
+    if (mark === LINEARIZED) return this.#visit(from.withSlot(slot, PENDING));
     const next = action!.isPure ? undefined : action!.result(from.state);
     if (next) {
-      const taken = this.#linearize(from, action!, next, lane, undefined);
-      if (this.#take(taken.withLane(lane, PENDING))) return true;
+      const taken = this.#linearize(from, action!, next, slot, undefined);
+      if (this.#visit(taken.withSlot(slot, PENDING))) return true;
     }
-    if (mark === EITHER && (action!.kind !== WRITE || next !== from.state)) {
-      if (this.#take(from.withLane(lane, PENDING))) return true;
+    if (mark === MAYBE_LINEARIZED && (action!.kind !== WRITE || next !== from.state)) {
+      if (this.#visit(from.withSlot(slot, PENDING))) return true;
     }
     this.#aim(from);
-    if (!this.#any && !this.#anyLive && this.#wanted.size === 0) return false;
-    if (this.#entered.some((other) => isAtLeast(this.#moment, other, from))) return false;
-    this.#left -= 1 + (this.#entered.length >> COMPARED_PER_STEP);
-    if (this.#left < 0) return true;
-    this.#entered.push(from);
+    if (!this.#any && !this.#anyLive && this.#targetStates.size === 0) return false;
+    if (this.#enteredConfigurations.some((other) => isAtLeast(this.#moment, other, from))) return false;
+    this.#remainingSteps -= 1 + (this.#enteredConfigurations.length >> COMPARED_PER_STEP);
+    if (this.#remainingSteps < 0) return true;
+    this.#enteredConfigurations.push(from);
     // The candidates are linearized before the returning operation, so that operation can no longer count as already
     // linearized.
-    const before = mark === EITHER ? from.withLane(lane, PENDING) : from;
+    const before = mark === MAYBE_LINEARIZED ? from.withSlot(slot, PENDING) : from;
     return this.#candidates(before).some((candidate) => this.#enter(candidate));
   }
 
   #candidates(from: Configuration<S>): Configuration<S>[] {
     const found: Configuration<S>[] = [];
-    this.#open.forEach((operation, lane) => {
+    this.#open.forEach((operation, slot) => {
       if (!operation?.action || operation.action.isPure || operation === this.#deadline) return;
-      if (from.lanes[lane] === DONE) return;
+      if (from.slots[slot] === LINEARIZED) return;
       const next = operation.action.result(from.state);
-      if (!next || !this.#helps(from, operation.action, next, lane)) return;
-      found.push(this.#linearize(from, operation.action, next, lane, undefined));
+      if (!next || !this.#helps(from, operation.action, next, slot)) return;
+      found.push(this.#linearize(from, operation.action, next, slot, undefined));
     });
     for (const one of this.#unknownCandidates()) {
-      if (found.length > this.#left) {
+      if (found.length > this.#remainingSteps) {
         // An exhaustive search must not skip candidates, so report that the step limit was exceeded.
-        if (this.#exact) this.#left = -1;
+        if (this.#isExact) this.#remainingSteps = -1;
         break;
       }
       this.#tryUnknown(from, one, found);
@@ -143,11 +151,11 @@ export class Expansion<S, I> {
       yield* unknown.writers();
       yield* unknown.attempts();
       const shown = new Set<UnknownClass<S>>();
-      for (const state of this.#wanted) for (const one of unknown.showing(state)) shown.add(one);
+      for (const state of this.#targetStates) for (const one of unknown.showing(state)) shown.add(one);
       if (this.#anyLive) for (const one of this.#moment.outlook!.shown()) shown.add(one);
       yield* shown;
     } else {
-      for (const state of this.#wanted) {
+      for (const state of this.#targetStates) {
         const writer = unknown.writerOf(state);
         if (writer) yield writer;
         yield* unknown.attemptsTo(state);
@@ -162,19 +170,19 @@ export class Expansion<S, I> {
     found.push(this.#linearize(from, one.action, next, -1, one));
   }
 
-  #helps(from: Configuration<S>, { kind }: Action<S>, next: State<S>, lane: number): boolean {
+  #helps(from: Configuration<S>, { kind }: Action<S>, next: State<S>, slot: number): boolean {
     // An operation that leaves the state unchanged can already count as linearized. Applying it helps only if it is a
     // write, because other pending operations can then be placed just before the write and be overwritten.
-    if (next === from.state && (kind !== WRITE || !this.#wouldHide(from, lane))) return false;
-    if (this.#any || kind === CAS || this.#wanted.has(next)) return true;
-    if (this.#anyLive && !this.#isDead(next, from.lanes)) return true;
+    if (next === from.state && (kind !== WRITE || !this.#wouldHide(from, slot))) return false;
+    if (this.#any || kind === CAS || this.#targetStates.has(next)) return true;
+    if (this.#anyLive && !this.#isDead(next, from.slots)) return true;
     return this.#origins?.has(this.#states.bucketOf(next.value)) === true;
   }
 
-  #wouldHide({ lanes }: Configuration<S>, lane: number): boolean {
+  #wouldHide({ slots }: Configuration<S>, slot: number): boolean {
     return this.#open.some((operation, other) => {
-      if (!operation?.action || other === lane || operation === this.#deadline) return false;
-      return (lanes[other] ?? PENDING) === PENDING && this.#hides(operation, operation.action);
+      if (!operation?.action || other === slot || operation === this.#deadline) return false;
+      return (slots[other] ?? PENDING) === PENDING && this.#hides(operation, operation.action);
     });
   }
 
@@ -182,32 +190,32 @@ export class Expansion<S, I> {
     from: Configuration<S>,
     action: Action<S>,
     state: State<S>,
-    lane: number,
+    slot: number,
     unknown: UnknownClass<S> | undefined,
   ): Configuration<S> {
-    const lanes = padded(from.lanes, this.#open.length);
-    if (lane >= 0) lanes[lane] = DONE;
+    const slots = padWithPending(from.slots, this.#open.length);
+    if (slot >= 0) slots[slot] = LINEARIZED;
     const hides = action.kind === WRITE;
-    for (let other = 0; other < lanes.length; other++) {
-      if (lanes[other] !== PENDING) continue;
+    for (let other = 0; other < slots.length; other++) {
+      if (slots[other] !== PENDING) continue;
       const operation = this.#open[other];
       const waiting = operation?.action;
       if (!waiting) continue;
       if (waiting.isPure) {
-        if (waiting.result(state)) lanes[other] = DONE;
+        if (waiting.result(state)) slots[other] = LINEARIZED;
       } else if (hides && operation !== this.#deadline && this.#hides(operation, waiting)) {
-        lanes[other] = EITHER;
-      } else if (waiting.result(state) === state) lanes[other] = EITHER;
+        slots[other] = MAYBE_LINEARIZED;
+      } else if (waiting.result(state) === state) slots[other] = MAYBE_LINEARIZED;
     }
     const { at } = this.#moment;
     const path = state === from.state ? from.path : { state, at, previous: from.path };
     const spent = unknown ? spend(from.spent, unknown) : from.spent;
-    return new Configuration(lanes, spent, path, this.#isDead(state, lanes));
+    return new Configuration(slots, spent, path, this.#isDead(state, slots));
   }
 
-  #isDead(state: State<S>, lanes: readonly number[]): boolean {
+  #isDead(state: State<S>, slots: readonly number[]): boolean {
     const { outlook, at } = this.#moment;
-    return outlook?.isDead(state, lanes, at, at) === true;
+    return outlook?.isDead(state, slots, at, at) === true;
   }
 
   /**
@@ -219,16 +227,16 @@ export class Expansion<S, I> {
     return action.isTotal && (action.kind !== ATTEMPT || status !== 'open');
   }
 
-  #aim({ lanes, state }: Configuration<S>): void {
-    const wanted = this.#wanted;
+  #aim({ slots, state }: Configuration<S>): void {
+    const wanted = this.#targetStates;
     wanted.clear();
     this.#any = false;
     this.#anyLive = false;
     let updates = this.#unknown.hasOthers;
-    for (let lane = 0; lane < this.#open.length; lane++) {
-      const operation = this.#open[lane];
+    for (let slot = 0; slot < this.#open.length; slot++) {
+      const operation = this.#open[slot];
       const action = operation?.action;
-      if (!action || (lanes[lane] ?? PENDING) === DONE) continue;
+      if (!action || (slots[slot] ?? PENDING) === LINEARIZED) continue;
       const isDeadline = operation === this.#deadline;
       switch (action.kind) {
         case READ:
@@ -248,7 +256,7 @@ export class Expansion<S, I> {
           break;
         case UPDATE:
           updates = true;
-          if (isDeadline) this.#aimOfUpdate(state, action);
+          if (isDeadline) this.#addUpdateTargets(state, action);
           break;
         case ATTEMPT:
           if (isDeadline) this.#any = true;
@@ -258,8 +266,8 @@ export class Expansion<S, I> {
     this.#origins = undefined;
     if (this.#any || (wanted.size === 0 && !this.#anyLive)) return;
     for (const { action } of this.#unknown.others()) if (action.kind === OPAQUE) this.#any = true;
-    if (!updates) this.#reachBack();
-    else if (this.#model.lineage) this.#growBack(this.#model.lineage.bind(this.#model));
+    if (!updates) this.#extendTargets();
+    else if (this.#model.lineage) this.#extendTargetsByLineage(this.#model.lineage.bind(this.#model));
     else this.#any = true;
   }
 
@@ -268,8 +276,8 @@ export class Expansion<S, I> {
    * append does. The search then tries every previous state or, if lookahead shows that this is enough, only the states
    * that some operation will observe.
    */
-  #aimOfUpdate(state: State<S>, action: Action<S>): void {
-    if (!this.#exact) return;
+  #addUpdateTargets(state: State<S>, action: Action<S>): void {
+    if (!this.#isExact) return;
     const { outlook, at } = this.#moment;
     const next = action.result(state);
     if (next && outlook?.isAsGoodAsDead(next, at)) this.#anyLive = true;
@@ -277,11 +285,11 @@ export class Expansion<S, I> {
   }
 
   /**
-   * Extends the set of states that the search tries to reach (`#wanted`). If a compare-and-set of unknown outcome would
+   * Extends the set of states that the search tries to reach (`#targetStates`). If a compare-and-set of unknown outcome would
    * write a state in the set, the state that it expects is added too.
    */
-  #reachBack(): void {
-    const wanted = this.#wanted;
+  #extendTargets(): void {
+    const wanted = this.#targetStates;
     // Set iteration also visits the entries that are added during the loop.
     for (const state of wanted) {
       for (const { action } of this.#unknown.attemptsTo(state)) wanted.add(action.from!);
@@ -294,11 +302,11 @@ export class Expansion<S, I> {
 
   /**
    * Extends the set of states that the search tries to reach, for histories with operations such as append. Records in
-   * `#origins` the earlier states from which appends can lead to a state in `#wanted`. If a compare-and-set of unknown
-   * outcome would write such an earlier state, the state that it expects is added to `#wanted`.
+   * `#origins` the earlier states from which appends can lead to a state in `#targetStates`. If a compare-and-set of unknown
+   * outcome would write such an earlier state, the state that it expects is added to `#targetStates`.
    */
-  #growBack(lineage: (state: S) => Iterable<S>): void {
-    const wanted = this.#wanted;
+  #extendTargetsByLineage(lineage: (state: S) => Iterable<S>): void {
+    const wanted = this.#targetStates;
     const origins = new Set<unknown>();
     const attempts = [...this.#unknown.attempts()].map(({ action }) => action);
     for (const operation of this.#open)

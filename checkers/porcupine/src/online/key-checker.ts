@@ -14,7 +14,7 @@
  *                  └─narrow─────────▶ front
  *
  * The base advances at most to the call of the oldest pending operation, and preferably to an earlier read, which
- * leaves few configurations (`Outlook`). So memory use depends on how much happens while one operation is pending, not
+ * leaves few configurations (`Lookahead`). So memory use depends on how much happens while one operation is pending, not
  * on the length of the history. An operation that stays pending too long is treated as having an unknown outcome. That
  * only allows more linearizations, so reported violations remain real. But if the operation returns after all, its
  * result is unchecked and the verdict is at best `unknown`.
@@ -25,12 +25,12 @@
 import type { Keys } from '../key.ts';
 import type { Model } from '../model.ts';
 import { actionOf } from './action.ts';
-import { Configuration, countOf, type Visit } from './configuration.ts';
+import { Configuration, countOf, type VisitedState } from './configuration.ts';
 import { costly } from './costly.ts';
 import { Expansion } from './expansion.ts';
 import { OnlineOperation, type OnlineEvent } from './operation.ts';
-import { Outlook } from './outlook.ts';
-import { Passage, TooWide, type Extent } from './passage.ts';
+import { Lookahead } from './lookahead.ts';
+import { EventSearch, TooManyConfigurations, type SearchLimits } from './event-search.ts';
 import { RecentEvents } from './recent.ts';
 import type { OnlineKeyVerdict, OnlineOptions, OnlineUnknownReason } from './result.ts';
 import { StatePool, type State } from './state-pool.ts';
@@ -38,44 +38,44 @@ import { UnknownOperations, type UnknownClass } from './unknown.ts';
 
 const DEFAULT_MEMORY = 2 ** 26;
 const DEFAULT_CONFIGURATIONS = 2000;
-const NARROW: Extent = { width: 16, steps: 64, exact: false };
+const NARROW_SEARCH: SearchLimits = { width: 16, steps: 64, exact: false };
 const DEFAULT_CHUNK = 64;
 /**
  * How many chunks of events may accumulate while the checker waits for a read. A read limits the possible states, which
  * makes a checkpoint cheap to compute.
  */
-const PATIENCE = 8;
+const MAX_WAITING_CHUNKS = 8;
 /** Work budget of the exhaustive search: the steps added per event, and the most steps that can accumulate. */
-const EFFORT = 200;
-const MOST_EFFORT = 200_000;
+const STEPS_PER_EVENT = 200;
+const MAX_ACCUMULATED_STEPS = 200_000;
 const SWEEP_AT_LEAST = 256;
 const BYTES_PER_EVENT = 200;
 const BYTES_PER_STATE = 150;
 const BYTES_PER_CONFIGURATION = 250;
 
-type Ended = Pick<OnlineKeyVerdict, 'verdict' | 'blocked' | 'reason'>;
+type FinalVerdict = Pick<OnlineKeyVerdict, 'verdict' | 'blocked' | 'reason'>;
 
 export class KeyChecker<S, I, O> {
   readonly #key: string;
   readonly #model: Model<S, I, O>;
   readonly #keys: Keys;
   readonly #memory: number;
-  readonly #exact: Extent;
+  readonly #exactLimits: SearchLimits;
   readonly #chunk: number;
   readonly #states: StatePool<S>;
   readonly #unknown = new UnknownOperations<S>();
   readonly #recent = new RecentEvents<S, I>();
-  readonly #passage: Passage<S, I>;
-  readonly #freeLanes: number[] = [];
-  #lanes = 0;
+  readonly #eventSearch: EventSearch<S, I>;
+  readonly #freeSlots: number[] = [];
+  #slots = 0;
   #base: readonly Configuration<S>[];
   #front: readonly Configuration<S>[];
-  #explained = 0;
+  #explainedCount = 0;
   /** Number of stored events at which the checker next tries to advance its checkpoint (`#base`). */
   #moveAt: number;
   #sweepAt = SWEEP_AT_LEAST;
-  #ended: Ended | undefined;
-  #late: OnlineUnknownReason | undefined;
+  #ended: FinalVerdict | undefined;
+  #lateResultReason: OnlineUnknownReason | undefined;
 
   constructor(key: string, model: Model<S, I, O>, keys: Keys, options: OnlineOptions) {
     this.#key = key;
@@ -84,12 +84,12 @@ export class KeyChecker<S, I, O> {
     this.#memory = options.memory ?? DEFAULT_MEMORY;
     this.#moveAt = this.#chunk = options.chunk ?? DEFAULT_CHUNK;
     const width = options.maxConfigurations ?? DEFAULT_CONFIGURATIONS;
-    this.#exact = { width, steps: width, exact: true };
+    this.#exactLimits = { width, steps: width, exact: true };
     this.#states = new StatePool(model);
     const expansion = new Expansion(model, this.#states, this.#recent.open, this.#unknown);
-    this.#passage = new Passage(this.#recent, this.#unknown, expansion);
+    this.#eventSearch = new EventSearch(this.#recent, this.#unknown, expansion);
     const path = { state: this.#states.intern(model.init()), at: 0, previous: undefined };
-    this.#passage.allow(MOST_EFFORT, MOST_EFFORT);
+    this.#eventSearch.allow(MAX_ACCUMULATED_STEPS, MAX_ACCUMULATED_STEPS);
     this.#base = this.#front = [new Configuration([], [], path)];
   }
 
@@ -109,14 +109,17 @@ export class KeyChecker<S, I, O> {
 
   verdict(): OnlineKeyVerdict {
     const ended =
-      this.#ended ?? (this.#late ? { verdict: 'unknown', reason: this.#late } : { verdict: 'valid' });
-    return { key: this.#key, explained: this.#explained, ...ended };
+      this.#ended ??
+      (this.#lateResultReason
+        ? { verdict: 'unknown', reason: this.#lateResultReason }
+        : { verdict: 'valid' });
+    return { key: this.#key, explained: this.#explainedCount, ...ended };
   }
 
   call(id: number, input: I): OnlineOperation<S, I> {
-    const lane = this.#freeLanes.pop() ?? this.#lanes++;
+    const slot = this.#freeSlots.pop() ?? this.#slots++;
     const asked = this.#ended ? undefined : actionOf(this.#model, this.#states, input, undefined);
-    const operation = new OnlineOperation<S, I>(id, input, lane, this.#recent.end, asked, this.#front);
+    const operation = new OnlineOperation<S, I>(id, input, slot, this.#recent.end, asked, this.#front);
     if (!this.#ended) this.#append({ kind: 'call', operation });
     return operation;
   }
@@ -127,18 +130,18 @@ export class KeyChecker<S, I, O> {
       this.#tooLate(operation);
       return;
     }
-    this.#freeLanes.push(operation.lane);
+    this.#freeSlots.push(operation.slot);
     operation.status = 'returned';
     operation.action = actionOf(this.#model, this.#states, operation.input, { output });
-    this.#front = this.#passage.resolve(this.#front, operation);
+    this.#front = this.#eventSearch.resolve(this.#front, operation);
     this.#append({ kind: 'return', operation });
-    if (!this.#ended) this.#explained++;
+    if (!this.#ended) this.#explainedCount++;
   }
 
   /** Marks an operation's outcome as permanently unknown. */
   giveUp(operation: OnlineOperation<S, I>): void {
     if (this.#ended || operation.status === 'unknown') return;
-    this.#freeLanes.push(operation.lane);
+    this.#freeSlots.push(operation.slot);
     operation.status = 'unknown';
     const { action, input, id } = operation;
     if (action) operation.unknown = this.#unknown.classOf(action, () => String(this.#keys.of(input)), id);
@@ -152,19 +155,19 @@ export class KeyChecker<S, I, O> {
       this.#tooLate(operation);
       return;
     }
-    this.#freeLanes.push(operation.lane);
+    this.#freeSlots.push(operation.slot);
     operation.status = 'failed';
     this.#recent.remove(operation);
-    this.#front = this.#passage.without(this.#front, operation.lane);
+    this.#front = this.#eventSearch.without(this.#front, operation.slot);
     this.#append({ kind: 'fail', operation });
   }
 
   #append(event: OnlineEvent<S, I>): void {
     const { operation } = event;
     this.#recent.push(event);
-    this.#passage.allow(EFFORT, MOST_EFFORT);
-    this.#front = this.#passage.step(this.#front, NARROW);
-    if (this.#front.length === 0) this.#again(operation);
+    this.#eventSearch.allow(STEPS_PER_EVENT, MAX_ACCUMULATED_STEPS);
+    this.#front = this.#eventSearch.step(this.#front, NARROW_SEARCH);
+    if (this.#front.length === 0) this.#searchAgain(operation);
     if (event.kind !== 'call') operation.before = [];
     if (!this.#ended && this.#recent.length >= this.#moveAt) this.#moveBase();
   }
@@ -172,26 +175,27 @@ export class KeyChecker<S, I, O> {
   /**
    * Searches the stored events again, because the result of `operation` contradicts every configuration being tracked.
    */
-  #again(operation: OnlineOperation<S, I>): void {
+  #searchAgain(operation: OnlineOperation<S, I>): void {
     const recent = this.#recent;
     if (operation.before.length > 0) {
       recent.rewind(operation.call);
       let from = operation.before;
-      for (const open of recent.open) if (open) from = this.#passage.resolve(from, open);
-      for (let lane = 0; lane < this.#lanes; lane++)
-        if (!recent.open[lane]) from = this.#passage.without(from, lane);
-      this.#front = this.#passage.run(from, recent.end, NARROW);
+      for (const open of recent.open) if (open) from = this.#eventSearch.resolve(from, open);
+      for (let slot = 0; slot < this.#slots; slot++)
+        if (!recent.open[slot]) from = this.#eventSearch.without(from, slot);
+      this.#front = this.#eventSearch.run(from, recent.end, NARROW_SEARCH);
       recent.unwind();
       if (this.#front.length > 0) return;
     }
     recent.rewind(recent.start);
     try {
-      const outlook = Outlook.of(this.#model, this.#states, recent, this.#unknown);
-      this.#front = this.#passage.run(this.#base, recent.end, this.#exact, outlook);
+      const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknown);
+      this.#front = this.#eventSearch.run(this.#base, recent.end, this.#exactLimits, outlook);
       if (this.#front.length === 0) this.#end({ verdict: 'invalid', blocked: operation.id });
-      else if (this.#front.length > NARROW.width) this.#front = this.#front.slice(0, NARROW.width);
+      else if (this.#front.length > NARROW_SEARCH.width)
+        this.#front = this.#front.slice(0, NARROW_SEARCH.width);
     } catch (error) {
-      if (!(error instanceof TooWide)) throw error;
+      if (!(error instanceof TooManyConfigurations)) throw error;
       this.#endUnknown('configurations', error.costly);
     }
     recent.unwind();
@@ -211,17 +215,17 @@ export class KeyChecker<S, I, O> {
       return;
     }
     recent.rewind(start);
-    const outlook = Outlook.of(this.#model, this.#states, recent, this.#unknown, settled);
-    const isEarly = length < PATIENCE * this.#chunk && this.#bytes <= this.#memory;
+    const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknown, settled);
+    const isEarly = length < MAX_WAITING_CHUNKS * this.#chunk && this.#bytes <= this.#memory;
     const target = outlook && (isEarly || outlook.limit - start > length / 4) ? outlook.limit : settled;
     if (isEarly && (outlook?.limit ?? start) - start < length / 4) {
       recent.unwind();
       return;
     }
     try {
-      this.#base = this.#passage.run(this.#base, target, this.#exact, outlook);
+      this.#base = this.#eventSearch.run(this.#base, target, this.#exactLimits, outlook);
     } catch (error) {
-      if (!(error instanceof TooWide)) throw error;
+      if (!(error instanceof TooManyConfigurations)) throw error;
       this.#endUnknown('configurations', error.costly);
     }
     recent.unwind();
@@ -230,8 +234,8 @@ export class KeyChecker<S, I, O> {
     if (this.#base.length === 0) throw new Error('the base has no configuration, although the front has one');
     recent.drop(target);
     this.#moveAt = Math.max(this.#chunk, recent.length * 2);
-    for (const { path } of this.#held()) cut(path, target);
-    this.#settleSpent();
+    for (const { path } of this.#retainedConfigurations()) truncatePath(path, target);
+    this.#discardSettledUnknowns();
     if (this.#states.size >= this.#sweepAt) this.#sweep();
     this.#keepWithin();
   }
@@ -246,7 +250,7 @@ export class KeyChecker<S, I, O> {
    * Discards the operations of unknown outcome that took effect in every configuration of the checkpoint (`#base`), and
    * therefore in every linearization.
    */
-  #settleSpent(): void {
+  #discardSettledUnknowns(): void {
     const [first, ...others] = this.#base;
     const settled = new Map<UnknownClass<S>, number>();
     for (const one of new Set(first!.spent)) {
@@ -257,10 +261,10 @@ export class KeyChecker<S, I, O> {
       if (least > 0) settled.set(one, least);
     }
     if (settled.size === 0) return;
-    this.#base = this.#base.map((configuration) => without(configuration, settled)!);
+    this.#base = this.#base.map((configuration) => withoutSettled(configuration, settled)!);
     // Drop the current configurations in which the discarded operations did not take effect. These configurations are
     // redundant, and `#front` need not be complete.
-    this.#front = this.#front.flatMap((configuration) => without(configuration, settled) ?? []);
+    this.#front = this.#front.flatMap((configuration) => withoutSettled(configuration, settled) ?? []);
     for (const open of this.#recent.open) if (open) open.before = [];
     for (const [one, count] of settled) {
       one.called -= count;
@@ -269,20 +273,20 @@ export class KeyChecker<S, I, O> {
   }
 
   /** Yields all retained configurations. */
-  *#held(): IterableIterator<Configuration<S>> {
+  *#retainedConfigurations(): IterableIterator<Configuration<S>> {
     yield* this.#base;
     yield* this.#front;
     for (const open of this.#recent.open) if (open) yield* open.before;
   }
 
   #sweep(): void {
-    this.#states.sweep(this.#used());
+    this.#states.sweep(this.#statesInUse());
     this.#sweepAt = Math.max(SWEEP_AT_LEAST, this.#states.size * 2);
   }
 
-  *#used(): IterableIterator<State<S>> {
-    for (const { path } of this.#held()) {
-      for (let visit: Visit<S> | undefined = path; visit; visit = visit.previous) yield visit.state;
+  *#statesInUse(): IterableIterator<State<S>> {
+    for (const { path } of this.#retainedConfigurations()) {
+      for (let visit: VisitedState<S> | undefined = path; visit; visit = visit.previous) yield visit.state;
     }
     for (const { asked, action } of this.#recent.operations()) {
       for (const state of [asked?.from, asked?.to, action?.from, action?.to]) if (state) yield state;
@@ -315,7 +319,7 @@ export class KeyChecker<S, I, O> {
 
   /** Records that an operation returned or failed after the checker had treated its outcome as unknown. */
   #tooLate({ id }: OnlineOperation<S, I>): void {
-    this.#late ??= {
+    this.#lateResultReason ??= {
       kind: 'late',
       message: `operation ${id} was open for too long to be remembered, and was then resolved`,
       costly: [],
@@ -326,19 +330,19 @@ export class KeyChecker<S, I, O> {
     const most =
       kind === 'memory'
         ? `needs more than ${Math.round(this.#memory / 2 ** 20)} MiB`
-        : `has too many possible configurations (the limit is ${this.#exact.width})`;
+        : `has too many possible configurations (the limit is ${this.#exactLimits.width})`;
     const which = blame.length === 0 ? '' : `; the main cause is the unknown outcome of ${blame.join(', ')}`;
     this.#end({ verdict: 'unknown', reason: { kind, message: `the key ${most}${which}`, costly: blame } });
   }
 
-  #end(ended: Ended): void {
+  #end(ended: FinalVerdict): void {
     this.#ended = ended;
     this.#base = this.#front = [];
   }
 }
 
 /** Truncates a path, dropping the states that were left before event `before`. */
-function cut<S>(path: Visit<S>, before: number): void {
+function truncatePath<S>(path: VisitedState<S>, before: number): void {
   let visit = path;
   while (visit.at >= before && visit.previous) visit = visit.previous;
   visit.previous = undefined;
@@ -348,8 +352,8 @@ function cut<S>(path: Visit<S>, before: number): void {
  * Removes `settled` from the operations of unknown outcome that took effect in a configuration. Returns undefined if
  * some operation in `settled` did not take effect there.
  */
-function without<S>(
-  { lanes, spent, path }: Configuration<S>,
+function withoutSettled<S>(
+  { slots, spent, path }: Configuration<S>,
   settled: ReadonlyMap<UnknownClass<S>, number>,
 ): Configuration<S> | undefined {
   const left = new Map(settled);
@@ -359,5 +363,5 @@ function without<S>(
     return count === 0;
   });
   for (const count of left.values()) if (count > 0) return undefined;
-  return new Configuration(lanes, rest, path);
+  return new Configuration(slots, rest, path);
 }

@@ -35,9 +35,9 @@ interface Draft {
 }
 
 /** The interval between the starts of two bursts, and the duration of a burst, in units of virtual time. */
-const PERIOD = 5000;
-const BURST = 1000;
-const GIVE_UP = 100;
+const BURST_PERIOD = 5000;
+const BURST_DURATION = 1000;
+const CLIENT_TIMEOUT = 100;
 
 export function simulate(options: Simulation): KvOperation[] {
   const random = new Random(options.seed);
@@ -88,13 +88,13 @@ function schedule({ operations, clients, keys, unknown, bursts }: Simulation, ra
   return Array.from({ length: operations }, (_, id) => {
     const next = free[0]!;
     const { process, at: call } = next;
-    const inBurst = call % PERIOD < BURST;
-    const chance = bursts ? (inBurst ? Math.min(1, (unknown * PERIOD) / BURST) : 0) : unknown;
+    const inBurst = call % BURST_PERIOD < BURST_DURATION;
+    const chance = bursts ? (inBurst ? Math.min(1, (unknown * BURST_PERIOD) / BURST_DURATION) : 0) : unknown;
     const lost = random.real() < chance;
-    const late = lost && random.real() < 0.1 ? 20 * GIVE_UP : GIVE_UP;
+    const late = lost && random.real() < 0.1 ? 20 * CLIENT_TIMEOUT : CLIENT_TIMEOUT;
     const apply = call + random.real() * (lost ? late : 10);
     const returned = lost ? Infinity : apply + random.real() * 10;
-    next.at = lost ? call + GIVE_UP : returned + random.real() * 2;
+    next.at = lost ? call + CLIENT_TIMEOUT : returned + random.real() * 2;
     if (lost) next.process = processes++;
     sink(free);
     const never = lost && random.real() < 0.5;

@@ -3,8 +3,8 @@
  * identified by position, in an order consistent with real time: no operation precedes an operation that returned
  * before its call.
  */
-import { FAILED, FLAWED, NONE, OTHER } from '../kinds.ts';
-import type { Given, Model, Operation } from '../model.ts';
+import { FAILED, CONTRADICTORY, NONE, OTHER } from '../kinds.ts';
+import type { PartitionOperations, Model, Operation } from '../model.ts';
 import { ROW_BYTES, rowsOf, type Columns, type Rows } from '../rows.ts';
 import { Scratch } from '../scratch.ts';
 import type { StateTable } from '../states.ts';
@@ -18,7 +18,7 @@ export interface Undecided {
 export interface History<S, I, O> extends Columns {
   /** Number of leading operations to consider. The remaining operations are called after the end of the prefix. */
   readonly count: number;
-  readonly given: Given<I, O>;
+  readonly given: PartitionOperations<I, O>;
   /** The complete state table. No more states are added. */
   readonly states: StateTable<S>;
   readonly initial: number;
@@ -29,22 +29,25 @@ export interface History<S, I, O> extends Columns {
 }
 
 /** Approximate bytes per operation, including derived arrays. */
-export const BYTES = 150;
+export const BYTES_PER_OPERATION = 150;
 
-export function numbered<S, I, O>(model: Model<S, I, O>, given: Given<I, O>): History<S, I, O> | Undecided {
+export function toNumberedHistory<S, I, O>(
+  model: Model<S, I, O>,
+  given: PartitionOperations<I, O>,
+): History<S, I, O> | Undecided {
   const { operations } = given;
   const count = operations.length;
-  const scratch = new Scratch((BYTES + ROW_BYTES) * count);
+  const scratch = new Scratch((BYTES_PER_OPERATION + ROW_BYTES) * count);
   const rows = rowsOf(model, operations, scratch);
   scratch.keep();
-  return numberedIn(rows, model, given, scratch);
+  return historyFromRows(rows, model, given, scratch);
 }
 
-/** Like `numbered`, for existing rows. Frees the previous temporary allocations in `scratch`. */
-export function numberedIn<S, I, O>(
+/** Like `toNumberedHistory`, for existing rows. Frees the previous temporary allocations in `scratch`. */
+export function historyFromRows<S, I, O>(
   rows: Rows<S, I, O>,
   model: Model<S, I, O>,
-  given: Given<I, O>,
+  given: PartitionOperations<I, O>,
   scratch: Scratch,
 ): History<S, I, O> | Undecided {
   const { states, initial, appends, length, unfit, culprit } = rows;
@@ -58,14 +61,14 @@ export function numberedIn<S, I, O>(
       model.init();
       if (culprit) model.effect?.(culprit.input, culprit.output);
       return undecided('the model throws for some operations');
-    case FLAWED:
-      return undecided(lying(culprit!));
+    case CONTRADICTORY:
+      return undecided(wrongHintReason(culprit!));
     default:
       return undecided('some operations are not plain reads, writes or appends');
   }
   // Operations are usually in call or return order already. Otherwise sort by call.
   if (!rows.inOrder)
-    return numbered(model, { operations: [...given.operations].sort((a, b) => a.call - b.call) });
+    return toNumberedHistory(model, { operations: [...given.operations].sort((a, b) => a.call - b.call) });
   scratch.begin();
   const { kindOf, from, to, call, return: end } = rows.columns(scratch);
   // List the properties explicitly: a spread would create a new hidden class for each partition, and the code that
@@ -86,7 +89,7 @@ export function numberedIn<S, I, O>(
 }
 
 /** Returns a prefix that contains all operations called up to `until`, and possibly a few later ones. */
-export function knownBy<S, I, O>(history: History<S, I, O>, until: number): History<S, I, O> {
+export function prefixUntil<S, I, O>(history: History<S, I, O>, until: number): History<S, I, O> {
   const { call } = history;
   let { count } = history;
   while (count > 0 && call[count - 1]! > until) count--;
@@ -94,7 +97,7 @@ export function knownBy<S, I, O>(history: History<S, I, O>, until: number): Hist
   return { count, given, kindOf, from, to, call, return: end, states, initial, appends, scratch };
 }
 
-export function lying({ id }: Operation): string {
+export function wrongHintReason({ id }: Operation): string {
   return `the model’s description of operation ${id} disagrees with its step function`;
 }
 

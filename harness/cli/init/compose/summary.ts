@@ -5,7 +5,7 @@ import { shellWord } from '../../../words/shell-words.ts';
 import type { Design } from './design.ts';
 import { clientNodesOf } from './first-plan.ts';
 
-export interface Written {
+export interface WrittenFiles {
   readonly plan: string;
   readonly module: string | undefined;
   readonly files: readonly string[];
@@ -14,7 +14,7 @@ export interface Written {
 }
 
 /** Returns the output of `--json`. */
-export function summaryOf(design: Design, { plan, module, files, notes }: Written) {
+export function summaryOf(design: Design, { plan, module, files, notes }: WrittenFiles) {
   const { client } = design;
   const names = (services: readonly Service[]): readonly string[] => services.map(({ kind }) => kind);
   return {
@@ -32,13 +32,13 @@ export function summaryOf(design: Design, { plan, module, files, notes }: Writte
         ? []
         : [`edit the client module ${module}: no built-in client speaks this protocol`]),
       ...design.edits,
-      ...(client.driver === undefined ? [] : [`install the driver: npm install ${client.driver}`]),
+      ...(client.library === undefined ? [] : [`install the client library: npm install ${client.library}`]),
     ],
     notes: [...design.notes, ...notes],
   };
 }
 
-export function summaryLines(design: Design, written: Written): readonly string[] {
+export function summaryLines(design: Design, written: WrittenFiles): readonly string[] {
   const { created, files, omitted, guesses, edits, notes } = summaryOf(design, written);
   const counted = (services: readonly Service[]): string =>
     services

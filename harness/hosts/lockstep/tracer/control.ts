@@ -53,6 +53,7 @@ function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boo
     });
   return {
     endRun: () => (world.isOver = isDriverKept),
+    dumpNodes: () => world.dumps?.stalled(),
     runSetup: (argv, input) => runUntraced(argv, input, world.folder),
     setNetwork: (layout) => network.configure(layout),
     cut: (links, mode) => network.cut(links, mode),
@@ -69,6 +70,7 @@ function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boo
     },
     keepInMemory: (folder) => memoryFolders.add(folder),
     setMounts: (root, mounts) => disks.containers.set(root, mounts),
+    restartMachine: (node) => void (threads.group(node).restartedAt = clock.now),
     addDisk: (node, folder, settings) => disks.add(node, folder, settings),
     trouble: (node, trouble) => disks.of(node).health.set(trouble),
     diskCounters: (node) => disks.of(node).health.counters,
@@ -79,11 +81,17 @@ function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boo
     flip: (node, where) => flipStored(disks.of(node).folder, where) ?? null,
     watch: (node, id, moment, isUrgent) =>
       disks.of(node).gate.observe(id, moment, (operation) => report(id, operation, isUrgent)),
-    watchFunction(node, id, { function: name = '', nth = 1 }, isUrgent) {
+    watchThreads(node, id, moment, isUrgent) {
+      const { function: name, nth = 1 } = moment;
+      if (name === undefined)
+        return network.moments.watch(id, node, moment, () => report(id, null, isUrgent));
       failpoints ??= new Failpoints(world.breakpoints);
       failpoints.watch(id, threads.group(node), name, nth, () => report(id, null, isUrgent));
     },
-    releaseFunction: (id) => failpoints?.release(id),
+    releaseThread(id) {
+      failpoints?.release(id);
+      network.moments.release(id);
+    },
     problemWithFunction(name, nodes) {
       failpoints ??= new Failpoints(world.breakpoints);
       const processes = [...threads.processes.values()].filter(({ group }) => nodes.includes(group.name));

@@ -18,7 +18,9 @@ import { stableEnvironment } from '../environment.ts';
 import { StepLog } from '../step-log.ts';
 import { CallLog } from './call-log.ts';
 import { controlOf } from './control.ts';
+import { Coverage } from './coverage/coverage.ts';
 import { IdleDriver } from './idle-driver.ts';
+import { InputLog } from './input-log.ts';
 import { FIRST_PID, isolateRun, withFixedHome } from './isolation.ts';
 import { POLLIN } from './kernel/libc.ts';
 import { statFields, Stops } from './kernel/stops.ts';
@@ -29,6 +31,7 @@ import { RandomWalk } from './schedule/policy.ts';
 import { RunQueue } from './schedule/run-queue.ts';
 import { Scheduler } from './schedule/scheduler.ts';
 import { saveSdkOutput, SDK_VARIABLES } from './sdk-output.ts';
+import { attachTools } from './tools.ts';
 import { MILLISECOND } from './world/clock.ts';
 import { Descriptor } from './world/descriptors.ts';
 import { MemoryFolders } from './world/memory-folders.ts';
@@ -45,6 +48,7 @@ export class Run {
   #env = stableEnvironment(process.env);
   readonly #startCpu: number;
   readonly #memoryFolders = new MemoryFolders();
+  readonly #inputs: InputLog;
   readonly #stops: Stops;
   readonly #world: World;
   readonly #scheduler: Scheduler;
@@ -65,6 +69,7 @@ export class Run {
     this.#stops = new Stops(spinLimit);
     this.#world = new World({
       seed,
+      branches: options.branches,
       cpus,
       startedAt,
       queue,
@@ -78,7 +83,8 @@ export class Run {
       ),
       stops: this.#stops,
     });
-    if (isDriver) this.#env = withFixedHome(this.#env);
+    this.#env = withFixedHome(this.#env);
+    this.#inputs = new InputLog(startedAt);
     // A command is usually a test, for which more schedules are worth more steps.
     const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;
     this.#scheduler = new Scheduler(this.#world, queue, new RandomWalk(this.#world.streams, monitors));
@@ -92,15 +98,21 @@ export class Run {
     const { observers } = this.#scheduler;
     const calls = this.#logsCalls ? new CallLog(join(folder, CALLS_FILE), log, clock) : undefined;
     if (holds !== undefined) observers.push(world.holdThreads(holds, isDriver));
+    const coverage = this.#options.coverage && new Coverage(clock, this.#options.coverage, isDriver);
+    if (coverage !== undefined) world.breakpoints.add(coverage);
     observers.push({
       onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, clock.now),
     });
+    observers.push(this.#inputs);
     if (calls !== undefined) observers.push(calls);
+    observers.push(...attachTools(world, this.#options));
     const end = this.#start() ?? withTraps(() => this.#scheduler.run(timeout * MILLISECOND));
-    observers.length = 0;
+    for (const observer of observers.splice(0)) observer.onEnd?.(end);
     this.#killAll(world.isOver);
     log.close();
     calls?.flush();
+    this.#inputs.close(folder);
+    coverage?.close(folder);
     this.#memoryFolders.writeBack();
     if (!isDriver) saveSdkOutput(folder);
     const summary: TracerSummary = {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Losses } from '../../../../nemesis/host.ts';
-import { Files, type Opened } from './files.ts';
+import { Files, type OpenedEntry } from './files.ts';
 import { ROOT } from './inodes.ts';
 import { PAGE } from './pages.ts';
 
@@ -31,7 +31,7 @@ function states(loses: Losses, act: (files: Files) => void): string[] {
     act(files);
     files.lose(loses, seed);
     for (const { value } of opened.mock.results) files.close(value as number);
-    for (const { value } of created.mock.results) files.close((value as Opened).handle);
+    for (const { value } of created.mock.results) files.close((value as OpenedEntry).handle);
     const pages = (name: string): string =>
       readFileSync(join(root, name), 'latin1')
         .replaceAll('\0', '_')
@@ -60,16 +60,19 @@ test.each<[Losses, boolean, string[]]>([
   ['names', true, ['a=n']],
   ['folders', false, ['a=o', 'a=o b=n']],
   ['folders', true, ['a=n']],
-])('loses: %s after a synced file replaced another, folder synced: %s', (loses, isSynced, expected) => {
-  const replace = (files: Files): void => {
-    const handle = write(files, 'b', 'n');
-    files.sync(handle)();
-    files.close(handle);
-    files.folders.rename(ROOT, 'b', ROOT, 'a', true);
-    if (isSynced) files.syncFolder(ROOT)();
-  };
-  expect(states(loses, replace)).toEqual(expected);
-});
+])(
+  '`loses: %s` leaves the expected states after a synced file replaces another (folder synced: %s)',
+  (loses, isSynced, expected) => {
+    const replace = (files: Files): void => {
+      const handle = write(files, 'b', 'n');
+      files.sync(handle)();
+      files.close(handle);
+      files.folders.rename(ROOT, 'b', ROOT, 'a', true);
+      if (isSynced) files.syncFolder(ROOT)();
+    };
+    expect(states(loses, replace)).toEqual(expected);
+  },
+);
 
 const open = (files: Files, name: string): number => files.open(files.folders.lookup(ROOT, name).id, true);
 const pages = (from: number, to: number) => ({ from: from * PAGE, to: to * PAGE });

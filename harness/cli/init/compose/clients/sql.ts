@@ -20,7 +20,7 @@ import { moduleClient } from './module.ts';
 
 /** The most nodes among which the built-in clients of PostgreSQL and MySQL search for the primary. */
 const MAX_SERVERS = 5;
-const FAILOVER =
+const FAILOVER_NOTE =
   'with asynchronous replication, a failover can lose acknowledged writes; the run reports that as a violation';
 
 const unknownPassword = (user: string): string =>
@@ -73,17 +73,17 @@ export const postgresClient: Chooser = (members) => {
     isEnabled(primary, 'ALLOW_EMPTY_PASSWORD');
   const isUnknown = password === undefined && !isOpen;
   return {
-    ...searching('postgres', to),
-    ...(manager && { title: `PostgreSQL with ${manager}`, notes: [FAILOVER] }),
+    ...primarySearchClient('postgres', to),
+    ...(manager && { title: `PostgreSQL with ${manager}`, notes: [FAILOVER_NOTE] }),
     isSingle: manager === undefined,
     // In Bitnami's image, a user other than `postgres` may create tables only in its own database.
     client: {
-      ...searching('postgres', to).client,
+      ...primarySearchClient('postgres', to).client,
       port: ports.port,
       database: owner && firstSetting(primary, 'POSTGRESQL_DATABASE', 'POSTGRES_DB'),
     },
     login: { user, password: isUnknown ? '${DB_PASSWORD}' : password },
-    driver: 'pg',
+    library: 'pg',
     guesses: [manager === undefined && guess, ports.guess, isUnknown && unknownPassword(user)],
   };
 };
@@ -110,7 +110,7 @@ export const mysqlClient: Chooser = (members, all) => {
   const { login, guess: loginGuess } = mysqlLogin(primary);
   const base = isGalera
     ? { name: 'galera', title: 'Galera Cluster', to, options: { syncWait: true } }
-    : searching('mysql', to);
+    : primarySearchClient('mysql', to);
   return {
     ...base,
     ...(isGroup && { title: 'MySQL Group Replication' }),
@@ -121,7 +121,7 @@ export const mysqlClient: Chooser = (members, all) => {
       database: firstSetting(primary, 'MYSQL_DATABASE', 'MARIADB_DATABASE'),
     },
     login,
-    driver: 'mysql2',
+    library: 'mysql2',
     guesses: [to !== members && guess, ports.guess, loginGuess],
     edits: [isGroup && formingEdit(isStarted, 'starts the group', 'START GROUP_REPLICATION')],
   };
@@ -162,7 +162,7 @@ function isMysqlReplica(service: Service): boolean {
 }
 
 /** Returns a client that searches `to` for the primary. */
-function searching(dialect: 'postgres' | 'mysql', to: readonly Service[]): ClientChoice {
+function primarySearchClient(dialect: 'postgres' | 'mysql', to: readonly Service[]): ClientChoice {
   const size = sizeOf({ services: to });
   return size > MAX_SERVERS
     ? { to, client: { sql: dialect, readsOn: 'primary' } }
@@ -182,7 +182,7 @@ export const cockroachClient: Chooser = (members, all) => {
     to: members,
     client: { sql: 'postgres', port: port ?? 26_257, database: 'defaultdb', isolation: 'serializable' },
     login: { user: 'root' },
-    driver: 'pg',
+    library: 'pg',
     guesses: [guess],
     edits: [
       isSecure &&
@@ -205,7 +205,7 @@ export const yugabyteClient: Chooser = (members) => {
       user: firstSetting(to[0]!, 'YSQL_USER') ?? 'yugabyte',
       password: referenceTo(to[0]!, 'YSQL_PASSWORD'),
     },
-    driver: 'pg',
+    library: 'pg',
     guesses: [guess],
   };
 };
@@ -219,5 +219,5 @@ export const tidbClient: Chooser = (members) => {
   // Without TiDB's SQL layer, clients speak TiKV's own protocol.
   if (to.length === 0) return { ...moduleClient(members, undefined), title: 'TiKV' };
   const { port, guess } = portsFor(to, 4000, 'P', 'port');
-  return { to, client: { sql: 'mysql', port: port ?? 4000 }, driver: 'mysql2', guesses: [guess] };
+  return { to, client: { sql: 'mysql', port: port ?? 4000 }, library: 'mysql2', guesses: [guess] };
 };

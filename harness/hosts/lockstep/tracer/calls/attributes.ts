@@ -12,16 +12,16 @@ const PATH = { path: 0 } as const;
 const PATH_AT = { folder: 0, path: 1 } as const;
 
 /** Returns the inode of the file that a call has changed. */
-type Subject = (thread: Thread) => string | undefined;
+type ChangedInode = (thread: Thread) => string | undefined;
 
-const byDescriptor: Subject = (thread) => thread.descriptor(0)?.inode;
+const byDescriptor: ChangedInode = (thread) => thread.descriptor(0)?.inode;
 /** `flags` returns the AT_ flags of the call. A missing or empty path names the folder argument itself. */
 const byPath =
-  (argument: PathArgument, flags: (thread: Thread) => number = () => 0): Subject =>
+  (argument: PathArgument, flags: (thread: Thread) => number = () => 0): ChangedInode =>
   (thread) =>
     statusAt(locate(thread, argument), flags(thread) & AT_SYMLINK_NOFOLLOW)?.inode;
 
-const changing = (subject: Subject): Handler =>
+const attributeChangeHandler = (subject: ChangedInode): Handler =>
   quiet((thread, { fileStatus }) => {
     if (thread.isDriver) return PASS;
     const result = thread.execute();
@@ -30,14 +30,14 @@ const changing = (subject: Subject): Handler =>
   });
 
 /** An ordinary user's sandbox knows no other user, so the kernel calls their ids invalid instead of forbidden. */
-const forbiddingOthers = (handler: Handler): Handler =>
+const denyOtherUsers = (handler: Handler): Handler =>
   quiet((thread, world) => {
     const outcome = handler.handle(thread, world);
     return outcome === -errno.EINVAL && process.getuid!() !== 0 ? -errno.EPERM : outcome;
   });
 
 /** `timesAt` is the position of the argument with the two times. Only those of `utimensat` have special values. */
-const settingTimes = (subject: Subject, timesAt: number, hasSpecialValues = false): Handler =>
+const settingTimes = (subject: ChangedInode, timesAt: number, hasSpecialValues = false): Handler =>
   quiet((thread, { fileStatus }) => {
     if (thread.isDriver) return PASS;
     const result = thread.execute();
@@ -65,18 +65,18 @@ export const attributeCalls: Family = {
   'statfs fstatfs': quiet((thread, { fileStatus }) =>
     rewrite(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
   ),
-  chmod: changing(byPath(PATH)),
-  fchmod: changing(byDescriptor),
-  fchmodat: changing(byPath(PATH_AT)),
-  fchmodat2: changing(byPath(PATH_AT, (thread) => thread.int(3))),
-  'setxattr removexattr': changing(byPath(PATH)),
-  'lsetxattr lremovexattr': changing(byPath(PATH, () => AT_SYMLINK_NOFOLLOW)),
-  'fsetxattr fremovexattr': changing(byDescriptor),
-  chown: forbiddingOthers(changing(byPath(PATH))),
-  lchown: forbiddingOthers(changing(byPath(PATH, () => AT_SYMLINK_NOFOLLOW))),
-  fchown: forbiddingOthers(changing(byDescriptor)),
-  fchownat: forbiddingOthers(changing(byPath(PATH_AT, (thread) => thread.int(4)))),
-  'setuid setgid setreuid setregid setresuid setresgid': forbiddingOthers(
+  chmod: attributeChangeHandler(byPath(PATH)),
+  fchmod: attributeChangeHandler(byDescriptor),
+  fchmodat: attributeChangeHandler(byPath(PATH_AT)),
+  fchmodat2: attributeChangeHandler(byPath(PATH_AT, (thread) => thread.int(3))),
+  'setxattr removexattr': attributeChangeHandler(byPath(PATH)),
+  'lsetxattr lremovexattr': attributeChangeHandler(byPath(PATH, () => AT_SYMLINK_NOFOLLOW)),
+  'fsetxattr fremovexattr': attributeChangeHandler(byDescriptor),
+  chown: denyOtherUsers(attributeChangeHandler(byPath(PATH))),
+  lchown: denyOtherUsers(attributeChangeHandler(byPath(PATH, () => AT_SYMLINK_NOFOLLOW))),
+  fchown: denyOtherUsers(attributeChangeHandler(byDescriptor)),
+  fchownat: denyOtherUsers(attributeChangeHandler(byPath(PATH_AT, (thread) => thread.int(4)))),
+  'setuid setgid setreuid setregid setresuid setresgid': denyOtherUsers(
     quiet((thread) => (process.getuid!() === 0 ? PASS : thread.execute())),
   ),
   'utime utimes': settingTimes(byPath(PATH), 1),

@@ -32,7 +32,7 @@ const GETPID = syscallNumber('getpid');
  * Returns the result of a call that a signal has ended. As on Linux, a call with a deadline is never restarted. The
  * kernel restarts only a call that it has entered, so a harmless one runs in its place.
  */
-export function interrupted(thread: Thread, until = Infinity): number {
+export function interruptedResult(thread: Thread, until = Infinity): number {
   if (until !== Infinity) return -errno.EINTR;
   if (thread.position === 'before') thread.execute({}, GETPID);
   return -ERESTARTSYS;
@@ -56,12 +56,17 @@ export function* untilReady(wait: Wait & Required<Pick<Wait, 'descriptors'>>): T
   }
 }
 
+/** Like `untilReady`, for a call on one descriptor. `until` is the end of a socket's timeout. */
+export function untilUsable(descriptor: Descriptor, events: number, until: number): Task<Wakeup> {
+  return untilReady({ descriptors: [[descriptor, events]], until, failsAfterStop: until !== Infinity });
+}
+
 function isAnyReady(descriptors: NonNullable<Wait['descriptors']>): boolean {
   return descriptors.some(([descriptor, events]) => descriptor.isReady(events));
 }
 
 /** Keeps `descriptor` open until `task` has ended. */
-export function* holding<Result>(descriptor: Descriptor, task: Task<Result>): Task<Result> {
+export function* keepOpenDuring<Result>(descriptor: Descriptor, task: Task<Result>): Task<Result> {
   descriptor.retain();
   try {
     return yield* task;

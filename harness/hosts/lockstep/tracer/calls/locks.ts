@@ -5,14 +5,14 @@ import { longs, readLong } from '../kernel/memory.ts';
 import { MILLISECOND, REALTIME } from '../world/clock.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { interrupted, quiet, retry, stateOf, step, type Family } from './handler.ts';
+import { interruptedResult, quiet, retry, stateOf, step, type Family } from './handler.ts';
 import { FCNTL } from './lists.ts';
 
 const LOCK_NB = 4;
 /** The size of `flock`, and the offset of the holder's process id. */
-const LOCK = { size: 32, holder: 24 } as const;
+const FLOCK_LAYOUT = { size: 32, holder: 24 } as const;
 const SEMOP = syscallNumber('semop');
-const IPC_NOWAIT = 0x800;
+export const IPC_NOWAIT = 0x800;
 const SEMBUF = { size: 6, flags: 4 } as const;
 const MAX_OPERATIONS = 500;
 const SEMAPHORE_CHANGED = 'semaphore changed';
@@ -43,7 +43,7 @@ export const lockCalls: Family = {
 };
 
 /** Runs the call, and sets the times at `offsets` in its result to the present, unless they are zero. */
-function withVirtualTimes(
+export function withVirtualTimes(
   thread: Thread,
   { clock }: World,
   address: number,
@@ -70,16 +70,16 @@ export function* waitForRecordLock(thread: Thread, world: World): Task {
       const result = thread.execute({ 1: belongsToProcess ? FCNTL.tryLock : FCNTL.tryFileLock });
       if (result !== -errno.EAGAIN && result !== -errno.EACCES) return result;
       if (belongsToProcess) {
-        const query = clock.lend(memory.load(thread.arg(2), LOCK.size));
+        const query = clock.lend(memory.load(thread.arg(2), FLOCK_LAYOUT.size));
         thread.execute({ 1: FCNTL.testLock, 2: query });
         waits.set(process.pid, {
           since,
-          holder: memory.load(query + LOCK.holder, 4).readInt32LE(),
+          holder: memory.load(query + FLOCK_LAYOUT.holder, 4).readInt32LE(),
           checked: clock.now,
         });
         if (closesCycle(waits, process.pid)) return -errno.EDEADLK;
       }
-      if ((yield { until: clock.after(MILLISECOND) }) === 'signal') return interrupted(thread);
+      if ((yield { until: clock.after(MILLISECOND) }) === 'signal') return interruptedResult(thread);
     }
   } finally {
     waits.delete(process.pid);
@@ -117,7 +117,11 @@ function* operateSemaphores(thread: Thread, { clock, threads }: World): Task {
     if (result === 0) threads.notify(SEMAPHORE_CHANGED);
     if (result === -errno.EINVAL && hasWaited) return -errno.EIDRM;
     if (result !== -errno.EAGAIN || !mayWait || clock.now >= until) return result;
-    const wakeup = yield { channel: SEMAPHORE_CHANGED, until: Math.min(until, clock.after(SEMAPHORE_RETRY)) };
+    const wakeup = yield {
+      channel: SEMAPHORE_CHANGED,
+      until: Math.min(until, clock.after(SEMAPHORE_RETRY)),
+      failsAfterStop: true,
+    };
     if (wakeup === 'signal') return -errno.EINTR;
   }
 }

@@ -1,19 +1,24 @@
 /** Draws sites and durations according to the seed's policy. */
+import type { Branching } from '../../../../../nemesis/branching.ts';
 import type { Random } from '../../../../../nemesis/random.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Group, Thread } from '../world/thread.ts';
 import { fraction, logScale, policyText, shareOf, withinReach, type HoldPolicy } from './hold-policy.ts';
-import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
+import type { ArmedSites, GroupActivity, HoldRequest, HoldSource } from './hold-source.ts';
 import type { Scope } from './scope.ts';
 
 /** Each pass costs two stops of the thread. These limit the passes of one site, and of one draw in one file. */
 const [MAX_SITE_PASSES, MAX_PASSES] = [64, 4000];
-const MAX_ARMED = 16_384;
+const MAX_ARMED_SITES = 16_384;
 /** Each page with a breakpoint must be patched, so in a large file a periodic draw takes runs of this many neighbors. */
 const RUN_LENGTH = 128;
 /** A file in which no site was passed keeps its sites for this many periods. */
 const IDLE_PERIODS = 8;
+/** Every process must be patched, so such a file keeps its sites that much longer for each this many processes. */
+const FEW_PROCESSES = 3;
+/** Arming this many sites costs about as much as one step. */
+const SITES_PER_STEP = 32;
 /** A draw lasts at least this share of the time so far, which limits the draws of a run that idles for hours. */
 const LEAST_SHARE_OF_RUN = 1 / 32;
 const MICROSECOND = 1000;
@@ -24,10 +29,13 @@ export class DrawnHolds implements HoldSource {
   readonly pause: number | undefined;
   readonly #policy: HoldPolicy;
   readonly #scope: Scope;
-  readonly #spared = new WeakMap<Thread, boolean>();
+  readonly #sparedThreads = new WeakMap<Thread, boolean>();
   readonly #random: Random;
+  /** The times of the run's branches, in ns. */
+  readonly #branches: readonly number[];
 
-  constructor(policy: HoldPolicy, scope: Scope, random: Random) {
+  constructor(policy: HoldPolicy, scope: Scope, random: Random, branching?: Branching) {
+    this.#branches = branching?.branches.map(({ at }) => Math.ceil(at * MILLISECOND)) ?? [];
     [this.#policy, this.#scope, this.#random] = [policy, scope, random];
     this.description = policyText(policy);
     this.pause = policy.pause;
@@ -40,8 +48,8 @@ export class DrawnHolds implements HoldSource {
   spares(thread: Thread): boolean {
     const { spared } = this.#policy;
     if (spared !== 'half') return spared === 'main' && thread.number === 1 && thread.process.threads.size > 1;
-    if (!this.#spared.has(thread)) this.#spared.set(thread, this.#random.int(2) === 0);
-    return this.#spared.get(thread)!;
+    if (!this.#sparedThreads.has(thread)) this.#sparedThreads.set(thread, this.#random.int(2) === 0);
+    return this.#sparedThreads.get(thread)!;
   }
 
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
@@ -50,7 +58,7 @@ export class DrawnHolds implements HoldSource {
       this.#scope.candidates(file, this.#policy.kind),
       file.binary.isGo,
     );
-    return new DrawnSites(sites, this.#policy, this.#random, now);
+    return new DrawnSites(sites, this.#policy, this.#random, now, this.#branches);
   }
 
   delay(at: 'start' | 'exit', executable: LoadedFile): number | undefined {
@@ -60,7 +68,7 @@ export class DrawnHolds implements HoldSource {
   }
 }
 
-interface Armed {
+interface ArmedSite {
   passes: number;
   /** The first pass at which a thread may be held. */
   readonly first: number;
@@ -68,30 +76,45 @@ interface Armed {
 }
 
 class DrawnSites implements ArmedSites {
-  readonly sites = new Map<number, Armed>();
+  readonly sites = new Map<number, ArmedSite>();
   nextChange: number;
+  version = 0;
   readonly #candidates: Uint32Array;
   readonly #policy: HoldPolicy;
   readonly #random: Random;
+  readonly #branches: readonly number[];
   #from = 0;
   #passes = 0;
-  /** The time until which the sites stay if none is passed. */
-  #idleUntil = 0;
+  /** The time of the last draw, that of the first branch after it, and the group's steps before it. */
+  #lastDraw = { at: -Infinity, branch: Infinity, steps: 0 };
 
-  constructor(candidates: Uint32Array, policy: HoldPolicy, random: Random, now: number) {
+  constructor(
+    candidates: Uint32Array,
+    policy: HoldPolicy,
+    random: Random,
+    now: number,
+    branches: readonly number[],
+  ) {
+    this.#branches = branches;
     [this.#candidates, this.#policy, this.#random] = [candidates, policy, random];
     this.nextChange = candidates.length === 0 ? Infinity : now - (now % MILLISECOND);
   }
 
-  advance(now: number): void {
+  advance(now: number, { processes, steps }: GroupActivity): void {
     if (now < this.nextChange) return;
     const period =
       Math.ceil(Math.max(this.#policy.period, now * LEAST_SHARE_OF_RUN) / MILLISECOND) * MILLISECOND;
     const due = this.nextChange;
-    this.nextChange = now - (now % MILLISECOND) + period;
-    if (this.#passes === 0 && now < this.#idleUntil) return;
+    // Sites that were drawn before a branch are drawn again at it.
+    const branch = this.#branches.find((at) => at > now) ?? Infinity;
+    this.nextChange = Math.min(branch, now - (now % MILLISECOND) + period);
+    const idleTime = period * IDLE_PERIODS * Math.ceil(processes / FEW_PROCESSES);
+    const cost = this.#policy.awaitsWork ? this.#passes + this.sites.size / SITES_PER_STEP : 0;
+    const isIdle = this.#passes === 0 || steps - this.#lastDraw.steps < cost;
+    if (isIdle && now < Math.min(this.#lastDraw.branch, this.#lastDraw.at + idleTime)) return;
     // No thread has run in this file since `due`, so counting from then gives the same passes.
-    [this.#from, this.#passes, this.#idleUntil] = [due, 0, now + period * IDLE_PERIODS];
+    [this.#from, this.#passes, this.#lastDraw] = [due, 0, { at: now, branch, steps }];
+    this.version++;
     this.sites.clear();
     this.#draw();
   }
@@ -114,7 +137,7 @@ class DrawnSites implements ArmedSites {
 
   #draw(): void {
     const [random, count] = [this.#random, this.#candidates.length];
-    const share = Math.min(shareOf(this.#policy, count), MAX_ARMED / count);
+    const share = Math.min(shareOf(this.#policy, count), MAX_ARMED_SITES / count);
     const runs = this.#policy.patchedPages;
     const covered = runs * RUN_LENGTH;
     if (this.#policy.name !== 'periodic' || count <= covered) return this.#drawFrom(0, count, share);

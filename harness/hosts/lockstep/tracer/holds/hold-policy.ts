@@ -11,7 +11,7 @@ import { MILLISECOND } from '../world/clock.ts';
 export type PolicyName = 'counted' | 'dense' | 'sparse' | 'periodic';
 
 /** The passes at which a site holds a thread. */
-export type Firing = 'first' | 'early' | 'late' | 'half' | 'every';
+export type FiringPasses = 'first' | 'early' | 'late' | 'half' | 'every';
 
 export interface HoldPolicy {
   readonly name: PolicyName;
@@ -21,7 +21,7 @@ export interface HoldPolicy {
   readonly sparseness: number;
   /** In (0, 1]: how far the sites reach from the program's own code into its linked libraries. */
   readonly reach: number;
-  readonly firing: Firing;
+  readonly firing: FiringPasses;
   /** The range of durations, in ns. */
   readonly shortest: number;
   readonly longest: number;
@@ -33,6 +33,8 @@ export interface HoldPolicy {
   readonly delaysThreads: boolean;
   /** The least time for which drawn sites stay, in ns. */
   readonly period: number;
+  /** Whether sites also stay until the program has done as much work as they have caused, which an idle server has not. */
+  readonly awaitsWork: boolean;
   /** About how many pages of a file a periodic draw may patch. */
   readonly patchedPages: number;
   /** See `HoldSource.pause`. */
@@ -80,6 +82,7 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
     hasSiteDurations: false,
     spared: pick(['none', 'main', 'main', 'half'] as const),
     delaysThreads: false,
+    awaitsWork: isForNodes,
     patchedPages: isForNodes ? 64 : 512,
     period: 1000 * MILLISECOND,
     pause: undefined,

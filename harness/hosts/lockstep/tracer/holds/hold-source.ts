@@ -9,12 +9,20 @@ export interface HoldRequest {
   readonly duration: number;
 }
 
+export interface GroupActivity {
+  readonly processes: number;
+  /** The steps that the group's threads have taken so far. */
+  readonly steps: number;
+}
+
 /** The sites of one binary at which the threads of one group may be held. All processes of the group share it. */
 export interface ArmedSites {
   readonly sites: ReadonlyMap<number, unknown>;
   /** The time from which `advance` arms other sites. */
   readonly nextChange: number;
-  advance(now: number): void;
+  /** Increases whenever `advance` arms other sites. */
+  readonly version: number;
+  advance(now: number, group: GroupActivity): void;
   /** Counts a pass, and calls `hold` if the thread should be held. `hold` returns whether it was. */
   pass(site: number, hold: (request: HoldRequest) => boolean): void;
 }

@@ -1,6 +1,7 @@
 /** Holds threads between system calls, at the sites that a `HoldSource` arms. */
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import type { Branching } from '../../../../../nemesis/branching.ts';
 import { CLIENTS } from '../../../../../nemesis/host.ts';
 import {
   HOLDS_FILE,
@@ -40,6 +41,7 @@ interface World {
   readonly threads: Threads;
   readonly timers: Timers;
   readonly streams: Streams;
+  readonly branching: Branching | undefined;
   readonly processors: { readonly count: number };
 }
 
@@ -51,6 +53,7 @@ interface GroupState {
   readonly events: Map<string, number>;
   /** The end of the pause after the last hold. */
   pausedUntil: number;
+  steps: number;
 }
 
 interface SpaceState {
@@ -58,6 +61,8 @@ interface SpaceState {
   /** The breakpoints are up to date while the space has this version, and until this time. */
   version: number;
   until: number;
+  /** The files that the space had at that version. */
+  files: readonly LoadedFile[];
 }
 
 export class Holds implements Probe, Observer {
@@ -72,7 +77,7 @@ export class Holds implements Probe, Observer {
   /** By `AddressSpace.program`. Nodes have none, because the pause after each hold limits them. */
   readonly #allowances = new WeakMap<object, Allowance>();
   readonly #compilers = new Set<string>();
-  readonly #exiting = new WeakSet<Thread>();
+  readonly #exitingThreads = new WeakSet<Thread>();
   #lastAllowance: Allowance | undefined;
   readonly #loops: BusyLoops | undefined;
   #hasBreakpoints = false;
@@ -88,7 +93,8 @@ export class Holds implements Probe, Observer {
     this.#loops = slowsLoops ? new BusyLoops() : undefined;
     this.#log = new HoldLog(locates);
     const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes) : undefined;
-    if (policy !== undefined) this.#source = new DrawnHolds(policy, scope, world.streams.holds);
+    if (policy !== undefined)
+      this.#source = new DrawnHolds(policy, scope, world.streams.holds, world.branching);
     else if (list !== undefined && list.length > 0)
       this.#source = new ListedHolds(list, (path) => scope.includes(path));
   }
@@ -98,16 +104,27 @@ export class Holds implements Probe, Observer {
     const [state, source] = [this.#stateOf(space, thread), this.#source];
     if (source === undefined || (state.version === space.version && now < state.until)) return;
     if (!this.#isConcurrent(thread, space)) return;
+    const isScanned = state.version !== space.version;
+    const scan = (): readonly LoadedFile[] => (state.files = space.scan((path) => source.wants(path)));
     [state.version, state.until] = [space.version, Infinity];
     if (this.#allowanceOf(space)?.isSpent(now) === true) return;
+    if (isScanned) scan();
     const { group } = thread.process;
-    const { armed } = this.#groupOf(group);
-    for (const file of space.scan((path) => source.wants(path))) {
+    const { armed, steps } = this.#groupOf(group);
+    const processes = [...this.#world.threads.processes.values()].filter((each) => each.group === group);
+    const outdated = state.files.filter((file) => {
       const sites = armed.get(file.binary.id) ?? source.sitesOf(file, group, now);
       armed.set(file.binary.id, sites);
-      sites.advance(now);
-      file.set(thread.memory, owner, sites.sites);
+      sites.advance(now, { processes: processes.length, steps });
       state.until = Math.min(state.until, sites.nextChange);
+      return file.versions.get(sites) !== sites.version;
+    });
+    // A library may have been unloaded since the last scan.
+    if (!isScanned && outdated.some(({ path }) => path !== space.executable)) scan();
+    for (const file of outdated.filter((each) => state.files.includes(each))) {
+      const sites = armed.get(file.binary.id)!;
+      file.set(thread.memory, owner, sites.sites);
+      file.versions.set(sites, sites.version);
       this.#hasBreakpoints ||= sites.sites.size > 0;
     }
   }
@@ -116,12 +133,13 @@ export class Holds implements Probe, Observer {
     // In a dry run the breakpoints stay, so that a program that can notice them does so, whatever the timing.
     if (this.#isDry) return ++this.#dryPasses < MAX_DRY_PASSES;
     if (this.#allowanceOf(space)?.isSpent(this.#world.clock.now) === true) return false;
+    const armed = this.#groupOf(thread.process.group).armed.get(file.binary.id);
     if (!this.#isConcurrent(thread, space)) {
       // The breakpoint is set again when the process has another thread.
       this.#stateOf(space, thread).until = 0;
+      if (armed !== undefined) file.versions.delete(armed);
       return false;
     }
-    const armed = this.#groupOf(thread.process.group).armed.get(file.binary.id);
     armed?.pass(site, (request) =>
       this.#hold(thread, space, file, file.binary.sites.addresses[site]!, request),
     );
@@ -131,9 +149,9 @@ export class Holds implements Probe, Observer {
   beforeTurn(thread: Thread, space: AddressSpace): void {
     const isNew = thread.turns === 1 && thread.number > 1;
     const isExit =
-      thread.position === 'before' && thread.syscall === EXIT_GROUP && !this.#exiting.has(thread);
+      thread.position === 'before' && thread.syscall === EXIT_GROUP && !this.#exitingThreads.has(thread);
     if ((!isNew && !isExit) || this.#source === undefined || !this.#isConcurrent(thread, space)) return;
-    if (isExit) this.#exiting.add(thread);
+    if (isExit) this.#exitingThreads.add(thread);
     const [executable] = space.scan((path) => path === space.executable && this.#scope.includes(path));
     if (executable === undefined) return;
     const { group } = thread.process;
@@ -147,7 +165,10 @@ export class Holds implements Probe, Observer {
   }
 
   onStep({ thread }: Step): void {
-    if (this.#source !== undefined) this.#groupOf(thread.process.group).threads.afterStep(thread);
+    if (this.#source === undefined) return;
+    const state = this.#groupOf(thread.process.group);
+    state.steps++;
+    state.threads.afterStep(thread);
   }
 
   /**
@@ -225,7 +246,7 @@ export class Holds implements Probe, Observer {
     if (state === undefined) {
       const isIncluded = process.group.name !== CLIENTS && this.#scope.includesProgram(space.executable);
       if (isCompiler(space.executable)) this.#compilers.add(basename(space.executable));
-      this.#spaces.set(space, (state = { isIncluded, version: -1, until: 0 }));
+      this.#spaces.set(space, (state = { isIncluded, version: -1, until: 0, files: [] }));
     }
     return state;
   }
@@ -243,6 +264,7 @@ export class Holds implements Probe, Observer {
         armed: new Map(),
         events: new Map(),
         pausedUntil: 0,
+        steps: 0,
       };
       this.#groups.set(group, state);
     }

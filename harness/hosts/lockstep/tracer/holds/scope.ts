@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { readFunctions } from '../../binaries/binary.ts';
 import { functionMatcher } from '../../binaries/function-names.ts';
-import { SITE } from '../../binaries/sites.ts';
+import { SITE_FLAGS } from '../../binaries/sites.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { HoldPolicy } from './hold-policy.ts';
 
@@ -17,9 +17,11 @@ const RUNTIMES = new RegExp(
 );
 
 export const isCompiler = (path: string): boolean => COMPILERS.test(path);
+export const isTool = (path: string): boolean => isCompiler(path) || BUILD_TOOLS.test(path);
+export const isRuntime = (path: string): boolean => RUNTIMES.test(basename(path));
 
 export class Scope {
-  readonly #matched = new Set<string>();
+  readonly #matchedPatterns = new Set<string>();
   readonly #patterns: readonly string[] | undefined;
 
   constructor(patterns: readonly string[] | undefined) {
@@ -28,7 +30,7 @@ export class Scope {
 
   /** The patterns that have matched no code so far. */
   get unmatched(): string[] | undefined {
-    return this.#patterns?.filter((pattern) => !this.#matched.has(pattern));
+    return this.#patterns?.filter((pattern) => !this.#matchedPatterns.has(pattern));
   }
 
   get isLimited(): boolean {
@@ -37,35 +39,35 @@ export class Scope {
 
   /** Returns whether a process that runs the executable `path` gets holds. */
   includesProgram(path: string): boolean {
-    return this.#namesOf(path).length > 0 || !(isCompiler(path) || BUILD_TOOLS.test(path));
+    return this.#namesOf(path).length > 0 || !isTool(path);
   }
 
   /** Returns whether the executable or library `path` gets holds. */
   includes(path: string): boolean {
-    return this.#namesOf(path).length > 0 || !RUNTIMES.test(basename(path));
+    return this.#namesOf(path).length > 0 || !isRuntime(path);
   }
 
   /** Returns the sites of a file from which to draw. */
   candidates({ binary, path, source }: LoadedFile, kind: HoldPolicy['kind']): Uint32Array {
     const { flags } = binary.sites;
-    const wanted = kind === 'sync' ? SITE.sync : SITE.sync | SITE.memory;
+    const wanted = kind === 'sync' ? SITE_FLAGS.sync : SITE_FLAGS.sync | SITE_FLAGS.memory;
     const names = this.#namesOf(path);
     const isWhole = this.#patterns === undefined || names.length > 0;
     const isNamed = new Uint8Array(flags.length);
-    for (const pattern of names) this.#matched.add(pattern);
+    for (const pattern of names) this.#matchedPatterns.add(pattern);
     const matchers = this.#patterns?.map((pattern) => ({ pattern, matches: functionMatcher(pattern) })) ?? [];
     for (const { name, start, end } of matchers.length === 0 ? [] : readFunctions(source)) {
       for (const { pattern, matches } of matchers) {
         if (name === undefined || !matches(name)) continue;
         const [first, after] = [binary.firstSiteFrom(start), binary.firstSiteFrom(end)];
         isNamed.fill(1, first, after);
-        if (after > first) this.#matched.add(pattern);
+        if (after > first) this.#matchedPatterns.add(pattern);
       }
     }
     const sites = new Uint32Array(flags.length);
     let count = 0;
     for (let site = 0; site < flags.length; site++) {
-      const isIncluded = isNamed[site] === 1 || (isWhole && (flags[site]! & SITE.standard) === 0);
+      const isIncluded = isNamed[site] === 1 || (isWhole && (flags[site]! & SITE_FLAGS.standard) === 0);
       if (isIncluded && (flags[site]! & wanted) !== 0) sites[count++] = site;
     }
     return sites.subarray(0, count);

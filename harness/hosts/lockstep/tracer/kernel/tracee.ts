@@ -24,10 +24,10 @@ const CLONE_VM = 0x100;
 /** Values of `si_code` for SIGTRAP: after a single step, after one over a system call, and after `int3`. */
 const [TRAP_TRACE, TRAP_BRKPT, SI_KERNEL] = [2, 1, 0x80];
 const SYSCALL_LENGTH = 2;
-const WORD = 2 ** 32;
+const TWO_TO_THE_32 = 2 ** 32;
 
 /** The thread ended during a system call that the tracer ran for it. */
-export class Ended extends Error {
+export class ThreadEndedError extends Error {
   readonly status: number;
 
   constructor(status: number) {
@@ -66,7 +66,7 @@ export class Tracee {
   }
 
   register(index: number): number {
-    return (this.#registers[index * 2]! >>> 0) + this.#registers[index * 2 + 1]! * WORD;
+    return (this.#registers[index * 2]! >>> 0) + this.#registers[index * 2 + 1]! * TWO_TO_THE_32;
   }
 
   /** Returns the low 32 bits of a register, unsigned. */
@@ -76,7 +76,7 @@ export class Tracee {
 
   setRegister(index: number, value: number): void {
     this.#registers[index * 2] = value >>> 0;
-    this.#registers[index * 2 + 1] = Math.floor(value / WORD);
+    this.#registers[index * 2 + 1] = Math.floor(value / TWO_TO_THE_32);
   }
 
   loadRegisters(): void {
@@ -88,10 +88,15 @@ export class Tracee {
   }
 
   /** Runs the thread until its next stop, and returns the wait status. See `Stops.next` for the options. */
-  resume(signal = 0, mayEnd = false, onBusy?: (thread: this) => number | undefined): number {
+  resume(
+    signal = 0,
+    mayEnd = false,
+    onBusy?: (thread: this) => number | undefined,
+    request: 'cont' | 'singleStep' | 'syscall' = 'cont',
+  ): number {
     this.position = 'elsewhere';
     renewTraps();
-    sys.ptrace(PTRACE.cont, this.tid, 0, signal);
+    sys.ptrace(PTRACE[request], this.tid, 0, signal);
     const status = this.#stops.next(this.tid, mayEnd, onBusy && (() => onBusy(this)));
     if (stopEvent(status) === EVENT.seccomp) this.loadCall();
     return status;
@@ -238,7 +243,7 @@ export class Tracee {
     for (;;) {
       sys.ptrace(PTRACE.syscall, this.tid, 0, 0);
       const status = this.#stops.next(this.tid);
-      if (!isStop(status)) throw new Ended(status);
+      if (!isStop(status)) throw new ThreadEndedError(status);
       if (stopSignal(status) === SYSCALL_STOP) return;
     }
   }

@@ -10,10 +10,26 @@ import type { Process, Thread, Wait } from './thread.ts';
 
 export const signalBit = (signal: number): bigint => 1n << BigInt(signal - 1);
 
+export const signalName = (signal: number): string =>
+  Object.entries(signals).find(([, value]) => value === signal)?.[0] ?? `signal ${signal}`;
+
+/** The signals with which a program crashes. */
+export const CRASH_SIGNALS: readonly number[] = [
+  signals.SIGABRT,
+  signals.SIGSEGV,
+  signals.SIGBUS,
+  signals.SIGILL,
+  signals.SIGFPE,
+  signals.SIGTRAP,
+];
+
+/** The signals of ITIMER_REAL, ITIMER_VIRTUAL and ITIMER_PROF. */
+export const ITIMER_SIGNALS: readonly number[] = [signals.SIGALRM, signals.SIGVTALRM, signals.SIGPROF];
+
 const IGNORED_BY_DEFAULT = [signals.SIGCHLD, signals.SIGCONT, signals.SIGURG, signals.SIGWINCH]
   .map(signalBit)
   .reduce((all, bit) => all | bit);
-const MASKS = /SigPnd:\t(\w+)\nShdPnd:\t(\w+)\nSigBlk:\t(\w+)\nSigIgn:\t(\w+)\nSigCgt:\t(\w+)/;
+const SIGNAL_MASK_LINES = /SigPnd:\t(\w+)\nShdPnd:\t(\w+)\nSigBlk:\t(\w+)\nSigIgn:\t(\w+)\nSigCgt:\t(\w+)/;
 
 /** Replaces a signalfd, whose readiness the kernel would compute from the signals of the tracer that polls it. */
 export class SignalDescriptor implements Substitute {
@@ -74,7 +90,8 @@ export function masksOf({
   tid,
   process,
 }: Thread): Record<'pending' | 'blocked' | 'ignored' | 'caught', bigint> {
-  const found = MASKS.exec(readFileSync(`/proc/${process.pid}/task/${tid}/status`, 'latin1')) ?? [];
+  const found =
+    SIGNAL_MASK_LINES.exec(readFileSync(`/proc/${process.pid}/task/${tid}/status`, 'latin1')) ?? [];
   const mask = (index: number): bigint => BigInt(`0x${found[index] ?? 0}`);
   return { pending: mask(1) | mask(2), blocked: mask(3), ignored: mask(4), caught: mask(5) };
 }

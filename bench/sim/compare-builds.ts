@@ -1,0 +1,96 @@
+/**
+ * Compares two builds by alternating seed by seed, so that both run under the same machine load. Consecutive runs would
+ * mostly measure changes in that load. Each seed counts with its best time over several rounds.
+ */
+import { execaNode, getEachMessage, sendMessage } from 'execa';
+import { buildIn, seedsOf } from './build.ts';
+
+/** Number of process pairs, since JIT compilation varies between processes. */
+const PROCESS_PAIRS = 3;
+const WARM_UP_SEEDS = 60;
+const SEEDS = 10;
+const ROUNDS = 10;
+const SECONDS = 20;
+
+export interface BuildComparison {
+  /** Virtual seconds per wall second. */
+  readonly ours: number;
+  readonly theirs: number;
+  /** Speed of this build divided by that of the other, for each pair of processes. */
+  readonly ratios: readonly number[];
+}
+
+/** `program` must serve seeds if called with `--serve`, using the build in FOLDER if given `--beside FOLDER`. */
+export async function compareWithBuild(
+  folder: string,
+  program: string,
+  options: readonly string[],
+): Promise<BuildComparison> {
+  const speeds = [];
+  for (let pair = 0; pair < PROCESS_PAIRS; pair++) {
+    const ours = await server(program, options, []);
+    const theirs = await server(program, [], ['--beside', folder]);
+    const times = [ours, theirs].map(() => Array.from({ length: SEEDS }, () => Infinity));
+    for (let seed = 0; seed < WARM_UP_SEEDS; seed++)
+      for (const { run } of [ours, theirs]) await run(seed + SEEDS);
+    for (let round = 0; round < ROUNDS; round++) {
+      for (let seed = 0; seed < SEEDS; seed++) {
+        for (const [at, { run }] of [ours, theirs].entries())
+          times[at]![seed] = Math.min(times[at]![seed]!, await run(seed));
+      }
+    }
+    for (const { end } of [ours, theirs]) end();
+    const speedOf = (least: readonly number[]): number =>
+      (SEEDS * SECONDS * 1000) / least.reduce((sum, time) => sum + time, 0);
+    speeds.push({ ours: speedOf(times[0]!), theirs: speedOf(times[1]!) });
+  }
+  return {
+    ours: Math.max(...speeds.map(({ ours }) => ours)),
+    theirs: Math.max(...speeds.map(({ theirs }) => theirs)),
+    ratios: speeds.map(({ ours, theirs }) => ours / theirs),
+  };
+}
+
+interface Server {
+  /** Resolves with the elapsed time in ms. */
+  run(seed: number): Promise<number>;
+  end(): void;
+}
+
+async function server(
+  program: string,
+  nodeOptions: readonly string[],
+  given: readonly string[],
+): Promise<Server> {
+  const child = execaNode(program, ['--serve', ...given], {
+    ipc: true,
+    nodeOptions,
+    reject: false,
+    stderr: 'inherit',
+  });
+  const next = async (): Promise<number> => {
+    const message = await child.getOneMessage();
+    return Number(message);
+  };
+  await next(); // wait for the ready message
+  return {
+    async run(seed) {
+      const took = next();
+      await child.sendMessage(seed);
+      return took;
+    },
+    end: () => void child.kill(),
+  };
+}
+
+/** Runs in a child process. Simulates each seed received and replies with the elapsed time. */
+export async function serve(folder: string | undefined): Promise<void> {
+  const seeds = await seedsOf(SECONDS, folder === undefined ? undefined : await buildIn(folder));
+  const messages = getEachMessage();
+  await sendMessage(0);
+  for await (const seed of messages) {
+    const begin = performance.now();
+    await seeds.run(Number(seed));
+    await sendMessage(performance.now() - begin);
+  }
+}

@@ -1,0 +1,157 @@
+/**
+ * Checks that every element of a replicated set reached every node. An element is *known* once its add was acknowledged or
+ * a final read returned it, and *lost* on a node whose final read lacks it. Latencies and elements that must not appear
+ * come from `set-full`. A read may repeat an element, because many nodes keep a list.
+ *
+ * Functions: `add`, `read`. `details`: `EverywhereDetails`; null if the history could not be read.
+ */
+import { FinalReads, unsettledSummary } from './final-reads.ts';
+import { formatValue } from '../../history/notation.ts';
+import { isList } from '../../history/json.ts';
+import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
+import { elementAnomaly, violatedBy } from '../anomalies.ts';
+import { identity } from '../identity.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
+import type { Checker, CheckResult } from '../types.ts';
+import type { ObjectsDetails } from './objects.ts';
+import type { Quantiles } from './quantiles.ts';
+import { setFull, stabilitySummary, type SetFullDetails } from './set-full.ts';
+
+export type LostElement = {
+  readonly element: Json;
+  /** The nodes whose last read lacks the element. */
+  readonly missing: readonly string[];
+  /** The index, time (ns) and node of the acknowledgement, or null if the add was never acknowledged. */
+  readonly acknowledged: {
+    readonly index: number;
+    readonly time: number;
+    readonly node: string | null;
+  } | null;
+};
+
+export type EverywhereDetails = {
+  readonly nodes: readonly string[];
+  readonly acknowledged: number;
+  readonly lost: TruncatedList<LostElement>;
+  /** For stable elements, the time in ms from being known until every read contained the element. */
+  readonly latency: Quantiles | null;
+  /** The number of elements that appear more than once in some read. */
+  readonly duplicated: number;
+};
+
+export class ConvergenceChecker implements Checker {
+  readonly #set = setFull();
+  readonly #pendingAdds = new Map<ProcessId, Json>();
+  readonly #knownElements = new Map<number | string, LostElement>();
+  /** The elements in each node's final read. */
+  readonly #last = new Map<string, ReadonlySet<number | string>>();
+  readonly #finalReads = new FinalReads();
+
+  push(op: Op): void {
+    this.#set.push(op);
+    this.#finalReads.push(op);
+    if (isClientOp(op) && op.f === 'add') this.#add(op);
+  }
+
+  finish(): CheckResult {
+    const { verdict, summary, details } = this.#set.finish();
+    const found = (details as ObjectsDetails<SetFullDetails> | null)?.objects[0]?.details;
+    if (found == null) return { checker: 'everywhere', verdict, summary, details: null };
+    const { reads, isSettled, isComplete, note } = this.#finalReads.finish();
+    for (const { reader, completion } of reads)
+      if (isList(completion.value)) this.#read(reader, completion.value);
+    const missing = this.#findLostElements();
+    const lost = isSettled ? missing : [];
+    const nodes = [...this.#last.keys()].sort();
+    const everywhere: EverywhereDetails = {
+      nodes,
+      acknowledged: found.acknowledged,
+      lost: listed(lost, (element) => element),
+      latency: found.stableLatency,
+      duplicated: found.duplicated.count,
+    };
+    const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
+      checker: 'everywhere',
+      verdict,
+      summary,
+      details: everywhere,
+    });
+    const strange = (['phantom', 'early', 'refused'] as const).filter((kind) => found[kind].count > 0);
+    const problems = [
+      ...(lost.length > 0
+        ? [{ kind: 'lost element', summary: lostText(lost, this.#knownElements.size) + note }]
+        : []),
+      ...strange.map((kind) => {
+        const { count, first } = found[kind];
+        const { element } = first[0]!;
+        const summary = `${counted(count, `${KIND_LABELS[kind]} element`)}, such as ${formatValue(element)}`;
+        return { ...elementAnomaly(kind, count, element), summary };
+      }),
+    ];
+    if (problems.length > 0)
+      return { checker: 'everywhere', ...violatedBy(problems, '; '), details: everywhere };
+    if (nodes.length === 0 || !isComplete || missing.length > 0) {
+      // Without final reads, only `set-full` can prove a loss.
+      const [dropped] = found.lost.first;
+      if (dropped !== undefined)
+        return result(
+          'invalid',
+          `${counted(found.lost.count, 'lost element')} (${formatValue(dropped.element)})`,
+        );
+      const [late] = missing;
+      if (late !== undefined)
+        return result(
+          'unknown',
+          unsettledSummary(`the last read of ${late.missing[0]} lacks ${formatValue(late.element)}`),
+        );
+      return result(found.stable === 0 ? 'unknown' : 'valid', stabilitySummary(found));
+    }
+    if (this.#knownElements.size === 0) return result('unknown', 'nothing was added');
+    return result('valid', convergedText(this.#knownElements.size, nodes.length, found.stableLatency) + note);
+  }
+
+  #add({ process, type, value, index, time, node }: Op): void {
+    if (type === 'invoke') this.#pendingAdds.set(process, value ?? null);
+    const element = this.#pendingAdds.get(process);
+    if (type !== 'ok' || element === undefined) return;
+    this.#knownElements.set(identity(element), {
+      element,
+      missing: [],
+      acknowledged: { index, time, node: node ?? null },
+    });
+  }
+
+  #read(node: string, elements: readonly Json[]): void {
+    const there = new Set(elements.map(identity));
+    this.#last.set(node, there);
+    for (const element of elements) {
+      const id = identity(element);
+      if (!this.#knownElements.has(id))
+        this.#knownElements.set(id, { element, missing: [], acknowledged: null });
+    }
+  }
+
+  #findLostElements(): readonly LostElement[] {
+    return [...this.#knownElements].flatMap(([id, known]) => {
+      const missing = [...this.#last].flatMap(([node, there]) => (there.has(id) ? [] : [node]));
+      return missing.length === 0 ? [] : [{ ...known, missing: missing.sort() }];
+    });
+  }
+}
+
+const KIND_LABELS = { phantom: 'never added', early: 'not yet added', refused: 'refused' } as const;
+
+function lostText(lost: readonly LostElement[], known: number): string {
+  const { element, missing } = lost[0]!;
+  return `${lost.length} of ${counted(known, 'element')} lost: ${formatValue(element)} never reached ${missing.join(', ')}${lost.length > 1 ? ', …' : ''}`;
+}
+
+function convergedText(known: number, nodes: number, latency: Quantiles | null): string {
+  const how =
+    latency === null ? '' : `; propagation took ${ms(latency.p50)} (median), at most ${ms(latency.max)}`;
+  return `${counted(known, 'element')} reached ${nodes === 1 ? 'the only node' : `all ${nodes} nodes`}${how}`;
+}
+
+function ms(value: number): string {
+  return `${Math.round(value)} ms`;
+}

@@ -1,0 +1,100 @@
+/**
+ * Groups the history of a queue, stack or bag by element, pairing each insertion with its removal.
+ *
+ * Unnecessary operations of unknown outcome are dropped here without changing the verdict. Dropping all operations on
+ * one element keeps a sequence legal, so a linearizable history has a linearization in which:
+ * - every insertion of unknown outcome is omitted, unless a known removal returned its element;
+ * - every removal of unknown outcome either removes an element that was certainly inserted or is omitted.
+ */
+import type { Budget } from '../budget.ts';
+import type { Collection, ElementKey, Operation } from '../model.ts';
+
+/** The id and time interval of an operation. */
+export interface Span {
+  readonly id: number;
+  readonly call: number;
+  readonly return: number;
+}
+
+/** The insertion of an element, and its removal if known. */
+export interface ElementSpan {
+  readonly insert: Span;
+  readonly remove: Span | undefined;
+}
+
+export interface ParsedHistory {
+  readonly kind: 'reading';
+  /** The elements that were certainly inserted. */
+  readonly stays: readonly ElementSpan[];
+  /** Removals of unknown outcome. */
+  readonly takes: readonly Span[];
+  /** Operations that saw the collection empty. */
+  readonly empties: readonly Span[];
+  /** Completed no-ops, which only need a place in the linearization. */
+  readonly others: readonly Span[];
+}
+
+export type ParseFailure =
+  | { readonly kind: 'undecided'; readonly why: string }
+  | { readonly kind: 'invalid'; readonly suspects: readonly number[] };
+
+export function read<I, O>(
+  collection: Collection<I, O>,
+  operations: readonly Operation<I, O>[],
+  budget: Budget,
+): ParsedHistory | ParseFailure {
+  const inserts = new Map<ElementKey, Span>();
+  const removes = new Map<ElementKey, Span>();
+  const takes: Span[] = [];
+  const empties: Span[] = [];
+  const others: Span[] = [];
+  let twice: readonly Span[] | undefined;
+  for (const operation of operations) {
+    budget.tick();
+    const event = collection.event(operation.input, operation.output);
+    const known = operation.return !== Infinity;
+    switch (event?.kind) {
+      case 'insert':
+        if (inserts.has(event.element)) return undecided(`${event.element} is inserted more than once`);
+        inserts.set(event.element, operation);
+        break;
+      case 'remove': {
+        if (!known) return undecided(`operation ${operation.id} may or may not have removed its element`);
+        const other = removes.get(event.element);
+        if (other) twice ??= [other, operation];
+        else removes.set(event.element, operation);
+        break;
+      }
+      case 'take':
+        if (known) return undecided(`operation ${operation.id} returned, and its answer is unknown`);
+        takes.push(operation);
+        break;
+      case 'empty':
+        if (known) empties.push(operation);
+        break;
+      case 'noop':
+        if (known) others.push(operation);
+        break;
+      default:
+        return undecided(`operation ${operation.id} does not apply to a collection of distinct elements`);
+    }
+  }
+  if (twice) return invalid(twice);
+  const stays: ElementSpan[] = [];
+  for (const [element, insert] of inserts) {
+    const remove = removes.get(element);
+    removes.delete(element);
+    if (remove && remove.return < insert.call) return invalid([insert, remove]);
+    if (remove || insert.return !== Infinity) stays.push({ insert, remove });
+  }
+  for (const remove of removes.values()) return invalid([remove]);
+  return { kind: 'reading', stays, takes, empties, others };
+}
+
+function undecided(why: string): ParseFailure {
+  return { kind: 'undecided', why };
+}
+
+function invalid(suspects: readonly Span[]): ParseFailure {
+  return { kind: 'invalid', suspects: suspects.map(({ id }) => id) };
+}

@@ -1,0 +1,156 @@
+/**
+ * Detects dead ends of the linearizability search early: choices after which a later operation can never be linearized,
+ * because the state that it needs can no longer be produced (`demand.ts`). Without this lookahead the search would fail
+ * only at that operation's return, after trying everything in between.
+ */
+import { CAS, READ, UPDATE, WRITE } from '../kinds.ts';
+import type { Problem } from './compile.ts';
+import { lowest } from './slots.ts';
+import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE, type Position } from './position.ts';
+
+const NONE = -1;
+
+export class Lookahead {
+  readonly #position: Position;
+  readonly #problem: Problem;
+  /** For each state, the class that writes it with unknown outcome (if any), and the number of such writes. */
+  readonly #writers: Int32Array;
+  readonly #writes: Int32Array;
+
+  constructor(position: Position) {
+    this.#position = position;
+    this.#problem = position.problem;
+    const { classes, classOf, slotOf, states } = this.#problem;
+    this.#writers = new Int32Array(states.size).fill(NONE);
+    this.#writes = new Int32Array(states.size);
+    for (let operation = 0; operation < classOf.length; operation++) {
+      const of = classOf[operation]!;
+      if (slotOf[operation]! >= 0 || classes.kind[of] !== WRITE) continue;
+      const to = classes.to[of]!;
+      // All writes of the same state belong to one class.
+      this.#writers[to] = of;
+      this.#writes[to]!++;
+    }
+  }
+
+  /**
+   * Returns whether some operation can produce the current state again after this event. If so, the search can safely
+   * leave the state.
+   */
+  comesAgain(): boolean {
+    const { state, event } = this.#position;
+    return this.#problem.opaque || !this.#isLastTime(state, event);
+  }
+
+  /** Returns false if lookahead shows that the choice leads to a dead end. */
+  permits(choice: number): boolean {
+    const { opaque, classes, classOf, slotOf, slots } = this.#problem;
+    if (opaque) return true;
+    const position = this.#position;
+    if (choice >= FIRST_SLOT_CHOICE + slots)
+      return this.#mayLeave(choice, classes.kind[choice - FIRST_SLOT_CHOICE - slots]!, -1);
+    const slot = choice < FIRST_SLOT_CHOICE ? slotOf[position.deadline]! : choice - FIRST_SLOT_CHOICE;
+    const of = classOf[position.occupant[slot]!]!;
+    if (choice !== CHOICE_PASS) return this.#mayLeave(choice, classes.kind[of]!, slot);
+    return classes.kind[of] !== WRITE || this.#mayPass(classes.to[of]!);
+  }
+
+  /**
+   * Returns whether the current configuration is a dead end. If a future operation needs the current state and the
+   * state cannot recur, the state must persist until that operation's call, so every operation that returns before the
+   * call must already be linearized. If the future operation needs a state derived by operations such as append, only
+   * those operations may change the state until the call, and reads can see only their results.
+   */
+  isDeadEnd(): boolean {
+    const { opaque, demand, returnedAt, classes, classOf } = this.#problem;
+    if (opaque) return false;
+    const position = this.#position;
+    const { state, event } = position;
+    const due = demand.dueUntil(state);
+    if (due <= event || !this.#isLastTime(state, event - 1)) return false;
+    const called = demand.calledUntil(state);
+    for (let w = 0; w < position.words; w++) {
+      const open = position.pure[w]! | position.total[w]! | position.partial[w]!;
+      for (let left = open & ~position.done[w]! & ~position.either[w]!; left !== 0; left &= left - 1) {
+        const operation = position.occupant[lowest(w, left)]!;
+        if (returnedAt[operation]! >= due) continue;
+        if (returnedAt[operation]! < called) return true;
+        const kind = classes.kind[classOf[operation]!]!;
+        // A write or a cas would replace the needed state. A cas of unknown outcome may have failed instead.
+        if (kind === WRITE || kind === CAS) return true;
+        if (kind === READ && !this.#leadsTo(state, classes.from[classOf[operation]!]!)) return true;
+      }
+    }
+    return false;
+  }
+
+  #mayLeave(choice: number, kind: number, slot: number): boolean {
+    const { demand, horizon } = this.#problem;
+    const { state, event } = this.#position;
+    // Count the returning operation as a possible producer of the state, unless this choice linearizes it. With appends
+    // it counts even then, because it may store a state from which appends lead to this state.
+    const until = choice !== CHOICE_TAKE || horizon.updates ? event - 1 : event;
+    if (!this.#isLastTime(state, until)) return true;
+    const result = this.#position.resultOf(choice);
+    if (result === state) return true;
+    const due = demand.dueUntil(state);
+    // An append-like operation is harmless if the same future operation also needs its result. Calls have unique
+    // positions, so equal positions identify the same operation.
+    if (due > event && !(kind === UPDATE && demand.dueUntil(result) === due)) return false;
+    return !this.#isAwaited(state, slot);
+  }
+
+  /**
+   * Returns whether the returning operation, a write of state `to`, may have taken effect earlier and been overwritten
+   * unobserved.
+   */
+  #mayPass(to: number): boolean {
+    const { demand } = this.#problem;
+    const { state, event } = this.#position;
+    if (!this.#isLastTime(to, event)) return true;
+    if (demand.dueUntil(to) <= event && !this.#isAwaited(to, -1)) return true;
+    return this.#leadsTo(state, to) || this.#leadsTo(to, state);
+  }
+
+  /** Returns whether no operation that returns after `event` can lead to the state again. */
+  #isLastTime(state: number, event: number): boolean {
+    const { demand, slotOf } = this.#problem;
+    if (!demand.isExhausted(state, event)) {
+      const supplier = demand.supplierOf(state);
+      const slot = supplier < 0 ? -1 : slotOf[supplier]!;
+      const { occupant, done } = this.#position;
+      if (slot < 0 || occupant[slot] !== supplier || (done[slot >> 5]! & (1 << (slot & 31))) === 0)
+        return false;
+    }
+    return !this.#isWrittenAgain(state);
+  }
+
+  /** Returns whether a write of unknown outcome that has not been linearized can produce the state, now or later. */
+  #isWrittenAgain(state: number): boolean {
+    const writer = this.#writers[state] ?? NONE;
+    return writer !== NONE && this.#position.used[writer]! < this.#writes[state]!;
+  }
+
+  /** Returns whether a pending operation, other than the one in slot `except`, is legal only in this state. */
+  #isAwaited(state: number, except: number): boolean {
+    const position = this.#position;
+    const { classes, classOf } = this.#problem;
+    for (let w = 0; w < position.words; w++) {
+      const undone = (position.pure[w]! | position.partial[w]!) & ~position.done[w]! & ~position.either[w]!;
+      for (let left = undone; left !== 0; left &= left - 1) {
+        const slot = lowest(w, left);
+        const of = classOf[position.occupant[slot]!]!;
+        if (slot === except || classes.from[of] !== state) continue;
+        if (classes.kind[of] === READ || classes.kind[of] === CAS) return true;
+      }
+    }
+    return false;
+  }
+
+  #leadsTo(ancestor: number, state: number): boolean {
+    const { horizon } = this.#problem;
+    if (!horizon.updates) return ancestor === state;
+    for (let at = state; at >= 0; at = horizon.parentOf(at)) if (at === ancestor) return true;
+    return false;
+  }
+}

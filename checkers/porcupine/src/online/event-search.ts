@@ -1,0 +1,209 @@
+/**
+ * Advances the online checker's configurations (possible situations of the object) over events, either exactly or with
+ * limits that keep the search cheap. In both modes every resulting configuration is really possible, so the history so
+ * far is linearizable if any remains. An empty result proves a violation only in exact mode.
+ */
+import { CAS } from '../kinds.ts';
+import type { Action } from './action.ts';
+import { Configuration, LINEARIZED, MAYBE_LINEARIZED, PENDING, spend } from './configuration.ts';
+import { costly } from './costly.ts';
+import { COMPARED_PER_STEP, type Expansion } from './expansion.ts';
+import { Frontier } from './frontier.ts';
+import type { OnlineOperation } from './operation.ts';
+import type { Lookahead } from './lookahead.ts';
+import type { RecentEvents } from './recent.ts';
+import type { UnknownOperations } from './unknown.ts';
+
+export interface SearchLimits {
+  /** Maximum number of configurations at one point in time. */
+  readonly width: number;
+  /** Maximum number of search steps for expanding one configuration when an operation returns. */
+  readonly steps: number;
+  /** If true, exceeding a limit throws `TooManyConfigurations`. Otherwise some configurations are dropped. */
+  readonly exact: boolean;
+}
+
+/** Thrown if an exact search exceeds its limits. */
+export class TooManyConfigurations extends Error {
+  /** Ids of the operations of unknown outcome that enlarge the search most. */
+  readonly costly: readonly number[];
+
+  constructor(costly: readonly number[]) {
+    super('too many configurations');
+    this.name = 'TooWide';
+    this.costly = costly;
+  }
+}
+
+export class EventSearch<S, I> {
+  readonly #recent: RecentEvents<S, I>;
+  readonly #unknown: UnknownOperations<S>;
+  readonly #expansion: Expansion<S, I>;
+  #lookahead: Lookahead<S, I> | undefined;
+  /** The number of steps that exact searches may still take. */
+  #remainingSteps = 0;
+
+  constructor(recent: RecentEvents<S, I>, unknown: UnknownOperations<S>, expansion: Expansion<S, I>) {
+    this.#recent = recent;
+    this.#unknown = unknown;
+    this.#expansion = expansion;
+  }
+
+  /** Adds `steps` to the work budget of exhaustive searches, up to a total of `most`. */
+  allow(steps: number, most: number): void {
+    this.#remainingSteps = Math.min(most, this.#remainingSteps + steps);
+  }
+
+  /** Replays the stored events up to position `to`, and returns the configurations that remain possible. */
+  run(
+    from: readonly Configuration<S>[],
+    to: number,
+    extent: SearchLimits,
+    outlook?: Lookahead<S, I>,
+  ): readonly Configuration<S>[] {
+    this.#lookahead = outlook;
+    let configurations = from;
+    while (this.#recent.at < to && configurations.length > 0)
+      configurations = this.step(configurations, extent);
+    return configurations;
+  }
+
+  /** Returns the search states that remain possible after the next event of the history. */
+  step(from: readonly Configuration<S>[], extent: SearchLimits): readonly Configuration<S>[] {
+    const { kind, operation } = this.#recent.next;
+    if (operation.status === 'failed') {
+      this.#recent.forward();
+      return from;
+    }
+    switch (kind) {
+      case 'call':
+        this.#recent.forward();
+        return this.#call(from, operation);
+      case 'return': {
+        const after = operation.action ? this.#return(from, operation, extent) : from;
+        this.#recent.forward();
+        return after;
+      }
+      case 'unknown':
+        this.#recent.forward();
+        return operation.action ? this.#giveUp(from, operation) : from;
+      case 'fail':
+        throw new Error('a failed operation reached the search');
+    }
+  }
+
+  #call(
+    from: readonly Configuration<S>[],
+    { slot, action }: OnlineOperation<S, I>,
+  ): readonly Configuration<S>[] {
+    if (!action) return from;
+    return map(from, (configuration) => {
+      const next = action.result(configuration.state);
+      if (action.isPure) return next ? configuration.withSlot(slot, LINEARIZED) : configuration;
+      return next === configuration.state ? configuration.withSlot(slot, MAYBE_LINEARIZED) : configuration;
+    });
+  }
+
+  #return(
+    from: readonly Configuration<S>[],
+    operation: OnlineOperation<S, I>,
+    extent: SearchLimits,
+  ): readonly Configuration<S>[] {
+    const { slot } = operation;
+    const { width, exact } = extent;
+    const { at, open } = this.#recent;
+    const outlook = exact ? this.#lookahead : undefined;
+    const after = new Frontier({ open, outlook, at, since: at + 1 }, this.#unknown);
+    const take = (configuration: Configuration<S>): boolean => {
+      const { state, slots } = configuration;
+      if (exact) this.#remainingSteps -= after.size >> COMPARED_PER_STEP;
+      after.add(outlook ? configuration.withDeath(outlook.isDead(state, slots, at, at + 1)) : configuration);
+      return after.size >= width;
+    };
+    const late: Configuration<S>[] = [];
+    for (const configuration of from) {
+      if (configuration.slots[slot] !== LINEARIZED) late.push(configuration);
+      else take(configuration.withSlot(slot, PENDING));
+    }
+    // An inexact search stops here if some configurations have already linearized the returning read-only operation.
+    if (!exact && after.size > 0 && operation.action!.isPure) return after.configurations;
+    const now = { open, outlook, at, since: at };
+    for (const configuration of late) {
+      const steps = exact ? Math.max(0, Math.min(extent.steps, this.#remainingSteps)) : extent.steps;
+      const complete = this.#expansion.run(configuration, operation, now, { steps, exact }, take);
+      if (exact) this.#remainingSteps -= steps - this.#expansion.left;
+      if (after.size >= width || (exact && !complete)) {
+        if (exact) throw new TooManyConfigurations(costly(after.configurations));
+        break;
+      }
+    }
+    return after.configurations;
+  }
+
+  #giveUp(
+    from: readonly Configuration<S>[],
+    { slot, unknown }: OnlineOperation<S, I>,
+  ): readonly Configuration<S>[] {
+    const { at, open } = this.#recent;
+    const after = new Frontier({ open, outlook: undefined, at, since: at + 1 }, this.#unknown);
+    for (const configuration of from) {
+      const rest = configuration.withSlot(slot, PENDING);
+      const isSpent = configuration.slots[slot] === LINEARIZED;
+      after.add(isSpent ? new Configuration(rest.slots, spend(rest.spent, unknown!), rest.path) : rest);
+    }
+    return after.configurations;
+  }
+
+  /**
+   * Updates configurations computed while `operation` was pending with what is now known about the operation. Returns
+   * only the configurations that certainly remain possible.
+   */
+  resolve(from: readonly Configuration<S>[], operation: OnlineOperation<S, I>): readonly Configuration<S>[] {
+    const { slot, asked, action, call } = operation;
+    if (!action || (asked && isSame(asked, action))) return from;
+    const resolved: Configuration<S>[] = [];
+    for (const configuration of from) {
+      const mark = resolvedMark(configuration, slot, call, asked, action);
+      if (mark !== undefined) resolved.push(configuration.withSlot(slot, mark));
+    }
+    return resolved;
+  }
+
+  /**
+   * Returns the configurations in which the failed operation in slot `slot` did not take effect, and frees that slot.
+   */
+  without(from: readonly Configuration<S>[], slot: number): readonly Configuration<S>[] {
+    const kept = from.filter(({ slots }) => slots[slot] !== LINEARIZED);
+    return map(kept, (configuration) => configuration.withSlot(slot, PENDING));
+  }
+}
+
+function isSame<S>(a: Action<S>, b: Action<S>): boolean {
+  return a.kind === b.kind && a.from === b.from && a.to === b.to && (a.isTotal || a.isPure);
+}
+
+function resolvedMark<S>(
+  configuration: Configuration<S>,
+  slot: number,
+  call: number,
+  asked: Action<S> | undefined,
+  action: Action<S>,
+): number | undefined {
+  const mark = configuration.slots[slot] ?? PENDING;
+  if (asked?.from === action.from && action.kind === CAS) return mark === LINEARIZED ? LINEARIZED : PENDING;
+  if (mark === LINEARIZED) return undefined;
+  if (!action.isPure) return PENDING;
+  return configuration.visited(call, (state) => action.result(state) !== undefined) ? LINEARIZED : PENDING;
+}
+
+/** Like `Array.map`, but returns the original array if no item changes. */
+function map<T>(list: readonly T[], change: (item: T) => T): readonly T[] {
+  let changed: T[] | undefined;
+  list.forEach((item, i) => {
+    const next = change(item);
+    if (next === item) return;
+    changed ??= list.slice();
+    changed[i] = next;
+  });
+  return changed ?? list;
+}

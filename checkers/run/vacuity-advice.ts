@@ -1,0 +1,72 @@
+/** Messages of the `non-vacuity` check that explain why a fault did not test anything, and which setting to change. */
+import type { Json } from '../../history/op.ts';
+import type { Fault } from './faults.ts';
+
+const MOMENT_NOT_REACHED = /^(the moment .* never came); (.*)$/;
+
+/** Explains why a lane's fault was never active, and what to change. */
+export function whyNeverActive({ idle, name, problem }: Fault): string {
+  if (idle) return `the fault had nothing to affect${idleFaultDetail(name)}`;
+  if (problem === undefined) return 'the fault did not start';
+  const missed = MOMENT_NOT_REACHED.exec(problem);
+  if (missed !== null) return missed[1]!;
+  if (/leader/.test(problem)) {
+    return `${problem}; raise \`after\`, or use \`target: random\``;
+  }
+  if (/was over/.test(problem)) return `${problem}; lower \`after\` or raise \`time\``;
+  if (/no node reached/.test(problem)) {
+    return `${problem}; raise \`time\`, or choose another mark (faultline list marks)`;
+  }
+  return problem;
+}
+
+/**
+ * For a fault that was skipped because its trigger (a file operation or reply) never occurred, lists the triggers that
+ * did occur.
+ */
+export function otherMomentsText({ lane, problem = '' }: Fault): string[] {
+  const others = MOMENT_NOT_REACHED.exec(problem)?.[2];
+  return others === undefined ? [] : [`while ${lane} waited, ${others}`];
+}
+
+function idleFaultDetail(name: string): string {
+  const nothing: { readonly [name: string]: string } = {
+    disk: 'no node wrote to its disk',
+    packet: 'no message was affected',
+    partition: 'the cut links carried no traffic before or',
+    clock: 'no targeted node reported its clock',
+    flip: 'nothing was stored yet',
+  };
+  const why = Object.hasOwn(nothing, name) ? ` (${nothing[name]} during the fault)` : '';
+  return `${why}; raise \`for\` or \`workload.rate\``;
+}
+
+/** Explains why an active fault was not observed to take effect. */
+export function withoutEffectText(fault: Fault): string {
+  const { name, evidence } = fault;
+  const killed = killedByShutdown(fault);
+  if (killed.length > 0) return `: ${killed.join(', ')} did not exit in time and had to be killed`;
+  const { error, errors = null, carried, delivered, asked, answered, leaks } = membersOf(evidence);
+  if (typeof error === 'string') return `: ${error}`;
+  const [failure] = Object.entries(membersOf(errors));
+  if (typeof failure?.[1] === 'string') return `: ${failure[0]}: ${failure[1]}`;
+  if (Array.isArray(leaks)) return `: ${leaks.join(', ')} still carried messages; please report it`;
+  if (name === 'delay' && (delivered === 0 || delivered === null)) {
+    return ': no message was sent during the fault; raise `for` or `workload.rate`';
+  }
+  if (carried === 0) return ': no message was sent before the fault; raise `after`';
+  if (name === 'pause' && asked === 0) return ': the pause ended before any node was probed; raise `for`';
+  if (Array.isArray(answered) && answered.length > 0) return `: ${answered.join(', ')} still answered`;
+  return '; raise `for`, and check the logs of the targeted nodes';
+}
+
+export function killedByShutdown({ name, evidence }: Fault): readonly string[] {
+  const { killed } = membersOf(evidence);
+  return name === 'shutdown' && Array.isArray(killed) ? killed.map(String) : [];
+}
+
+function membersOf(value: Json): { readonly [name: string]: Json | undefined } {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+    ? (value as { readonly [name: string]: Json })
+    : {};
+}

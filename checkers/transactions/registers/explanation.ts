@@ -1,0 +1,242 @@
+/**
+ * Describes a proof on registers. Reads do not show the order of writes, so each deduced step is stated after its
+ * premises.
+ */
+import { CYCLE_SENTENCE, shown } from '../words.ts';
+import { joinWithAnd } from '../../wording.ts';
+import {
+  GATE_EDGE,
+  READ_WRITE,
+  SESSION_EDGE,
+  sourceOf,
+  TIME_EDGE,
+  WRITE_READ,
+  WRITE_WRITE,
+} from '../graph.ts';
+import type { Proof } from '../judge.ts';
+import type { AnomalyText } from '../proofs/anomaly-text.ts';
+import { cycleName } from '../proofs/cycle-names.ts';
+import type { Recording } from '../recording.ts';
+import { type Constraints, type Isolation, BEGIN_COMMIT_EDGE } from './constraints.ts';
+import { pathTo, reasonOf } from './reasons.ts';
+
+type TransactionNamer = (transaction: number) => string;
+
+/** The maximum number of deductions to print. A reader cannot follow more. */
+const MAX_DEDUCTIONS = 14;
+
+export function explainRegisterProof(
+  recording: Recording,
+  proof: Extract<Proof, { kind: 'forced' | 'cases' | 'exhausted' }>,
+  naming: TransactionNamer,
+): AnomalyText {
+  if (proof.kind === 'exhausted') return exhaustedAccount(recording, proof, naming);
+  const sentences = sentencesOf(recording, proof, naming);
+  const left = sentences.length - MAX_DEDUCTIONS;
+  return {
+    ...nameOf(proof),
+    sentences: left > 1 ? [...sentences.slice(0, MAX_DEDUCTIONS), `… and ${left} more steps.`] : sentences,
+  };
+}
+
+function exhaustedAccount(
+  recording: Recording,
+  { keys, transactions, isAboutRepeats }: Extract<Proof, { kind: 'exhausted' }>,
+  naming: TransactionNamer,
+): AnomalyText {
+  const where = joinWithAnd(
+    keys.slice(0, MAX_DEDUCTIONS).map((key) => recording.keys[key]!.name),
+    MAX_DEDUCTIONS,
+    keys.length,
+  );
+  const who = joinWithAnd(
+    transactions.slice(0, MAX_DEDUCTIONS).map(naming),
+    MAX_DEDUCTIONS,
+    transactions.length,
+  );
+  const tried = isAboutRepeats
+    ? 'way to match reads with the writes of repeated values in'
+    : 'order of the writes to';
+  return {
+    name: 'no valid order',
+    sentences: [`Every ${tried} ${where} leads to a contradiction. This involves ${who}.`],
+  };
+}
+
+/** The anomaly name for a cycle at each level, given that all weaker levels hold. */
+const NAMES: { readonly [isolation in Isolation]: Pick<AnomalyText, 'name' | 'adya'> } = {
+  committed: { name: 'circular information flow', adya: 'G1c' },
+  atomic: { name: 'fractured read' },
+  causal: { name: 'causality violation' },
+  parallel: { name: 'read skew', adya: 'G-single' },
+  snapshot: { name: 'long fork', adya: 'G2-item' },
+  serial: { name: 'write skew', adya: 'G2-item' },
+};
+
+function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<AnomalyText, 'name' | 'adya'> {
+  if (proof.kind === 'cases') return nameOf(proof.proofs[0]!, mayBreakWeaker);
+  if (proof.kind !== 'forced') return { name: '' };
+  const { constraints, edges } = proof;
+  const kinds = edges.map((place) => constraints.graph.kind(place));
+  // A cycle without anti-dependencies or deduced write orders shows a read of a future value, so do not call it a stale
+  // read.
+  if (kinds.includes(WRITE_READ) && kinds.every((kind) => (kind & (READ_WRITE | WRITE_WRITE)) === 0))
+    return cycleName(kinds.map((kind) => ({ kind, key: -1 })));
+  // Name the anomaly after the isolation level only if all weaker levels hold. Otherwise name it after the cycle's edge
+  // kinds.
+  const steps = kinds
+    .filter((kind) => kind !== GATE_EDGE && kind !== BEGIN_COMMIT_EDGE)
+    .map((kind) => ({ kind, key: -1 }));
+  if (mayBreakWeaker && !kinds.includes(READ_WRITE)) return { name: 'dependency cycle' };
+  if (mayBreakWeaker && !kinds.includes(TIME_EDGE))
+    return cycleName(steps.map((step, key) => ({ ...step, key })));
+  const { order, isolation } = constraints;
+  if (order === 'none') return NAMES[isolation];
+  return { name: order === 'time' ? 'stale read, in real time' : 'stale read, within sessions' };
+}
+
+function sentencesOf(recording: Recording, proof: Proof, naming: TransactionNamer): readonly string[] {
+  if (proof.kind === 'forced')
+    return new CycleExplainer(recording, proof.constraints, naming).tell(proof.edges);
+  if (proof.kind !== 'cases') return [];
+  const { versions, one, other, proofs } = proof;
+  const [first, second] = [versions.all[one]!, versions.all[other]!];
+  const [a, b] = [naming(first.writer), naming(second.writer)];
+  const key = recording.keys[first.key]!.name;
+  return [
+    `Suppose ${b} wrote to ${key} before ${a}.`,
+    ...sentencesOf(recording, proofs[0]!, naming),
+    `Suppose ${a} wrote to ${key} before ${b}.`,
+    ...sentencesOf(recording, proofs[1]!, naming),
+  ];
+}
+
+class CycleExplainer {
+  readonly #recording: Recording;
+  readonly #constraints: Constraints;
+  readonly #name: TransactionNamer;
+  readonly #printedDeductions = new Set<string>();
+  /** Steps already explained. A proof can use one deduction many times. */
+  readonly #explainedSteps = new Set<string>();
+
+  constructor(recording: Recording, constraints: Constraints, naming: TransactionNamer) {
+    this.#recording = recording;
+    this.#constraints = constraints;
+    this.#name = naming;
+  }
+
+  tell(edges: readonly number[]): readonly string[] {
+    const rows = this.#constraints.graph.rows();
+    // Start at a transaction, so that no step is split.
+    const start = Math.max(
+      0,
+      edges.findIndex((place) => this.#constraints.transactionOf(sourceOf(rows, place)) >= 0),
+    );
+    this.#path([...edges.slice(start), ...edges.slice(0, start)]);
+    return [...this.#printedDeductions, CYCLE_SENTENCE];
+  }
+
+  /** Describes the steps between transactions, each after its premises. */
+  #path(edges: readonly number[]): void {
+    const { graph } = this.#constraints;
+    const rows = graph.rows();
+    let from = -1;
+    let kind = 0;
+    let read = -1;
+    for (const place of edges) {
+      if (from < 0) {
+        from = this.#constraints.transactionOf(sourceOf(rows, place));
+        kind = graph.kind(place);
+        read = kind === READ_WRITE ? graph.element(place) : -1;
+      }
+      const to = this.#constraints.transactionOf(graph.to(place));
+      if (to < 0) continue;
+      const step = `${from} ${place}`;
+      if (from !== to && !this.#explainedSteps.has(step)) {
+        this.#explainedSteps.add(step);
+        this.#step(from, to, kind, place, read);
+      }
+      from = -1;
+    }
+  }
+
+  #step(from: number, to: number, kind: number, place: number, read: number): void {
+    const { begins, ends } = this.#recording;
+    const { graph, versions } = this.#constraints;
+    const version = graph.element(place);
+    const [one, other] = [this.#name(from), this.#name(to)];
+    if (kind === WRITE_READ)
+      this.#addSentence(
+        `${other} read ${this.#describeVersion(version)}, which ${one} wrote, so ${other} came after ${one}.`,
+      );
+    else if (kind === SESSION_EDGE) this.#addSentence(`${other} came after ${one} in the same session.`);
+    else if (kind === TIME_EDGE)
+      this.#addSentence(`${one} ended (op ${ends.at(from)}) before ${other} began (op ${begins.at(to)}).`);
+    else if (kind === WRITE_WRITE) this.#writes(from, version, place);
+    else this.#miss(from, to, read < 0 ? versions.all[version]!.key : read, version, place);
+  }
+
+  /** Explains why the version `later` follows the version of the same register that `from` wrote. */
+  #writes(from: number, later: number, place: number): void {
+    const { all, written } = this.#constraints.versions;
+    const { key, writer } = all[later]!;
+    const earlier = written[from]!.find((version) => all[version]!.key === key)!;
+    const reason = reasonOf(this.#constraints, place, earlier, later);
+    if (reason.kind !== 'assumed') this.#path(reason.path);
+    const [one, other] = [this.#name(from), this.#name(writer)];
+    const told = `${one} wrote to ${this.#key(later)} before ${other}`;
+    if (reason.kind === 'seen') {
+      const who = this.#name(reason.reader);
+      this.#addSentence(
+        `${who} came after ${one} and read ${this.#describeVersion(later)}, which ${other} wrote, so ${told}.`,
+      );
+    } else if (reason.kind === 'next') {
+      this.#addSentence(
+        `${one} replaced ${this.#describeVersion(reason.version)}, which it had read, so ${told}.`,
+      );
+    } else if (reason.kind === 'overlap') {
+      this.#addSentence(
+        `${one} began before ${other} ended, and two transactions that write to one register must not overlap, so ${told}.`,
+      );
+    }
+  }
+
+  #miss(from: number, to: number, read: number, later: number, place: number): void {
+    const { all } = this.#constraints.versions;
+    const { writer } = all[read]!;
+    const [one, other] = [this.#name(from), this.#name(to)];
+    if (writer < 0) {
+      this.#addSentence(
+        `${one} read ${this.#describeVersion(read)}, to which ${other} wrote, so ${one} came before ${other}.`,
+      );
+      return;
+    }
+    const path = pathTo(
+      this.#constraints,
+      this.#constraints.commit(writer),
+      [this.#constraints.begin(to)],
+      this.#constraints.graph.edge(place),
+    );
+    this.#path(path ?? []);
+    this.#addSentence(
+      `${one} read ${this.#describeVersion(read)}, and ${other} wrote ${this.#value(later)} there later, so ${one} came before ${other}.`,
+    );
+  }
+
+  #addSentence(sentence: string): void {
+    this.#printedDeductions.add(sentence);
+  }
+
+  #describeVersion(version: number): string {
+    return `${this.#value(version)} from ${this.#key(version)}`;
+  }
+
+  #value(version: number): string {
+    const { element } = this.#constraints.versions.all[version]!;
+    return element < 0 ? 'null' : shown(this.#recording.values[element]!);
+  }
+
+  #key(version: number): string {
+    return this.#recording.keys[this.#constraints.versions.all[version]!.key]!.name;
+  }
+}

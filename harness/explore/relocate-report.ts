@@ -1,0 +1,26 @@
+/** Rewrites the paths in an exploration report. */
+import type { FailureGroup } from './failures.ts';
+import type { ExplorationReport } from './report.ts';
+
+/** `place` maps the path of a failing seed's plan, or of a recorded run's folder, to its new path. */
+export function relocateReport(
+  report: ExplorationReport,
+  place: (path: string) => string,
+): ExplorationReport {
+  const moved = (group: FailureGroup): FailureGroup => ({
+    ...group,
+    failures: group.failures.map((failure) => ({
+      ...failure,
+      ...(failure.plan !== undefined && { plan: place(failure.plan) }),
+      ...(failure.folder !== undefined && { folder: place(failure.folder) }),
+    })),
+  });
+  return {
+    ...report,
+    ...(report.code && { code: { ...report.code, folder: place(report.code.folder) } }),
+    unknowns: report.unknowns.map(moved),
+    failures: report.failures.map(moved),
+    known: report.known?.map(moved),
+    recorded: report.recorded.map((run) => ({ ...run, folder: place(run.folder) })),
+  };
+}

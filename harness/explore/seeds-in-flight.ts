@@ -1,0 +1,1 @@
+export const MAX_SEEDS_IN_FLIGHT = 128;

@@ -1,0 +1,92 @@
+/** Tests the report of situations that a campaign never covered, and that the suggested options do cover them. */
+import { describe, expect, test } from 'vitest';
+import type { RecordedFault } from '../../nemesis/index.ts';
+import { resolvePlan, type Plan } from '../plan/index.ts';
+import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
+import { faultsIn, VariationCoverage } from './variation-coverage.ts';
+import { searchForMarks } from './reach.ts';
+import { spaceOf } from './space.ts';
+import { drawVariation, planOf } from './variation.ts';
+
+const EXPLORED = `${SMALL}
+explore:
+  nodes: [3, 5]
+  keys: { min: 1, max: 1000 }
+  options: { preVote: [true, false], electionTimeout: [200ms, 300ms] }
+  faults: [crash, pause, disk]
+`;
+const plan = planFrom(EXPLORED);
+
+const fault = (name: 'crash' | 'pause', at: number, until: number): RecordedFault => ({
+  lane: 0,
+  at,
+  until,
+  effect: { fault: name, about: name, nodes: ['n1'] },
+});
+
+test('overlapping faults count as a pair, and consecutive ones do not', () => {
+  expect(faultsIn([fault('crash', 0, 10), fault('pause', 10, 20)])).toEqual(['crash', 'pause']);
+  expect(faultsIn([fault('crash', 0, 10), fault('pause', 9, 20)])).toEqual(['crash', 'crash+pause', 'pause']);
+});
+
+describe('values and faults', () => {
+  const missing = (): VariationCoverage => new VariationCoverage(spaceOf(plan, catalogue));
+
+  test('each value and fault is counted by seeds, and a sampled value counts as covered', () => {
+    const meetings = missing();
+    const space = spaceOf(plan, catalogue);
+    for (let seed = 0; seed < 200; seed++)
+      meetings.add(planOf(space, drawVariation(space, seed), seed), ['crash']);
+    const seeds = new Map(meetings.all.map((met) => [met.name, met.seeds]));
+    expect(seeds.get('nodes 3')! + seeds.get('nodes 5')!).toBe(200);
+    expect(seeds.get('crash')).toBe(200);
+    expect(seeds.get('crash with disk')).toBe(0);
+    expect([...seeds].filter(([name, count]) => !/crash|pause|disk/.test(name) && count === 0)).toEqual([]);
+  });
+
+  test('the options suggested for an uncovered value select exactly that value', () => {
+    for (const { name, kind, reach } of missing().all) {
+      if (kind !== 'value') continue;
+      const set = reach.replace(/^--set /, '').replace(/^'(.*)'$/, '$1');
+      const resolved = resolvePlan(EXPLORED, 'small.yaml', { set: [set], host: 'sim' }, catalogue);
+      if ('problems' in resolved) throw new Error(`${reach}: ${resolved.problems[0]!.message}`);
+      const space = spaceOf(resolved.plan, catalogue);
+      const meetings = missing();
+      for (let seed = 0; seed < 5; seed++) meetings.add(planOf(space, drawVariation(space, seed), seed), []);
+      expect(
+        meetings.all.find((met) => met.name === name)!.seeds,
+        `${name}: ${reach}`,
+      ).toBeGreaterThanOrEqual(4);
+    }
+  });
+});
+
+test('the search for an unreached mark first changes an option and then adds a fault', async () => {
+  const runner = {
+    run: ({ system, nemesis }: Plan) =>
+      Promise.resolve({
+        kind: 'judged' as const,
+        verdict: 'valid' as const,
+        findings: [],
+        undecided: [],
+        ops: 1,
+        virtual: 1,
+        events: 1,
+        marks: {
+          lease: Number(system.options['leaseReads'] === true),
+          both: Number(
+            system.options['leaseReads'] === true && nemesis.some(({ fault }) => fault === 'clock'),
+          ),
+        },
+      }),
+  };
+  const { signal } = new AbortController();
+  const [lease, both, never] = await searchForMarks(['lease', 'both', 'none'], plan, {
+    runner,
+    signal,
+    catalogue,
+  });
+  expect(lease).toMatchObject({ by: '--set explore.options.leaseReads=true', seeds: 6, tried: 6 });
+  expect(both!.by).toMatch(/^--set explore.options.leaseReads=true --set explore.faults=all/);
+  expect(never).toMatchObject({ by: undefined, seeds: 0 });
+});

@@ -1,0 +1,180 @@
+/**
+ * Coverage other than marks: fault families, pairs of overlapping faults, and plan values. Each item includes the
+ * command-line options that produce it, so that a gap can be covered with one command.
+ */
+import type { RecordedFault } from '../../nemesis/index.ts';
+import type { OptionValue } from '../../systems/contract.ts';
+import { formatDuration, type Choice, type Plan } from '../plan/index.ts';
+import { formatRate } from '../fields/units.ts';
+import { isRange, threeDigits } from '../faults/draw.ts';
+import type { Space } from './space.ts';
+import { shellWord } from '../words/shell-words.ts';
+
+export interface CoveredItem {
+  readonly kind: 'fault' | 'faults' | 'value';
+  /** Display name, such as `crash`, `crash with disk` or `keys 2 to 12`. */
+  readonly name: string;
+  readonly seeds: number;
+  /** Options of `faultline explore` that produce this case. */
+  readonly reach: string;
+}
+
+/** Returns the sorted, distinct names of faults (`crash`) and of overlapping pairs (`crash+disk`). */
+export function faultsIn(schedule: readonly RecordedFault[]): readonly string[] {
+  const found = new Set<string>(schedule.map(({ effect }) => effect.fault));
+  for (const [at, one] of schedule.entries())
+    for (const other of schedule.slice(at + 1))
+      if (one.effect.fault !== other.effect.fault && one.at < other.until && other.at < one.until)
+        found.add([one.effect.fault, other.effect.fault].sort().join('+'));
+  return [...found].sort();
+}
+
+interface ValueBucket {
+  readonly name: string;
+  readonly reach: string;
+  readonly has: (plan: Plan, variants: readonly string[]) => boolean;
+}
+
+/** Number of buckets per range. Buckets are equal on a log scale, which matches how values are generated. */
+const BUCKETS_PER_RANGE = 3;
+
+export class VariationCoverage {
+  readonly #faults = new Map<string, Omit<CoveredItem, 'seeds'> & { seeds: number }>();
+  readonly #values: readonly (ValueBucket & { seeds: number })[];
+
+  constructor(space: Space) {
+    this.#values = [...partsOf(space), ...variantsOf(space)].map((part) => ({ ...part, seeds: 0 }));
+    const families = [
+      ...(space.faults?.families ?? new Set(space.base.nemesis.map(({ fault }) => fault))),
+    ].sort();
+    for (const family of families)
+      this.#faults.set(family, {
+        kind: 'fault',
+        name: family,
+        seeds: 0,
+        reach: `--set explore.faults=${family}`,
+      });
+    for (const [at, one] of families.entries())
+      for (const other of families.slice(at + 1))
+        this.#faults.set(`${one}+${other}`, {
+          kind: 'faults',
+          name: `${one} with ${other}`,
+          seeds: 0,
+          reach: `--set 'explore.faults=[${one},${other}]' --set explore.lanes=6`,
+        });
+  }
+
+  add(plan: Plan, faults: readonly string[], variants: readonly string[] = []): void {
+    for (const part of this.#values) if (part.has(plan, variants)) part.seeds++;
+    for (const fault of faults) {
+      const met = this.#faults.get(fault);
+      if (met !== undefined) met.seeds++;
+    }
+  }
+
+  /** Returns the names of the plan values and variants that a seed has. */
+  valuesOf(plan: Plan, variants: readonly string[] = []): readonly string[] {
+    const values = this.#values.filter((part) => part.has(plan, variants)).map(({ name }) => name);
+    return [...values, ...variants.map((variant) => `variant ${variant}`)];
+  }
+
+  /** All coverage items, rarest first. */
+  get all(): readonly CoveredItem[] {
+    const values = this.#values.map(({ name, seeds, reach }): CoveredItem => ({
+      kind: 'value',
+      name,
+      seeds,
+      reach,
+    }));
+    return [...this.#faults.values(), ...values].sort((a, b) => a.seeds - b.seeds);
+  }
+}
+
+function variantsOf({ allVariants = [] }: Space): readonly ValueBucket[] {
+  return allVariants.map((variant) => ({
+    name: `variant ${variant}`,
+    reach: `--variant ${shellWord(variant)}`,
+    has: (_, variants) => variants.includes(variant),
+  }));
+}
+
+type FormatValue = (value: OptionValue) => string;
+
+interface Field {
+  readonly name: string;
+  readonly choice: Choice<OptionValue>;
+  readonly of: (plan: Plan) => OptionValue | undefined;
+  readonly show?: FormatValue;
+  /** Whether generated values are integers. */
+  readonly isWhole?: boolean;
+}
+
+function partsOf(space: Space): readonly ValueBucket[] {
+  const { durations } = space.base.system;
+  const duration: FormatValue = (ms) => formatDuration(Number(ms));
+  const perSecond: FormatValue = (rate) => formatRate(Number(rate));
+  const fields: readonly Field[] = [
+    { name: 'nodes', choice: space.nodes, of: ({ system }) => system.nodes, isWhole: true },
+    { name: 'clients', choice: space.clients, of: ({ workload }) => workload.clients, isWhole: true },
+    { name: 'rate', choice: space.rate, of: ({ workload }) => workload.rate, show: perSecond },
+    { name: 'keys', choice: space.keys, of: ({ workload }) => workload.keys, isWhole: true },
+    { name: 'opTimeout', choice: space.opTimeout, of: ({ workload }) => workload.opTimeout, show: duration },
+    { name: 'time', choice: space.time, of: ({ time }) => time, show: duration },
+    ...(['loss', 'duplicate', 'reorder'] as const).map((name): Field => ({
+      name: `sim.${name}`,
+      choice: space.sim[name],
+      of: ({ sim }) => sim[name],
+    })),
+    ...Object.entries(space.options).map(([name, choice]): Field => ({
+      name: `options.${name}`,
+      choice,
+      of: ({ system }) => system.options[name],
+      isWhole: space.counts.includes(name),
+      ...(durations.includes(name) && { show: duration }),
+    })),
+  ];
+  return fields.flatMap((field) =>
+    isRange(field.choice) ? ranges(field, field.choice) : values(field, field.choice),
+  );
+}
+
+function values({ name, of, show = String }: Field, choice: readonly OptionValue[]): readonly ValueBucket[] {
+  const all = [...new Set(choice)];
+  if (all.length === 1) return []; // every seed has the same value
+  return all.map((value) => ({
+    name: `${name} ${show(value)}`,
+    reach: `--set ${shellWord(`explore.${name}=${show(value)}`)}`,
+    has: (plan) => of(plan) === value,
+  }));
+}
+
+function ranges(
+  { name, of, show = String, isWhole = false }: Field,
+  choice: { readonly min: OptionValue; readonly max: OptionValue },
+): readonly ValueBucket[] {
+  const [min, max] = [Number(choice.min), Number(choice.max)];
+  // For a range from 0, `magnitude` generates nonzero values from `max / 1000` up.
+  const least = min > 0 ? min : max / 1000;
+  if (!(max > least) || max === Infinity) return [];
+  const between = Array.from(
+    { length: BUCKETS_PER_RANGE - 1 },
+    (_, at) => least * (max / least) ** ((at + 1) / BUCKETS_PER_RANGE),
+  );
+  const bounds = between.map((bound) => (isWhole ? Math.round(bound) : threeDigits(bound)));
+  const starts = [min, ...new Set(bounds.filter((bound) => bound > min && bound <= max))];
+  return starts.map((from, at) => {
+    const next = starts[at + 1];
+    const to = next === undefined ? max : isWhole ? next - 1 : next;
+    return {
+      name: `${name} ${show(from)}${to === from ? '' : ` to ${show(to)}`}`,
+      reach:
+        to === from
+          ? `--set explore.${name}=${show(from)}`
+          : `--set 'explore.${name}={min: ${show(from)}, max: ${show(to)}}'`,
+      has: (plan) => {
+        const value = Number(of(plan));
+        return value >= from && (next === undefined || value < next);
+      },
+    };
+  });
+}

@@ -1,0 +1,120 @@
+/**
+ * Finds an option that would change the verdict. An option is tried only if the result suggests that it may help, and
+ * is reported only after a recheck confirms the change.
+ */
+import { formatValue } from '../../history/notation.ts';
+import type { CounterexampleDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
+import type { Verdict } from '../../checkers/types.ts';
+import type { Json } from '../../history/op.ts';
+import { shellWord } from '../words/shell-words.ts';
+import type { JudgeResult } from './judge.ts';
+import type { Interpretation, UserOptions } from './interpretation.ts';
+
+export interface RecheckSuggestion {
+  /** The option as typed on the command line. */
+  readonly option: string;
+  readonly verdict: Verdict;
+  /** The explanation shown to the user. */
+  readonly why: string;
+}
+
+interface Choice {
+  readonly checkRequest: Partial<UserOptions>;
+  readonly option: string;
+  readonly why: string;
+}
+
+/** The time limit in ms for a recheck that only produces a hint. */
+export const RECHECK_TIMEOUT_MS = 10_000;
+
+/** `judgeWith` rechecks the history with additional options, within `RECHECK_TIMEOUT_MS`. */
+export async function suggestRecheck(
+  meaning: Interpretation,
+  { verdict, checks }: Pick<JudgeResult, 'verdict' | 'checks'>,
+  judgeWith: (checkRequest: Partial<UserOptions>) => Promise<Verdict>,
+): Promise<RecheckSuggestion | undefined> {
+  const found = checks.find(({ checker }) => checker === 'linearizable');
+  if (found === undefined || found.verdict === 'unknown') return undefined;
+  // The cast is safe: `details` has the type that the checker documents for its result.
+  const details = found.details as unknown as LinearizableDetails | null;
+  const counterexample = details?.keys[0]?.counterexample;
+  const choices =
+    verdict === 'valid'
+      ? recheckForValid(meaning)
+      : counterexample
+        ? recheckForInvalid(meaning, counterexample)
+        : [];
+  for (const { checkRequest, option, why } of choices) {
+    const other = await judgeWith(checkRequest);
+    if (other !== verdict && other !== 'unknown') return { option, verdict: other, why };
+  }
+  return undefined;
+}
+
+/** Suggests a recheck if a valid verdict may depend on `--nil-reads unknown`. */
+function recheckForValid({ nilReads }: Interpretation): readonly Choice[] {
+  if (nilReads.value !== 'unknown') return [];
+  return [
+    {
+      checkRequest: { nilReads: 'initial' },
+      option: '--nil-reads initial',
+      why: 'some reads of nil fit only if their results are ignored',
+    },
+  ];
+}
+
+function recheckForInvalid(
+  { model, initial, nilReads, failedCas, isFaultlineRun, mayNilBeUnknown }: Interpretation,
+  { operations, blocked }: CounterexampleDetails,
+): readonly Choice[] {
+  // In a run of Faultline, an option that makes the history valid only hides the violation.
+  if (isFaultlineRun) return [];
+  const known = operations.filter(({ outcome }) => outcome === 'known');
+  const choices: Choice[] = [];
+  const last = operations.find(({ invoke }) => invoke === blocked);
+  const held = last === undefined ? undefined : observedValue(last);
+  const isWritten = known.some(
+    ({ f, value }) => f !== 'read' && f !== 'get' && isSame(writtenBy(f, value), held),
+  );
+  const canStart = model !== undefined && ['register', 'cas-register', 'kv'].includes(model.value);
+  if (canStart && initial.from === 'default' && held !== undefined && held !== null && !isWritten) {
+    choices.push({
+      checkRequest: { init: held },
+      option: `--init ${shellWord(formatValue(held))}`,
+      why: `use it only if the object held ${formatValue(held)} before the first operation`,
+    });
+  }
+  if (
+    mayNilBeUnknown &&
+    nilReads.value === 'initial' &&
+    known.some(({ f, result }) => (f === 'read' || f === 'get') && result === null)
+  ) {
+    choices.push({
+      checkRequest: { nilReads: 'unknown' },
+      option: '--nil-reads unknown',
+      why: 'use it only if the client recorded failed reads as nil, as Knossos allows; otherwise the violation is real',
+    });
+  }
+  if (failedCas.value === 'observed' && known.some(({ f, result }) => f === 'cas' && result === false)) {
+    choices.push({
+      checkRequest: { failedCas: 'dropped' },
+      option: '--failed-cas dropped',
+      why: 'use it only if a cas can fail without having found another value',
+    });
+  }
+  return choices;
+}
+
+/** Returns the value that the operation observed, according to its result. */
+function observedValue({ f, value, result }: CounterexampleDetails['operations'][number]): Json | undefined {
+  if (f === 'read' || f === 'get') return result;
+  return f === 'cas' && result !== false && Array.isArray(value) ? (value as readonly Json[])[0] : undefined;
+}
+
+function writtenBy(f: string, value: Json): Json | undefined {
+  return f === 'cas' && Array.isArray(value) ? (value as readonly Json[])[1] : value;
+}
+
+function isSame(a: Json | undefined, b: Json | undefined): boolean {
+  return JSON.stringify(a) === JSON.stringify(b);
+}

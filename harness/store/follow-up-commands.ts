@@ -1,0 +1,66 @@
+/**
+ * The commands that repeat a run, adjusted to where its folder is now. The folder may have been moved or downloaded, so
+ * the stored commands are untrusted: only known verbs and options are kept, and every word is quoted again.
+ */
+import { existsSync, realpathSync } from 'node:fs';
+import { relative } from 'node:path';
+import { shellWord, shellWords } from '../words/shell-words.ts';
+import { movedModule } from './about-run.ts';
+import { RunFolder } from './run-folder.ts';
+
+interface Command {
+  readonly verb: string;
+  readonly path: string;
+  /** Alternating names and values. */
+  readonly options: readonly string[];
+}
+
+/** The options that Faultline itself writes, by verb. Each takes one value. */
+const OPTIONS = new Map([
+  ['replay', ['--host', '-n']],
+  ['run', ['--set', '--time', '--host', '--bin', '--seed']],
+]);
+
+/** Returns the commands in `written`, as stored in `verdict.json`, that work from the current directory. */
+export function followUpCommands(run: RunFolder, written: readonly string[]): readonly string[] {
+  const commands = written.flatMap((command) => parse(command) ?? []);
+  // The first `replay` names the run's original folder.
+  const before = commands.find(({ verb }) => verb === 'replay')?.path;
+  // Resolve links, because `latest` soon points elsewhere.
+  const here = relative(process.cwd(), realpathSync(run.path)) || '.';
+  const now = (path: string): string =>
+    before !== undefined && (path === before || path.startsWith(`${before}/`))
+      ? here + path.slice(before.length)
+      : path;
+  return commands
+    .map((command) => ({ ...command, path: now(command.path) }))
+    .filter(({ verb, path }) => (verb === 'replay' ? canBeReplayed(path) : existsSync(path)))
+    .map(format);
+}
+
+/** Returns the commands in `written` that are safe to offer, for a run whose folder is not here. */
+export function safeCommands(written: readonly string[]): readonly string[] {
+  return written.flatMap((command) => parse(command) ?? []).map(format);
+}
+
+/** Returns whether the run has the files that a replay needs. A run that ended during startup lacks some of them. */
+function canBeReplayed(path: string): boolean {
+  const run = new RunFolder(path);
+  return [run.plan, run.history, run.schedule].every(existsSync) && movedModule(run.path) !== 'missing';
+}
+
+function parse(command: string): Command | undefined {
+  // Reject commands with control characters, which could end a terminal's bracketed paste.
+  const words = /\p{Cc}/u.test(command) ? undefined : shellWords(command);
+  const [program, verb = '', path, ...options] = words ?? [];
+  const known = OPTIONS.get(verb);
+  if (program !== 'faultline' || known === undefined || path === undefined) return undefined;
+  const areKnown =
+    options.length % 2 === 0 && options.every((word, at) => at % 2 === 1 || known.includes(word));
+  return areKnown ? { verb, path, options } : undefined;
+}
+
+function format({ verb, path, options }: Command): string {
+  const operand = path.startsWith('-') ? `./${path}` : path;
+  return ['faultline', verb, operand, ...options].map(shellWord).join(' ');
+}

@@ -1,0 +1,229 @@
+/**
+ * The dashboard's state, computed from the run's events by a pure reducer so that it can be tested without a terminal.
+ * For long runs, only the most recent data is kept.
+ */
+import { describeFault } from '../../faults/describe.ts';
+import { count, elided } from '../../words/text.ts';
+import type { BrokenLink } from '../../../nemesis/index.ts';
+import type { NodeState } from '../../../nemesis/host.ts';
+import type { NodeId, ProgramStatus } from '../../../systems/contract.ts';
+import type { Explanation } from '../../explain/index.ts';
+import type { Plan } from '../../plan/index.ts';
+import type { RunEvent, SecondStats } from '../../runner/events.ts';
+import type { SeenViolation, OnlineThreadProgress } from '../../judge/online-protocol.ts';
+import { withFault, type FaultView } from './fault-views.ts';
+
+/** Limits on the per-second samples and timeline lines that are kept. */
+const MAX_SECONDS = 7200;
+const MAX_LINES = 10_000;
+
+export type Phase = 'starting' | 'running' | 'ending' | 'final-reads' | 'judging' | 'judged';
+
+export interface NodeView {
+  readonly node: NodeId;
+  readonly state: NodeState;
+  /** The node's last reported status, and whether it responded to the latest probe. */
+  readonly status: ProgramStatus | undefined;
+  readonly answers: boolean;
+}
+
+/** The statistics of one second. `ms` is the end of that second. */
+export interface SecondView extends SecondStats {
+  readonly ms: number;
+  readonly paused: boolean;
+}
+
+export interface TimelineLine {
+  readonly ms: number;
+  readonly text: string;
+  readonly tone: 'start' | 'stop' | 'bad' | 'note';
+}
+
+export interface Violation extends SeenViolation {
+  readonly ms: number;
+  /** Whether the plan stops the run on a violation. */
+  readonly stops: boolean;
+}
+
+export interface DashboardState {
+  readonly plan: Plan | undefined;
+  readonly folder: string;
+  readonly phase: Phase;
+  /** The time of the latest event and the time at which all nodes were up, in ms since the start. */
+  readonly ms: number;
+  readonly upAt: number | undefined;
+  readonly nodes: readonly NodeView[];
+  readonly links: readonly BrokenLink[];
+  readonly seconds: readonly SecondView[];
+  readonly totals: { readonly ok: number; readonly fail: number; readonly info: number };
+  /** Active and past faults, ordered by start time. */
+  readonly faults: readonly FaultView[];
+  readonly timeline: readonly TimelineLine[];
+  readonly paused: boolean;
+  readonly watched: (OnlineThreadProgress & { readonly recorded: number }) | undefined;
+  readonly watchLost: string | undefined;
+  readonly violation: Violation | undefined;
+  readonly explanation: Explanation | undefined;
+}
+
+export const INITIAL_STATE: DashboardState = {
+  plan: undefined,
+  folder: '',
+  phase: 'starting',
+  ms: 0,
+  upAt: undefined,
+  nodes: [],
+  links: [],
+  seconds: [],
+  totals: { ok: 0, fail: 0, info: 0 },
+  faults: [],
+  timeline: [],
+  paused: false,
+  watched: undefined,
+  watchLost: undefined,
+  violation: undefined,
+  explanation: undefined,
+};
+
+/** Returns the state after applying `event`. */
+export function stateAfter(before: DashboardState, event: RunEvent): DashboardState {
+  const after = applyEvent(before, event);
+  const ms = 'ms' in event ? event.ms : event.kind === 'fault' ? event.op.time / 1e6 : before.ms;
+  return { ...after, ms: Math.max(before.ms, ms) };
+}
+
+function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
+  switch (event.kind) {
+    case 'started': {
+      const nodes = event.nodes.map((node): NodeView => ({
+        node,
+        state: 'down',
+        status: undefined,
+        answers: false,
+      }));
+      return { ...before, plan: event.plan, folder: event.folder, nodes };
+    }
+    case 'programs': {
+      const text = event.programs.map(({ name, version }) => `${name} ${version}`).join(', ');
+      return text === '' ? before : withNote(before, before.ms, text);
+    }
+    case 'notice':
+      return withNote(before, before.ms, event.text);
+    case 'up': {
+      const nodes = before.nodes.map((one) => ({ ...one, state: 'up' as const }));
+      return withNote({ ...before, phase: 'running', upAt: event.ms, nodes }, event.ms, 'all nodes up');
+    }
+    case 'first-op':
+      return withNote(before, event.ms, 'first operation answered');
+    case 'second':
+      return withSecond(before, event.second, event.ms);
+    case 'fault': {
+      const text = describeFault(event.op);
+      const faults = withFault(before.faults, event.op);
+      const isBad = event.op.type === 'fail' || event.op.type === 'info';
+      const tone = isBad ? 'bad' : event.op.f.endsWith('.start') ? 'start' : 'stop';
+      const ms = event.op.time / 1e6;
+      return text === undefined ? { ...before, faults } : withNote({ ...before, faults }, ms, text, tone);
+    }
+    case 'host': {
+      const { node, state, reason } = event.event;
+      const nodes = before.nodes.map((one) => (one.node === node ? { ...one, state, answers: false } : one));
+      return withNote({ ...before, nodes }, event.ms, `✗ ${node} ${state}: ${reason}`, 'bad');
+    }
+    case 'misfit':
+      return withNote(before, event.ms, `! ${event.node}: ${event.what}`, 'bad');
+    case 'look': {
+      const { node, state, status } = event.look;
+      const nodes = before.nodes.map((one) =>
+        one.node === node
+          ? { node, state, status: status ?? one.status, answers: status !== undefined }
+          : one,
+      );
+      return { ...before, nodes };
+    }
+    case 'states': {
+      const known = new Map(event.states.map(({ node, state }) => [node, state]));
+      const nodes = before.nodes.map((one) => {
+        const state = known.get(one.node) ?? one.state;
+        return state === one.state ? one : { ...one, state, answers: false };
+      });
+      return { ...before, nodes };
+    }
+    case 'links':
+      return { ...before, links: event.links };
+    case 'watched':
+      return { ...before, watched: { ...event.progress, recorded: event.recorded } };
+    case 'watch-lost':
+      return withNote(
+        { ...before, watchLost: event.reason },
+        event.ms,
+        `! live checking stopped; the history is checked when the run ends: ${event.reason}`,
+        'bad',
+      );
+    case 'workload':
+      return withNote(
+        { ...before, paused: event.paused },
+        event.ms,
+        event.paused ? '‖ workload paused by hand' : '▶ workload resumed',
+      );
+    case 'ending':
+      return withNote({ ...before, phase: 'ending' }, event.ms, 'ending early, by hand');
+    case 'violation': {
+      const violation = { ...event.violation, ms: event.ms, stops: event.stops };
+      return withNote(
+        { ...before, violation },
+        event.ms,
+        `✗ violation: ${event.violation.description}`,
+        'bad',
+      );
+    }
+    case 'explained':
+      return { ...before, explanation: event.explanation };
+    case 'final-reads':
+      return withNote(
+        { ...before, phase: 'final-reads', paused: false },
+        event.ms,
+        'everything healed; final reads',
+      );
+    case 'log':
+      return before;
+    case 'judging':
+      return { ...before, phase: 'judging' };
+    case 'judged':
+      return { ...before, phase: 'judged' };
+  }
+}
+
+function withSecond(before: DashboardState, second: SecondStats, ms: number): DashboardState {
+  const { ok, fail, info } = before.totals;
+  return {
+    ...before,
+    seconds: [...before.seconds.slice(-MAX_SECONDS + 1), { ...second, ms, paused: before.paused }],
+    totals: { ok: ok + second.ok, fail: fail + second.fail, info: info + second.info },
+  };
+}
+
+function withNote(
+  before: DashboardState,
+  ms: number,
+  text: string,
+  tone: TimelineLine['tone'] = 'note',
+): DashboardState {
+  const line = { ms, text: elided(text), tone };
+  return { ...before, timeline: [...before.timeline.slice(-MAX_LINES + 1), line] };
+}
+
+/** Returns the manual fault that is starting or active, if any. */
+export function manualFault({ faults }: DashboardState): FaultView | undefined {
+  return faults.findLast(({ lane, until }) => lane === 'hand' && until === undefined);
+}
+
+/** Formats a violation, such as `violation on key "k1": no valid order allows get k1 → "9" (op 3432)`. */
+export function violationText({ checker, key, index, description }: SeenViolation): string {
+  const where = key === '' ? '' : ` on key ${elided(JSON.stringify(key))}`;
+  const what = elided(description);
+  if (checker === 'invariants') return `broken invariant, ${what} (op ${count(index)})`;
+  return checker === 'transactions'
+    ? `${what} (op ${count(index)})`
+    : `violation${where}: no valid order allows ${what} (op ${count(index)})`;
+}

@@ -1,0 +1,190 @@
+/**
+ * Handles client requests on a chunkserver: pushing data, writing, appending and reading.
+ *
+ * **Reads.** In strong mode only the primary serves reads, from committed data and while its lease is valid. There is
+ * one primary at a time and it has everything that earlier ones acknowledged, so a read sees every completed mutation
+ * and none that could still be lost. In relaxed mode any replica with the requested version or a later one serves
+ * whatever it has.
+ *
+ * **Deduplication.** Each replica stores every client's latest mutation with the content. In strong mode a retry gets
+ * the original response. In both modes, an attempt that arrives after a later one from the same client is rejected.
+ */
+import { extendObject } from '../../../history/extend-object.ts';
+import type { Message, RequestId } from '../../contract.ts';
+import type { PushMessage } from '../messages.ts';
+import type { ChunkRequest, Refusal, Response } from '../requests.ts';
+import type { Chunk } from './chunk.ts';
+import type { Holdings } from './holdings.ts';
+import type { ChunkPrimary } from './primary.ts';
+import { pushId } from './push-buffer.ts';
+
+type Change = ChunkRequest & { readonly f: 'write' | 'append' };
+
+/** The limit on pushes that await a reply. The oldest is dropped. */
+const MAX_PUSHES = 10_000;
+
+export class ClientRequestHandler {
+  readonly #holdings: Holdings;
+  readonly #pushes = new Map<string, RequestId>();
+
+  constructor(holdings: Holdings) {
+    this.#holdings = holdings;
+  }
+
+  onRequest(request: RequestId, body: ChunkRequest): void {
+    switch (body.f) {
+      case 'push':
+        this.#onPushRequest(request, body);
+        return;
+      case 'read':
+        this.#holdings.env.reply(request, this.#read(body));
+        return;
+      default:
+        this.#change(request, body);
+    }
+  }
+
+  /** Stores a piece from a client or from the previous replica in the chain, and forwards it immediately. */
+  onPush(push: PushMessage & { readonly type: 'push' }): void {
+    const { id, offset, size, data, chain, origin } = push;
+    const { env, pushed } = this.#holdings;
+    if (pushed.put(id, offset, size, data) > 0) env.reached('data-evicted');
+    const [next, ...rest] = chain;
+    if (next !== undefined) this.#holdings.send(next, { ...push, chain: rest });
+    else if (origin === env.id) this.onPushed(id, offset);
+    else this.#holdings.send(origin, { type: 'pushed', id, offset });
+  }
+
+  onPushed(id: string, offset: number): void {
+    const key = keyOf(id, offset);
+    const request = this.#pushes.get(key);
+    if (request === undefined) return;
+    this.#pushes.delete(key);
+    this.#answer(request, { ok: null });
+  }
+
+  #onPushRequest(request: RequestId, { f, ...piece }: ChunkRequest & { readonly f: 'push' }): void {
+    const key = keyOf(piece.id, piece.offset);
+    this.#pushes.delete(key);
+    this.#pushes.set(key, request);
+    if (this.#pushes.size > MAX_PUSHES) this.#pushes.delete(this.#pushes.keys().next().value!);
+    this.onPush(extendObject(piece, { type: f, origin: this.#holdings.env.id }));
+  }
+
+  #read({ handle, version, offset, length }: ChunkRequest & { readonly f: 'read' }): Message {
+    const { settings, bugs } = this.#holdings;
+    const chunk = this.#holdings.chunks.get(handle);
+    if (chunk === undefined || chunk.damaged || chunk.learning) return { refused: 'unavailable' };
+    if (settings.strong) {
+      const lead = this.#leadOf(chunk, version);
+      if (typeof lead === 'string') return { refused: lead };
+      const shown = bugs.has('append-visible-before-commit') ? chunk.withTail() : undefined;
+      if (shown !== undefined) {
+        return { bytes: shown.slice(offset, offset + length), ok: { length: shown.length } };
+      }
+    } else if (chunk.version < version && !bugs.has('stale-replica-served')) {
+      this.#holdings.env.reached('stale-refused');
+      return { refused: 'stale-version' };
+    }
+    return { bytes: chunk.read(offset, length).slice(), ok: { length: chunk.length } };
+  }
+
+  #change(request: RequestId, change: Change): void {
+    const chunk = this.#holdings.chunks.get(change.handle);
+    const lead = chunk === undefined ? 'not-primary' : this.#leadOf(chunk, change.version);
+    if (chunk === undefined || typeof lead === 'string') {
+      this.#refuse(request, typeof lead === 'string' ? lead : 'not-primary');
+      return;
+    }
+    const { client, seq, attempt, f, sizes } = change;
+    if (!lead.isNewest(client, seq, attempt)) {
+      this.#holdings.env.reached('late-refused');
+      this.#refuse(request, 'late');
+      return;
+    }
+    const isOnce =
+      this.#holdings.settings.strong && !(f === 'append' && this.#holdings.bugs.has('no-append-dedup'));
+    const before = isOnce ? chunk.lastOf(client) : undefined;
+    if (before !== undefined && before.seq >= seq) {
+      this.#holdings.env.reached('dedup-hit');
+      if (before.seq > seq) this.#refuse(request, 'late');
+      else lead.answerAt(before.serial, request, { ok: f === 'write' ? seq : before.offset });
+    } else if (before === undefined && isOnce && attempt > 1 && chunk.forgetful) {
+      // The client's session may have been evicted, so this retry could be a duplicate.
+      this.#answer(request, { unknown: 'forgotten' });
+    } else if (!lead.hasRoomFor(sizes.reduce((total, size) => total + size, 0))) {
+      this.#holdings.env.reached('overloaded');
+      this.#refuse(request, 'overloaded');
+    } else this.#order(request, change, chunk, lead, before);
+  }
+
+  /** `before` is the client's latest mutation on this chunk, which may be part of this request. */
+  #order(
+    request: RequestId,
+    change: Change,
+    chunk: Chunk,
+    lead: ChunkPrimary,
+    before: { readonly seq: number; readonly serial: number } | undefined,
+  ): void {
+    const { env, pushed, settings } = this.#holdings;
+    const done = before?.seq ?? 0;
+    const { f, offset, client, seq, sizes } = change;
+    const at = f === 'write' ? offset : chunk.end;
+    const parts: { readonly seq: number; readonly at: number; readonly data: Uint8Array }[] = [];
+    let end = at;
+    for (const [which, size] of sizes.entries()) {
+      const its = seq - sizes.length + 1 + which;
+      const data = its > done ? pushed.get(pushId(client, its)) : undefined;
+      // Order only the parts whose data has arrived. The reply tells the client how far that was.
+      if (its > done && data?.length !== size) break;
+      if (data !== undefined) parts.push({ seq: its, at: end, data });
+      end += size;
+    }
+    const last = parts.at(-1);
+    if (last === undefined) {
+      // An earlier attempt already ordered these parts, so their data is not needed again.
+      if (before !== undefined && done > seq - sizes.length) {
+        lead.answerAt(before.serial, request, { ok: done });
+      } else this.#refuse(request, 'no-data');
+    } else if (end <= settings.chunkSize) {
+      for (const part of parts) lead.order(f, part.at, client, part.seq, part.data);
+      lead.answerAt(chunk.last, request, { ok: f === 'write' ? last.seq : at });
+    } else if (f === 'write') this.#refuse(request, 'bad-request');
+    else {
+      // Report "full" only after the padding is committed, so that no delayed attempt can still fit in this chunk.
+      if (at < settings.chunkSize) {
+        env.reached('chunk-padded');
+        lead.order('pad', at, client, seq, null);
+      }
+      lead.answerAt(chunk.last, request, { refused: 'full' });
+    }
+  }
+
+  /** Returns the primary for this version if its lease is valid and it is ready, or else the reason to refuse. */
+  #leadOf(chunk: Chunk, version: number): ChunkPrimary | Refusal {
+    const { env, leads } = this.#holdings;
+    const lead = leads.get(chunk.handle);
+    if (lead === undefined) return 'not-primary';
+    if (lead.version !== version) {
+      env.reached('stale-refused');
+      return 'stale-version';
+    }
+    if (!lead.holds) {
+      env.reached('lease-expired');
+      return 'not-primary';
+    }
+    return lead.ready || this.#holdings.bugs.has('ack-before-secondaries') ? lead : 'unavailable';
+  }
+
+  #refuse(request: RequestId, refused: Refusal): void {
+    this.#answer(request, { refused });
+  }
+
+  #answer(request: RequestId, response: Response): void {
+    this.#holdings.env.reply(request, response);
+  }
+}
+
+function keyOf(id: string, offset: number): string {
+  return `${id}+${offset}`;
+}

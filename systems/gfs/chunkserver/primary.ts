@@ -1,0 +1,314 @@
+/**
+ * The primary of one version of a chunk. It orders mutations and decides when they are committed.
+ *
+ * **Lease rule.** The primary orders mutations, and in strong mode serves reads, only while its lease is valid on its
+ * own clock. It counts the lease from when it sent the heartbeat that the master answered, which is before the master
+ * starts counting, and subtracts a margin for clock drift.
+ *
+ * **Begin.** In strong mode, the primary first sends its tail: mutations that may or may not be committed. All replicas
+ * adopt the tail before anything new is ordered or read. Anything that an earlier primary acknowledged or served was on
+ * all replicas, so the new primary has it too.
+ *
+ * **Commit rule.** A mutation is committed, and acknowledged to the client, once every replica of the version has it on
+ * disk. An unresponsive replica is never skipped; the master removes it in a new version.
+ */
+import type { NodeId, RequestId } from '../../contract.ts';
+import type { Bugs } from '../bugs.ts';
+import type { MarkingEnv } from '../marks.ts';
+import {
+  toWireMessage,
+  type FromPrimary,
+  type Grant,
+  type Mutation,
+  type ToPrimary,
+  type Version,
+} from '../messages.ts';
+import { MAX_MUTATIONS_PER_REQUEST, MAX_PIECE_BYTES, type Response } from '../requests.ts';
+import type { Settings } from '../settings.ts';
+import type { Chunk } from './chunk.ts';
+
+/** The approximate limit on content or mutation bytes per message. */
+const MESSAGE_SIZE = 262_144;
+
+/**
+ * The limit on uncommitted mutation bytes. A secondary's tail can be twice this size, because it learns of commits
+ * late, and a new primary must fit its whole tail in one message.
+ */
+const MAX_TAIL_BYTES = MAX_MUTATIONS_PER_REQUEST * MAX_PIECE_BYTES;
+
+/** The primary's view of another replica. */
+interface Follower {
+  readonly id: NodeId;
+  readonly learner: boolean;
+  /** The bytes transferred so far to a learner that is still receiving the content. */
+  installed: number | undefined;
+  begun: boolean;
+  /** The highest serial number that the replica has on disk. */
+  acked: number;
+  /** When the primary started waiting for a response, if it is waiting. */
+  owesSince: number | undefined;
+}
+
+interface PendingResponse {
+  readonly serial: number;
+  readonly request: RequestId;
+  readonly response: Response;
+  readonly since: number;
+}
+
+export class ChunkPrimary {
+  readonly version: Version;
+  readonly members: readonly NodeId[];
+  readonly learners: readonly NodeId[];
+  readonly #env: MarkingEnv;
+  readonly #settings: Settings;
+  readonly #bugs: Bugs;
+  readonly #chunk: Chunk;
+  readonly #followers: readonly Follower[];
+  #expires: number;
+  /** The last serial number at the time this primary began. It serves only after that mutation is committed. */
+  readonly #inheritedSerial: number;
+  #ownDurable = 0;
+  #waiting: PendingResponse[] = [];
+  #announcedCommit: number;
+  #wasReady = false;
+  /** Each client's newest request and attempt, used to reject delayed older ones. */
+  readonly #newest = new Map<number, readonly [seq: number, attempt: number]>();
+
+  constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, chunk: Chunk, grant: Grant, expires: number) {
+    const [, version, members, learners] = grant;
+    this.#env = env;
+    this.#settings = settings;
+    this.#bugs = bugs;
+    this.#chunk = chunk;
+    this.version = version;
+    this.members = members;
+    this.learners = learners;
+    this.#expires = expires;
+    this.#inheritedSerial = chunk.last;
+    this.#announcedCommit = chunk.commit;
+    this.#followers = [...members, ...learners].flatMap((id) =>
+      id === env.id ? [] : [this.#followerOf(id)],
+    );
+    if (chunk.tail.length > 0) env.reached('tail-taken-over');
+    chunk.begin(version, chunk.commit, chunk.last, chunk.tail);
+    this.#ownDisk();
+    this.#resend();
+  }
+
+  #followerOf(id: NodeId): Follower {
+    const learner = this.learners.includes(id);
+    const from = this.#chunk.commit;
+    const owesSince = this.#env.now();
+    return {
+      id,
+      learner,
+      installed: learner ? 0 : undefined,
+      begun: false,
+      acked: learner ? from : 0,
+      owesSince,
+    };
+  }
+
+  get grant(): Grant {
+    return [this.#chunk.handle, this.version, this.members, this.learners];
+  }
+
+  extend(expires: number): void {
+    this.#expires = Math.max(this.#expires, expires);
+  }
+
+  /** Whether the lease is still valid. */
+  get holds(): boolean {
+    return this.#env.now() < this.#expires || this.#bugs.has('primary-ignores-expiry');
+  }
+
+  /** Whether all replicas have acknowledged `begin` and the inherited mutations are committed. */
+  get ready(): boolean {
+    return this.#followers.every(({ begun }) => begun) && this.#commitPosition >= this.#inheritedSerial;
+  }
+
+  /** Returns whether mutations of this total size fit within the limits on uncommitted work. */
+  hasRoomFor(bytes: number): boolean {
+    const { tailBytes } = this.#chunk;
+    return (
+      this.#waiting.length < this.#settings.maxPending &&
+      (tailBytes === 0 || tailBytes + bytes <= MAX_TAIL_BYTES)
+    );
+  }
+
+  /** Records an attempt. Returns false if a later attempt or request from the same client has already arrived. */
+  isNewest(client: number, seq: number, attempt: number): boolean {
+    const [newestSeq, newestAttempt] = this.#newest.get(client) ?? [0, 0];
+    if (seq < newestSeq || (seq === newestSeq && attempt < newestAttempt)) return false;
+    this.#newest.delete(client);
+    this.#newest.set(client, [seq, attempt]);
+    if (this.#newest.size > this.#settings.maxPending * 10)
+      this.#newest.delete(this.#newest.keys().next().value!);
+    return true;
+  }
+
+  /** Assigns the next serial number to a mutation, starts replicating it and returns that number. */
+  order(kind: Mutation[1], offset: number, client: number, seq: number, data: Uint8Array | null): number {
+    const chunk = this.#chunk;
+    const serial = chunk.last + 1;
+    chunk.prepare([serial, kind, offset, client, seq, data]);
+    if (!this.#settings.strong) this.#recent.push([serial, kind, offset, client, seq, data]);
+    this.#ownDisk();
+    // Omit the data, which the client already pushed to the secondaries. One that lacks it will ask for it.
+    const mutations: Mutation[] = [[serial, kind, offset, client, seq, null]];
+    for (const follower of this.#followers) {
+      if (!follower.begun) continue;
+      follower.owesSince ??= this.#env.now();
+      this.#send(follower.id, this.#prepare(mutations));
+    }
+    this.#announcedCommit = this.#commitPosition;
+    return serial;
+  }
+
+  /** Replies to `request` once all mutations up to `serial` are committed. */
+  answerAt(serial: number, request: RequestId, response: Response): void {
+    this.#waiting.push({ serial, request, response, since: this.#env.now() });
+    this.#advance();
+  }
+
+  onAnswer(from: NodeId, message: ToPrimary): void {
+    const follower = this.#followers.find(({ id }) => id === from);
+    if (follower === undefined) return;
+    switch (message.type) {
+      case 'installed':
+        if (follower.installed === undefined) return;
+        // Reset the timeout only if the transfer advanced. A new replica that restarted reports a lower offset.
+        if (message.offset > follower.installed) follower.owesSince = this.#env.now();
+        follower.installed = message.offset;
+        this.#install(follower);
+        return;
+      case 'lacks':
+        this.#env.reached('data-lacking');
+        this.#send(from, this.#prepare(this.#mutationsFrom(message.serial)));
+        return;
+      case 'prepared':
+        if (follower.installed !== undefined) this.#env.reached('learner-installed');
+        follower.installed = undefined;
+        follower.begun = true;
+        if (message.serial > follower.acked) {
+          follower.acked = message.serial;
+          follower.owesSince = this.#env.now();
+        }
+        if (follower.acked >= this.#chunk.last) follower.owesSince = undefined;
+        this.#advance();
+    }
+  }
+
+  /** Resends unacknowledged messages. Returns the replicas that have exceeded the timeout. */
+  tick(): readonly NodeId[] {
+    this.#resend();
+    const now = this.#env.now();
+    const { secondaryTimeout, strong } = this.#settings;
+    if (!strong) {
+      // Leave the region inconsistent and let the client retry (GFS paper §3.1).
+      const late = this.#waiting.filter(({ since }) => now - since > secondaryTimeout);
+      this.#waiting = this.#waiting.filter((one) => !late.includes(one));
+      for (const { request } of late) this.#env.reply(request, { unknown: 'a replica did not answer' });
+    }
+    return this.#followers.flatMap(({ id, owesSince }) =>
+      owesSince !== undefined && now - owesSince > secondaryTimeout ? [id] : [],
+    );
+  }
+
+  /** Ends the lease and tells waiting clients that their outcome is unknown. */
+  end(): void {
+    for (const { request } of this.#waiting) this.#env.reply(request, { unknown: 'the lease ended' });
+    this.#waiting = [];
+  }
+
+  /** Unacknowledged mutations kept for resending in relaxed mode, where the chunk has no tail. */
+  #recent: Mutation[] = [];
+
+  get #commitPosition(): number {
+    if (this.#bugs.has('ack-before-secondaries')) return this.#ownDurable;
+    return this.#followers.reduce((least, { acked }) => Math.min(least, acked), this.#ownDurable);
+  }
+
+  #ownDisk(): void {
+    const { last } = this.#chunk;
+    this.#chunk.file.whenDurable(() => {
+      this.#ownDurable = Math.max(this.#ownDurable, last);
+      this.#advance();
+    });
+  }
+
+  /** Commits the mutations that all replicas have on disk, and replies to their clients. */
+  #advance(): void {
+    const committed = this.#commitPosition;
+    if (!this.#followers.every(({ begun }) => begun) && !this.#bugs.has('ack-before-secondaries')) return;
+    this.#chunk.commitTo(committed);
+    if (!this.#wasReady && this.ready) {
+      this.#wasReady = true;
+      this.#env.reached('primary');
+    }
+    const due = this.#waiting.filter(({ serial }) => serial <= committed);
+    if (due.length === 0) return;
+    this.#waiting = this.#waiting.filter(({ serial }) => serial > committed);
+    for (const { request, response } of due) this.#env.reply(request, response);
+  }
+
+  #resend(): void {
+    const least = this.#commitPosition;
+    this.#recent = this.#recent.filter(([serial]) => serial > least);
+    for (const follower of this.#followers) {
+      if (follower.installed !== undefined) this.#install(follower);
+      else if (!follower.begun) {
+        const { handle, commit, tail, last } = this.#chunk;
+        this.#send(follower.id, { type: 'begin', handle, version: this.version, commit, last, tail });
+      } else if (follower.acked < this.#chunk.last) {
+        this.#send(follower.id, this.#prepare(this.#mutationsFrom(follower.acked + 1)));
+      } else if (this.#announcedCommit < least) this.#send(follower.id, this.#prepare([]));
+    }
+    this.#announcedCommit = least;
+  }
+
+  #mutationsFrom(serial: number): readonly Mutation[] {
+    const mutations: Mutation[] = [];
+    let size = 0;
+    for (const mutation of this.#settings.strong ? this.#chunk.tail : this.#recent) {
+      if (mutation[0] < serial) continue;
+      mutations.push(mutation);
+      size += mutation[5]?.length ?? 0;
+      if (size > MESSAGE_SIZE) break;
+    }
+    return mutations;
+  }
+
+  #send(to: NodeId, message: FromPrimary): void {
+    this.#env.send(to, toWireMessage(message));
+  }
+
+  #prepare(mutations: readonly Mutation[]) {
+    const { handle } = this.#chunk;
+    return {
+      type: 'prepare' as const,
+      handle,
+      version: this.version,
+      commit: this.#commitPosition,
+      mutations,
+    };
+  }
+
+  #install({ id, installed = 0 }: Follower): void {
+    const { handle, commit, length, tail, sessionList } = this.#chunk;
+    const data = this.#chunk.read(installed, MESSAGE_SIZE);
+    const isLast = installed + data.length >= length;
+    this.#send(id, {
+      type: 'install',
+      handle,
+      version: this.version,
+      commit,
+      size: length,
+      offset: installed,
+      data: data.slice(),
+      sessions: installed === 0 ? sessionList : [],
+      tail: isLast ? tail : [],
+    });
+  }
+}
