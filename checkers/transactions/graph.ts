@@ -15,7 +15,7 @@ export const TIME_EDGE = 32; // the source completed before the target began
 export class Graph {
   nodes: number;
   readonly #sources: Integers;
-  readonly #to: Integers;
+  readonly #edgeTargets: Integers;
   readonly #kinds: Integers;
   /** By edge: the element that causes the dependency, or -1. */
   readonly #elements: Integers;
@@ -30,7 +30,7 @@ export class Graph {
   constructor(nodes: number, edges?: number) {
     this.nodes = nodes;
     this.#sources = new Integers(edges);
-    this.#to = new Integers(edges);
+    this.#edgeTargets = new Integers(edges);
     this.#kinds = new Integers(edges);
     this.#elements = new Integers(edges);
   }
@@ -42,7 +42,12 @@ export class Graph {
   copy(): Graph {
     const copy = new Graph(this.nodes, this.#sources.length);
     for (let edge = 0; edge < this.#sources.length; edge++) {
-      copy.add(this.#sources.at(edge), this.#to.at(edge), this.#kinds.at(edge), this.#elements.at(edge));
+      copy.add(
+        this.#sources.at(edge),
+        this.#edgeTargets.at(edge),
+        this.#kinds.at(edge),
+        this.#elements.at(edge),
+      );
     }
     return copy;
   }
@@ -50,7 +55,7 @@ export class Graph {
   add(from: number, to: number, kind: number, element = -1): void {
     if (from === to) return;
     this.#sources.push(from);
-    this.#to.push(to);
+    this.#edgeTargets.push(to);
     this.#kinds.push(kind);
     this.#elements.push(element);
     this.#first = undefined;
@@ -69,7 +74,7 @@ export class Graph {
     this.#kindsByPlace = new Uint8Array(edges);
     for (let edge = 0; edge < edges; edge++) {
       const place = next[this.#sources.at(edge)]!++;
-      this.#targets[place] = this.#to.at(edge);
+      this.#targets[place] = this.#edgeTargets.at(edge);
       this.#kindsByPlace[place] = this.#kinds.at(edge);
     }
     this.#first = first;

@@ -71,14 +71,14 @@ export class MapTask implements RunningTask {
       return sum;
     });
     const { lines, pairs } = run;
-    this.#tell({ type: 'mapped', attempt, task: name, buckets, lines, pairs });
+    this.#sendReport({ type: 'mapped', attempt, task: name, buckets, lines, pairs });
   }
 
   #fail(why: string): void {
-    this.#tell({ type: 'failed', attempt: this.attempt, job: this.name.job, why });
+    this.#sendReport({ type: 'failed', attempt: this.attempt, job: this.name.job, why });
   }
 
-  #tell(message: Parameters<RepeatingMessage['send']>[1]): void {
+  #sendReport(message: Parameters<RepeatingMessage['send']>[1]): void {
     this.#isReported = true;
     this.#report.send(this.#context.coordinator, message);
   }

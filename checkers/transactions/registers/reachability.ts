@@ -16,7 +16,7 @@ export class Reachability {
   readonly #targets: Int32Array;
   readonly #labels: Int32Array;
   readonly #sources = new Integers();
-  readonly #to = new Integers();
+  readonly #queryTargets = new Integers();
 
   /** Paths use only edges of `kinds`. */
   constructor(constraints: Constraints, ordering: Ordering, kinds: number, budget: Budget) {
@@ -45,7 +45,7 @@ export class Reachability {
     this.#budget.spend(20);
     this.#budget.hold(this.#constraints.bytes + 32 * this.#sources.length);
     this.#sources.push(from);
-    this.#to.push(to);
+    this.#queryTargets.push(to);
     return this.#sources.length - 1;
   }
 
@@ -101,7 +101,7 @@ export class Reachability {
       if (first[number]! < 0) continue;
       const clock = this.clockOf(session);
       for (let query = first[number]!; query >= 0; query = next[query]!)
-        if (clock[this.#to.at(query)]! > this.#sources.at(query)) answers[query] = 1;
+        if (clock[this.#queryTargets.at(query)]! > this.#sources.at(query)) answers[query] = 1;
     }
     return answers;
   }
@@ -118,7 +118,7 @@ export class Reachability {
     }
     for (const [bit, source] of sources.entries()) {
       for (let query = first[source]!; query >= 0; query = next[query]!)
-        answers[query] = (labels[this.#to.at(query)]! >>> bit) & 1;
+        answers[query] = (labels[this.#queryTargets.at(query)]! >>> bit) & 1;
     }
   }
 
@@ -131,7 +131,7 @@ export class Reachability {
       const batch = batches.at(-1)!;
       batch.sources.push(source);
       for (let query = first[source]!; query >= 0; query = next[query]!)
-        batch.end = Math.max(batch.end, this.#to.at(query));
+        batch.end = Math.max(batch.end, this.#queryTargets.at(query));
     }
     return batches;
   }
@@ -141,7 +141,7 @@ export class Reachability {
     const first = new Int32Array(groups).fill(-1);
     const next = new Int32Array(this.#sources.length);
     for (let query = 0; query < next.length; query++) {
-      if (this.#sources.at(query) >= this.#to.at(query)) continue;
+      if (this.#sources.at(query) >= this.#queryTargets.at(query)) continue;
       const group = groupOf(this.#sources.at(query));
       next[query] = first[group]!;
       first[group] = query;
