@@ -21,7 +21,7 @@ const TMP = '/tmp';
 const SHARED_MEMORY = '/dev/shm';
 const RECURSIVE_BIND = 0x1000 | 0x4000;
 /** The maximum number of entries of the machine's `/tmp` that stay visible. Each needs a bind mount. */
-const MAX_TMP_ENTRIES = 1000;
+export const MAX_TMP_ENTRIES = 1000;
 const ADDR_NO_RANDOMIZE = 0x40000;
 const PR_SET_CHILD_SUBREAPER = 36;
 /** The namespaces that each run has to itself: network, IPC and host name. Its mounts are removed instead. */

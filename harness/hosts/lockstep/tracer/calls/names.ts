@@ -3,6 +3,7 @@
  * calls, and a power loss may undo them.
  */
 import { errno } from '../kernel/libc.ts';
+import { reserveTmpInodes } from '../tmp-inodes.ts';
 import { PASS, type Task } from '../world/thread.ts';
 import { step, subCall, type Family, type Handler } from './handler.ts';
 import { locate, parentOf, placeOf, statusAt, type PathArgument } from './paths.ts';
@@ -15,6 +16,7 @@ const SECOND_AT = { folder: 2, path: 3 } as const;
 
 const creating = (argument: PathArgument): Handler =>
   step((thread, world) => {
+    reserveTmpInodes(world);
     const place = placeOf(thread, world, argument);
     if (place === undefined || place.disk.stat(place.file) !== undefined) return PASS;
     const { disk, file } = place;

@@ -6,6 +6,7 @@ import { trapCpuid } from '../instructions.ts';
 import { errno } from '../kernel/libc.ts';
 import type { Changes } from '../kernel/tracee.ts';
 import { SDK_OUTPUT, setSdkOutputAside } from '../sdk-output.ts';
+import { reserveTmpInodes } from '../tmp-inodes.ts';
 import { kindOfDevice } from '../world/descriptors.ts';
 import { MISSING, REAL, systemFile } from '../world/system-files.ts';
 import { PASS, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
@@ -72,11 +73,12 @@ function open(thread: Thread, world: World, { argument, path, flags, changes }: 
     const redirect = (other: string): Changes => ({ [argument.path]: clock.lend(Buffer.from(`${other}\0`)) });
     return openFifo(thread, world, { location, inode: status.inode, flags, redirect });
   }
+  const creates = (flags & O_TMPFILE) !== 0 || (status === undefined && (flags & O_CREAT) !== 0);
+  if (creates) reserveTmpInodes(world);
   if (thread.isDriver) return PASS;
   const kind = status?.type === constants.S_IFCHR ? kindOfDevice(status.device) : undefined;
   if (kind === 'terminal') kernelSignals.terminalUsers.add(thread.process.group);
   const checksReads = kind === 'random' || (flags & O_DIRECT) !== 0;
-  const creates = (flags & O_TMPFILE) !== 0 || (status === undefined && (flags & O_CREAT) !== 0);
   const truncates = status?.type === constants.S_IFREG && (flags & O_TRUNC) !== 0;
   const execute = (): number => thread.execute(changes);
   const start = (): Outcome | Task => change(world, thread, path, flags, execute) ?? PASS;

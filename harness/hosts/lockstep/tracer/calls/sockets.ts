@@ -1,5 +1,6 @@
 /** Setting up and shutting down connections. */
 import { CLIENTS } from '../../../../../nemesis/host.ts';
+import { reserveTmpInodes } from '../tmp-inodes.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { errno } from '../kernel/libc.ts';
@@ -32,6 +33,7 @@ export const socketCalls: Family = {
     const { network } = world;
     const [socket, address] = [thread.descriptor(0), addressOf(thread)];
     if (address.equals(UNNAMED)) return bindToNextName(thread, world);
+    if (!isInternet(address)) reserveTmpInodes(world);
     if (socket?.kind !== 'socket' || !isInternet(address) || portOf(address) !== 0) return PASS;
     return network.bindToNextPort(socket, address);
   }),
