@@ -3,6 +3,7 @@ import chalk from 'chalk';
 import { relative } from 'node:path';
 import { models } from 'porcupine-ts';
 import { checkersByName } from '../../../checkers/catalogue.ts';
+import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import { wrongSystem } from '../../hosts/system-shape.ts';
 import { absoluteSystem, systemNamed } from '../../hosts/system.ts';
@@ -93,12 +94,18 @@ async function catalogue(own: SystemTraits | undefined): Promise<Record<Kind, re
     shapes,
     targets,
     checks: Object.values(checkersByName).map(({ name, summary }) => ({ name, about: summary })),
-    invariants: loaded.flatMap(({ name: system, invariants = [] }) =>
-      invariants.map((make) => {
-        const { name, about } = make();
-        return { name, about: `${system}: ${about}` };
-      }),
-    ),
+    invariants: [
+      ...loaded.flatMap(({ name: system, invariants = [] }) =>
+        invariants.map((make) => {
+          const { name, about } = make();
+          return { name, about: `${system}: ${about}` };
+        }),
+      ),
+      ...Object.entries(CONSENSUS_RULES).map(([name, make]) => ({
+        name,
+        about: `programs: ${make('leader').about}`,
+      })),
+    ],
     models: Object.values(models).map(({ name, summary, functions }) => ({
       name,
       about: `${summary}: ${Object.keys(functions).join(', ')}`,

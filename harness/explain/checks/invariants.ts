@@ -1,12 +1,15 @@
 /** Explains a broken invariant of a program by the observations that contradict each other. */
 import type { InvariantsDetails } from '../../../checkers/invariants/invariants.ts';
 import type { CitedObservation } from '../../../checkers/invariants/status/observation.ts';
+import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { listAt } from '../../../history/json.ts';
 import { elided } from '../../words/text.ts';
 import { capital, type Topic } from './topic.ts';
 
 const MAX_FIELDS_TEXT = 300;
+const NOT_CONSENSUS =
+  'If these fields are not those of one consensus group, set `system.replicaGroups` or `system.invariants`.';
 
 export function invariantsTopic({ details }: CheckResult): Topic {
   return {
@@ -26,6 +29,7 @@ export function invariantsTopic({ details }: CheckResult): Topic {
           ...observations.map(observationSentence),
           ...(isRestarted ? [`${one.node} was restarted in between.`] : []),
           `${capital(`so ${first.what}`)}.`,
+          ...(Object.hasOwn(CONSENSUS_RULES, first.name) ? [NOT_CONSENSUS] : []),
         ],
         cited: [],
         span: { from: one.index, completed: other.index, nodes: first.nodes },

@@ -31,9 +31,13 @@ function keysText({ keys, explained, undecided }: NonNullable<DashboardState['wa
 /** Returns the full panel, with one line per check. */
 export function checkLines(picture: DashboardState): readonly Line[] {
   const { plan, watched } = picture;
+  const isProgram = (plan?.system.described ?? plan?.system.extension) !== undefined;
   const lines = (plan?.checks ?? []).map((check): Line => {
     const isWatchedNow =
-      ONLINE_CHECKS.includes(check) && watched !== undefined && picture.watchLost === undefined;
+      !(isProgram && check === 'invariants') &&
+      ONLINE_CHECKS.includes(check) &&
+      watched !== undefined &&
+      picture.watchLost === undefined;
     const text = isWatchedNow
       ? check === 'linearizable'
         ? `every completion is checked against all orders that are possible; ${keysText(watched) || 'no key yet'}`
