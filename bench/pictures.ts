@@ -1,6 +1,6 @@
 /**
  * `npm run pictures`: regenerates the screenshots in `docs/pictures/`. Captures the dashboard (during a run and at a
- * violation) and the inspector in a real terminal, and the report in a real browser.
+ * violation) and the inspector in a real terminal, and the pages of a run and a campaign in a real browser.
  */
 import { execaSync } from 'execa';
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -35,7 +35,8 @@ try {
       { shows: 'it could come next', keys: 'q' },
     ],
   );
-  await report(run);
+  await pagePicture('report', run, 1500);
+  await pagePicture('campaign', campaign(), 1400);
 } finally {
   rmSync(out, { recursive: true, force: true });
 }
@@ -68,20 +69,31 @@ async function picture(name: string, args: readonly string[], steps: readonly St
   }
 }
 
-/** Captures a run's report in a browser. */
-async function report(run: string): Promise<void> {
+/** Explores a seeded bug, and returns the campaign's folder. */
+function campaign(): string {
+  const plan = 'plans/bugs/raft-kv/stale-read.yaml --host sim --time 6s --set expect=valid';
+  const space = '--set explore.faults=[partition,crash,pause] --set explore.rate=200/s';
+  const args = `explore ${plan} ${space} --seeds 120 --keep-going --no-steer`.split(' ');
+  execaSync(process.execPath, [CLI_PATH, ...args, '--out', out], { reject: false });
+  const parent = join(out, 'bug-stale-read');
+  const name = readdirSync(parent).find((each) => each.startsWith('explored-'))!;
+  return join(parent, name);
+}
+
+/** Captures the top of the page of a run or campaign in a browser. */
+async function pagePicture(name: string, folder: string, height: number): Promise<void> {
   const executablePath = execaSync('which', ['chromium'], { reject: false }).stdout;
   if (executablePath === '') {
-    console.log('no chromium here: the picture of the report stays as it is');
+    console.log(`no chromium here: ${name}.png stays as it is`);
     return;
   }
-  execaSync(process.execPath, [CLI_PATH, 'report', run]);
+  execaSync(process.execPath, [CLI_PATH, 'report', folder]);
   const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] });
   try {
-    const page = await browser.newPage({ viewport: { width: 1100, height: 1400 }, colorScheme: 'light' });
-    await page.goto(pathToFileURL(join(run, 'report.html')).href);
-    await page.screenshot({ path: join(PICTURES_FOLDER, 'report.png') });
-    console.log(join(PICTURES_FOLDER, 'report.png'));
+    const page = await browser.newPage({ viewport: { width: 1100, height }, colorScheme: 'light' });
+    await page.goto(pathToFileURL(join(folder, 'report.html')).href);
+    await page.screenshot({ path: join(PICTURES_FOLDER, `${name}.png`) });
+    console.log(join(PICTURES_FOLDER, `${name}.png`));
   } finally {
     await browser.close();
   }

@@ -45,7 +45,7 @@ export function comparisonHtml(
   ];
   if (significant.length === 0)
     return [
-      markup`<p>No difference between failing and passing seeds is larger than chance would produce.</p>`,
+      markup`<p>With this many seeds, every difference between the failing and the passing ones may be chance.</p>`,
       note([basis, advice]),
       differences.length > 0 &&
         folded(
@@ -58,7 +58,7 @@ export function comparisonHtml(
     list(significant, tone),
     note([
       basis,
-      'These differences are too large to be chance, but do not prove a cause',
+      'These differences are unlikely to be chance, but do not prove a cause',
       hasMark && ', and a mark may be an effect of the failure',
       '. ',
       code('faultline why'),

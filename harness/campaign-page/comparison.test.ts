@@ -1,30 +1,12 @@
 import { expect, test } from 'vitest';
 import { stream } from '../../nemesis/random.ts';
 import type { Sample } from '../explore/traits/trait-report.ts';
-import { compare, fisher } from './comparison.ts';
+import { compare } from './comparison.ts';
 
 const significant = (failing: Sample, passing: Sample): readonly string[] =>
   compare(failing, passing)
     .differences.filter(({ isSignificant }) => isSignificant)
     .map(({ trait }) => trait);
-
-function choose(n: number, k: number): bigint {
-  let result = 1n;
-  for (let index = 0; index < k; index++) result = (result * BigInt(n - index)) / BigInt(index + 1);
-  return result;
-}
-
-test.each([
-  [4, 4, 0, 4],
-  [3, 4, 1, 4],
-  [0, 3, 5, 9],
-  [10, 12, 40, 200],
-  [1, 1, 0, 999],
-])("Fisher's test of %i of %i against %i of %i equals the exact sum", (a, m, b, n) => {
-  let ways = 0n;
-  for (let k = a; k <= Math.min(m, a + b); k++) ways += choose(m, k) * choose(n, a + b - k);
-  expect(fisher(a, m, b, n) / (Number(ways) / Number(choose(m + n, a + b)))).toBeCloseTo(1, 8);
-});
 
 test('a trait of all 12 failing seeds and a third of 90 passing seeds is significant, with its counts', () => {
   const failing = { seeds: 12, with: { 'statement: merge': 12, 'fault: crash': 7, 'fault: pause': 12 } };
@@ -36,6 +18,12 @@ test('a trait of all 12 failing seeds and a third of 90 passing seeds is signifi
       { trait: 'fault: crash', isSignificant: false },
     ],
   });
+});
+
+test('a trait that splits 12 seeds exactly is significant, however many rare traits there are', () => {
+  const rare = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`mark: ${index}`, 1]));
+  const failing = { seeds: 6, with: { ...rare, 'setting: fsync off': 6 } };
+  expect(significant(failing, { seeds: 6, with: rare })).toEqual(['setting: fsync off']);
 });
 
 test('a trait of the only failing seed and of none of 20 passing seeds is not significant', () => {

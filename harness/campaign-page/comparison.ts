@@ -1,9 +1,11 @@
 /**
  * Finds the traits that are more frequent among failing seeds than among passing ones, and decides which differences
- * are too large to be chance: a one-sided Fisher's exact test, with the Bonferroni correction for the number of traits.
+ * are too large to be chance: a one-sided Fisher's exact test, with Tarone's correction for the number of traits
+ * (Tarone, "A modified Bonferroni method for discrete data", 1990).
  */
 import type { Sample } from '../explore/traits/trait-report.ts';
 import { impliedTraits } from '../explore/traits/traits-of.ts';
+import { fisher } from '../findings/fisher.ts';
 
 /** Bounds on the probability that chance alone yields any significant trait, in one comparison and on a whole page. */
 const COMPARISON_RISK = 0.01;
@@ -36,7 +38,12 @@ export function compare(failing: Sample, passing: Sample, comparisons = 1): Comp
     const [a, b] = countsOf(trait);
     return a + b < failing.seeds + passing.seeds;
   });
-  const threshold = Math.min(COMPARISON_RISK, PAGE_RISK / comparisons) / varying.length;
+  const leastP = varying.map((trait) => {
+    const [a, b] = countsOf(trait);
+    const most = Math.min(a + b, failing.seeds);
+    return fisher(most, failing.seeds, a + b - most, passing.seeds);
+  });
+  const threshold = thresholdFor(leastP, Math.min(COMPARISON_RISK, PAGE_RISK / comparisons));
   const differences = varying.flatMap((trait): Difference[] => {
     const [a, b] = countsOf(trait);
     if (a * passing.seeds <= b * failing.seeds) return [];
@@ -48,25 +55,12 @@ export function compare(failing: Sample, passing: Sample, comparisons = 1): Comp
   return { compared: varying.length, differences: differences.sort((x, y) => x.p - y.p) };
 }
 
-/** Returns the probability that at least `a` of `m` items have a trait that `a + b` of `m + n` items have. */
-export function fisher(a: number, m: number, b: number, n: number): number {
-  const total = a + b;
-  if (a > m || b > n) return 1; // only a damaged report has such counts
-  let logTerm = logChoose(m, a) + logChoose(n, b) - logChoose(m + n, total);
-  let sum = 0;
-  for (let k = a; k <= Math.min(m, total); k++) {
-    sum += Math.exp(logTerm);
-    logTerm += Math.log(((m - k) * (total - k)) / ((k + 1) * (n - total + k + 1)));
-  }
-  return Math.min(1, sum);
-}
-
-function logChoose(n: number, k: number): number {
-  return logFactorial(n) - logFactorial(k) - logFactorial(n - k);
-}
-
-function logFactorial(n: number): number {
-  if (n < 30) return n < 2 ? 0 : Math.log(n) + logFactorial(n - 1);
-  // Stirling's series, whose next term is below 1e-10.
-  return n * Math.log(n) - n + Math.log(2 * Math.PI * n) / 2 + 1 / (12 * n) - 1 / (360 * n ** 3);
+/**
+ * Divides `risk` among the tests. A trait that is too rare or too common to reach the threshold with any outcome cannot
+ * be a false positive, so it needs no share. `leastP` has the lowest possible result of each test.
+ */
+function thresholdFor(leastP: readonly number[], risk: number): number {
+  let tests = 1;
+  while (leastP.filter((p) => p <= risk / tests).length > tests) tests++;
+  return risk / tests;
 }

@@ -54,12 +54,12 @@ export function coverageSection(report: ExplorationReport, growth: GrowthChart |
     growth
       ? [chart(growth.id, 'Coverage by the number of seeds'), markup`<p>${saturation(growth)}</p>`]
       : report.traits === undefined && note('This campaign was recorded without its coverage over time.'),
-    marks.length > 0 &&
+    reachedMarks.length > 0 &&
       folded(
         `${count(reachedMarks.length)} of ${plural(marks.length, 'mark')} reached, rarest first`,
         table([narrowColumn('Mark'), 'Meaning', narrowColumn('Seeds')], reachedMarks),
       ),
-    met.length > 0 &&
+    reachedCases.length > 0 &&
       folded(
         `${count(reachedCases.length)} of ${count(met.length)} faults, overlaps and settings reached, rarest first`,
         table(['Case', narrowColumn('Seeds')], reachedCases),

@@ -1,5 +1,4 @@
 /** The section of a campaign's page for one finding. */
-import { relative } from 'node:path';
 import { titleOf } from '../../checkers/transactions/explain.ts';
 import type { Failure } from '../explore/failures.ts';
 import { isListed, quotedSignature } from '../findings/finding.ts';
@@ -11,27 +10,21 @@ import type { Links } from '../report/html/links.ts';
 import { joinContent, markup, type Content } from '../report/html/markup.ts';
 import { whyContent } from '../report/html/why-section.ts';
 import { headingOf, proofsIn } from '../report/proofs.ts';
+import { examiningCommands, pathWord } from '../report/run-commands.ts';
 import { stacksOf } from '../report/stacks.ts';
-import { shellWord } from '../words/shell-words.ts';
 import { count, plural } from '../words/text.ts';
 import { comparisonHtml } from './comparison-html.ts';
-import type { CampaignFinding } from './findings.ts';
+import { necessaryFactors, type CampaignFinding } from './findings.ts';
 import { eventLines, scriptOf, type ShrunkCase } from './shrunk-case.ts';
 import { locate, type StoredCampaign } from './stored-campaign.ts';
 import type { StoredRun } from './stored-run.ts';
 
 const MAX_SEEDS = 100;
 
-/** Returns a path as a word of a command that is typed in the current directory. */
-export function pathWord(path: string): string {
-  const near = relative(process.cwd(), path) || '.';
-  return shellWord(near.startsWith('-') ? `./${near}` : near);
-}
-
 export const whyChartId = ({ id }: CampaignFinding): string => `${id}-why`;
 
 export function findingSection(finding: CampaignFinding, campaign: StoredCampaign, links: Links): Section {
-  const { id, signature, group, status, example, why } = finding;
+  const { id, signature, group, status, example } = finding;
   const { tally, traits } = campaign.report;
   const [first] = group.failures;
   const page = example && links.run(example.folder.path);
@@ -47,7 +40,7 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
     stacks.length > 0 && folded('The stacks of this run', block(stacks)),
     markup`<h3>What its seeds share</h3>`,
     comparisonHtml(traits, traits?.findings[signature], group.count, status.tone),
-    why && folded('The experiments of faultline why', whyContent(why, whyChartId(finding))),
+    causeContent(finding),
     shrunkContent(finding, links),
     markup`<h3>Commands</h3>`,
     commands(finding, campaign),
@@ -74,6 +67,23 @@ function explanation({ group, signature, status }: CampaignFinding, run: StoredR
   const [main] = findingsOf(run.verdict);
   const isExplained = explanation !== null && main !== undefined && isListed(main, new Set([signature]));
   return isExplained ? callout(status.tone, explanation.pattern, explanation.sentences) : summary;
+}
+
+function causeContent(finding: CampaignFinding): Content {
+  const { why, examined, shrunk } = finding;
+  if (why === undefined) return false;
+  const run = examined === shrunk?.run ? 'the shrunk run' : `the run of seed ${examined?.verdict.seed}`;
+  const needs = necessaryFactors(finding).map(
+    ({ name, with: kept, without }) =>
+      markup`<li>${name} <span class="soft">(${kept.failed} of ${plural(kept.runs, 'run')} failed with it, and ${without.failed} of ${without.runs} without)</span></li>`,
+  );
+  return [
+    markup`<h3>Cause</h3>`,
+    needs.length === 0
+      ? markup`<p>The experiments on ${run} showed nothing to be necessary.</p>`
+      : markup`<p>In ${run}, the failure needs:</p><ul>${needs}</ul>`,
+    folded('The experiments of faultline why', whyContent(why, whyChartId(finding))),
+  ];
 }
 
 function shrunkContent(finding: CampaignFinding, links: Links): Content {
@@ -111,13 +121,14 @@ function commands(
   const plan = locate(campaign, group.failures[0]?.plan);
   const again = plan !== undefined && command(`faultline run ${pathWord(plan)}`, 'Run the seed');
   if (example === undefined) return again || note('No run or plan of this finding is in the results folder.');
-  const run = pathWord(example.folder.path);
-  const choice = findingsOf(example.verdict).length > 1 ? ` --finding ${shellWord(signature)}` : '';
+  const isDone = (verb: string): boolean =>
+    (verb === 'shrink' ? shrunk : verb === 'why' ? why : undefined) !== undefined;
   return [
-    command(`faultline replay ${run}`, 'Replay'),
+    command(`faultline replay ${pathWord(example.folder.path)}`, 'Replay'),
     again,
-    shrunk === undefined && command(`faultline shrink ${run}${choice}`, 'Shrink'),
-    why === undefined && command(`faultline why ${run}${choice}`, 'Find the cause'),
+    examiningCommands(example.folder, example.verdict, signature).map(
+      ({ verb, line, purpose }) => !isDone(verb) && command(line, purpose),
+    ),
   ];
 }
 

@@ -17,7 +17,9 @@ export interface CampaignFinding {
   /** A recorded run that shows the finding. */
   readonly example: StoredRun | undefined;
   readonly shrunk: ShrunkCase | undefined;
+  /** The most conclusive result of `why` for the finding, and the run that it examined. */
   readonly why: Why | undefined;
+  readonly examined: StoredRun | undefined;
 }
 
 export interface CauseGroup {
@@ -40,9 +42,10 @@ export function findingsIn(campaign: StoredCampaign): readonly CampaignFinding[]
     const signature = signatureOf(group);
     const runs = runsOf(campaign, group);
     const shrunk = runs.map((run) => shrunkCaseOf(run, group)).find((found) => found !== undefined);
-    const why = [...runs, ...(shrunk ? [shrunk.run] : [])]
-      .map(({ folder }) => readWhy(folder.path))
-      .find((found) => found?.finding.signature === signature);
+    const [examined] = [...runs, ...(shrunk ? [shrunk.run] : [])]
+      .map((run) => ({ run, why: readWhy(run.folder.path) }))
+      .filter(({ why }) => why?.finding.signature === signature)
+      .sort((a, b) => necessaryFactors(b).length - necessaryFactors(a).length);
     return {
       id: `finding-${index + 1}`,
       signature,
@@ -50,7 +53,8 @@ export function findingsIn(campaign: StoredCampaign): readonly CampaignFinding[]
       status: statusOf(group),
       example: runs[0],
       shrunk,
-      why,
+      why: examined?.why,
+      examined: examined?.run,
     };
   });
 }

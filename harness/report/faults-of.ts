@@ -10,11 +10,14 @@ import type { FaultWindow } from './page/data.ts';
 
 /** Collects how the history describes each fault, such as `n1 | n2 n3` for a partition. */
 export class FaultDescriptions {
+  /** The time of the last op in ns, until which a fault that was never healed lasted. */
+  end = 0;
   readonly #byStart = new Map<string, string>();
   /** The time at which each nemesis lane last began an operation. */
   readonly #invoked = new Map<Op['process'], number>();
 
   push({ process, type, f, time, value }: Op): void {
+    this.end = Math.max(this.end, time);
     if (typeof process !== 'string' || !f.endsWith('.start')) return;
     if (type === 'invoke') return void this.#invoked.set(process, time);
     const about = memberOf(value, 'about');
@@ -48,7 +51,9 @@ export function faultsOf(
         targets: names,
         about: `${about}${lane === `nemesis-${HAND}` ? ' (by hand)' : ''}`,
         from: (started ?? from) / 1e6,
-        until: (until ?? Math.max(...windows.map((other) => other.until ?? other.from))) / 1e6,
+        until:
+          (until ?? Math.max(descriptions.end, ...windows.map((other) => other.until ?? other.from))) / 1e6,
+        ...(until === null && { isActive: true }),
         ok,
         fail,
         info,

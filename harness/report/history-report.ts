@@ -62,7 +62,9 @@ export async function reportOfHistory(
     diagrams: [],
     series: series.finish(),
     faults: faultsOf(checks, descriptions),
-    commands: [['faultline check', ...[path, ...typed].map(shellWord)].join(' ')],
+    commands: [
+      { purpose: 'Check again', line: ['faultline check', ...[path, ...typed].map(shellWord)].join(' ') },
+    ],
     logs: null,
   });
   return { history, html };

@@ -25,6 +25,7 @@ import { logFilesIn } from './node-logs.ts';
 import type { RunData } from './page/data.ts';
 import { drawnProofs } from './proofs.ts';
 import { relevantOps } from './relevant-ops.ts';
+import { examiningCommands } from './run-commands.ts';
 import { Series } from './series.ts';
 import { shorterThan } from './shorter.ts';
 import { stacksOf } from './stacks.ts';
@@ -66,7 +67,13 @@ export async function reportOf(
     ],
     explanation: verdict.explanation,
     checks: checksOf(verdict, invoked),
-    commands: verdict.reproduce,
+    commands: [
+      ...verdict.reproduce.map((line) => ({
+        purpose: line.startsWith('faultline replay') ? 'Replay' : 'Run again',
+        line,
+      })),
+      ...examiningCommands(folder, verdict),
+    ],
     stacks: stacksOf(folder.path),
     why: readWhy(folder.path),
     proofs: drawnProofs(verdict.checks),

@@ -2,6 +2,7 @@
 import { campaignStatus } from '../../campaign-page/campaign-status.ts';
 import { isFinished, readCampaign, startOf } from '../../campaign-page/stored-campaign.ts';
 import { signatureOf } from '../../findings/finding.ts';
+import type { Links } from '../../report/html/links.ts';
 import type { ResultRow } from '../../report/html/results-page.ts';
 import { runStatus } from '../../report/html/run-status.ts';
 import { NoRunError } from '../../report/run-report.ts';
@@ -9,9 +10,8 @@ import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { RunPlace } from '../../tui/inspect/runs.ts';
-import type { ResultsSite } from './results-site.ts';
 
-export function runRow({ path, name, started }: RunPlace, { links }: ResultsSite): ResultRow {
+export function runRow({ path, name, started }: RunPlace, links: Links): ResultRow {
   const row = { name, started, files: links.folder(path) };
   const read = readVerdict(new RunFolder(path).verdict);
   if (!('verdict' in read)) return { ...row, ...withoutResult(read.missing ? undefined : read.problem) };
@@ -20,13 +20,13 @@ export function runRow({ path, name, started }: RunPlace, { links }: ResultsSite
   return { ...row, page: links.run(path), status: runStatus(verdict), host, size, findings };
 }
 
-export function campaignRow(path: string, site: ResultsSite): ResultRow {
-  const row = { name: site.nameOf(path), started: startOf(path), files: site.links.folder(path) };
+export function campaignRow(path: string, name: string, page: string, links: Links): ResultRow {
+  const row = { name, started: startOf(path), files: links.folder(path) };
   try {
     const { report } = readCampaign(path);
     return {
       ...row,
-      page: site.campaignAddress(path),
+      page,
       status: campaignStatus(report),
       host: report.host,
       size: report.tally.seeds,

@@ -29,10 +29,10 @@ export class ResultsSite {
 
   readonly links: Links = {
     home: '/',
-    file: (path) => `/files/${urlPath(this.nameOf(path))}`,
-    folder: (path) => `/files/${urlPath(this.nameOf(path))}/`,
+    file: (path) => `/files/${urlPath(this.#nameOf(path))}`,
+    folder: (path) => `/files/${urlPath(this.#nameOf(path))}/`,
     run: (path) =>
-      isInside(this.#root, path) ? `/runs/${encodeURIComponent(this.nameOf(path))}` : undefined,
+      isInside(this.#root, path) ? `/runs/${encodeURIComponent(this.#nameOf(path))}` : undefined,
   };
 
   constructor(out: string) {
@@ -40,14 +40,6 @@ export class ResultsSite {
     this.#root = resolve(out);
     this.#runs = findRuns(this.#root);
     this.#campaigns = findCampaigns(this.#root);
-  }
-
-  nameOf(path: string): string {
-    return relative(this.#root, path);
-  }
-
-  campaignAddress(path: string): string {
-    return `/campaigns/${encodeURIComponent(this.nameOf(path))}`;
   }
 
   /** `address` is the path of a URL. Returns undefined if nothing has that address. */
@@ -66,12 +58,22 @@ export class ResultsSite {
     return run === undefined ? undefined : this.#files(resolve(this.#root, run, 'nodes', node!, 'node.log'));
   }
 
+  #nameOf(path: string): string {
+    return relative(this.#root, path);
+  }
+
+  #campaignAddress(path: string): string {
+    return `/campaigns/${encodeURIComponent(this.#nameOf(path))}`;
+  }
+
   #list(): string {
-    const campaigns = this.#campaigns.map((path) => campaignRow(path, this));
+    const campaigns = this.#campaigns.map((path) =>
+      campaignRow(path, this.#nameOf(path), this.#campaignAddress(path), this.links),
+    );
     return resultsPageHtml(
       this.#out,
       campaigns,
-      this.#runs.map((run) => runRow(run, this)),
+      this.#runs.map((run) => runRow(run, this.links)),
     );
   }
 
@@ -93,12 +95,12 @@ export class ResultsSite {
       path !== owner && note(link(links.folder(dirname(path)), 'Parent folder')),
       files.length === 0 ? note('This folder is empty.') : fileList(path, files, links),
     ];
-    const page = isCampaign ? this.campaignAddress(owner) : links.run(owner);
+    const page = isCampaign ? this.#campaignAddress(owner) : links.run(owner);
     return pageHtml({
       kind: 'Files',
-      title: this.nameOf(path),
+      title: this.#nameOf(path),
       home: links.home,
-      facts: [[isCampaign ? 'Campaign' : 'Run', link(page, this.nameOf(owner))]],
+      facts: [[isCampaign ? 'Campaign' : 'Run', link(page, this.#nameOf(owner))]],
       sections: [{ id: 'files', title: 'Files', body }],
     });
   }

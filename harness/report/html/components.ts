@@ -56,12 +56,11 @@ export function link(href: string | undefined, content: Content): Content {
 }
 
 /** Text with a button that copies it. */
-export function copyable(text: string, purpose?: string): Markup {
-  const label = purpose !== undefined && markup`<span class="purpose">${purpose}</span>`;
-  return markup`<div class="copyable">${label}<code>${text}</code><button data-copy>Copy</button></div>`;
+export function copyable(text: string, purpose: string): Markup {
+  return markup`<div class="copyable"><span class="purpose">${purpose}</span><code>${text}</code><button data-copy>Copy</button></div>`;
 }
 
-export function command(line: string, purpose?: string): Markup {
+export function command(line: string, purpose: string): Markup {
   return copyable(typeable(line), purpose);
 }
 

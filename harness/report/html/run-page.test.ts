@@ -128,6 +128,10 @@ describe.runIf(hasBrowser)("a run's page", () => {
     await page.click('#operations .bar[data-id="170"] .body');
     expect(await page.locator('#logs-title').textContent()).toMatch(/^No included lines during op 170/);
     expect(await during.allTextContents()).toContain('… 5 omitted from 0.800 s to 0.900 s');
+    expect(await page.locator('.log-fault > :last-child').allTextContents()).toEqual([
+      '▼ partition plain',
+      '▲ partition plain over',
+    ]);
     await page.click('#logs-close');
     expect(await page.locator('#logs.pinned').count()).toBe(0);
   });
@@ -158,7 +162,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
   test('the run page charts the result of `why` with its counts, and redraws it when the theme changes', async () => {
     const page = await open();
     expect(await page.locator('#cause').textContent()).toMatch(
-      /between 0\.100 s and 0\.200 s.*3 of 10.*10 of 10.*necessary12 of 120 of 9/s,
+      /inevitable between 0\.1000 s and 0\.2000 s.*3 of 10.*10 of 10.*necessary12 of 120 of 9/s,
     );
     await page.locator('#why-chart').press('End');
     expect(await page.locator('#why-chart .readout').textContent()).toBe(

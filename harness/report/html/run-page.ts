@@ -28,7 +28,7 @@ export interface RunPage extends Pick<Page, 'kind' | 'title' | 'facts' | 'home'>
     readonly summary: string;
     readonly warnings?: readonly string[] | undefined;
   }[];
-  readonly commands: readonly string[];
+  readonly commands: readonly { readonly purpose: string; readonly line: string }[];
   /** The stacks of crashed or stuck threads. */
   readonly stacks?: readonly string[];
   readonly why?: Why | undefined;
@@ -56,7 +56,11 @@ export function runPageHtml(run: RunPage): string {
       run.stacks?.length ? { id: 'stacks', title: 'Stacks', body: block(run.stacks) } : undefined,
       run.commands.length === 0
         ? undefined
-        : { id: 'commands', title: 'Commands', body: run.commands.map((line) => command(line)) },
+        : {
+            id: 'commands',
+            title: 'Commands',
+            body: run.commands.map(({ line, purpose }) => command(line, purpose)),
+          },
       why && whySection(why),
       counterexample === null ? undefined : counterexampleSection(counterexample),
       ...run.proofs.map(proofSection),

@@ -1,8 +1,16 @@
 /** Shows the result of `faultline why`. Each statement carries the counts of the runs behind it. */
-import type { Why, WhyFactor, WhyTimeline } from '../../store/why.ts';
-import { count, moment, plural } from '../../words/text.ts';
+import type {
+  Why,
+  WhyEvent,
+  WhyFactor,
+  WhyFunctions,
+  WhyPoint,
+  WhySpan,
+  WhyTimeline,
+} from '../../store/why.ts';
+import { count, plural } from '../../words/text.ts';
 import type { WhyChart } from '../page/data.ts';
-import { chart, code, longTable, narrowColumn, note, numberColumn, ratio } from './components.ts';
+import { chart, code, folded, longTable, narrowColumn, note, numberColumn, ratio } from './components.ts';
 import { badge, type Section, type Status } from './document.ts';
 import { markup, type Content } from './markup.ts';
 
@@ -44,24 +52,49 @@ export function whyContent(why: Why, id = CHART_ID): Content {
   ];
 }
 
-function timelineContent({ interval, horizon, events, omitted }: WhyTimeline, id: string): Content {
-  const conclusion =
-    interval === null
-      ? 'The runs show no interval in which the failure became inevitable.'
-      : `The failure became inevitable between ${moment(interval.from.at)} and ${moment(interval.to.at)}: ${interval.from.failed} of ${plural(interval.from.runs, 'run')} that branched at the start failed, and ${interval.to.failed} of ${count(interval.to.runs)} that branched at the end.`;
-  const rows = events.map(({ at, kind, node, text }) => [moment(at), kind, node, code(text)]);
-  const columns = [numberColumn('Time'), narrowColumn('Kind'), narrowColumn('Node'), 'Event in the interval'];
+function timelineContent(timeline: WhyTimeline, id: string): Content {
+  const { interval, horizon, rises = [] } = timeline;
+  const method = [
+    'Each run repeated the original until it branched, and then drew new random choices, without further faults.',
+    interval !== null && ' The interval in which the failure became inevitable is shaded.',
+    horizon !== undefined && ` Only failures until ${preciseMoment(horizon)} were counted.`,
+  ];
   return [
-    markup`<h3>When the failure became inevitable</h3><p>${conclusion}</p>`,
+    markup`<h3>When the failure became inevitable</h3>`,
     chart(id, 'Share of runs that failed, by the time at which they branched'),
-    note([
-      'Each of these runs repeated the original up to that time, and continued with new random choices.',
-      horizon !== undefined && ` Only failures until ${moment(horizon)} were counted.`,
-    ]),
-    rows.length > 0 && longTable(columns, rows, MAX_ROWS),
+    note(method),
+    interval === null
+      ? markup`<p>The runs show no interval in which the failure became inevitable.</p>`
+      : [
+          rises.map((rise) => spanContent('more likely', rise, { ...rise, preceding: [] })),
+          spanContent('inevitable', interval, timeline),
+        ],
+  ];
+}
+
+function spanContent(
+  change: string,
+  { from, to }: { readonly from: WhyPoint; readonly to: WhyPoint },
+  { events, omitted, preceding = [] }: WhySpan,
+): Content {
+  const list = (title: string, shown: readonly WhyEvent[]): Content =>
+    longTable(
+      [numberColumn('Time'), narrowColumn('Kind'), narrowColumn('Node'), title],
+      shown.map(({ at, kind, node, text }) => [preciseMoment(at), kind, node, code(text)]),
+      MAX_ROWS,
+    );
+  return [
+    markup`<p><b>The failure became ${change} between ${preciseMoment(from.at)} and ${preciseMoment(to.at)}.</b> Of the runs that branched at the start, ${from.failed} of ${from.runs} failed; at the end, ${to.failed} of ${to.runs}.</p>`,
+    preceding.length > 0 && folded('The events just before', list('Event', preceding)),
+    events.length > 0
+      ? list('Event in the interval', events)
+      : note('The run recorded no event in that interval.'),
     omitted > 0 && note(`The interval has ${plural(omitted, 'more event')}.`),
   ];
 }
+
+/** An interval can be shorter than a millisecond. */
+const preciseMoment = (ms: number): string => `${(ms / 1000).toFixed(ms < 100 ? 6 : 4)} s`;
 
 function factorsContent(factors: readonly WhyFactor[]): Content {
   const order = Object.keys(CONCLUSIONS);
@@ -71,16 +104,26 @@ function factorsContent(factors: readonly WhyFactor[]): Content {
       factor.kind,
       factor.name,
       badge(CONCLUSIONS[factor.conclusion]),
-      ...[factor.with, factor.without].map(({ failed, runs }) => ratio(failed, runs, 'invalid')),
+      ...[factor.with, factor.without].map(({ failed, runs }) =>
+        runs === 0 ? note('no runs') : ratio(failed, runs, 'invalid'),
+      ),
     ]);
   const counts = ['Conclusion', 'Failed with it', 'Failed without it'].map(narrowColumn);
   const columns = [narrowColumn('Kind'), 'Factor', ...counts];
   return markup`<h3>What the failure needs</h3>${longTable(columns, rows, MAX_ROWS)}`;
 }
 
-function functionsContent({ neighbours, only }: NonNullable<Why['functions']>): Content {
-  const compared = `in the failing run and in none of ${plural(neighbours, 'similar passing run')}`;
-  if (only.length === 0) return note(`No function ran ${compared}.`);
-  const rows = only.map(({ name, file }) => [code(name), file]);
-  return markup`<h3>Functions of the failing run</h3><p>${plural(only.length, 'function')} ran ${compared}.</p>${longTable(['Function', 'File'], rows, MAX_ROWS)}`;
+function functionsContent({ neighbours, only }: WhyFunctions): Content {
+  const others = plural(neighbours, 'similar passing run');
+  if (only.length === 0) return note(`Every function of the failing run also ran in one of ${others}.`);
+  const rows = only.map(({ name, file, node, at }) => [
+    code(name),
+    file,
+    node,
+    at !== undefined && preciseMoment(at),
+  ]);
+  const entered = only.some(({ at }) => at !== undefined)
+    ? [narrowColumn('Node'), numberColumn('First entered')]
+    : [];
+  return markup`<h3>Functions of the failing run</h3><p>${plural(only.length, 'function')} ran in the failing run and in none of ${others}, as a cause or as a consequence.</p>${longTable(['Function', 'File', ...entered], rows, MAX_ROWS)}`;
 }

@@ -60,12 +60,19 @@ export function performanceCharts(
   ]);
 }
 
+/** The share of fewer runs than this is mostly chance, so the line leaves it out. */
+const MIN_RUNS = 5;
+
 export function whyChart({ id, points, interval }: WhyChart, run: RunData | undefined): void {
+  const shares = (isReliable: boolean): (number | null)[] =>
+    points.map(({ runs, failed }) => (runs >= MIN_RUNS === isReliable ? (100 * failed) / runs : null));
   lineChart(id, {
     x: points.map(({ at }) => at),
     lines: [
-      { name: 'failed', colour: 'invalid', values: points.map(({ runs, failed }) => (100 * failed) / runs) },
+      { name: `${MIN_RUNS} or more runs`, colour: 'invalid', values: shares(true) },
+      { name: 'fewer runs', colour: 'soft', isScattered: true, values: shares(false) },
     ],
+    shadeColour: 'highlight',
     shape: 'points',
     formatX: tickSeconds,
     formatY: (percent) => `${percent}%`,

@@ -161,6 +161,8 @@ export interface FaultWindow {
   readonly about: string;
   readonly from: number;
   readonly until: number;
+  /** Set if the run ended during the fault. `until` is then the end of the run. */
+  readonly isActive?: boolean;
   readonly ok: number;
   readonly fail: number;
   readonly info: number;

@@ -167,8 +167,13 @@ export class HistoryView {
     const left = axis.x(operation.from);
     const right = Math.max(left + (isInvolved ? MIN_INVOLVED_WIDTH : 2), axis.x(operation.until ?? Infinity));
     const siblings = involved.filter((other) => other.process === process);
+    const previous = siblings.findLast((other) => other.id < id);
     const next = siblings.find((other) => other.id > id);
-    const room = [siblings[0] === operation ? LABEL_WIDTH : left, axis.x(next?.from ?? Infinity)] as const;
+    // Two operations of one process share the space between them.
+    const room = [
+      previous ? (axis.x(previous.until ?? previous.from) + left) / 2 : LABEL_WIDTH,
+      next ? (right + axis.x(next.from)) / 2 : axis.x(Infinity),
+    ] as const;
     return bar(operation, {
       left,
       right,

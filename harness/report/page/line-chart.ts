@@ -7,10 +7,12 @@ import type { Axis } from './fault-band.ts';
 export interface Line {
   readonly name: string;
   /** The name of a colour of the stylesheet. */
-  readonly colour: 'valid' | 'invalid' | 'unknown' | 'accent' | 'violet';
+  readonly colour: 'valid' | 'invalid' | 'unknown' | 'accent' | 'violet' | 'soft';
   /** One value for each x, or null if there is none. */
   readonly values: readonly (number | null)[];
   readonly dash?: readonly number[];
+  /** Draws only small marks, which are not connected. */
+  readonly isScattered?: boolean;
 }
 
 export interface ChartOptions {
@@ -27,6 +29,8 @@ export interface ChartOptions {
   readonly selectable?: number;
   readonly describe: (index: number) => string;
   readonly shaded?: readonly Interval[];
+  /** The name of the shading's colour. Defaults to that of faults. */
+  readonly shadeColour?: string;
   /** Draws labels above the chart. */
   readonly band?: (axis: Axis, width: number) => Element;
   readonly onSelect?: (index: number) => void;
@@ -57,7 +61,7 @@ export function lineChart(id: string, options: ChartOptions): void {
   let selected: number | undefined;
   const size = () => ({ width: Math.max(240, frame.clientWidth), height: HEIGHT });
   const hooks: uPlot.Hooks.Arrays = {
-    drawClear: [(plot) => shade(plot, options.shaded ?? [])],
+    drawClear: [(plot) => shade(plot, options.shaded ?? [], options.shadeColour ?? 'shade')],
     draw: [(plot) => options.band && band.replaceChildren(options.band(axisOf(plot), plot.width))],
     setCursor: [
       ({ cursor: { left = -1, idx } }) => {
@@ -122,21 +126,28 @@ function plotOptions(options: ChartOptions): Omit<uPlot.Options, 'width' | 'heig
     ],
     series: [
       {},
-      ...lines.map(({ name, colour: stroke, dash }): uPlot.Series => ({
+      ...lines.map(({ name, colour: stroke, dash, isScattered }): uPlot.Series => ({
         label: name,
         stroke: colour(stroke),
-        width: 2,
+        width: isScattered ? 0 : 2,
+        spanGaps: shape === 'points',
         ...(dash && { dash: [...dash] }),
         ...(shape === 'steps' && { paths: uPlot.paths.stepped!({ align: 1, alignGaps: 1 }) }),
-        points: { show: shape === 'points', size: 7, fill: colour(stroke) },
+        points: { show: shape === 'points', size: isScattered ? 4 : 7, fill: colour(stroke) },
       })),
     ],
   };
 }
 
 function legend(lines: readonly Line[]): HTMLElement {
-  const keys = lines.map(({ name, colour, dash }) =>
-    element('span', { class: `line ${colour}${dash ? ' dashed' : ''}` }, name),
+  const keys = lines.map(({ name, colour, dash, isScattered }) =>
+    element(
+      'span',
+      {
+        class: `line ${colour === 'soft' ? 'neutral' : colour}${dash ? ' dashed' : isScattered ? ' dotted' : ''}`,
+      },
+      name,
+    ),
   );
   return element('span', { class: 'legend end' }, ...keys);
 }
@@ -147,7 +158,7 @@ function axisOf(plot: uPlot): Axis {
   return { from: min ?? 0, until: max ?? 0, x: (value) => left + plot.valToPos(value, 'x') };
 }
 
-function shade(plot: uPlot, intervals: readonly Interval[]): void {
+function shade(plot: uPlot, intervals: readonly Interval[], fill: string): void {
   const { ctx, bbox } = plot;
   const x = (value: number): number =>
     Math.max(bbox.left, Math.min(bbox.left + bbox.width, plot.valToPos(value, 'x', true)));
@@ -156,9 +167,9 @@ function shade(plot: uPlot, intervals: readonly Interval[]): void {
   const path = new Path2D();
   for (const { from, until } of intervals)
     if (until >= min && from <= max)
-      path.rect(x(from), bbox.top, Math.max(2, x(until) - x(from)), bbox.height);
+      path.rect(x(from), bbox.top, Math.max(3, x(until) - x(from)), bbox.height);
   ctx.save();
-  ctx.fillStyle = colour('shade')();
+  ctx.fillStyle = colour(fill)();
   ctx.fill(path);
   ctx.restore();
 }

@@ -1,6 +1,7 @@
-/** The merged logs of all nodes. While something is selected, the panel stays at the bottom of the window. */
-import type { NodeLogs } from './data.ts';
+/** The merged logs of all nodes, with the faults. While something is selected, the panel stays at the bottom of the window. */
+import type { FaultWindow, NodeLogs } from './data.ts';
 import { all, byId, element, seconds } from './dom.ts';
+import { faultText } from './fault-band.ts';
 
 /** An operation or an interval of a chart. */
 export interface Selection {
@@ -20,7 +21,7 @@ interface Row {
   readonly time: number;
   readonly node?: number;
   readonly text: string;
-  readonly kind: 'line' | 'gap' | 'boundary';
+  readonly kind: 'line' | 'gap' | 'fault' | 'boundary';
 }
 
 /** The number of rows that are rendered at first on each side of the selection's start, and added on request. */
@@ -28,13 +29,20 @@ const PAGE = 200;
 
 export class LogView {
   readonly #logs: NodeLogs;
+  readonly #faults: readonly Row[];
   readonly #panel = byId('logs');
   readonly #frame = byId('log-lines');
   readonly #boxes = all<HTMLInputElement>('input[data-node]');
   #selection: Selection | undefined;
 
-  constructor(logs: NodeLogs, initial: Selection | undefined) {
+  constructor(logs: NodeLogs, faults: readonly FaultWindow[], initial: Selection | undefined) {
     this.#logs = logs;
+    this.#faults = faults.flatMap((fault): Row[] => [
+      { time: fault.from, kind: 'fault', text: `▼ ${faultText(fault)}` },
+      ...(fault.isActive
+        ? []
+        : [{ time: fault.until, kind: 'fault' as const, text: `▲ ${faultText(fault)} over` }]),
+    ]);
     this.#selection = initial;
     for (const box of this.#boxes) box.addEventListener('change', () => this.#draw());
     byId('logs-close').addEventListener('click', () => this.#pin(false));
@@ -70,6 +78,7 @@ export class LogView {
     // The sort is stable, so lines at the time of a boundary fall between the boundaries.
     return [
       ...boundary(selection?.from, 'begins'),
+      ...this.#faults,
       ...lines.filter(isShown).map((line): Row => ({ ...line, kind: 'line' })),
       ...omissions,
       ...boundary(selection?.until, 'ends'),

@@ -16,7 +16,7 @@ function showRun(run: RunData): void {
   const focus = [...(history?.involved ?? []), ...(history?.operations ?? [])].find(
     ({ id }) => id === history?.focus,
   );
-  const logView = logs && new LogView(logs, focus && selectionOf(focus));
+  const logView = logs && new LogView(logs, faults, focus && selectionOf(focus));
   const onSelect: OnSelect = (selection) => logView?.select(selection);
   if (counterexample !== null) new CounterexampleView(counterexample, faults, onSelect).show();
   if (history !== null) new HistoryView(run, history, onSelect).show();

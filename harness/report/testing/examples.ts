@@ -16,12 +16,14 @@ export function whyExample(text: string, signature = text, cause = text): Why {
       interval: { from: points[1]!, to: points[2]! },
       events: [{ at: 150, kind: 'log', node: text, text }],
       omitted: 0,
+      preceding: [{ at: 90, kind: 'fault', text }],
+      rises: [{ from: points[0]!, to: points[1]!, events: [], omitted: 0 }],
     },
     factors: [
       { ...factor, id: 'fault: pause', conclusion: 'unnecessary', without: { runs: 2, failed: 1 } },
       { ...factor, id: cause, conclusion: 'necessary', without: { runs: 9, failed: 0 } },
     ],
-    functions: { neighbours: 7, only: [{ name: text, file: text }] },
+    functions: { neighbours: 7, only: [{ name: text, file: text, node: text, at: 150 }] },
     notes: [text],
   };
 }
@@ -47,7 +49,7 @@ export function runExample(text: string): RunPage {
     ...{ kind: 'Run', title: text, status: { text: 'invalid', tone: 'invalid' }, facts: [['Host', text]] },
     explanation: { pattern: text, sentences: [text, 'second'] },
     checks: [{ checker: text, verdict: 'invalid', summary: text, warnings: [text] }],
-    commands: [text],
+    commands: [{ purpose: text, line: text }],
     stacks: [text],
     why: whyExample(text),
     counterexample: {
