@@ -31,9 +31,9 @@ export function comparisonHtml(
     .slice(0, MAX_SIGNIFICANT_TRAITS);
   const list = (shown: readonly Difference[], barTone: Tone): Content =>
     longTable(
-      [narrowColumn('Kind'), 'Trait', narrowColumn('Failing seeds'), narrowColumn('Passing seeds')],
+      ['Trait', narrowColumn('Failing seeds'), narrowColumn('Passing seeds')],
       shown.map((each) => [
-        ...partsOfTrait(each.trait),
+        each.trait,
         ratio(each.failing, failing.seeds, barTone),
         ratio(each.passing, passing.seeds),
       ]),

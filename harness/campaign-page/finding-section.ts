@@ -80,7 +80,7 @@ function causeContent(finding: CampaignFinding): Content {
   return [
     markup`<h3>Cause</h3>`,
     needs.length === 0
-      ? markup`<p>The experiments on ${run} showed nothing to be necessary.</p>`
+      ? markup`<p>The experiments on ${run} did not establish that any fault or setting is necessary.</p>`
       : markup`<p>In ${run}, the failure needs:</p><ul>${needs}</ul>`,
     folded('The experiments of faultline why', whyContent(why, whyChartId(finding))),
   ];
@@ -114,15 +114,13 @@ function shrunkContent(finding: CampaignFinding, links: Links): Content {
   ];
 }
 
-function commands(
-  { signature, group, example, shrunk, why }: CampaignFinding,
-  campaign: StoredCampaign,
-): Content {
+function commands(finding: CampaignFinding, campaign: StoredCampaign): Content {
+  const { signature, group, example, shrunk } = finding;
   const plan = locate(campaign, group.failures[0]?.plan);
   const again = plan !== undefined && command(`faultline run ${pathWord(plan)}`, 'Run the seed');
   if (example === undefined) return again || note('No run or plan of this finding is in the results folder.');
   const isDone = (verb: string): boolean =>
-    (verb === 'shrink' ? shrunk : verb === 'why' ? why : undefined) !== undefined;
+    (verb === 'shrink' && shrunk !== undefined) || (verb === 'why' && necessaryFactors(finding).length > 0);
   return [
     command(`faultline replay ${pathWord(example.folder.path)}`, 'Replay'),
     again,

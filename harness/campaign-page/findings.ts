@@ -45,7 +45,7 @@ export function findingsIn(campaign: StoredCampaign): readonly CampaignFinding[]
     const [examined] = [...runs, ...(shrunk ? [shrunk.run] : [])]
       .map((run) => ({ run, why: readWhy(run.folder.path) }))
       .filter(({ why }) => why?.finding.signature === signature)
-      .sort((a, b) => necessaryFactors(b).length - necessaryFactors(a).length);
+      .sort((a, b) => necessaryFactors(b).length - necessaryFactors(a).length || b.why!.runs - a.why!.runs);
     return {
       id: `finding-${index + 1}`,
       signature,

@@ -57,7 +57,7 @@ export function overviewSection(
 function causesOf(finding: CampaignFinding): Content {
   const causes = [...new Set(necessaryFactors(finding).map(({ id }) => id))];
   if (causes.length > 0) return joinContent(causes.map(code), ', ');
-  return markup`<span class="soft">${finding.why === undefined ? 'not examined' : 'none found'}</span>`;
+  return markup`<span class="soft">${finding.why === undefined ? 'not examined' : 'not established'}</span>`;
 }
 
 /** Introduces the findings that share a cause, with the counts by which `why` found it necessary for each. */

@@ -87,7 +87,7 @@ test("a campaign's page has each finding's count, first seed, explanation, trait
   expect(section).toMatch(/stale read key .*: process \d+ read /);
   expect(section).toMatch(
     new RegExp(
-      `Passing seeds .*setting variant build=buggy ${count} of ${count} \\d+ of ${report.tally.valid} `,
+      `Passing seeds .*setting: variant build=buggy ${count} of ${count} \\d+ of ${report.tally.valid} `,
     ),
   );
   expect(section).toMatch(/Shrunk case \d nodes?, \d+ operations.* get k1 → .* run results\/small-shrunk\//);

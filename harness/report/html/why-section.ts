@@ -98,7 +98,9 @@ const preciseMoment = (ms: number): string => `${(ms / 1000).toFixed(ms < 100 ? 
 
 function factorsContent(factors: readonly WhyFactor[]): Content {
   const order = Object.keys(CONCLUSIONS);
+  const untested = factors.filter((factor) => factor.with.runs + factor.without.runs === 0);
   const rows = factors
+    .filter((factor) => !untested.includes(factor))
     .toSorted((a, b) => order.indexOf(a.conclusion) - order.indexOf(b.conclusion))
     .map((factor) => [
       factor.kind,
@@ -110,7 +112,15 @@ function factorsContent(factors: readonly WhyFactor[]): Content {
     ]);
   const counts = ['Conclusion', 'Failed with it', 'Failed without it'].map(narrowColumn);
   const columns = [narrowColumn('Kind'), 'Factor', ...counts];
-  return markup`<h3>What the failure needs</h3>${longTable(columns, rows, MAX_ROWS)}`;
+  return [
+    markup`<h3>What the failure needs</h3>`,
+    rows.length > 0 && longTable(columns, rows, MAX_ROWS),
+    untested.length > 0 &&
+      folded(
+        `${plural(untested.length, 'factor')} not tested within the budget`,
+        markup`<ul>${untested.map(({ name }) => markup`<li>${name}</li>`)}</ul>`,
+      ),
+  ];
 }
 
 function functionsContent({ neighbours, only }: WhyFunctions): Content {

@@ -18,7 +18,8 @@ import type { OnSelect } from './log-view.ts';
 import { ticks, tickSeconds } from './ticks.ts';
 
 const MAX_ZOOM = 40;
-const MIN_WIDTH = 560;
+/** The least width in px for each invocation or completion. A wider counterexample scrolls. */
+const MIN_EVENT_WIDTH = 36;
 const TICK_WIDTH = 100;
 
 export class CounterexampleView {
@@ -106,7 +107,9 @@ export class CounterexampleView {
 
   #draw(): void {
     const { operations } = this.#counterexample;
-    const width = Math.max(MIN_WIDTH, this.#frame.clientWidth) * this.#zoom;
+    const width =
+      Math.max(LABEL_WIDTH + 80 + MIN_EVENT_WIDTH * (this.#times.length - 1), this.#frame.clientWidth) *
+      this.#zoom;
     const axis = this.#axis(width);
     const shownTicks = this.#ticks(axis, width);
     const processes = [...new Set(operations.map(({ process }) => process))];

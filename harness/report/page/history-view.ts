@@ -114,7 +114,7 @@ export class HistoryView {
     const processes = [...new Set([...involved.map(({ process }) => process), ...numbered])];
     const height = Math.max(2, processes.length) * ROW_HEIGHT + 4;
     const faults = hasTimes ? this.#run.faults : [];
-    const shownTicks = ticks(from, until, this.#plotWidth / 100)
+    const shownTicks = ticks(from, until, Math.max(3, this.#plotWidth / 100))
       .filter((tick) => tick >= 0 && (hasTimes || Number.isInteger(tick)))
       .map((tick) => ({ x: x(tick), text: hasTimes ? tickSeconds(tick) : `op ${tick}` }));
     const picture = svg(
