@@ -35,7 +35,7 @@ try {
       { shows: 'it could come next', keys: 'q' },
     ],
   );
-  await pagePicture('report', run, 1500);
+  await pagePicture('report', run, 1750);
   await pagePicture('campaign', campaign(), 1400);
 } finally {
   rmSync(out, { recursive: true, force: true });
@@ -93,6 +93,10 @@ async function pagePicture(name: string, folder: string, height: number): Promis
     const page = await browser.newPage({ viewport: { width: 1100, height }, colorScheme: 'light' });
     await page.goto(pathToFileURL(join(folder, 'report.html')).href);
     await page.screenshot({ path: join(PICTURES_FOLDER, `${name}.png`) });
+    // The package contains the pictures, and a palette takes a third of the space. `pngquant` is optional.
+    execaSync('pngquant', ['--force', '--ext', '.png', '64', join(PICTURES_FOLDER, `${name}.png`)], {
+      reject: false,
+    });
     console.log(join(PICTURES_FOLDER, `${name}.png`));
   } finally {
     await browser.close();
