@@ -128,6 +128,7 @@ step computes releases 'the fixtures of each release still work' \
 step computes matrix 'seeded bugs are found in simulation' niced matrix
 step computes explored 'correct systems have no violation in simulation' niced explored
 step computes lockstep 'real programs repeat exactly, and none outlives the harness' lockstep
+step computes travel 'a finding replays in another path, as another user and from another installation' bash .ci/travel.sh
 step computes campaign 'a campaign on a queue survives the loss of a worker, the client and Redis' bash .ci/campaign.sh
 step computes simulated 'every shipped plan in simulation' niced simulated_plans
 step computes shrunk 'a failure is shrunk and replayed byte for byte' niced shrunk

@@ -1,0 +1,111 @@
+/** The analysis of made-up failures whose causes are known. */
+import { expect, test } from 'vitest';
+import { randomOf, subSeed } from '../../nemesis/random.ts';
+import type { Why } from '../store/why.ts';
+import { analyze } from './analysis.ts';
+import { fewestFactors } from './reducers.ts';
+import { chanceOfExcess } from './significance.ts';
+import type { Branchable, Factor, Observation, Subject } from './subject.ts';
+
+interface Case extends Branchable {
+  readonly parts: readonly string[];
+}
+
+interface Model {
+  /** The probability of the failure, given the parts that are left and the time until which the recording is kept. */
+  readonly chance: (parts: readonly string[], keptUntil: number) => number;
+  readonly parts?: readonly string[];
+  /** The time at which each part first acts. Removing one changes the run from `disturbs` on. */
+  readonly partsAt?: number;
+  readonly disturbs?: number;
+  readonly keepsPrefix?: boolean;
+  readonly isCheap?: boolean;
+}
+
+const END = 1000;
+
+async function analyzed(model: Model): Promise<Why> {
+  const { chance, parts = [], partsAt = 0, disturbs = partsAt, keepsPrefix = true, isCheap = true } = model;
+  const recorded: Case = { parts };
+  const observe = (run: Case): Observation => {
+    const changedAt = run.parts.length === parts.length ? END : disturbs;
+    const keptUntil = Math.min(run.branches?.[0]?.at ?? END, changedAt);
+    const draw = randomOf(subSeed(1, JSON.stringify(run))).int(1000) / 1000;
+    const outcome = keptUntil >= END || draw < chance(run.parts, keptUntil) ? 'failed' : 'passed';
+    const prefixUntil = (at: number): string => (keepsPrefix && at <= keptUntil ? 'recorded' : JSON.stringify(run));
+    return { outcome, end: END, held: [], prefixUntil: (at) => (at > END ? 'whole' : prefixUntil(at)) };
+  };
+  const factors = parts.map((name): Factor<Case> => ({
+    kind: 'fault',
+    id: name,
+    name,
+    at: partsAt,
+    remove: (of) => ({ ...of, parts: of.parts.filter((other) => other !== name) }),
+  }));
+  const subject: Subject<Case> = {
+    finding: { checker: 'set', kind: 'lost element', summary: '' },
+    isDeterministic: true,
+    isCheap,
+    recorded,
+    end: END,
+    hasStopped: false,
+    faultTimes: [],
+    reducers: [(from, attempt) => fewestFactors(from, factors, attempt)],
+    settings: [],
+    replay: async () => ({ case: recorded, observation: observe(recorded) }),
+    withoutLaterHolds: (failure) => failure.case,
+    run: async (run) => observe(run),
+    events: async () => [],
+    useOwnVariables: async () => undefined,
+    close: async () => undefined,
+  };
+  return (await analyze(subject, { budget: 1e9, signal: new AbortController().signal }))!;
+}
+
+const conclusions = ({ factors }: Why): object => Object.fromEntries(factors.map((one) => [one.id, one.conclusion]));
+
+test("Fisher's exact test gives the textbook values", () => {
+  expect(chanceOfExcess({ runs: 5, failed: 5 }, { runs: 5, failed: 0 })).toBeCloseTo(1 / 252, 9);
+  expect(chanceOfExcess({ runs: 4, failed: 3 }, { runs: 4, failed: 1 })).toBeCloseTo(17 / 70, 9);
+  expect(chanceOfExcess({ runs: 0, failed: 0 }, { runs: 9, failed: 0 })).toBeCloseTo(1, 9);
+});
+
+test.each([true, false])('the interval closes in on a step of the probability (cheap runs: %s)', async (isCheap) => {
+  const { timeline } = await analyzed({ isCheap, chance: (_, kept) => (kept > 400 ? 1 : 0.05) });
+  const { from, to } = timeline!.interval!;
+  expect([from.at <= 400, to.at > 400, to.at - from.at < 10]).toEqual([true, true, true]);
+  expect(to.failed).toBe(to.runs);
+});
+
+test('an earlier step that does not make the failure certain is reported as a rise', async () => {
+  const { timeline } = await analyzed({ chance: (_, kept) => (kept > 700 ? 1 : kept > 200 ? 0.6 : 0) });
+  const contains = (at: number) => (span: { from: { at: number }; to: { at: number } }) =>
+    span.from.at <= at && at < span.to.at;
+  expect(timeline!.interval).toSatisfy(contains(700));
+  expect(timeline!.rises).toEqual([expect.toSatisfy(contains(200))]);
+});
+
+test('a failure that nearly every run has gets no interval', async () => {
+  expect((await analyzed({ chance: () => 0.97 })).timeline!.interval).toBeNull();
+});
+
+test('runs that do not repeat their prefix give no timeline', async () => {
+  const { timeline, notes } = await analyzed({ keepsPrefix: false, chance: (_, kept) => (kept > 400 ? 1 : 0) });
+  expect(timeline).toBeUndefined();
+  expect(notes).toEqual([expect.stringContaining('did not repeat its prefix')]);
+});
+
+test('only the parts without which no run fails are necessary', async () => {
+  const chance = (parts: readonly string[]): number => (parts.includes('a') && parts.includes('c') ? 0.5 : 0);
+  expect(conclusions(await analyzed({ parts: ['a', 'b', 'c'], chance }))).toEqual({
+    a: 'necessary',
+    b: 'unnecessary',
+    c: 'necessary',
+  });
+});
+
+test('a part is not necessary if its removal only loses the lucky schedule', async () => {
+  const chance = (_: unknown, kept: number): number => (kept > 100 ? 1 : 0);
+  const why = await analyzed({ parts: ['a'], partsAt: 500, disturbs: 0, isCheap: false, chance });
+  expect(conclusions(why)).toEqual({ a: 'undecided' });
+});
