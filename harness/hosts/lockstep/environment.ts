@@ -30,6 +30,8 @@ const VOLATILE_VARIABLES =
 const OPENSSL_CAPABILITIES = '~0x4000000000000000:~0x40000';
 const PREFERENCES = /^(LANGUAGE|LC_\w+|TERM|PAGER|VISUAL|MAIL|HOSTNAME)$/;
 const FIXED = { LANG: 'C.UTF-8', SHELL: '/bin/sh' } as const;
+/** A run that writes a cache differs from the next one, which finds it. */
+const NO_CACHES = { PYTHONDONTWRITEBYTECODE: '1' } as const;
 /** Variables that a replay gets even if the recording lacked them. The tracer gives `HOME` a fixed value. */
 const OF_MACHINE = /^(HOME|LD_LIBRARY_PATH|FAULTLINE_\w+)$/;
 /** Variables without which programs may not start. They are always inherited, and never replaced. */
@@ -63,7 +65,7 @@ export function tracedEnvironment(
   { recorded, usesOwnVariables = false, isCommand = false }: EnvironmentOptions = {},
 ): { env: Variables; record: EnvironmentRecord } {
   const given = isCommand ? inherited : { TZ: 'UTC', ...inherited, ...FIXED };
-  const all = stableEnvironment({ ...given, ...recorded?.values });
+  const all = stableEnvironment({ ...NO_CACHES, ...given, ...recorded?.values });
   const available = Object.entries(all).filter(([name]) => isCommand || !PREFERENCES.test(name));
   const lengths = recorded
     ? Object.entries(recorded.lengths)

@@ -2,7 +2,7 @@
  * The part of a backend that gives each node its own network namespace, address and host name, inside the sandbox that
  * the harness is already in. Everything created here disappears with the sandbox.
  */
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
@@ -61,6 +61,12 @@ export class NodeNamespaces {
     const path = join(this.#folder, node);
     mkdirSync(path);
     await bind(folder, path);
+    return path;
+  }
+
+  linkTo(folder: string, name: string): string {
+    const path = join(this.#folder, name);
+    symlinkSync(folder, path);
     return path;
   }
 

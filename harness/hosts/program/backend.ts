@@ -70,6 +70,8 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   releaseOf?(node: NodeId, needs: readonly Executable[], choice: ReleaseChoice): Promise<Release>;
   /** Resolves with a path to `folder` that is short enough for Unix socket names. */
   shown(folder: string, node: NodeId): Promise<string>;
+  /** Returns a path to `folder` that is the same in every run, so that the run folder's path is no input of a program. */
+  linkTo?(folder: string, name: string): string;
   /** Mounts a disk that supports fault injection over `folder`. */
   disk(folder: string, options: DiskOptions, node: NodeId): Promise<NodeDisk>;
   /** Defined if a power loss can restart the node's machine. Called for nodes that have a disk. */

@@ -10,6 +10,7 @@ import type { Backend, NodeDisk } from './backend.ts';
 import type { ProgramHostOptions } from './host-options.ts';
 import { ProgramNode } from './program-node.ts';
 import { releasesOf, type Release } from './release.ts';
+import { SdkOutput } from './sdk-output.ts';
 import { startSpacing } from './start-spacing.ts';
 import { userFor, type User } from './user.ts';
 
@@ -62,6 +63,7 @@ export async function createNodes(
       backingFolder: resolve(logs, 'data'),
       isRestored: copy?.kind === 'restore',
       logs,
+      sdkOutput: new SdkOutput(logs, (folder) => backend.linkTo?.(folder, `.${id}-assertions`)),
       awaitTurn,
       onLine: (line, incarnation) => onLine(id, line, incarnation),
       onEnd,

@@ -15,7 +15,7 @@ import { ProcessSet, type ProcessHolds } from './process-set.ts';
 import type { ProgramProcessOptions } from './program-process.ts';
 import { versionIn, VERSION_TIMEOUT, type Release } from './release.ts';
 import type { NodeBoot, NodeDisk, NodeSandbox } from './backend.ts';
-import { SdkOutput } from './sdk-output.ts';
+import type { SdkOutput } from './sdk-output.ts';
 import type { User } from './user.ts';
 
 /** Timeout of a setup step, in ms. `initdb` has taken 14 s on a busy machine. */
@@ -43,6 +43,7 @@ export interface ProgramNodeOptions {
   readonly isRestored?: boolean;
   /** Folder for the node's logs. */
   readonly logs: string;
+  readonly sdkOutput: SdkOutput;
   /** Resolves when the node may start. */
   readonly awaitTurn?: (() => Promise<void>) | undefined;
   /** `incarnation` is undefined if no status should be read from the line. */
@@ -78,7 +79,7 @@ export class ProgramNode {
     this.program = options.program;
     this.release = options.release;
     this.#options = options;
-    this.#sdkOutput = new SdkOutput(options.logs);
+    this.#sdkOutput = options.sdkOutput;
     this.#life = new NodeLifecycle(this.id, {
       onEnd: (end) => this.#onEnded(end),
       endState: () => this.#endedBy(),

@@ -1,6 +1,6 @@
 /** Gives each process of a node a file for the local output of an Antithesis SDK. */
 import { existsSync, mkdirSync, readdirSync, rmdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { User } from './user.ts';
 
 /** The folder of these files, beside the node's logs. In the data folder, a power loss would undo them. */
@@ -8,10 +8,13 @@ export const SDK_OUTPUT = 'assertions';
 
 export class SdkOutput {
   readonly #folder: string;
+  readonly #shownAs: string;
   #files = 0;
 
-  constructor(logs: string) {
+  /** `linkTo` returns the path at which the node sees a folder. */
+  constructor(logs: string, linkTo: (folder: string) => string | undefined) {
     this.#folder = join(logs, SDK_OUTPUT);
+    this.#shownAs = linkTo(resolve(this.#folder)) ?? this.#folder;
   }
 
   async create(user: User | undefined): Promise<void> {
@@ -21,7 +24,7 @@ export class SdkOutput {
 
   /** Returns the environment of a new process. The SDKs truncate the file, so no two processes share one. */
   nextEnv(): { readonly [name: string]: string } {
-    return { ANTITHESIS_SDK_LOCAL_OUTPUT: join(this.#folder, `${this.#files++}.jsonl`) };
+    return { ANTITHESIS_SDK_LOCAL_OUTPUT: join(this.#shownAs, `${this.#files++}.jsonl`) };
   }
 
   /** Removes the folder if the program uses no SDK. */
