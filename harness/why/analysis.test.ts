@@ -32,7 +32,8 @@ async function analyzed(model: Model): Promise<Why> {
     const keptUntil = Math.min(run.branches?.[0]?.at ?? END, changedAt);
     const draw = randomOf(subSeed(1, JSON.stringify(run))).int(1000) / 1000;
     const outcome = keptUntil >= END || draw < chance(run.parts, keptUntil) ? 'failed' : 'passed';
-    const prefixUntil = (at: number): string => (keepsPrefix && at <= keptUntil ? 'recorded' : JSON.stringify(run));
+    const prefixUntil = (at: number): string =>
+      keepsPrefix && at <= keptUntil ? 'recorded' : JSON.stringify(run);
     return { outcome, end: END, held: [], prefixUntil: (at) => (at > END ? 'whole' : prefixUntil(at)) };
   };
   const factors = parts.map((name): Factor<Case> => ({
@@ -62,7 +63,8 @@ async function analyzed(model: Model): Promise<Why> {
   return (await analyze(subject, { budget: 1e9, signal: new AbortController().signal }))!;
 }
 
-const conclusions = ({ factors }: Why): object => Object.fromEntries(factors.map((one) => [one.id, one.conclusion]));
+const conclusions = ({ factors }: Why): object =>
+  Object.fromEntries(factors.map((one) => [one.id, one.conclusion]));
 
 test("Fisher's exact test gives the textbook values", () => {
   expect(chanceOfExcess({ runs: 5, failed: 5 }, { runs: 5, failed: 0 })).toBeCloseTo(1 / 252, 9);
@@ -70,12 +72,15 @@ test("Fisher's exact test gives the textbook values", () => {
   expect(chanceOfExcess({ runs: 0, failed: 0 }, { runs: 9, failed: 0 })).toBeCloseTo(1, 9);
 });
 
-test.each([true, false])('the interval closes in on a step of the probability (cheap runs: %s)', async (isCheap) => {
-  const { timeline } = await analyzed({ isCheap, chance: (_, kept) => (kept > 400 ? 1 : 0.05) });
-  const { from, to } = timeline!.interval!;
-  expect([from.at <= 400, to.at > 400, to.at - from.at < 10]).toEqual([true, true, true]);
-  expect(to.failed).toBe(to.runs);
-});
+test.each([true, false])(
+  'the interval closes in on a step of the probability (cheap runs: %s)',
+  async (isCheap) => {
+    const { timeline } = await analyzed({ isCheap, chance: (_, kept) => (kept > 400 ? 1 : 0.05) });
+    const { from, to } = timeline!.interval!;
+    expect([from.at <= 400, to.at > 400, to.at - from.at < 10]).toEqual([true, true, true]);
+    expect(to.failed).toBe(to.runs);
+  },
+);
 
 test('an earlier step that does not make the failure certain is reported as a rise', async () => {
   const { timeline } = await analyzed({ chance: (_, kept) => (kept > 700 ? 1 : kept > 200 ? 0.6 : 0) });
@@ -90,7 +95,10 @@ test('a failure that nearly every run has gets no interval', async () => {
 });
 
 test('runs that do not repeat their prefix give no timeline', async () => {
-  const { timeline, notes } = await analyzed({ keepsPrefix: false, chance: (_, kept) => (kept > 400 ? 1 : 0) });
+  const { timeline, notes } = await analyzed({
+    keepsPrefix: false,
+    chance: (_, kept) => (kept > 400 ? 1 : 0),
+  });
   expect(timeline).toBeUndefined();
   expect(notes).toEqual([expect.stringContaining('did not repeat its prefix')]);
 });

@@ -1,0 +1,130 @@
+/** `why`, and `replay` after a fix, on a simulated system in a user's project and on a seed of `exec`. */
+import { cpSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, onTestFinished, test } from 'vitest';
+import { built, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
+import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
+import { readWhy, type Why } from '../../store/why.ts';
+import { faultlineIn } from '../testing/in-process.ts';
+
+const MAIN = join(import.meta.dirname, '../../../dist/harness/cli/main.js');
+const canHold = (await lockstepAvailability()).available && isInstalled('cc');
+
+const PLAN = `
+system: { name: ./system, nodes: 1, bugs: [ack-before-sync] }
+host: sim
+workload: { name: kv, clients: 4, rate: 300/s, keys: 1 }
+sim: { fsync: { min: 20ms, max: 20ms } }
+schedule:
+  - { at: 50ms, for: 20ms, fault: pause, nodes: [n1] }
+  - { at: 200ms, for: 10ms, fault: crash, nodes: [n1] }
+time: 400ms`;
+
+function project(): string {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-why-test-')));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  cpSync(new URL('../../../templates/primary-kv/system', import.meta.url), join(folder, 'system'), {
+    recursive: true,
+  });
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+  writeFileSync(join(folder, 'plan.yaml'), PLAN);
+  return folder;
+}
+
+/** Records the first seed that fails, and returns its folder. */
+async function failingRun(folder: string): Promise<string> {
+  for (
+    let seed = 1;
+    (await faultlineIn(folder, 'run', 'plan.yaml', '--seed', String(seed))).exitCode !== 1;
+    seed++
+  )
+    expect(seed).toBeLessThan(50);
+  return realpathSync(join(folder, 'results/latest'));
+}
+
+const named = ({ factors }: Why, conclusion: string): readonly string[] =>
+  factors.filter((factor) => factor.conclusion === conclusion).map(({ id }) => id);
+
+test('why names the crash and the bug that lose a write, and not the pause', { tags: ['deep'] }, async () => {
+  const folder = project();
+  const run = await failingRun(folder);
+  const { exitCode, stdout } = await faultlineIn(folder, 'why', '--budget', '1h');
+  expect([exitCode, stdout]).toEqual([
+    0,
+    expect.stringMatching(/necessary +crash n1 at 0.200 s.* 0 of \d+ without/),
+  ]);
+  const why = readWhy(run)!;
+  expect(named(why, 'necessary')).toEqual(['fault: crash', 'setting: the seeded bug ack-before-sync']);
+  expect(named(why, 'unnecessary')).toEqual(['fault: pause']);
+  expect(why.timeline!.interval!.to.at).toBeGreaterThan(200);
+  expect(why.timeline!.points.filter(({ at, failed }) => at <= 200 && failed > 0)).toEqual([]);
+  expect(why.functions!.neighbours).toBeGreaterThan(0);
+});
+
+test(
+  'after a fix, replay names the changed module, and why refuses the run',
+  { tags: ['deep'] },
+  async () => {
+    const folder = project();
+    const run = await failingRun(folder);
+    expect((await faultlineIn(folder, 'replay', run, '--nearby', '10')).exitCode).toBe(1);
+    for (const name of readdirSync(join(folder, 'system')).filter((each) => each !== 'index.js')) {
+      const file = join(folder, 'system', name);
+      writeFileSync(file, readFileSync(file, 'utf8').replaceAll("'ack-before-sync'", "'fixed'"));
+    }
+    // This process has the old modules in its cache.
+    const faultline = (...args: string[]) =>
+      execa(process.execPath, [MAIN, ...args], { cwd: folder, reject: false });
+    expect(await faultline('replay', run)).toMatchObject({
+      exitCode: 2,
+      stdout: expect.stringMatching(
+        /file system\/\w+\.js: sha256[^]*program has changed[^]*finding is gone[^]*--nearby/,
+      ),
+    });
+    expect(await faultline('replay', run, '--nearby', '10')).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringContaining('0 of 10 nearby seeds'),
+    });
+    expect(await faultline('why', run)).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('does not replay exactly'),
+    });
+  },
+);
+
+test.runIf(canHold)(
+  'why names the function in which a hold loses an update',
+  { tags: ['deep'] },
+  async () => {
+    const folder = await built('cc -g -O1 -pthread -o workers workers.c counter.c');
+    const seeds = await faultlineIn(
+      folder,
+      'exec',
+      '--seeds',
+      '40',
+      '--no-shrink',
+      '--',
+      './workers',
+      'threads',
+    );
+    const seed = /output: +(\S+)\/output.log/.exec(seeds.stdout)![1]!;
+    const why = JSON.parse(
+      (await faultlineIn(folder, 'why', seed, '--budget', '1h', '--json')).stdout,
+    ) as Why;
+    expect(named(why, 'necessary')).toContainEqual(
+      expect.stringMatching(/^hold: in increment \(counter.c:\d+\)/),
+    );
+    expect(why.timeline!.interval).not.toBeNull();
+  },
+);
+
+test('why refuses a run without a finding', async () => {
+  const folder = project();
+  await faultlineIn(folder, 'run', 'plan.yaml', '--seed', '1', '--set', 'system.bugs=[]');
+  expect(await faultlineIn(folder, 'why')).toMatchObject({
+    exitCode: 254,
+    stderr: expect.stringContaining('has no finding'),
+  });
+});
