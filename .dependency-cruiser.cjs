@@ -21,7 +21,7 @@ const only = (folder, ...allowed) => ({
 /** The folders of `harness/`, lowest first. A folder may import only the folders before it, so they form no cycle. */
 const LAYERS = `
   words findings fields hosts store coverage compose programs faults plan messages interpret explain judge sql runner report
-  trial explore shrink campaigns campaign-page queue seeds why go-test tui doctor assert cli matrix installed
+  trial explore shrink campaigns campaign-page queue seeds debug why go-test tui doctor assert cli matrix installed
 `
   .trim()
   .split(/\s+/);

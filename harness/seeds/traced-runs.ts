@@ -42,7 +42,7 @@ type RunCallback<T> = (run: TracedRun) => T | Promise<T>;
 type RunOnce = (holds: HoldOptions | undefined, isShown: boolean, dumps?: boolean) => Promise<TracedRun>;
 
 /** What one run does differently from the others of its seed. */
-type Variation = Pick<CommandOptions, 'branches' | 'coverage' | 'timeout'>;
+type Variation = Pick<CommandOptions, 'branches' | 'coverage' | 'timeout' | 'tools'>;
 
 export interface TracedRuns {
   /** What the user should know about the holds of the seeds so far. */
@@ -103,12 +103,12 @@ export function tracedRuns(
         const stopFollowing = isShown ? onOutput && followOutput(outputFile, onOutput) : undefined;
         const summary = await runInLockstep(argv, {
           ...options,
+          tools: { dumps },
           ...variation,
           seed,
           cpus: settings.cpus,
           holds,
           folder,
-          tools: { dumps },
           ...(signal && { signal }),
         }).finally(stopFollowing);
         signal?.throwIfAborted();

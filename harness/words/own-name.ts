@@ -4,7 +4,7 @@ import { basename, delimiter, dirname, join, relative, sep } from 'node:path';
 import { shellWord } from './shell-words.ts';
 
 export const SUBCOMMANDS =
-  `run maelstrom go-test exec check explore worker merge replay inspect report serve repeat shrink
+  `run maelstrom go-test exec check explore worker merge replay trace debug inspect report serve repeat shrink
   why isolation script validate list schema init doctor complete`.split(/\s+/);
 /** Matches `faultline` before a subcommand. The lookbehind skips commands that were already rewritten. */
 const COMMAND_PATTERN = new RegExp(`(?<!npx )\\bfaultline (?=(?:${SUBCOMMANDS.join('|')})\\b)`, 'g');

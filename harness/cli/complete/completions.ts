@@ -101,6 +101,8 @@ function forArgument(command: string, { argChoices, variadic }: Argument, typed:
     case 'report':
     case 'inspect':
       return runFolders;
+    case 'trace':
+    case 'debug':
     case 'shrink':
       return () => [...runFolders(), ...planFiles(typed)];
     case 'check':

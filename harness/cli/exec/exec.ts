@@ -9,6 +9,7 @@ import { stackLines } from '../../hosts/lockstep/stacks/stack-text.ts';
 import { unwindDumps } from '../../hosts/lockstep/stacks/unwind.ts';
 import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
+import { debugLines } from '../../report/terminal/debug-lines.ts';
 import {
   commandEngine,
   commandFolder,
@@ -166,6 +167,7 @@ async function explain(
     ...(shrunk === undefined ? unshrunk : shrunkLines(shrunk)),
     `output:        ${run.output}`,
     `to reproduce:  ${subject.repeatOf(run)}`,
+    ...debugLines(folder),
     ...(canShrink ? [`to shrink:     faultline shrink ${shellWord(folder)}`] : []),
   ]);
   return shrunk;

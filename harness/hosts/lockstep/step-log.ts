@@ -2,7 +2,7 @@
  * The step log of a run: one record per step, with a rolling hash of the schedule and of all bytes written so far.
  * Comparing two logs shows the first step at which a replay differs.
  */
-import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { syscallName } from './syscall-names.ts';
 
@@ -66,6 +66,18 @@ export class StepLog {
     this.#high = Math.imul(this.#high ^ this.#low, 0xc2b2ae35);
     this.#high ^= this.#high >>> 13;
   }
+}
+
+/** Returns whether a stored log has `hash` after `steps` steps, or undefined if that cannot be told. */
+export function hasHashAt(file: string, steps: number, hash: string): boolean | undefined {
+  if (steps === 0 || steps > MAX_RECORDS || !existsSync(file)) return undefined;
+  const record = readFileSync(file).subarray((steps - 1) * RECORD);
+  return record.length >= RECORD && record.readUInt16LE() === parseInt(hash.slice(8, 12), 16);
+}
+
+/** `step` counts from 1. Returns null if the log does not have it. */
+export function storedStep({ file, groups }: StoredSteps, step: number): Step | null {
+  return existsSync(file) ? stepAt(readFileSync(file), step - 1, groups) : null;
 }
 
 export interface Step {

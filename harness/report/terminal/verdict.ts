@@ -1,16 +1,19 @@
 /** Formats a verdict for the terminal. */
 import chalk from 'chalk';
 import { existsSync } from 'node:fs';
-import { relative } from 'node:path';
+import { join, relative } from 'node:path';
 import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { RecoveryDetails } from '../../../checkers/run/recovery.ts';
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import type { Explanation } from '../../explain/index.ts';
+import { SUMMARY_FILE } from '../../hosts/lockstep/protocol.ts';
+import { STACKS_FILE } from '../../hosts/lockstep/stacks/dump.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { hasOnlyKnown, type RunVerdict } from '../../store/verdict.ts';
 import { stacksOf } from '../stacks.ts';
 import { counterexampleLines } from './counterexample.ts';
+import { debugLines } from './debug-lines.ts';
 import { measureLines } from './measures.ts';
 import { nodeWordLines } from './node-log.ts';
 import { UNLIMITED_SIZE, terminalSizeOf, wrapText, type TerminalSize } from './terminal-size.ts';
@@ -72,6 +75,7 @@ export function verdictLines(
     ...checkLines('valid', decisive, undefined, room),
     '',
     ...commandLines(run.reproduce.slice(0, 1)),
+    ...debugLinesOf(run, folder),
   ];
 }
 
@@ -81,9 +85,18 @@ export function answerLines(run: RunVerdict, folder: string, room = terminalSize
     ...findingLines(run, folder, room),
     '',
     ...commandLines(run.reproduce),
+    ...debugLinesOf(run, folder),
     ...messagesLine(run, folder),
     chalk.dim(`run folder:    ${printable(relative(process.cwd(), folder) || '.')}`),
   ];
+}
+
+/** Only a run under the tracer can be debugged. */
+function debugLinesOf({ verdict, reproduce }: RunVerdict, folder: string): readonly string[] {
+  const hasFailed = verdict === 'invalid' || existsSync(join(folder, STACKS_FILE));
+  return hasFailed && reproduce.length > 0 && existsSync(join(folder, SUMMARY_FILE))
+    ? debugLines(folder)
+    : [];
 }
 
 function commandLines(commands: readonly string[]): readonly string[] {

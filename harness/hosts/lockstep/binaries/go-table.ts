@@ -12,6 +12,7 @@ const MODULE_OFFSETS = { names: 8, lowestAddress: 160, functionData: 320 } as co
 /** Offsets in `runtime._func`, after the entry address. */
 const RECORD = {
   name: 0,
+  frames: 12,
   files: 16,
   lines: 20,
   tableCount: 24,
@@ -117,6 +118,11 @@ export class GoTable {
       }
     }
     return rows;
+  }
+
+  /** Returns the size of the function's stack frame, for each range of its instructions. */
+  frameSizes(func: GoFunction): Iterable<readonly [size: number, end: number]> {
+    return this.#values(func, RECORD.frames);
   }
 
   /** Returns undefined if nothing was inlined, and for binaries before Go 1.20. */

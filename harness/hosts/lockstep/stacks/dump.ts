@@ -52,6 +52,8 @@ export interface Dump {
   readonly core?: string | undefined;
   /** A folder with the executable and the libraries, if they exist only inside the run. */
   readonly copies?: string | undefined;
+  /** A symbol file for an executable in Go that has no debug information. */
+  readonly symbols?: string | undefined;
   readonly code: readonly MappedCode[];
   readonly threads: readonly DumpedThread[];
   /** The folders with libraries that the process saw elsewhere, because the project has moved. */

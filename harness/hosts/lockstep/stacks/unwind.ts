@@ -1,13 +1,13 @@
 /** Adds the frames to the dumps of a run. This takes a process for each, so campaigns do it only for what they show. */
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { findExecutable } from '../../executables.ts';
-import { idOf } from '../binaries/binary.ts';
-import { ElfFile } from '../binaries/elf.ts';
-import { locate } from '../binaries/locate.ts';
+import { writeGoSymbols } from '../go-symbols/symbol-file.ts';
 import type { FolderAlias } from '../protocol.ts';
-import { readDumps, writeDumps, type Dump, type Frame, type MappedCode } from './dump.ts';
-import { UNWINDERS, type RawFrame, type Unwinder } from './unwinders.ts';
+import { CORES_FOLDER, readDumps, writeDumps, type Dump, type Frame, type MappedCode } from './dump.ts';
+import { executableIn, UNWINDERS, type RawFrame, type Unwinder } from './unwinders.ts';
 
 const TIMEOUT_MS = 120_000;
 const NO_UNWINDER = 'stacks need gdb or elfutils; on Debian or Ubuntu: apt-get install gdb';
@@ -18,7 +18,12 @@ export async function unwindDumps(folder: string, alias?: FolderAlias): Promise<
   const dumps: Dump[] = [];
   for (const dump of readDumps(folder).map((each) => (alias === undefined ? each : moved(each, alias)))) {
     if (dump.core === undefined || dump.threads.some(({ frames }) => frames)) dumps.push(dump);
-    else dumps.push(unwinder ? await unwound(dump, folder, unwinder) : { ...dump, problem: NO_UNWINDER });
+    else
+      dumps.push(
+        unwinder
+          ? await unwound(withSymbols(dump, folder), folder, unwinder)
+          : { ...dump, problem: NO_UNWINDER },
+      );
   }
   if (dumps.length > 0) writeDumps(folder, dumps);
   return dumps;
@@ -51,56 +56,32 @@ async function unwound(dump: Dump, folder: string, unwinder: Unwinder): Promise<
   const stacks = unwinder.parse(output);
   if (stacks.size === 0)
     return { ...dump, problem: `${unwinder.program} found no stacks: ${errors.split('\n').at(-1)}` };
-  const describe = describerOf(dump, folder, [...stacks.values()].flat());
-  return {
-    ...dump,
-    threads: dump.threads.map((thread) => ({ ...thread, frames: stacks.get(thread.tid)?.flatMap(describe) })),
-  };
+  const threads = dump.threads.map((thread) => ({
+    ...thread,
+    frames: framesOf(stacks.get(thread.tid) ?? [], dump.code),
+  }));
+  return { ...dump, threads, problem: undefined };
 }
 
-/** Names what the unwinder could not: a stripped Go program still has a table of its functions and lines. */
-function describerOf(
-  { code, copies }: Dump,
-  folder: string,
-  frames: readonly RawFrame[],
-): (frame: RawFrame) => Frame[] {
-  const places = new Map<number | undefined, Frame>();
-  for (const mapping of code) {
-    const inside = frames.filter(({ pc = -1 }) => mapping.start <= pc && pc < mapping.end);
-    const file = copies === undefined ? mapping.path : join(folder, copies, basename(mapping.path));
-    if (inside.length > 0) for (const [pc, place] of placesIn(file, mapping, inside)) places.set(pc, place);
-  }
-  return ({ pc, ...named }) => {
-    // Without unwinding tables, an unwinder goes on through words that are not return addresses.
-    if (named.function === undefined) return places.has(pc) ? [places.get(pc)!] : [];
-    return [{ ...named, address: places.get(pc)?.address }];
-  };
+function withSymbols(dump: Dump, folder: string): Dump {
+  const symbols = `${CORES_FOLDER}/${basename(dump.executable)}-${crc32(dump.executable).toString(16)}.symbols`;
+  const hasSymbols =
+    existsSync(join(folder, symbols)) || writeGoSymbols(executableIn(dump, folder), join(folder, symbols));
+  return hasSymbols ? { ...dump, symbols } : dump;
 }
 
-function placesIn(
-  file: string,
-  { path, start, offset }: MappedCode,
-  frames: readonly RawFrame[],
-): Map<number, Frame> {
-  const binary = ElfFile.read(file, (elf) => {
-    const segment = elf.segments.find((each) => each.isExecutable && offset < each.offset + each.size);
-    return segment && { id: idOf(elf), shift: segment.start - segment.offset };
+/** Ends the stack at code without a file, such as a JIT's. An unwinder only guesses from there on. */
+function framesOf(frames: readonly RawFrame[], code: readonly MappedCode[]): Frame[] {
+  const placed = frames.map(({ pc = -1, ...frame }): Frame => {
+    const mapping = code.find(({ start, end }) => start <= pc && pc < end);
+    return {
+      ...frame,
+      address: mapping && `${basename(mapping.path)}+0x${(pc - mapping.start + mapping.offset).toString(16)}`,
+    };
   });
-  const linked = (pc: number): number => pc - start + offset + (binary?.shift ?? 0);
-  const unnamed = frames.filter((frame) => frame.function === undefined).map(({ pc }) => pc!);
-  // A return address follows its call, and may belong to the next line.
-  const found =
-    binary && unnamed.length > 0
-      ? locate(
-          file,
-          binary.id,
-          unnamed.map((pc) => linked(pc) - 1),
-        )
-      : [];
-  return new Map(
-    frames.map(({ pc }) => [
-      pc!,
-      { ...found[unnamed.indexOf(pc!)], address: `${basename(path)}+0x${linked(pc!).toString(16)}` },
-    ]),
+  // A call through a bad pointer leaves only the innermost frame without a file.
+  const end = placed.findIndex(
+    (frame, index) => index > 0 && (frame.function ?? frame.address) === undefined,
   );
+  return end < 0 ? placed : placed.slice(0, end);
 }

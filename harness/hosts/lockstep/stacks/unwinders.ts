@@ -21,19 +21,21 @@ export interface Unwinder {
 
 /** Returns the arguments with which gdb opens the core file of a dump in `folder`. */
 export function gdbArguments(dump: Dump, folder: string): readonly string[] {
-  const { copies, libraryPath } = dump;
+  const { copies, libraryPath, symbols } = dump;
   const settings =
     copies === undefined
       ? libraryPath && [`set solib-search-path ${libraryPath.join(':')}`]
       : [`set sysroot ${join(folder, copies)}`, `set solib-search-path ${join(folder, copies)}`];
+  const [executable, core] = [executableIn(dump, folder), join(folder, dump.core!)];
   return [
     ...(settings ?? []).flatMap((setting) => ['-iex', setting]),
-    executableIn(dump, folder),
-    join(folder, dump.core!),
+    ...(symbols === undefined
+      ? [executable, core]
+      : ['-s', join(folder, symbols), '-e', executable, '-c', core]),
   ];
 }
 
-function executableIn({ copies, executable }: Dump, folder: string): string {
+export function executableIn({ copies, executable }: Dump, folder: string): string {
   return copies === undefined ? executable : join(folder, copies, basename(executable));
 }
 

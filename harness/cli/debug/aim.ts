@@ -1,0 +1,124 @@
+/** Decides where `faultline debug` stops first: the node, the program and the moment. */
+import { join } from 'node:path';
+import { isClientOp, type Op } from '../../../history/op.ts';
+import { readHistory } from '../../../history/reader.ts';
+import type { Recording } from '../../debug/recording.ts';
+import { AT_END, START } from '../../debug/session.ts';
+import type { Moment, Target } from '../../hosts/lockstep/debug-protocol.ts';
+import { STEPS_FILE } from '../../hosts/lockstep/protocol.ts';
+import { readDumps, type Dump } from '../../hosts/lockstep/stacks/dump.ts';
+import { storedStep } from '../../hosts/lockstep/step-log.ts';
+import { SetupError } from '../../hosts/prepare.ts';
+import { evidenceOf } from '../../report/evidence.ts';
+import { readVerdict } from '../../store/read-verdict.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import { count, moment as timeText } from '../../words/text.ts';
+
+export interface AimOptions {
+  readonly node?: string;
+  /** In ms. */
+  readonly at?: number | 'start' | 'end';
+  readonly step?: number;
+  readonly op?: number;
+  readonly program?: string;
+}
+
+export interface Aim {
+  readonly target: Target;
+  readonly moment: Moment;
+  /** Such as `the start of op 12, get k1`. */
+  readonly about: string;
+  /** Whether the run goes on from the moment to the signal of a crash. */
+  readonly seeksSignal?: boolean;
+}
+
+interface Place extends Omit<Aim, 'target'> {
+  readonly node?: string | undefined;
+}
+
+/** Throws `SetupError` if the options name something that the run does not have. */
+export function aimOf(recording: Recording, options: AimOptions): Aim {
+  const { nodes, folder } = recording;
+  const dump = readDumps(folder).findLast(({ node }) => (options.node ?? node) === node);
+  if (nodes === undefined) {
+    if (options.node !== undefined || options.op !== undefined)
+      throw new SetupError(
+        `a seed of exec has no ${options.op === undefined ? 'nodes; --program selects a program' : 'operations; use --at or --step'}`,
+      );
+    return {
+      ...(askedPlace(recording, options) ?? { moment: START, about: 'the start' }),
+      target: { program: options.program ?? dump?.executable },
+    };
+  }
+  const asked = askedPlace(recording, options);
+  const failure = (): Place | undefined => (dump === undefined ? failingOperation(folder) : dumpPlace(dump));
+  const place = asked ??
+    failure() ?? { moment: { time: 0 }, about: 'the start, since no operation has failed' };
+  const known = (name: string | undefined): string | undefined => nodes.find((each) => each === name);
+  const node =
+    options.node ??
+    known(place.node) ??
+    (nodes.length === 1 ? nodes[0] : known(options.op === undefined ? failure()?.node : undefined));
+  if (node === undefined) throw new SetupError(`choose a node with --node: ${nodes.join(', ')}`);
+  if (!nodes.includes(node))
+    throw new SetupError(`the run has no node ${node}; its nodes are ${nodes.join(', ')}`);
+  return {
+    ...place,
+    target: { node, program: options.program ?? (dump?.node === node ? dump.executable : undefined) },
+  };
+}
+
+function askedPlace({ folder, summary }: Recording, { at, step, op }: AimOptions): Place | undefined {
+  if (op !== undefined) {
+    const place = operationAt(folder, ({ index }) => index === op);
+    if (place === undefined) throw new SetupError(`the run has no op ${op}`);
+    return place;
+  }
+  if (step !== undefined) {
+    if (step > summary.steps + 1) throw new SetupError(`the run has only ${count(summary.steps)} steps`);
+    const node = storedStep({ file: join(folder, STEPS_FILE), groups: summary.groups }, step)?.group;
+    return { moment: { step }, about: `step ${count(step)}`, node };
+  }
+  if (typeof at !== 'number') return at && { moment: at === 'start' ? START : AT_END, about: `the ${at}` };
+  if (at > summary.virtualMs)
+    throw new SetupError(`the run ends at ${timeText(summary.virtualMs)}; --at end stops there`);
+  return { moment: { time: at }, about: timeText(at) };
+}
+
+function dumpPlace({ cause, node, step, signal }: Dump): Place {
+  return {
+    node,
+    moment: cause === 'spin' ? AT_END : { step },
+    about: `the ${cause}`,
+    seeksSignal: signal !== undefined,
+  };
+}
+
+function failingOperation(folder: string): Place | undefined {
+  const read = readVerdict(new RunFolder(folder).verdict);
+  if (!('verdict' in read) || read.verdict.verdict === 'valid') return undefined;
+  const { checks, explanation, seen } = read.verdict;
+  const { indexes, values } = evidenceOf(checks, explanation);
+  const index = indexes[0] ?? seen?.index;
+  return operationAt(folder, (op) =>
+    index === undefined ? isClientOp(op) && values.includes(JSON.stringify(op.value)) : op.index === index,
+  );
+}
+
+/** Returns the start of the first operation that has a wanted invocation or completion. */
+function operationAt(folder: string, isWanted: (op: Op) => boolean): Place | undefined {
+  const open = new Map<Op['process'], Op>();
+  let first: Op | undefined;
+  for (const op of readHistory(new RunFolder(folder).history)) {
+    if (first === undefined && isWanted(op)) first = op.type === 'invoke' ? op : (open.get(op.process) ?? op);
+    if (op.type === 'invoke') open.set(op.process, op);
+    else if (op.process === first?.process) return operationPlace(first, op);
+    else open.delete(op.process);
+  }
+  return first && operationPlace(first, first);
+}
+
+function operationPlace({ index, time, f, key, node }: Op, completion: Op): Place {
+  const about = `the start of op ${index} (${key === undefined ? f : `${f} ${key}`}) at ${timeText(time / 1e6)}`;
+  return { moment: { time: time / 1e6 }, about, node: completion.node ?? node };
+}

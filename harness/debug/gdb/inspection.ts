@@ -1,0 +1,126 @@
+/** Answers the packets with which gdb reads a stopped program. Writing is refused, because it would change the run. */
+import type { Session } from '../session.ts';
+import { escaped, hexNumbers, toHex } from './connection.ts';
+import { FS_BASE, registerFile, TARGET_DESCRIPTION, threadList } from './encoding.ts';
+import { RemoteFiles } from './files.ts';
+
+export const ERROR = 'E01';
+/** glibc describes here where a library's entry in the link map has the number of its block of thread-local storage. */
+const MODULE_FIELD = '_thread_db_link_map_l_tls_modid';
+const MAX_AUXV = 4096;
+
+/** Each entry has a pattern, and a function that receives its groups and returns the reply. */
+export type Routes = readonly (readonly [
+  RegExp,
+  (...groups: string[]) => string | undefined | Promise<string | undefined>,
+])[];
+
+export class Inspection {
+  /** The thread whose registers and memory are read. */
+  tid: number;
+  readonly #session: Session;
+  /** gdb sees all debugged processes as this one. */
+  readonly #pid: number;
+  readonly #files: RemoteFiles;
+  #moduleField: number | undefined;
+
+  constructor(session: Session) {
+    this.#session = session;
+    ({ tid: this.tid, pid: this.#pid } = session.stop);
+    this.#files = new RemoteFiles((...args) => session.replay.query('file', session.stop.tid, ...args));
+  }
+
+  get process(): string {
+    return this.#pid.toString(16);
+  }
+
+  idOf(tid: number): string {
+    return `p${this.process}.${tid.toString(16)}`;
+  }
+
+  readonly routes: Routes = [
+    [/^Hg(.*)/, (id) => this.#select(tidOf(id) ?? this.#session.stop.tid)],
+    [/^T(.*)/, async (id) => ((await this.#registers(tidOf(id) ?? 0)) === undefined ? ERROR : 'OK')],
+    [/^qC$/, () => `QC${this.idOf(this.#session.stop.tid)}`],
+    [
+      /^g$/,
+      async () => this.#registers(this.tid).then((bytes) => (bytes ? toHex(registerFile(bytes)) : ERROR)),
+    ],
+    [
+      /^m(.*)/,
+      async (range) => toHex(await this.#memory(...(hexNumbers(range) as [number, number]))) || ERROR,
+    ],
+    [/^[GPMX]/, () => ERROR],
+    [/^qXfer:([\w-]+):read:[^:]*:(.*)/, (object, range) => this.#transfer(object, range)],
+    [/^vFile:(\w+):(.*)/s, (operation, args) => this.#files.answer(operation, args)],
+    [/^qSymbol:(\w*):(\w*)/, (value, name) => this.#symbol(value, name)],
+    [/^qGetTLSAddr:([^,]*),(.*)/, (id, place) => this.#threadLocal(tidOf(id) ?? this.tid, place)],
+  ];
+
+  async #select(tid: number): Promise<string> {
+    // gdb still selects a thread that has ended, to read memory that all threads share.
+    this.tid = (await this.#registers(tid)) === undefined ? this.#session.stop.tid : tid;
+    return 'OK';
+  }
+
+  async #registers(tid: number): Promise<Buffer | undefined> {
+    return decoded(await this.#session.replay.query('registers', tid));
+  }
+
+  async #memory(address: number, length: number, tid = this.tid): Promise<Buffer> {
+    const isValid = Number.isSafeInteger(address + length);
+    return (
+      (isValid && decoded(await this.#session.replay.query('memory', tid, address, length))) ||
+      Buffer.alloc(0)
+    );
+  }
+
+  async #transfer(object: string, range: string): Promise<string> {
+    const [offset = 0, length = 0] = hexNumbers(range);
+    const bytes = await this.#object(object);
+    if (bytes === undefined) return ERROR;
+    return (offset + length < bytes.length ? 'm' : 'l') + escaped(bytes.subarray(offset, offset + length));
+  }
+
+  async #object(name: string): Promise<Buffer | undefined> {
+    const { replay, stop } = this.#session;
+    if (name === 'features') return Buffer.from(TARGET_DESCRIPTION);
+    if (name === 'exec-file') return Buffer.from(stop.executable);
+    if (name === 'threads')
+      return Buffer.from(threadList(await replay.query('threads'), (tid) => this.idOf(tid)));
+    if (name === 'siginfo') return decoded(await replay.query('signalInfo', this.tid));
+    return name === 'auxv'
+      ? decoded((await replay.query('file', this.tid, '/proc/self/auxv', 0, MAX_AUXV))?.bytes)
+      : undefined;
+  }
+
+  /** gdb offers to look up symbols whenever it has loaded a library. */
+  #symbol(value: string, name: string): string {
+    if (name === '') return `qSymbol:${toHex(MODULE_FIELD)}`;
+    if (value !== '') this.#moduleField = parseInt(value, 16);
+    return 'OK';
+  }
+
+  async #threadLocal(tid: number, place: string): Promise<string> {
+    const [offset = 0, linkMap = 0] = hexNumbers(place);
+    const word = async (address: number, size = 6): Promise<number> => {
+      const bytes = await this.#memory(address, size, tid);
+      return bytes.length === size ? bytes.readUIntLE(0, size) : NaN;
+    };
+    // The executable's block is the first.
+    const module = linkMap === 0 ? 1 : await word(linkMap + (await word((this.#moduleField ?? NaN) + 8, 4)));
+    const blocks = await word(((await this.#registers(tid))?.readUIntLE(FS_BASE, 6) ?? NaN) + 8);
+    const block = await word(blocks + module * 16);
+    // All bits are set until the thread has used the block.
+    return block > 0 && block < 2 ** 47 ? (block + offset).toString(16) : ERROR;
+  }
+}
+
+/** Returns undefined for the ids that stand for any thread or all threads. */
+export function tidOf(id: string | undefined): number | undefined {
+  const tid = parseInt(/^(?:p\w+\.)?([\da-f]+)$/.exec(id ?? '')?.[1] ?? '0', 16);
+  return tid === 0 ? undefined : tid;
+}
+
+const decoded = (base64: string | null | undefined): Buffer | undefined =>
+  base64 == null ? undefined : Buffer.from(base64, 'base64');

@@ -1,0 +1,92 @@
+/** A run under the tracer, of a plan or a seed of `exec`, that can be replayed with tools. */
+import { rmSync } from 'node:fs';
+import { readHolds, type HoldOptions } from '../hosts/lockstep/holds/hold.ts';
+import { keepTracers, type TracerSummary } from '../hosts/lockstep/index.ts';
+import type { ToolOptions } from '../hosts/settings/tools.ts';
+import { nodeNames, type Plan } from '../plan/index.ts';
+import { recordPlan } from '../runner/run.ts';
+import { hasStandIns } from '../runner/surroundings.ts';
+import { holdOptionsOf } from '../seeds/hold-settings.ts';
+import type { SavedCommand } from '../seeds/saved-command.ts';
+import { tracedRuns } from '../seeds/traced-runs.ts';
+
+export interface Recording {
+  readonly folder: string;
+  readonly summary: TracerSummary;
+  /** Undefined for a command. */
+  readonly nodes: readonly string[] | undefined;
+  /** Replays the run, and calls `use` with the folder of the replay, which is then removed. */
+  replay<Result>(
+    tools: ToolOptions,
+    signal: AbortSignal,
+    use: (folder: string) => Result | Promise<Result>,
+  ): Promise<Result>;
+  /** Gives later replays this machine's environment variables instead of stand-ins. Returns false if that changes nothing. */
+  useOwnVariables(): boolean;
+  close(): Promise<void>;
+}
+
+interface Place {
+  readonly folder: string;
+  readonly summary: TracerSummary;
+  /** The folder that holds the replays. */
+  readonly out: string;
+}
+
+export function planRecording(plan: Plan, place: Place): Recording {
+  const { folder, out } = place;
+  const quiet = { isLatest: false, onEvent: () => undefined, reproduce: () => [] };
+  return recordingOf(place, nodeNames(plan), (usesOwnVariables) => async (tools, signal, use) => {
+    const { path } = (
+      await recordPlan(plan, { ...quiet, out, signal, tools, recording: folder, usesOwnVariables })
+    ).folder;
+    try {
+      return await use(path);
+    } finally {
+      rmSync(path, { recursive: true, force: true });
+    }
+  });
+}
+
+/** `seedFolder` is the folder of the seed. It differs from the recording's folder for the seed's shrunk run. */
+export function commandRecording(
+  { argv, cwd, seed, settings }: SavedCommand,
+  seedFolder: string,
+  place: Place,
+): Recording {
+  const { folder, summary, out } = place;
+  // The recording has no holds if the program noticed them.
+  const holds: HoldOptions | undefined =
+    summary.holds &&
+    (folder === seedFolder
+      ? { ...holdOptionsOf(settings), slowsLoops: summary.holds.hasSlowedLoops }
+      : { list: readHolds(folder)?.held.map(({ hold }) => hold) ?? [] });
+  return recordingOf(
+    { ...place, surroundings: seedFolder },
+    undefined,
+    (usesOwnVariables) => (tools, signal, use) => {
+      const runs = tracedRuns(settings, { parent: out, cwd, recording: seedFolder, usesOwnVariables });
+      const located = holds && { ...holds, locates: tools.timeline !== undefined };
+      return runs
+        .runWith(argv, seed, located, signal, (run) => use(run.folder), { tools })
+        .finally(runs.close);
+    },
+  );
+}
+
+function recordingOf(
+  { folder, summary, surroundings = folder }: Place & { readonly surroundings?: string },
+  nodes: Recording['nodes'],
+  replayWith: (usesOwnVariables: boolean) => Recording['replay'],
+): Recording {
+  let usesOwnVariables = false;
+  return {
+    folder,
+    summary,
+    nodes,
+    replay: (...args) => replayWith(usesOwnVariables)(...args),
+    useOwnVariables: () => !usesOwnVariables && (usesOwnVariables = hasStandIns(surroundings)),
+    // Going back takes many replays, and a tracer that has served one starts the next much faster.
+    close: keepTracers(),
+  };
+}

@@ -1,0 +1,152 @@
+/**
+ * Runs a session backwards. One replay finds the point to return to, on its way to where the session stands, and
+ * another stops there.
+ */
+import {
+  END,
+  MAX_HITS,
+  type Hit,
+  type Move,
+  type Position,
+  type Report,
+  type Stop,
+  type Stretch,
+  type Traps,
+  type Watch,
+} from '../hosts/lockstep/debug-protocol.ts';
+import { ReplayClosed } from './replay.ts';
+import { START, type Session } from './session.ts';
+
+/** To step back into a stretch, its instructions are counted. That takes too long beyond this number. */
+const MAX_INSTRUCTIONS = 500_000;
+
+export interface Return {
+  /** `start`: nothing lies further back. `too far`: the previous instruction is out of reach. */
+  readonly reason: 'breakpoint' | 'watch' | 'instruction' | 'start' | 'too far' | 'interrupt';
+  readonly watch?: Watch | undefined;
+}
+
+/** The hits before a stop, which save the first replay of the next `toPreviousHit`. */
+interface KnownHits {
+  readonly stop: Stop;
+  readonly traps: string;
+  readonly hits: readonly Hit[];
+  readonly isComplete: boolean;
+}
+
+export class Reverse {
+  readonly #session: Session;
+  #known: KnownHits | undefined;
+  #state: 'idle' | 'searching' | 'interrupted' = 'idle';
+
+  constructor(session: Session) {
+    this.#session = session;
+  }
+
+  /** Returns whether a search is under way. The session then returns to where it stood. */
+  interrupt(): boolean {
+    if (this.#state !== 'searching') return this.#state === 'interrupted';
+    this.#state = 'interrupted';
+    void this.#session.replay.close();
+    return true;
+  }
+
+  toPreviousHit(traps: Traps): Promise<Return> {
+    return this.#interruptibly(async () => {
+      const { hits, ...known } = await this.#hitsBefore(traps);
+      const hit = hits.at(-1);
+      if (hit === undefined) return this.#toStart();
+      // A debugger that runs backwards expects to stop before the access, where the memory has its old value.
+      if (hit.watch !== undefined)
+        return { ...(await this.#before(hit.position)), reason: 'watch', watch: hit.watch };
+      this.#known = { ...known, stop: await this.#goTo(hit.position), hits: hits.slice(0, -1) };
+      return { reason: 'breakpoint' };
+    });
+  }
+
+  toPreviousInstruction(tid: number): Promise<Return> {
+    return this.#interruptibly(async () => {
+      const { stop } = this.#session;
+      const isCurrent = tid === stop.tid && stop.position.step !== END.step;
+      const position = isCurrent ? stop.position : { ...stop.position, moves: [] };
+      const result = await this.#before(position, await this.#previousOf(tid));
+      if (result.reason === 'too far' || this.#session.stop === stop) await this.#goTo(stop.position);
+      return result;
+    });
+  }
+
+  async #hitsBefore(traps: Traps): Promise<KnownHits> {
+    const [{ stop }, known, key] = [this.#session, this.#known, JSON.stringify(traps)];
+    if (known?.stop === stop && known.traps === key && (known.isComplete || known.hits.length > 0))
+      return known;
+    const isEmpty = traps.breakpoints.length + traps.watches.length === 0;
+    const { hits } = isEmpty
+      ? { hits: [] }
+      : this.#session.arrive(await this.#search(stop.position, { traps }));
+    return { stop, traps: key, hits, isComplete: hits.length < MAX_HITS };
+  }
+
+  /** Goes to the instruction before `position`. `previous` is the thread's stretch before that of the position. */
+  async #before(position: Position, previous?: Stretch): Promise<Return> {
+    const last = position.moves.at(-1);
+    const base = last === undefined ? previous && { ...previous, moves: [] } : shortened(position);
+    if (base === undefined) return { reason: 'start' };
+    if (last?.kind === 'instruction') return this.#goTo(base).then(() => ({ reason: 'instruction' }));
+    const counted: Move =
+      last === undefined ? { kind: 'instruction', count: MAX_INSTRUCTIONS } : { ...last, count: 1 };
+    const report = await this.#search({ ...base, moves: [...base.moves, counted] }, { counts: true });
+    if (report.kind === 'ended' || (report.kind === 'stop' && last === undefined))
+      return { reason: 'too far' };
+    if (report.instructions > 0)
+      return this.#before({
+        ...base,
+        moves: [...base.moves, { kind: 'instruction', count: report.instructions }],
+      });
+    return this.#before(
+      base,
+      report.kind === 'missed' ? report.previous : await this.#previousOf(report.tid),
+    );
+  }
+
+  async #previousOf(tid: number): Promise<Stretch | undefined> {
+    return (await this.#session.replay.query('threads')).find((thread) => thread.tid === tid)?.previous;
+  }
+
+  async #toStart(): Promise<Return> {
+    this.#session.arrive(await this.#session.restart({ kind: 'seek', moment: START }));
+    return { reason: 'start' };
+  }
+
+  async #goTo(position: Position): Promise<Stop> {
+    return this.#session.arrive(await this.#session.restart({ kind: 'go to', position }));
+  }
+
+  #search(position: Position, how: { readonly traps: Traps } | { readonly counts: true }): Promise<Report> {
+    if (this.#state === 'interrupted') throw new ReplayClosed('the search was interrupted');
+    return this.#session.restart({ kind: 'go to', position, ...how });
+  }
+
+  async #interruptibly(search: () => Promise<Return>): Promise<Return> {
+    const { position } = this.#session.stop;
+    this.#state = 'searching';
+    try {
+      return await search();
+    } catch (error) {
+      if (!(error instanceof ReplayClosed)) throw error;
+      this.#state = 'interrupted';
+      await this.#goTo(position);
+      return { reason: 'interrupt' };
+    } finally {
+      this.#state = 'idle';
+    }
+  }
+}
+
+/** Returns the position at which the last move's event has occurred once less. */
+function shortened({ moves, ...stretch }: Position): Position {
+  const last = moves.at(-1)!;
+  return {
+    ...stretch,
+    moves: [...moves.slice(0, -1), ...(last.count > 1 ? [{ ...last, count: last.count - 1 }] : [])],
+  };
+}

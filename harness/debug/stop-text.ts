@@ -1,0 +1,17 @@
+/** Describes where a session stands. */
+import { END, type Stop } from '../hosts/lockstep/debug-protocol.ts';
+import type { TracerEnd } from '../hosts/lockstep/index.ts';
+import { count } from '../words/text.ts';
+
+/** Returns `1.500031 s, step 4,211`. */
+export function whereText({ time, position, steps }: Stop): string {
+  const step =
+    position.step === END.step ? `after the last step, ${count(steps)}` : `step ${count(position.step)}`;
+  return `${(time / 1000).toFixed(6)} s, ${step}`;
+}
+
+/** Describes an end that leaves the threads in place. */
+export function endText(end: TracerEnd): string {
+  if (end.kind === 'deadlock') return 'The run ends here in a deadlock: every thread waits.';
+  return `The run ends here: ${end.kind === 'unsupported' ? end.reason : 'it has reached its time limit'}.`;
+}

@@ -1,0 +1,33 @@
+/** The events of `faultline trace`. Each is also a line of its JSON output. */
+
+export const KINDS = ['op', 'fault', 'hold', 'log', 'event', 'status', 'syscall'] as const;
+export type Kind = (typeof KINDS)[number];
+/** The others are listed only on request. */
+export const DEFAULT_KINDS: readonly Kind[] = ['op', 'fault', 'hold', 'log', 'event'];
+
+export interface TraceEvent {
+  /** In ns since the start of the run, as in a history. */
+  readonly time: number;
+  readonly kind: Kind;
+  /** The nodes that it concerns. Empty if it concerns all or none. */
+  readonly nodes: readonly string[];
+  readonly text: string;
+  readonly step?: number;
+  /** Further fields depend on the kind. */
+  readonly [field: string]: unknown;
+}
+
+/** Merges sources that are each in order of time. At equal times, an earlier source comes first. */
+export function* inOrder(sources: readonly Iterable<TraceEvent>[]): Generator<TraceEvent> {
+  const iterators = sources.map((source) => source[Symbol.iterator]());
+  const heads = iterators.map((iterator) => iterator.next().value as TraceEvent | undefined);
+  for (;;) {
+    let first = -1;
+    heads.forEach((head, index) => {
+      if (head !== undefined && head.time < (heads[first]?.time ?? Infinity)) first = index;
+    });
+    if (first < 0) return;
+    yield heads[first]!;
+    heads[first] = iterators[first]!.next().value as TraceEvent | undefined;
+  }
+}

@@ -1,0 +1,106 @@
+/** The events that a run's folder holds, so that they need no replay. */
+import { basename, join } from 'node:path';
+import { isList, memberOf } from '../../../history/json.ts';
+import { formatValue } from '../../../history/notation.ts';
+import { isClientOp, type Json, type Op } from '../../../history/op.ts';
+import { readHistory } from '../../../history/reader.ts';
+import { describeFault } from '../../faults/describe.ts';
+import { holdText } from '../../hosts/lockstep/holds/hold-text.ts';
+import { readHolds } from '../../hosts/lockstep/holds/hold.ts';
+import { readDumps } from '../../hosts/lockstep/stacks/dump.ts';
+import { linesOf } from '../../judge/logs.ts';
+import { timedLogIn } from '../../store/node-logs.ts';
+import type { RunFolder } from '../../store/run-folder.ts';
+import type { TraceEvent } from './event.ts';
+
+export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
+  const answeredBy = nodesOfInvocations(history);
+  const targets = new Map<Op['process'], readonly string[]>();
+  for (const op of readHistory(history)) {
+    const { time, node = answeredBy.get(op.index) } = op;
+    const nodes = node === undefined ? [] : [node];
+    if (isClientOp(op)) yield { time, kind: 'op', nodes, text: operationText(op), op };
+    else if (String(op.process).startsWith('nemesis')) {
+      // Only the start of a fault names its targets.
+      const listed = memberOf(op.value, 'targets');
+      if (op.f.endsWith('.start')) targets.set(op.process, isList(listed) ? listed.map(String) : []);
+      const text = describeFault(op);
+      if (text !== undefined) yield { time, kind: 'fault', nodes: targets.get(op.process) ?? [], text, op };
+    } else
+      yield {
+        time,
+        kind: op.f === 'node.status' ? 'status' : 'event',
+        nodes,
+        text: joined(op.f, valueText(op), op.error),
+        op,
+      };
+  }
+}
+
+/** A history names the node only when an operation completes. */
+function nodesOfInvocations(history: string): ReadonlyMap<number, string> {
+  const [nodes, open] = [new Map<number, string>(), new Map<Op['process'], number>()];
+  for (const op of readHistory(history)) {
+    if (op.type === 'invoke') open.set(op.process, op.index);
+    else if (op.node !== undefined && isClientOp(op)) nodes.set(open.get(op.process) ?? -1, op.node);
+  }
+  return nodes;
+}
+
+function operationText(op: Op): string {
+  const { index, process, type, f, key, error } = op;
+  return joined(`op ${index}, process ${process}:`, type, f, key, valueText(op), error && `(${error})`);
+}
+
+const valueText = ({ value }: Op): string | undefined =>
+  value === undefined ? undefined : formatValue(value);
+const joined = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(' ');
+
+/** `epoch` is the logs' time at the start of the run, in ms. */
+export function* logEvents(run: RunFolder, node: string, epoch: number): Generator<TraceEvent> {
+  for (const line of linesOf(run.path, timedLogIn(join(run.nodes, node)))) {
+    const entry = parsed(line);
+    const [time, event, data] = ['time', 'event', 'data'].map((name) => memberOf(entry, name));
+    if (typeof time !== 'number' || typeof event !== 'string') continue;
+    const text = data === undefined ? event : `${event} ${JSON.stringify(data)}`;
+    // A time since 1970 has too few digits left for more than µs.
+    yield { time: Math.max(0, Math.round((time - epoch) * 1e3) * 1e3), kind: 'log', nodes: [node], text };
+  }
+}
+
+function parsed(line: string): Json {
+  try {
+    return JSON.parse(line) as Json;
+  } catch {
+    return null;
+  }
+}
+
+export function holdEvents(folder: string): TraceEvent[] {
+  return (readHolds(folder)?.held ?? [])
+    .map((held): TraceEvent => {
+      const { time, hold, pid, thread, lasted, location } = held;
+      return {
+        time: Math.round(time * 1e6),
+        kind: 'hold',
+        nodes: hold.node === undefined ? [] : [hold.node],
+        text: holdText(held),
+        pid,
+        thread,
+        duration: Math.round(lasted * 1e6),
+        location,
+      };
+    })
+    .sort((one, other) => one.time - other.time);
+}
+
+export function dumpEvents(folder: string): TraceEvent[] {
+  return readDumps(folder).map(({ time, step, node, executable, pid, event }) => ({
+    time: Math.round(time * 1e6),
+    kind: 'event',
+    nodes: node === undefined ? [] : [node],
+    text: `${basename(executable)} (process ${pid}) ${event}`,
+    step,
+    pid,
+  }));
+}

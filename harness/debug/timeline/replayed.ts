@@ -1,0 +1,81 @@
+/** The events that the tracer lists during a replay: system calls, and the lines of a command's output. */
+import { closeSync, openSync, readSync } from 'node:fs';
+import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { OUTPUT_FILE } from '../../hosts/lockstep/protocol.ts';
+import { TIMELINE_FILE, type EntryOrigin, type TimelineEntry } from '../../hosts/lockstep/timeline-entry.ts';
+import { linesOf } from '../../judge/logs.ts';
+import { milliseconds } from '../../words/text.ts';
+import type { TraceEvent } from './event.ts';
+
+/** A shorter wait is mostly the steps of other threads, in ns. */
+const LONG_WAIT = 1e6;
+const RETURNS_ADDRESS = ['mmap', 'mremap', 'brk', 'shmat'];
+
+/** `folder` is that of the replay. */
+export function* replayedEvents(folder: string): Generator<TraceEvent> {
+  let output: OutputLines | undefined;
+  for (const line of linesOf(folder, join(folder, TIMELINE_FILE))) {
+    if (line === '') continue;
+    const entry = JSON.parse(line) as TimelineEntry;
+    if (entry.kind === 'output') yield* (output ??= new OutputLines(join(folder, OUTPUT_FILE))).upTo(entry);
+    else yield eventOf(entry, 'syscall', callText(entry));
+  }
+  if (output !== undefined) yield* output.close();
+}
+
+function eventOf(entry: TimelineEntry, kind: TraceEvent['kind'], text: string): TraceEvent {
+  const { time, node, kind: _, ...rest } = entry;
+  return { time, kind, nodes: node === undefined ? [] : [node], text: `${whoText(entry)}: ${text}`, ...rest };
+}
+
+const whoText = ({ program, pid, thread }: EntryOrigin): string => `${program}[${pid}] thread ${thread}`;
+
+function callText(entry: Exclude<TimelineEntry, { readonly kind: 'output' }>): string {
+  if (entry.kind === 'signal') return `receives ${entry.signal}`;
+  if (entry.kind === 'omission') return 'makes more calls that cannot block, which are not listed';
+  const { call, args, result, error, time, began } = entry;
+  const value =
+    result === null
+      ? '?'
+      : error !== undefined
+        ? `-1 ${error}`
+        : RETURNS_ADDRESS.includes(call)
+          ? `0x${result.toString(16)}`
+          : result;
+  return `${call}(${args.join(', ')}) = ${value}${time - began < LONG_WAIT ? '' : `, after ${milliseconds((time - began) / 1e6)}`}`;
+}
+
+type Growth = TimelineEntry & { readonly kind: 'output' };
+
+/** A line belongs to the thread that completes it. */
+class OutputLines {
+  readonly #fd: number;
+  readonly #decoder = new TextDecoder();
+  #last: Growth | undefined;
+  #partial = '';
+
+  constructor(file: string) {
+    this.#fd = openSync(file, 'r');
+  }
+
+  upTo(growth: Growth): TraceEvent[] {
+    const offset = this.#last?.size ?? 0;
+    const bytes = Buffer.alloc(Math.max(0, growth.size - offset));
+    readSync(this.#fd, bytes, 0, bytes.length, offset);
+    const lines = (this.#partial + this.#decoder.decode(bytes, { stream: true })).split('\n');
+    [this.#last, this.#partial] = [growth, lines.pop()!];
+    return lines.map((line) => this.#eventOf(line));
+  }
+
+  close(): TraceEvent[] {
+    closeSync(this.#fd);
+    return this.#partial === '' ? [] : [this.#eventOf(this.#partial)];
+  }
+
+  #eventOf(raw: string): TraceEvent {
+    const line = stripVTControlCharacters(raw).trimEnd();
+    const { size: _, ...event } = eventOf(this.#last!, 'log', line);
+    return { ...event, line };
+  }
+}

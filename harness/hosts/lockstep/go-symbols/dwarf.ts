@@ -1,0 +1,113 @@
+/** Translates Go's table of functions, lines and frame sizes into DWARF 4. */
+import type { GoFunction, GoTable } from '../binaries/go-table.ts';
+import { Bytes } from './bytes.ts';
+
+/** gdb reads only the units that it needs. */
+const FUNCTIONS_PER_UNIT = 100;
+const ABBREVIATIONS = [
+  // A unit with children: name, language, first address, size and line table.
+  ...[1, 0x11, 1, 0x03, 0x08, 0x13, 0x0b, 0x11, 0x01, 0x12, 0x06, 0x10, 0x17, 0, 0],
+  // A function: name, first address, size, and that it is external.
+  ...[2, 0x2e, 0, 0x03, 0x08, 0x11, 0x01, 0x12, 0x06, 0x3f, 0x19, 0, 0],
+  0,
+];
+const LANGUAGE_GO = 0x16;
+const LINE = {
+  copy: 1,
+  advanceAddress: 2,
+  advanceLine: 3,
+  setFile: 4,
+  setAddress: [0, 9, 2],
+  end: [0, 1, 1],
+} as const;
+/** The sizes of instructions and lines, and the number of arguments of each standard opcode. */
+const LINE_PARAMETERS = [1, 1, 1, 0, 1, 10, 0, 1, 1, 1, 1, 0, 0, 0, 1];
+/** On entry to a function, the return address is at the top of the stack. */
+const COMMON_FRAME = [0xff, 0xff, 0xff, 0xff, 3, 0, 1, 0x78, 16, 0x0c, 7, 8, 0x90, 1];
+const FRAME = { advance: 0x04, setSize: 0x0e, noCaller: [0x07, 16] } as const;
+/** Functions that begin a stack, or switch to another one. */
+const OUTERMOST = /^runtime\.(goexit|mstart|rt0_go|clone|mcall|morestack|systemstack|asmcgocall)(\.abi0)?$/;
+
+/** Returns the sections by name. */
+export function dwarfOf(go: GoTable): Readonly<Record<string, Buffer>> {
+  const [info, lines, frames] = [new Bytes(), new Bytes(), new Bytes()];
+  for (let first = 0; first < go.functions.length; first += FUNCTIONS_PER_UNIT) {
+    const functions = go.functions.slice(first, first + FUNCTIONS_PER_UNIT);
+    writeUnit(info, functions, lines.length);
+    writeLines(lines, go, functions);
+  }
+  frames.sized(() => frames.bytes(COMMON_FRAME).align());
+  for (const func of go.functions) frames.sized(() => writeFrame(frames, go, func));
+  return {
+    '.debug_abbrev': Buffer.from(ABBREVIATIONS),
+    '.debug_info': info.buffer,
+    '.debug_line': lines.buffer,
+    '.debug_frame': frames.buffer,
+  };
+}
+
+function writeUnit(out: Bytes, functions: readonly GoFunction[], lineTable: number): void {
+  const [{ start }, { end }] = [functions[0]!, functions.at(-1)!];
+  out.sized(() => {
+    out.int(4, 2).int(0, 4).int(8, 1);
+    out
+      .int(1, 1)
+      .string(`go-${start.toString(16)}`)
+      .int(LANGUAGE_GO, 1)
+      .int(start, 8)
+      .int(end - start, 4)
+      .int(lineTable, 4);
+    for (const func of functions)
+      out
+        .int(2, 1)
+        .string(func.name)
+        .int(func.start, 8)
+        .int(func.end - func.start, 4);
+    out.int(0, 1);
+  });
+}
+
+function writeLines(out: Bytes, go: GoTable, functions: readonly GoFunction[]): void {
+  const rows = functions.flatMap((func) => go.lineRows(func)).filter(({ line }) => line > 0);
+  const files = new Map([...new Set(rows.map(({ file }) => file))].map((file, index) => [file, index + 1]));
+  out.sized(() => {
+    out.int(4, 2).sized(() => {
+      out.bytes(LINE_PARAMETERS).int(0, 1);
+      for (const file of files.keys()) out.string(file).bytes([0, 0, 0]);
+      out.int(0, 1);
+    });
+    let last = { address: functions[0]!.start, line: 1, file: '' };
+    out.bytes(LINE.setAddress).int(last.address, 8);
+    for (const row of rows) {
+      if (row.file !== last.file) out.int(LINE.setFile, 1).varint(files.get(row.file)!);
+      out.int(LINE.advanceAddress, 1).varint(row.address - last.address);
+      out
+        .int(LINE.advanceLine, 1)
+        .varint(row.line - last.line)
+        .int(LINE.copy, 1);
+      last = row;
+    }
+    out
+      .int(LINE.advanceAddress, 1)
+      .varint(functions.at(-1)!.end - last.address)
+      .bytes(LINE.end);
+  });
+}
+
+function writeFrame(out: Bytes, go: GoTable, func: GoFunction): void {
+  out
+    .int(0, 4)
+    .int(func.start, 8)
+    .int(func.end - func.start, 8);
+  if (OUTERMOST.test(func.name)) out.bytes(FRAME.noCaller);
+  let offset = 0;
+  for (const [size, end] of go.frameSizes(func)) {
+    out
+      .int(FRAME.setSize, 1)
+      .varint(Math.max(0, size) + 8)
+      .int(FRAME.advance, 1)
+      .int(end - offset, 4);
+    offset = end;
+  }
+  out.align();
+}

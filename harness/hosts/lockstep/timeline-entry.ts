@@ -1,0 +1,38 @@
+/** What the tracer records of a replay for `faultline trace`. */
+
+/** Has one `TimelineEntry` in each line, in order of time. */
+export const TIMELINE_FILE = 'timeline.jsonl';
+
+export interface EntryOrigin {
+  /** Virtual time, in ns. */
+  readonly time: number;
+  readonly step: number;
+  /** Absent for a command. */
+  readonly node?: string | undefined;
+  readonly program: string;
+  readonly pid: number;
+  readonly tid: number;
+  /** The threads of a process are numbered from 1, in order of creation. */
+  readonly thread: number;
+}
+
+export type EntryDetails =
+  /** A call is listed when it returns, or when its thread ends. */
+  | {
+      readonly kind: 'call';
+      readonly call: string;
+      readonly args: readonly string[];
+      /** Null if the call never returned. */
+      readonly result: number | null;
+      /** The name of the error, such as `EAGAIN`. */
+      readonly error?: string | undefined;
+      /** The time at which the thread made the call, in ns. */
+      readonly began: number;
+    }
+  | { readonly kind: 'signal'; readonly signal: string }
+  /** The thread has made so many calls that cannot block in a row that the rest of them are not listed. */
+  | { readonly kind: 'omission' }
+  /** The thread has made the command's output grow to this size. */
+  | { readonly kind: 'output'; readonly size: number };
+
+export type TimelineEntry = EntryOrigin & EntryDetails;

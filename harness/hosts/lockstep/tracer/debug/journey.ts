@@ -1,0 +1,97 @@
+/** Carries out `go to`: repeats the moves of a position, and lists the hits of a debugger's traps on the way. */
+import { MAX_HITS, type Hit, type Move, type Order, type Watch } from '../../debug-protocol.ts';
+import type { Thread } from '../world/thread.ts';
+import type { ThreadEvent, Wanted } from './stepper.ts';
+import { compareStretches, keyOf, type MoveKind, type Trail } from './trail.ts';
+
+/** A thread that hits a breakpoint this often in a row with the same registers waits in a loop. */
+const MAX_REPEATS = 200;
+
+export class Journey {
+  readonly hits: Hit[] = [];
+  /** The instructions of the last move, if they are counted. */
+  instructions = 0;
+  readonly #order: Order & { readonly kind: 'go to' };
+  readonly #trail: Trail;
+  #moves: readonly Move[];
+  #breakpoints = new Set<number>();
+  #wanted: Wanted | undefined;
+  #isLastStretch = false;
+  readonly #repeats = new Map<number, { readonly registers: string; readonly count: number }>();
+
+  constructor(order: Order & { readonly kind: 'go to' }, trail: Trail) {
+    this.#order = order;
+    this.#trail = trail;
+    this.#moves = order.position.moves;
+  }
+
+  get hasArrived(): boolean {
+    return this.#isLastStretch && this.#moves.length === 0;
+  }
+
+  get hasMissed(): boolean {
+    return compareStretches(this.#trail.stretch, this.#order.position) > 0;
+  }
+
+  get wanted(): Wanted {
+    const [move] = this.#isLastStretch ? this.#moves : [];
+    const { traps, counts = false } = this.#order;
+    const watches = [...(move?.kind === 'watch' ? [move.watch] : []), ...(traps?.watches ?? [])];
+    return (this.#wanted ??= {
+      breakpoints: new Set([...this.#breakpoints, ...(move?.kind === 'address' ? [move.address] : [])]),
+      watches: [...new Map(watches.map((watch) => [keyOf({ kind: 'watch', watch }), watch])).values()],
+      isStepping: move?.kind === 'instruction' || (move !== undefined && counts && this.#moves.length === 1),
+    });
+  }
+
+  /** Call at the start of each stretch of a debugged thread. */
+  beginStretch(address: number): void {
+    this.#isLastStretch = compareStretches(this.#trail.stretch, this.#order.position) === 0;
+    this.#breakpoints = new Set(this.#order.traps?.breakpoints);
+    this.#wanted = undefined;
+    this.#repeats.clear();
+    if (!this.hasArrived && this.#breakpoints.has(address)) this.#list({ position: this.#trail.position });
+  }
+
+  /** `events` are the ways to name what has happened, best first. The trail has counted them. */
+  onEvent(
+    thread: Thread,
+    events: readonly MoveKind[],
+    { address, isInstruction, watches }: ThreadEvent,
+  ): void {
+    const trail = this.#trail;
+    const [move] = this.#isLastStretch ? this.#moves : [];
+    const isMoveOver = move !== undefined && trail.countOf(move) === move.count;
+    const isLast = isMoveOver && this.#moves.length === 1;
+    if (isInstruction && this.#moves.length === 1) this.instructions++;
+    const watch = watches.find((each) => this.#isListed(each));
+    // A write at the destination itself lies before it.
+    if (watch !== undefined || (!isLast && this.#breakpoints.has(address ?? -1)))
+      this.#list({ position: trail.positionOf(events[0]!), watch });
+    if (this.#breakpoints.has(address ?? -1)) this.#leaveIfSpinning(thread, address!);
+    if (!isMoveOver) return;
+    trail.endMove(move);
+    this.#moves = this.#moves.slice(1);
+    this.#wanted = undefined;
+  }
+
+  #isListed({ address, length }: Watch): boolean {
+    return (
+      this.#order.traps?.watches.some((each) => each.address === address && each.length === length) === true
+    );
+  }
+
+  #list(hit: Hit): void {
+    if (this.hits.push(hit) === 2 * MAX_HITS) this.hits.splice(0, MAX_HITS);
+  }
+
+  /** The scheduler interrupts such a loop only if the thread runs without stops. */
+  #leaveIfSpinning(thread: Thread, address: number): void {
+    const [registers, last] = [thread.snapshot(), this.#repeats.get(address)];
+    const count = registers === last?.registers ? last.count + 1 : 1;
+    this.#repeats.set(address, { registers, count });
+    if (count < MAX_REPEATS) return;
+    this.#breakpoints.delete(address);
+    this.#wanted = undefined;
+  }
+}

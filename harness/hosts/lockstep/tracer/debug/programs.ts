@@ -1,0 +1,83 @@
+/** Decides which threads are debugged, and notes which programs their node has run. */
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import type { Position, ProgramSeen, Target } from '../../debug-protocol.ts';
+import { isLauncher } from '../../launchers.ts';
+import { executableOf } from '../kernel/maps.ts';
+import type { Process, Thread } from '../world/thread.ts';
+import type { Threads } from '../world/threads.ts';
+
+export class Programs {
+  /** The debugged executable. Undefined until it is chosen. */
+  executable: string | undefined;
+  readonly #target: Target;
+  readonly #threads: Threads;
+  readonly #executables = new WeakMap<Process, string>();
+  readonly #seen = new Map<string, Omit<ProgramSeen, 'isDebugged'>>();
+
+  constructor(target: Target, threads: Threads) {
+    this.#target = target;
+    this.#threads = threads;
+    if (target.program?.startsWith('/') === true) this.executable = target.program;
+  }
+
+  get seen(): readonly ProgramSeen[] {
+    return [...this.#seen.values()].map((each) => ({
+      ...each,
+      isDebugged: each.executable === this.executable,
+    }));
+  }
+
+  get threads(): readonly Thread[] {
+    return this.#threads.all.filter((thread) => this.isDebugged(thread));
+  }
+
+  isDebugged({ process }: Thread): boolean {
+    return this.#isOfNode(process) && this.#executableOf(process) === this.executable;
+  }
+
+  /** Call at each stretch and crash signal. */
+  note({ process }: Thread, last: Position): void {
+    if (!this.#isOfNode(process)) return;
+    const executable = this.#executableOf(process);
+    this.#seen.set(executable, { executable, last, stretches: this.#stretchesOf(executable) + 1 });
+    const { program } = this.#target;
+    if (this.executable === undefined && program !== undefined && isNamed(process, executable, program))
+      this.executable = executable;
+  }
+
+  /** Chooses the busiest running program, unless the target names one. Returns false if there is none. */
+  choose(): boolean {
+    if (this.executable !== undefined || this.#target.program !== undefined) return true;
+    [this.executable] = [...this.#threads.processes.values()]
+      .filter((process) => this.#isOfNode(process))
+      .map((process) => this.#executableOf(process))
+      .filter((executable) => !isLauncher(executable))
+      .sort((one, other) => this.#stretchesOf(other) - this.#stretchesOf(one));
+    return this.executable !== undefined;
+  }
+
+  afterExec(process: Process): void {
+    this.#executables.delete(process);
+  }
+
+  #stretchesOf(executable: string): number {
+    return this.#seen.get(executable)?.stretches ?? 0;
+  }
+
+  #isOfNode({ group }: Process): boolean {
+    return !group.isDriver && (this.#target.node ?? group.name) === group.name;
+  }
+
+  #executableOf(process: Process): string {
+    if (!this.#executables.has(process)) this.#executables.set(process, executableOf(process.memory.tid));
+    return this.#executables.get(process)!;
+  }
+}
+
+/** The command's name differs from the executable's if it is a link, as `redis-server` is in Debian. */
+function isNamed({ pid }: Process, executable: string, name: string): boolean {
+  return (
+    basename(executable) === name || readFileSync(`/proc/${pid}/comm`, 'utf8').trim() === name.slice(0, 15)
+  );
+}

@@ -1,0 +1,176 @@
+/** Lists the system calls of a replay, also those that the tracer lets pass, and the times of a command's output. */
+import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TimelineOptions } from '../../../settings/tools.ts';
+import { OUTPUT_FILE } from '../../protocol.ts';
+import { syscallName } from '../../syscall-names.ts';
+import { TIMELINE_FILE, type EntryDetails, type EntryOrigin } from '../../timeline-entry.ts';
+import { errno, sys } from '../kernel/libc.ts';
+import { readLong } from '../kernel/memory.ts';
+import { peekUser } from '../kernel/registers.ts';
+import { EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP } from '../kernel/stops.ts';
+import { REGISTER } from '../kernel/tracee.ts';
+import type { OnBusy, Tool } from '../schedule/tool.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import { signalName } from '../world/signals.ts';
+import type { Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
+import { argumentsOf } from './arguments.ts';
+
+const GET_SYSCALL_INFO = 0x420e;
+/** Offsets in `ptrace_syscall_info`, its size, and the kind of stop at the exit of a call. */
+const INFO = { instruction: 8, number: 24, args: 32, size: 88, exit: 2 } as const;
+/** The scheduler notices a thread that spins only if the thread runs without stops. */
+const MAX_CALLS_IN_STRETCH = 2000;
+const BUFFERED_LINES = 1024;
+const ERRORS = new Map(
+  [...Object.entries(errno).reverse(), ['ERESTARTSYS', 512] as const, ['ERESTARTNOHAND', 514] as const].map(
+    ([name, code]) => [-code, name],
+  ),
+);
+
+type Who = Omit<EntryOrigin, 'time' | 'step'>;
+
+interface Call {
+  readonly who: Who;
+  readonly syscall: number;
+  /** The address after the `syscall` instruction. */
+  readonly instruction: number;
+  readonly began: number;
+  readonly args: (result: number | null) => string[];
+}
+
+export class Timeline implements Tool {
+  readonly #world: World;
+  readonly #folder: string;
+  readonly #options: TimelineOptions;
+  readonly #isForNodes: boolean;
+  readonly #calls = new Map<Thread, Call>();
+  readonly #lines: string[] = [];
+  readonly #info = Buffer.alloc(INFO.size);
+  #who: Who | undefined;
+  #step = 0;
+  #callsInStretch = 0;
+  #outputSize = 0;
+
+  constructor(world: World, folder: string, options: TimelineOptions, isForNodes: boolean) {
+    this.#world = world;
+    this.#folder = folder;
+    this.#options = options;
+    this.#isForNodes = isForNodes;
+    writeFileSync(join(folder, TIMELINE_FILE), '');
+  }
+
+  beginStretch(thread: Thread): void {
+    const { tid, number, process } = thread;
+    if (thread.isDriver) return;
+    const program = readFileSync(`/proc/${process.pid}/comm`, 'utf8').trim();
+    this.#who = {
+      node: this.#isForNodes ? process.group.name : undefined,
+      program,
+      pid: process.pid,
+      tid,
+      thread: number,
+    };
+    this.#callsInStretch = 0;
+    this.#step = this.#world.log.steps + 1;
+    // The tracer has run the call itself, so the kernel reports no exit.
+    if (thread.position === 'after')
+      this.#return(thread, peekUser(tid, REGISTER.rip), peekUser(tid, REGISTER.rax));
+  }
+
+  resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: OnBusy): number {
+    if (!this.#isListed(thread)) return thread.resume(signal, mayEnd, onBusy);
+    for (let pending = signal; ; pending = 0) {
+      const status = thread.resume(
+        pending,
+        mayEnd,
+        onBusy,
+        this.#callsInStretch < MAX_CALLS_IN_STRETCH ? 'syscall' : 'cont',
+      );
+      if (!isStop(status)) return status;
+      if (stopEvent(status) === EVENT.exec) this.#return(thread, 0, 0);
+      if (stopEvent(status) === EVENT.seccomp || stopSignal(status) === SYSCALL_STOP) this.#atCall(thread);
+      if (stopSignal(status) !== SYSCALL_STOP) return status;
+    }
+  }
+
+  onSignal(thread: Thread, signal: number): void {
+    if (this.#isListed(thread)) this.#add(this.#who!, { kind: 'signal', signal: signalName(signal) });
+  }
+
+  onStep(): void {
+    this.#noteOutput();
+    for (const thread of this.#calls.keys()) if (thread.hasEnded) this.#return(thread, 0, null);
+  }
+
+  onEnd(): void {
+    this.#noteOutput();
+    for (const thread of this.#calls.keys()) this.#return(thread, 0, null);
+    this.#flush();
+  }
+
+  #isListed({ process: { group } }: Thread): boolean {
+    return this.#options.hasCalls && !group.isDriver && this.#options.nodes?.includes(group.name) !== false;
+  }
+
+  #atCall(thread: Thread): void {
+    const info = this.#info;
+    sys.ptraceData(GET_SYSCALL_INFO, thread.tid, INFO.size, info);
+    const [instruction, number] = [readLong(info, INFO.instruction), readLong(info, INFO.number)];
+    if (info[0] === INFO.exit) {
+      this.#return(thread, instruction, number);
+      if (++this.#callsInStretch === MAX_CALLS_IN_STRETCH) this.#add(this.#who!, { kind: 'omission' });
+      return;
+    }
+    // A call stops the thread twice, and once more each time that the tracer restarts it.
+    const call = this.#calls.get(thread);
+    if (call?.instruction === instruction && call.syscall === number) return;
+    const args = argumentsOf(thread, number, Buffer.from(info.subarray(INFO.args)));
+    this.#calls.set(thread, {
+      who: this.#who!,
+      syscall: number,
+      instruction,
+      began: this.#world.clock.now,
+      args,
+    });
+  }
+
+  #return(thread: Thread, instruction: number, result: number | null): void {
+    const call = this.#calls.get(thread);
+    const isRestarted = instruction + 2 === call?.instruction && result === call.syscall;
+    if (call === undefined || isRestarted) return;
+    this.#calls.delete(thread);
+    const { from = 0, until = Infinity } = this.#options;
+    const { who, syscall, began, args } = call;
+    if (this.#world.clock.now < from * MILLISECOND || this.#world.clock.now > until * MILLISECOND) return;
+    const error = ERRORS.get(result ?? 0);
+    this.#add(who, {
+      kind: 'call',
+      call: syscallName(syscall),
+      args: args(result),
+      result: error ? -1 : result,
+      error,
+      began,
+    });
+  }
+
+  #noteOutput(): void {
+    const size = this.#isForNodes ? 0 : statSync(join(this.#folder, OUTPUT_FILE)).size;
+    if (size > this.#outputSize && this.#who !== undefined) this.#add(this.#who, { kind: 'output', size });
+    this.#outputSize = size;
+  }
+
+  #add(who: Who, details: EntryDetails): void {
+    const { clock } = this.#world;
+    if (
+      this.#lines.push(`${JSON.stringify({ time: clock.now, step: this.#step, ...who, ...details })}\n`) ===
+      BUFFERED_LINES
+    )
+      this.#flush();
+  }
+
+  #flush(): void {
+    appendFileSync(join(this.#folder, TIMELINE_FILE), this.#lines.splice(0).join(''));
+  }
+}

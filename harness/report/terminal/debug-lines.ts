@@ -1,0 +1,13 @@
+/** The commands that look into a failing run under the tracer. */
+import { relative } from 'node:path';
+import { printable } from '../../words/printable.ts';
+import { shellWord } from '../../words/shell-words.ts';
+
+export function debugLines(folder: string): readonly string[] {
+  const here = printable(shellWord(relative(process.cwd(), folder) || '.'));
+  return [
+    `to explain:    faultline why ${here}`,
+    `timeline:      faultline trace ${here}`,
+    `to debug:      faultline debug ${here}`,
+  ];
+}
