@@ -10,6 +10,7 @@ import { coveringTrials } from '../trial/covering.ts';
 import { userErrorText } from '../user-error.ts';
 import { withFallback } from './fallback.ts';
 import { withOmissions } from './omissions.ts';
+import { unlessNoticed } from './noticed-breakpoints.ts';
 import { folderOf, outcomeOf, type SeedOutcome } from './outcome.ts';
 import type { Threads } from './threads.ts';
 
@@ -33,7 +34,7 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
   const covering = coveringTrials();
   let isClosed = false;
   const discard = (outcome: SeedOutcome): void => remove(folderOf(outcome));
-  const runOnHost = withOmissions(runLimited, discard);
+  const runOnHost = withOmissions(unlessNoticed(runLimited, discard), discard);
   const runSeed = fallback === undefined ? runOnHost : withFallback(runOnHost, fallback, discard);
   return {
     run: (plan, signal) => whenFree(runSeed, plan, signal),

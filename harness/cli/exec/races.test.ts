@@ -124,6 +124,15 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     expect(exitCode).toBe(1);
   });
 
+  test.runIf(isInstalled('c++')).each(['-O0', '-O2'])(
+    'exec names the line in a C++ lambda, not one in the standard library, with %s',
+    async (level) => {
+      const cwd = await built(`c++ ${level} -g -pthread -o lambda lambda.cc`);
+      const { stdout } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', './lambda');
+      expect(stdout).toMatch(/The failure needs[^]* ms in a lambda of main \(lambda\.cc:1[01]\)/);
+    },
+  );
+
   test.runIf(isInstalled('cargo'))(
     'exec builds Rust tests once, and names the line of the race',
     async () => {
@@ -138,7 +147,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
         '--offline',
         '--lib',
       );
-      expect(stdout).toMatch(/The failure needs[^]* ms in /);
+      expect(stdout).toMatch(/The failure needs[^]* ms in .* \(lib\.rs:\d+\)/);
     },
   );
 });
@@ -161,9 +170,8 @@ describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, ()
   }
 
   test('explore finds a race in a server by default, and shrinks it to the line', async () => {
-    // A node is held only a few times a second.
     const faultline = await planned('', {
-      time: '8s',
+      time: '2s',
       explore: { faults: [], rate: ['200/s'], keys: [1], clients: [4] },
     });
     const { stdout, stderr, exitCode } = await faultline(
@@ -209,10 +217,40 @@ describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, ()
 
   test('an unknown function is an error that suggests similar names', async () => {
     const faultline = await planned('', { nemesis: [{ fault: 'hold', on: { enter: 'presist' } }] });
-    const { stderr, exitCode } = await faultline('run', 'plan.yaml');
-    expect([exitCode, stderr]).toEqual([
-      254,
-      expect.stringMatching(/no function "presist".*did you mean persist/),
-    ]);
+    for (const command of ['validate', 'run']) {
+      const { stderr, exitCode } = await faultline(command, 'plan.yaml');
+      expect([exitCode, stderr]).toEqual([
+        254,
+        expect.stringMatching(/no function "presist".*did you mean persist/),
+      ]);
+    }
+  });
+
+  test.each([
+    ['the executable', 'persist', [], /ok\n?$/],
+    ['a library', 'fsync', [], /ok\n?$/],
+    [
+      'a program that a shell starts',
+      'persist',
+      ['--set', 'system.command=[sh, -c, ./server]'],
+      /only a run can tell/,
+    ],
+  ])('validate accepts a function of %s', async (_, enter, options, output) => {
+    const faultline = await planned('', { nemesis: [{ fault: 'hold', on: { enter } }] });
+    const { stdout, stderr, exitCode } = await faultline('validate', 'plan.yaml', ...options);
+    expect([exitCode, stdout], stderr).toEqual([0, expect.stringMatching(output)]);
+  });
+
+  test('explore runs a server that checks its own code without breakpoints, and reports no crash', async () => {
+    const faultline = await planned('-DFIXED -DCHECKS_CODE', { time: '300ms', explore: { faults: [] } });
+    const { stdout, stderr, exitCode } = await faultline(
+      'explore',
+      'plan.yaml',
+      '--seeds',
+      '2',
+      '--jobs',
+      '1',
+    );
+    expect([exitCode, stdout], stderr).toEqual([0, expect.stringContaining('notices breakpoints')]);
   });
 });

@@ -108,8 +108,9 @@ export async function exploreFile(
       signal,
       surveyed,
       onFallback: ({ host, why }) => {
-        if (!hasFallenBack)
-          write(chalk.yellow(`running seeds on ${host} where ${plan.host} cannot: ${printableLine(why)}`));
+        const how =
+          host === plan.host ? 'without holds and coverage' : `on ${host} where ${plan.host} cannot`;
+        if (!hasFallenBack) write(chalk.yellow(`running seeds ${how}: ${printableLine(why)}`));
         hasFallenBack = true;
       },
       onFailedStart: (seed, why) =>

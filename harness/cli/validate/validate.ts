@@ -18,6 +18,7 @@ import { hasChoices } from '../../explore/swarm.ts';
 import { swarmOfFile } from '../../explore/swarm-file.ts';
 import type { Resolved } from '../../plan/resolve.ts';
 import { filesOfPlans } from '../shared/plans.ts';
+import { checkFailpoints } from './failpoints.ts';
 
 export interface ValidateCliOptions extends OverrideOptions {
   readonly json?: boolean;
@@ -31,12 +32,15 @@ export async function validate(asked: readonly string[], options: ValidateCliOpt
   }
   const overrides = overridesOf(options);
   const catalogue = await loadCatalogue(files, overrides);
-  const loaded = files.map((file) => {
+  const loading = files.map(async (file) => {
     const own = loadPlan(file, overrides, catalogue);
-    const result = ('plan' in own && swarmProblems(file, own.plan, catalogue, overrides)) || own;
+    const result =
+      ('plan' in own && swarmProblems(file, own.plan, catalogue, overrides)) ||
+      (await withFailpoints(file, own));
     const needs = 'plan' in result ? needsOf(result.plan, availableAt('.')) : undefined;
     return { file, ...result, ...(needs && { needs }) };
   });
+  const loaded = await Promise.all(loading);
   const problems = loaded.flatMap((one) => ('problems' in one ? one.problems : []));
   if (options.json) stdout.json(loaded);
   else {
@@ -49,6 +53,15 @@ export async function validate(asked: readonly string[], options: ValidateCliOpt
     if (problems.length > 0) stderr.block(formatProblems(problems, chalkStderr));
   }
   return problems.length > 0 ? EXIT.usage : EXIT.met;
+}
+
+async function withFailpoints(file: string, loaded: Resolved): Promise<Resolved> {
+  if (!('plan' in loaded)) return loaded;
+  const found = await checkFailpoints(loaded.plan);
+  if (found === undefined) return loaded;
+  if ('remark' in found) return { ...loaded, remark: [loaded.remark ?? [], found.remark].flat().join('; ') };
+  const path = loaded.plan.schedule === undefined ? 'nemesis' : 'schedule';
+  return { problems: [{ file, line: undefined, column: undefined, path, message: found.problem }] };
 }
 
 /** Returns the first error in the choices of the plan's `explore` section, if any. */

@@ -51,7 +51,19 @@ test.each([
   ['_ZL5flushPv.constprop.0', 'flush'],
   ['_ZN3ids7next_id17h0123456789abcdefE', 'ids::next_id'],
   ['_RNvMs_NtCs4fqI2P2rA04_5store3walNtB4_3Log4save', 'store::wal::Log::save'],
-  ['_ZN1AplERKS_', '_ZN1AplERKS_'],
+  ['_RNvXs_NtC5store3walINtB4_3LogTRehEENtNtC4core3fmt5Debug3fmt', 'store::wal::Log::fmt'],
+  ['_RNCINvC5store4scanFhEuE0', 'store::scan::{{closure}}'],
+  ['_ZN1AplERKS_', 'A::operator+'],
+  ['_ZZN4Pool5startEiENKUlvE_clEv', 'Pool::start::{lambda}'],
+  ['_ZZ4mainENK3$_0clEv', 'main::{lambda}'],
+  ['_ZN3VarIiL4Kind10EE3getEv', 'Var::get'],
+  [
+    '_ZNSt6thread11_State_implINS_8_InvokerISt5tupleIJZ4mainEUlvE_EEEEE6_M_runEv',
+    'std::thread::_State_impl::_M_run',
+  ],
+  ['_ZThn8_N4File5closeEv', 'File::close'],
+  ['_RNvB_4loop', '_RNvB_4loop'],
+  ['_ZGVZ4mainE1x', '_ZGVZ4mainE1x'],
 ])('the plain name of %s is %s', (symbol, name) => expect(plainName(symbol)).toBe(name));
 
 test('a pattern matches a function by any number of whole qualifiers', () => {

@@ -8,12 +8,18 @@ const [ABSOLUTE, SIGNED, PC_RELATIVE] = [0, 8, 0x10];
 /** A record with this length has a 64-bit length, which linkers do not produce. */
 const EXTENDED_LENGTH = 0xffffffff;
 
-export function frameRanges(file: ElfFile): Range[] {
+export interface Frame extends Range {
+  /** The instructions that tell where the caller's frame is, possibly after data that starts with its length. */
+  readonly rules: Buffer;
+  readonly hasAugmentation: boolean;
+}
+
+export function frameRanges(file: ElfFile): Frame[] {
   const table = tableOf(file);
   if (table === undefined) return [];
   const { bytes, address } = table;
   const encodings = new Map<number, number | undefined>();
-  const ranges: Range[] = [];
+  const ranges: Frame[] = [];
   const cursor = new Cursor(bytes);
   while (cursor.at + 8 <= bytes.length) {
     const record = cursor.at;
@@ -25,7 +31,11 @@ export function frameRanges(file: ElfFile): Range[] {
       const encoding = encodings.get(record + 4 - toCommonRecord);
       if (encoding !== undefined) {
         const [start, size] = [pointer(cursor, encoding, address), pointer(cursor, encoding & 15, address)];
-        if (start !== undefined && size !== undefined) ranges.push({ start, end: start + size });
+        const rules = bytes.subarray(cursor.at, record + 4 + length);
+        // Only an augmentation can select another encoding.
+        const hasAugmentation = encoding !== ABSOLUTE;
+        if (start !== undefined && size !== undefined)
+          ranges.push({ start, end: start + size, rules, hasAugmentation });
       }
     }
     cursor.at = record + 4 + length;

@@ -11,7 +11,9 @@ export function functionsOf(file: ElfFile, go: GoTable | undefined): FunctionRan
   const symbols = file.symbols();
   const names = new Map(symbols.toReversed().map(({ start, name }) => [start, name]));
   // A symbol can cover several frames, as in code that is written in assembly. The frames are then the functions.
-  const framed = disjoint(frameRanges(file).map((range) => ({ ...range, name: names.get(range.start) })));
+  const framed = disjoint(
+    frameRanges(file).map(({ start, end }) => ({ start, end, name: names.get(start) })),
+  );
   const unframed = symbols.filter(({ start }) => indexAt(framed, start) < 0);
   const native = [...framed, ...unframed].filter(({ start }) => indexAt(goFunctions, start) < 0);
   return disjoint([...goFunctions, ...native]).filter(({ start, end }) => {

@@ -1,11 +1,13 @@
 /** Names the function and the source line of an address in a binary, as far as the file tells. */
 import { spawnSync } from 'node:child_process';
 import { idOf } from './binary.ts';
+import { callersIn, type StackCopy } from './callers.ts';
 import { ElfFile, indexAt } from './elf.ts';
-import { plainName } from './function-names.ts';
+import { isStandardName, plainName } from './function-names.ts';
 import { functionsOf, isGoFunction } from './functions.ts';
 import { isStandard, packageOf } from './go-names.ts';
 import { GoTable, type SourcePosition } from './go-table.ts';
+import { lambdaIn } from './itanium-names.ts';
 
 export type Location = Partial<SourcePosition>;
 
@@ -14,15 +16,27 @@ const LINE_READERS = ['addr2line', 'llvm-addr2line'];
 /** Sources of the standard libraries of C, C++ and Rust. */
 export const LIBRARY_SOURCE = /^\/usr\/(?:include|lib)\/|\/include\/c\+\+\/|^\/rustc\/|\/rustlib\/src\//;
 
-/** Returns one location for each address. They are empty if the file is no longer the binary `id`. */
-export function locate(path: string, id: string, addresses: readonly number[]): Location[] {
+/**
+ * Returns one location for each address. They are empty if the file is no longer the binary `id`. With the `stacks` of
+ * threads at these addresses, code of the standard library is located at its call in the program's own code.
+ */
+export function locate(
+  path: string,
+  id: string,
+  addresses: readonly number[],
+  stacks: readonly (StackCopy | undefined)[] = [],
+): Location[] {
   const locations = ElfFile.read(path, (file) => {
     if (idOf(file) !== id) return undefined;
     const go = GoTable.of(file);
     const functions = functionsOf(file, go);
     const owners = addresses.map((address) => functions[indexAt(functions, address)]);
-    const native = addresses.filter((_, index) => !(owners[index] && isGoFunction(owners[index])));
-    const lines = debugPositions(path, native);
+    const callersOf = stacks.length === 0 ? undefined : callersIn(file);
+    const native = addresses.map((address, index): readonly number[] => {
+      if (owners[index] && isGoFunction(owners[index])) return [];
+      return [address, ...((stacks[index] && callersOf!(address, stacks[index])) ?? [])];
+    });
+    const lines = debugPositions(path, [...new Set(native.flat())]);
     return addresses.map((address, index): Location => {
       const func = owners[index];
       // Of the functions that were inlined into each other, the innermost of the program's own tells the most.
@@ -32,7 +46,8 @@ export function locate(path: string, id: string, addresses: readonly number[]): 
         return own ?? positions.at(-1) ?? { function: func.name };
       }
       const positions = lines.get(address) ?? [];
-      const position = positions.find(({ file }) => !LIBRARY_SOURCE.test(file)) ?? positions.at(-1);
+      const chain = positions.length === 0 ? [] : native[index]!.flatMap((each) => lines.get(each) ?? []);
+      const position = chain.find(({ file }) => !LIBRARY_SOURCE.test(file)) ?? positions.at(-1);
       return position ?? (func?.name === undefined ? {} : { function: plainName(func.name) });
     });
   });
@@ -60,7 +75,7 @@ function debugPositions(
       positions.set(
         parseInt(block, 16),
         frames.map(([, name, file, line]) => ({
-          function: plainName(name!),
+          function: nameAt(name!, file!),
           file: file!,
           line: Number(line),
         })),
@@ -69,4 +84,10 @@ function debugPositions(
     break;
   }
   return positions;
+}
+
+/** For an inlined lambda, which has no symbol, `addr2line` gives that of the template around it, such as `std::thread`'s. */
+function nameAt(symbol: string, file: string): string {
+  const name = plainName(symbol);
+  return (isStandardName(name) && !LIBRARY_SOURCE.test(file) ? lambdaIn(symbol) : undefined) ?? name;
 }

@@ -52,7 +52,10 @@ export function placeText({ hold: { at }, path, location = {} }: HeldThread): st
     return at === 'start' ? 'as it started' : `just before ${basename(path)} exited`;
   const address = `${basename(path)}+0x${at.toString(16)}`;
   if (location.function === undefined) return `at ${address}`;
-  const name = shortName(location.function).replace(/(.*)\.deferwrap\d+$/, 'a deferred call of $1');
+  const name = shortName(location.function)
+    .replace(/(.*)\.deferwrap\d+$/, 'a deferred call of $1')
+    .replace(/(.*?)(?:::\{lambda\})+$/, 'a lambda of $1')
+    .replace(/(.*?)(?:::\{\{closure\}\})+$/, 'a closure of $1');
   return `in ${name} (${location.file === undefined ? address : `${basename(location.file)}:${location.line}`})`;
 }
 

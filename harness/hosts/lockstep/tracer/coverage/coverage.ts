@@ -1,5 +1,5 @@
 /** Records which blocks run, by a breakpoint on each that is removed at its first hit. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLIENTS } from '../../../../../nemesis/host.ts';
 import { COVERAGE_FILE, type CoverageOptions, type RunCoverage } from '../../coverage/run-coverage.ts';
@@ -19,6 +19,8 @@ const MIN_REMOVED = 32;
 
 interface SpaceState {
   readonly isIncluded: boolean;
+  /** The path by which the program was started. */
+  readonly path: string;
   version: number;
   /** The run's number of hits when the breakpoints were last updated, plus the process's own hits since. */
   hits: number;
@@ -46,13 +48,15 @@ export class Coverage implements Probe {
     let state = this.#spaces.get(space);
     if (state === undefined) {
       const isIncluded = process.group.name !== CLIENTS && coversProgram(space.executable);
-      this.#spaces.set(space, (state = { isIncluded, version: -1, hits: 0 }));
+      const path = (isIncluded && startedAs(process.pid)) || space.executable;
+      this.#spaces.set(space, (state = { isIncluded, path, version: -1, hits: 0 }));
     }
     if (!state.isIncluded || this.#clock.now < this.#from) return;
     if (state.version === space.version && this.#hits - state.hits < MIN_REMOVED) return;
     [state.version, state.hits] = [space.version, this.#hits];
     for (const file of space.scan(coversFile)) {
-      const binary = this.#binaries.get(file.binary.id) ?? new CoveredBinary(file, this.#options);
+      const path = file.path === space.executable ? state.path : file.path;
+      const binary = this.#binaries.get(file.binary.id) ?? new CoveredBinary(file, path, this.#options);
       this.#binaries.set(file.binary.id, binary);
       if (file.wasAddedBy(owner)) file.removeAll(memory, owner, binary.hits.slice(this.#removed.get(file)));
       else file.add(memory, owner, binary.waiting());
@@ -74,5 +78,14 @@ export class Coverage implements Probe {
   close(folder: string): void {
     const coverage: RunCoverage = [...this.#binaries.values()].map((binary) => binary.result());
     writeFileSync(join(folder, COVERAGE_FILE), `${JSON.stringify(coverage)}\n`);
+  }
+}
+
+/** The executable's own name can mislead: Debian's `redis-server` is a link to `redis-check-rdb`. */
+function startedAs(pid: number): string | undefined {
+  try {
+    return /^\/[^\0]*/.exec(readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.[0];
+  } catch {
+    return undefined;
   }
 }

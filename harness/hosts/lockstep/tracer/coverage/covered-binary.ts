@@ -21,7 +21,7 @@ export class CoveredBinary {
   readonly #times: number[] = [];
   readonly #entered: EnteredFunction[] = [];
 
-  constructor({ binary, path, source }: LoadedFile, { level, skipped, hasMaps }: CoverageOptions) {
+  constructor({ binary, source }: LoadedFile, path: string, { level, skipped, hasMaps }: CoverageOptions) {
     [this.#binary, this.#path] = [binary, path];
     if (!functionsOf.has(binary)) functionsOf.set(binary, readNamedFunctions(source));
     if (hasMaps === true && skipped?.[binary.id] === undefined) this.#map = readPackedMap(source, binary);

@@ -1,18 +1,18 @@
 /** Decides which programs and libraries count as the code under test. */
 import { basename } from 'node:path';
+import { isLauncher } from '../../launchers.ts';
 import { isRuntime, isTool } from '../holds/scope.ts';
 
 const anyOf = (names: string): string => `(?:${names.trim().split(/\s+/).join('|')})`;
 
 /** The blocks of an interpreter say little about the program that it runs. */
 const INTERPRETERS = anyOf(String.raw`
-  (?:ba|da|a|z|k)?sh busybox (?:python|pypy|ruby|perl|php|lua|luajit|tclsh)[\d.-]* [gm]?awk java dotnet mono(?:-sgen)?
+  (?:python|pypy|ruby|perl|php|lua|luajit|tclsh)[\d.-]* [gm]?awk java dotnet mono(?:-sgen)?
   node(?:js)? deno bun beam(?:\.smp)? erlexec erl_child_setup inet_gethost epmd`);
-/** Programs that scripts and Faultline itself use to start a server. */
+/** Programs that the scripts around a server use. */
 const UTILITIES = anyOf(String.raw`
-  env nsenter unshare setpriv setsid chroot pivot_root u?mount ip nice nohup timeout flock stdbuf su runuser sudo gosu
-  su-exec tini dumb-init coreutils cat cp mv rm ln ls mkdir mktemp rmdir chmod chown touch sleep sync id whoami uname
-  hostname date dirname basename readlink realpath stat find xargs [ef]?grep sed tr cut sort uniq head tail tee wc expr
+  setsid pivot_root umount flock stdbuf su runuser sudo coreutils cat cp mv rm ln ls mkdir mktemp rmdir chmod chown touch sync id whoami uname
+  hostname date dirname basename readlink realpath stat find [ef]?grep sed tr cut sort uniq head tail tee wc expr
   seq test true false echo printf getent getconf locale nproc ps kill tar gzip curl wget nc`);
 /** General-purpose libraries: cryptography, compression, text, allocation and services of the system. */
 const LIBRARIES = anyOf(String.raw`
@@ -23,7 +23,8 @@ const LIBRARIES = anyOf(String.raw`
 const OTHER_PROGRAM = new RegExp(`^(?:${INTERPRETERS}|${UTILITIES})$`);
 const OTHER_LIBRARY = new RegExp(`^lib${LIBRARIES}\\.so`);
 
-export const coversProgram = (path: string): boolean => !isTool(path) && !OTHER_PROGRAM.test(basename(path));
+export const coversProgram = (path: string): boolean =>
+  !isTool(path) && !isLauncher(path) && !OTHER_PROGRAM.test(basename(path));
 
 export const coversFile = (path: string): boolean =>
   !isRuntime(path) && !OTHER_LIBRARY.test(basename(path)) && !path.includes('/gconv/');

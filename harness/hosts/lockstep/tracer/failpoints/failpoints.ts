@@ -2,12 +2,12 @@
 import type { FunctionRange } from '../../binaries/elf.ts';
 import { readFunctions } from '../../binaries/binary.ts';
 import { functionMatcher, isFragment } from '../../binaries/function-names.ts';
+import { noFunctionText } from '../../binaries/similar-names.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { Breakpoints } from '../breakpoints/breakpoints.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { Hit, Probe } from '../breakpoints/probe.ts';
 import type { Group, Process, Thread } from '../world/thread.ts';
-import { similarNames } from './similar-names.ts';
 
 interface Watch {
   readonly group: Group;
@@ -64,12 +64,7 @@ export class Failpoints implements Probe {
     }
     if (isFound)
       return `the function "${name}" cannot have a breakpoint: it is part of Go's runtime, or may contain data`;
-    const similar = similarNames(name, names);
-    const hint =
-      similar.length > 0
-        ? `did you mean ${similar.join(', ')}?`
-        : 'a function has no name if it was inlined, or if it is not exported and its file is stripped';
-    return `no function "${name}" in the executables and libraries of the nodes; ${hint}`;
+    return noFunctionText(name, names);
   }
 
   prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {

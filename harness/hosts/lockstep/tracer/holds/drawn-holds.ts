@@ -4,7 +4,16 @@ import type { Random } from '../../../../../nemesis/random.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Group, Thread } from '../world/thread.ts';
-import { fraction, logScale, policyText, shareOf, withinReach, type HoldPolicy } from './hold-policy.ts';
+import { FrequentSites } from './frequent-sites.ts';
+import {
+  drawDuration,
+  fraction,
+  logScale,
+  policyText,
+  shareOf,
+  withinReach,
+  type HoldPolicy,
+} from './hold-policy.ts';
 import type { ArmedSites, GroupActivity, HoldRequest, HoldSource } from './hold-source.ts';
 import type { Scope } from './scope.ts';
 
@@ -21,7 +30,6 @@ const FEW_PROCESSES = 3;
 const SITES_PER_STEP = 32;
 /** A draw lasts at least this share of the time so far, which limits the draws of a run that idles for hours. */
 const LEAST_SHARE_OF_RUN = 1 / 32;
-const MICROSECOND = 1000;
 
 export class DrawnHolds implements HoldSource {
   readonly description: string;
@@ -58,6 +66,7 @@ export class DrawnHolds implements HoldSource {
       this.#scope.candidates(file, this.#policy.kind),
       file.binary.isGo,
     );
+    if (this.#policy.name === 'frequent') return new FrequentSites(sites, this.#policy, this.#random, now);
     return new DrawnSites(sites, this.#policy, this.#random, now, this.#branches);
   }
 
@@ -159,8 +168,4 @@ class DrawnSites implements ArmedSites {
       this.sites.set(this.#candidates[index]!, { passes: 0, first, duration: undefined });
     }
   }
-}
-
-function drawDuration({ shortest, longest }: HoldPolicy, random: Random): number {
-  return Math.round(logScale(shortest, longest, fraction(random)) / MICROSECOND) * MICROSECOND;
 }

@@ -1,12 +1,19 @@
 /** Collects the holds of a run for its `HoldRecord`. */
 import { closeSync, openSync } from 'node:fs';
+import type { StackCopy } from '../../binaries/callers.ts';
 import { locate, type Location } from '../../binaries/locate.ts';
 import type { HeldThread } from '../../holds/hold.ts';
+import { REGISTER } from '../kernel/tracee.ts';
 import { MILLISECOND } from '../world/clock.ts';
+import type { Thread } from '../world/thread.ts';
 import type { Held } from './held-threads.ts';
+
+/** Enough for the frames of the standard library, in bytes. */
+const STACK_SIZE = 8192;
 
 export class HoldLog {
   readonly #held: Held[] = [];
+  readonly #stacks = new Map<Held, StackCopy>();
   /** By binary id. The files stay open, because a run may delete them. Undefined if holds are not to be located. */
   readonly #files: Map<string, number> | undefined;
 
@@ -14,9 +21,13 @@ export class HoldLog {
     this.#files = locates ? new Map() : undefined;
   }
 
-  add(held: Held): void {
+  add(held: Held, thread: Thread): void {
     this.#held.push(held);
-    const { binary, source } = held.file;
+    const { binary, source, base } = held.file;
+    if (this.#files !== undefined && !binary.isGo && typeof held.hold.at === 'number') {
+      const [rsp, rbp] = [thread.register(REGISTER.rsp), thread.register(REGISTER.rbp)];
+      this.#stacks.set(held, { rsp, rbp, base, bytes: thread.memory.read(rsp, STACK_SIZE) });
+    }
     try {
       if (this.#files?.has(binary.id) === false) this.#files.set(binary.id, openSync(source, 'r'));
     } catch {
@@ -30,7 +41,8 @@ export class HoldLog {
     for (const [id, fd] of this.#files ?? []) {
       const inFile = this.#held.filter(({ hold }) => hold.binary === id && typeof hold.at === 'number');
       const addresses = inFile.map(({ hold }) => Number(hold.at));
-      const found = locate(`/proc/${process.pid}/fd/${fd}`, id, addresses);
+      const stacks = inFile.map((held) => this.#stacks.get(held));
+      const found = locate(`/proc/${process.pid}/fd/${fd}`, id, addresses, stacks);
       inFile.forEach((held, index) => locations.set(held, found[index]));
       closeSync(fd);
     }

@@ -7,8 +7,9 @@ import { MILLISECOND } from '../world/clock.ts';
  *  - `dense`: a large share of the sites holds threads. Finds races that need several orderings at once.
  *  - `sparse`: a few sites hold every thread. Finds races that the next thread in the same code would repair.
  *  - `periodic`: sites are drawn anew again and again, and one thread is held at a time. Reaches all of a long run.
+ *  - `frequent`: like `periodic`, with few sites that change quickly. Reaches the code that runs for every request.
  */
-export type PolicyName = 'counted' | 'dense' | 'sparse' | 'periodic';
+export type PolicyName = 'counted' | 'dense' | 'sparse' | 'periodic' | 'frequent';
 
 /** The passes at which a site holds a thread. */
 export type FiringPasses = 'first' | 'early' | 'late' | 'half' | 'every';
@@ -54,12 +55,13 @@ const COMMAND_POLICIES = [
   'periodic',
 ] as const;
 /** A server runs for seconds, and must keep up with its clients and its peers. */
-const NODE_POLICIES = [undefined, 'periodic', 'periodic'] as const;
+const NODE_POLICIES = [undefined, 'periodic', 'frequent'] as const;
 /** A node is held for at most a tenth of the time. */
 const NODE_PAUSE = 9;
 /** In sites. */
 const LEAST_REACH = 256;
 const RESOLUTION = 1 << 20;
+const MICROSECOND = 1000;
 
 export const fraction = (random: Random): number => random.int(RESOLUTION) / RESOLUTION;
 /** Maps a number in [0, 1) to [least, most), so that each order of magnitude is equally likely. */
@@ -78,7 +80,7 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
     name,
     kind: pick(['sync', 'memory'] as const),
     sparseness: fraction(random),
-    reach: name === 'periodic' ? 1 : Math.min(1, 2 * fraction(random)),
+    reach: name === 'periodic' || name === 'frequent' ? 1 : Math.min(1, 2 * fraction(random)),
     hasSiteDurations: false,
     spared: pick(['none', 'main', 'main', 'half'] as const),
     delaysThreads: false,
@@ -107,6 +109,11 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
         hasSiteDurations: random.int(2) === 0,
         delaysThreads: random.int(2) === 0,
       };
+    case 'frequent': {
+      const durations = upTo([5, 10, 20], 10);
+      // About as long as the pause after an average hold.
+      return { ...common, firing: 'first', ...durations, period: 4 * durations.longest, pause: NODE_PAUSE };
+    }
     case 'periodic':
       return isForNodes
         ? {
@@ -146,10 +153,15 @@ export function shareOf({ name, sparseness }: HoldPolicy, count: number): number
     case 'sparse':
       return 1 / logScale(3, Math.max(12, count / 64), sparseness);
     case 'periodic':
+    case 'frequent':
       return (
         1 / logScale(Math.min(16, Math.max(1, count / 64)), Math.min(64, Math.max(4, count / 16)), sparseness)
       );
   }
+}
+
+export function drawDuration({ shortest, longest }: HoldPolicy, random: Random): number {
+  return Math.round(logScale(shortest, longest, fraction(random)) / MICROSECOND) * MICROSECOND;
 }
 
 export function policyText({ name, kind, longest }: HoldPolicy): string {

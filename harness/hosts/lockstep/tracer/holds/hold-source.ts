@@ -17,7 +17,7 @@ export interface GroupActivity {
 
 /** The sites of one binary at which the threads of one group may be held. All processes of the group share it. */
 export interface ArmedSites {
-  readonly sites: ReadonlyMap<number, unknown>;
+  readonly sites: ReadonlyMap<number, unknown> | ReadonlySet<number>;
   /** The time from which `advance` arms other sites. */
   readonly nextChange: number;
   /** Increases whenever `advance` arms other sites. */

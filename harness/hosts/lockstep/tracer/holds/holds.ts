@@ -220,7 +220,7 @@ export class Holds implements Probe, Observer {
     this.#lastAllowance = this.#allowanceOf(space);
     const held = state.threads.hold(thread, hold, file, this.#lastAllowance);
     if (held === undefined) return false;
-    this.#log.add(held);
+    this.#log.add(held, thread);
     if (pause !== undefined) state.pausedUntil = held.end + (held.end - now) * pause;
     return true;
   }

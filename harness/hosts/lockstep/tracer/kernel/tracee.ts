@@ -17,7 +17,17 @@ const PTRACE = {
 const SIGNAL_INFO = { get: 0x4202, set: 0x4203, size: 128 } as const;
 const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
 /** Indices in `user_regs_struct`. */
-export const REGISTER = { rbx: 5, rax: 10, rcx: 11, rdx: 12, call: 15, rip: 16, cs: 17, rsp: 19 } as const;
+export const REGISTER = {
+  rbp: 4,
+  rbx: 5,
+  rax: 10,
+  rcx: 11,
+  rdx: 12,
+  call: 15,
+  rip: 16,
+  cs: 17,
+  rsp: 19,
+} as const;
 const ARGUMENTS = [14, 13, 12, 7, 9, 8] as const;
 const [CLONE, CLONE3, VFORK] = [syscallNumber('clone'), syscallNumber('clone3'), syscallNumber('vfork')];
 const CLONE_VM = 0x100;

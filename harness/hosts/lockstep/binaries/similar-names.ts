@@ -1,8 +1,18 @@
 /** Suggests functions for a name that matches none. */
-import { nearest } from '../../../../fields/nearest.ts';
-import { comparable, plainName, shortName } from '../../binaries/function-names.ts';
+import { nearest } from '../../../fields/nearest.ts';
+import { comparable, plainName, shortName } from './function-names.ts';
 
 const MAX_SUGGESTIONS = 5;
+
+/** Says that `name` is none of `symbols`. */
+export function noFunctionText(name: string, symbols: Iterable<string>): string {
+  const similar = similarNames(name, symbols);
+  const hint =
+    similar.length > 0
+      ? `did you mean ${similar.join(', ')}?`
+      : 'a function has no name if it was inlined, or if it is not exported and its file is stripped';
+  return `no function "${name}" in the executables and libraries of the nodes; ${hint}`;
+}
 
 export function similarNames(name: string, symbols: Iterable<string>): string[] {
   const wanted = comparable(name).split(/[./]/);

@@ -1,0 +1,129 @@
+/** Code coverage from the tracer to the report, on programs that are compiled here. */
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import {
+  readCoverage,
+  type CoverageOptions,
+  type RunCoverage,
+} from '../hosts/lockstep/coverage/run-coverage.ts';
+import { built, isInstalled } from '../hosts/lockstep/holds/testing/compile.ts';
+import { keepTracers, lockstepAvailability } from '../hosts/lockstep/index.ts';
+import { trace } from '../hosts/lockstep/testing/trace.ts';
+import { CODE_FILES, saveCode, saveMergedCode } from './code-files.ts';
+import type { CodeReport } from './code-report.ts';
+import { COMMON_SEEDS, ReachedCode } from './reached-code.ts';
+
+const canRun = (await lockstepAvailability()).available && isInstalled('cc');
+
+async function covered(
+  cwd: string,
+  argv: readonly string[],
+  coverage: CoverageOptions,
+): Promise<RunCoverage> {
+  return readCoverage((await trace(argv, { cwd, coverage })).folder)!;
+}
+
+async function reportOf(cwd: string, argv: readonly string[], folder = 'report'): Promise<CodeReport> {
+  const reached = new ReachedCode();
+  reached.add(await covered(cwd, argv, reached.nextOptions()));
+  return saveCode(reached, () => join(cwd, folder))!;
+}
+
+/** Returns the comments of the lines of `paths.c` that have run. */
+function marksOf(cwd: string, { folder }: CodeReport): string[] {
+  const source = readFileSync(join(cwd, 'paths.c'), 'utf8').split('\n');
+  const lines = readFileSync(join(folder, CODE_FILES.lcov), 'utf8').matchAll(/^DA:(\d+),1$/gm);
+  return [...lines].flatMap(([, line]) => /; \/\/ (\w+)$/.exec(source[Number(line) - 1]!)?.[1] ?? []).sort();
+}
+
+test('a campaign records a block once, and a function until it is common', () => {
+  const reached = new ReachedCode();
+  const functions = [{ address: 10, time: 0, isOwn: true }];
+  const run = [{ id: 'a', path: '/a', blocks: [30, 10, 20], times: [0, 0, 0], functions }];
+  expect([reached.add(run), reached.add(run)]).toEqual([3, 0]);
+  expect(reached.nextOptions().skipped).toEqual({ a: [20, 30] });
+  for (let seed = 0; seed < COMMON_SEEDS; seed++) reached.add(run);
+  expect([reached.seedsOf('a', 10), reached.nextOptions().skipped]).toEqual([
+    COMMON_SEEDS,
+    { a: [10, 20, 30] },
+  ]);
+});
+
+describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
+  test('names the functions of all processes with the time of their first entry, and leaves out the shell', async () => {
+    const cwd = await built('cc -O2 -o paths paths.c');
+    const entered = async (from?: number): Promise<unknown> => {
+      const run = await covered(cwd, ['sh', '-c', './paths fork sleep sleep'], { level: 'functions', from });
+      const functions = run.flatMap((binary) => binary.functions).filter(({ isOwn }) => isOwn);
+      return functions.flatMap(({ name, time }) =>
+        name === undefined ? [] : `${name} ${Math.round(time / 1000)}`,
+      );
+    };
+    expect(await entered()).toEqual(['main 0', 'in_child 0', 'after_sleep 2']);
+    expect(await entered(3000)).toEqual(['after_sleep 4']);
+  });
+
+  test('records only the blocks that earlier runs have not reached', async () => {
+    const cwd = await built('cc -O2 -s -o paths paths.c');
+    const reached = new ReachedCode();
+    const gains: (readonly [recorded: number, gained: number])[] = [];
+    for (const argument of ['help', 'help', 'index']) {
+      const run = await covered(cwd, ['./paths', argument], reached.nextOptions());
+      gains.push([run[0]!.blocks.length - run[0]!.functions.length, reached.add(run)]);
+    }
+    expect(gains.slice(1)).toEqual([
+      [0, 0],
+      [1, 1],
+    ]);
+  });
+
+  test.each(['-O0 -g', '-O2 -g', '-O2 -gdwarf-4 -gz'])(
+    'marks exactly the lines that ran, and counts an inlined function as entered, with %s',
+    async (flags) => {
+      const cwd = await built(`cc ${flags} -o paths paths.c`);
+      const report = await reportOf(cwd, ['./paths', 'greet', 'fork', 'index']);
+      expect(marksOf(cwd, report)).toEqual(['fork', 'fork', 'greet', 'greet', 'index']);
+      expect(report.packages.flatMap(({ neverEntered }) => neverEntered)).toEqual(['after_sleep']);
+    },
+  );
+
+  test('of shards is their union, and is left out if the file of one is missing', async () => {
+    const cwd = await built('cc -O2 -g -o paths paths.c');
+    const shards = [
+      await reportOf(cwd, ['./paths', 'sleep'], '1'),
+      await reportOf(cwd, ['./paths', 'join'], '2'),
+    ];
+    const merged = saveMergedCode(shards, () => join(cwd, 'merged'))!;
+    expect(marksOf(cwd, merged)).toEqual(['join', 'sleep', 'sleep']);
+    rmSync(join(shards[0]!.folder, CODE_FILES.blocks));
+    expect(saveMergedCode(shards, () => join(cwd, 'partial'))).toBeUndefined();
+  });
+
+  test('leaves the hash of a run with holds and signals unchanged', async () => {
+    const cwd = await built('cc -O2 -pthread -o correct correct.c');
+    const close = keepTracers();
+    try {
+      for (let seed = 1; seed <= 6; seed++) {
+        const run = (coverage?: CoverageOptions) =>
+          trace(['./correct', 'signals'], { cwd, seed, holds: {}, coverage });
+        expect((await run({ level: 'blocks' })).hash).toBe((await run()).hash);
+      }
+    } finally {
+      await close();
+    }
+  });
+
+  test.runIf(isInstalled('go'))(
+    "of a stripped Go program has its packages and lines, and not the runtime's",
+    async () => {
+      const cwd = join(await built('cd go && go test -c -ldflags=-s ./ticket'), 'go');
+      const report = await reportOf(cwd, ['./ticket.test', '-test.run', 'NoSuchTest']);
+      expect(report.packages.map(({ name }) => name).sort()).toEqual(['example.com/tickets/ticket', 'main']);
+      expect(report.packages.flatMap(({ neverEntered }) => neverEntered)).toContain('ticket.TestLastTicket');
+      expect(readFileSync(join(report.folder, CODE_FILES.lcov), 'utf8')).toMatch(
+        /ticket_test\.go\n[^]*^DA:16,0$/m,
+      );
+    },
+  );
+});

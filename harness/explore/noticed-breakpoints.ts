@@ -1,0 +1,47 @@
+/** Runs the seeds without breakpoints if the program notices them, as one does that checks its own code. */
+import { canHoldThreads } from '../plan/holds-field.ts';
+import type { Plan } from '../plan/index.ts';
+import type { SeedOutcome } from './outcome.ts';
+
+type Run = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
+
+const WHY = 'the program notices breakpoints, as when it reads its own code';
+
+const isValid = (outcome: SeedOutcome): boolean => outcome.kind === 'judged' && outcome.verdict === 'valid';
+const hasNodeFailed = (outcome: SeedOutcome): boolean =>
+  outcome.kind === 'crashed' ||
+  (outcome.kind === 'judged' &&
+    [...outcome.findings, ...outcome.undecided].some(({ checker }) => checker === 'nodes'));
+
+/**
+ * Such a program fails in every seed, so only a node's failure before the first valid seed is examined. `discard` removes
+ * what a run has left whose outcome is not used.
+ */
+export function unlessNoticed(run: Run, discard: (outcome: SeedOutcome) => void): Run {
+  let isNoticed: Promise<boolean> | undefined;
+  const without = ({ holds: _, ...plan }: Plan, coverage: boolean): Plan => ({
+    ...plan,
+    explore: { ...plan.explore, coverage },
+  });
+  const passes = async (plan: Plan, signal: AbortSignal): Promise<boolean | undefined> => {
+    const outcome = await run(plan, signal);
+    discard(outcome);
+    return outcome.kind === 'aborted' ? undefined : isValid(outcome) || !hasNodeFailed(outcome);
+  };
+  // The breakpoints of coverage hold no thread, so they change the result only if the program can see them.
+  const examine = async (plan: Plan, signal: AbortSignal): Promise<boolean> =>
+    (await passes(without(plan, false), signal)) === true &&
+    (await passes(without(plan, true), signal)) === false;
+  return async (plan, signal) => {
+    if (!canHoldThreads(plan.host) || (!plan.holds && plan.explore?.coverage === false))
+      return run(plan, signal);
+    if (!(await isNoticed)) {
+      const outcome = await run(plan, signal);
+      if (isValid(outcome)) isNoticed ??= Promise.resolve(false);
+      if (!hasNodeFailed(outcome) || !(await (isNoticed ??= examine(plan, signal)))) return outcome;
+      discard(outcome);
+    }
+    const outcome = await run(without(plan, false), signal);
+    return outcome.kind === 'judged' ? { ...outcome, fallback: { host: plan.host, why: WHY } } : outcome;
+  };
+}

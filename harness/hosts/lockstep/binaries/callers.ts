@@ -1,0 +1,86 @@
+/** Follows a stopped thread's stack to the calls that led there, within one binary, by the rules in `.eh_frame`. */
+import { Cursor } from './cursor.ts';
+import { indexAt, long, type ElfFile } from './elf.ts';
+import { frameRanges, type Frame } from './frames.ts';
+
+/** The registers of a thread, and a copy of its stack from `rsp` on. */
+export interface StackCopy {
+  readonly rsp: number;
+  readonly rbp: number;
+  readonly bytes: Buffer;
+  /** The address in the process minus the address in the file. */
+  readonly base: number;
+}
+
+/** How to find the *canonical frame address*, which is the value of `rsp` before the call. */
+interface Rule {
+  readonly register: number;
+  readonly offset: number;
+  /** How far below that address the caller's `rbp` is saved, if it is. */
+  readonly savedRbp?: number | undefined;
+}
+
+/** DWARF's numbers of the registers. */
+const [RBP, RSP] = [6, 7];
+const WORD = 8;
+const MAX_CALLERS = 32;
+/** The values of `DW_CFA_*` that compilers use on x86-64. The last three have an operand in their low six bits. */
+const OP = {
+  nop: 0,
+  advance4: 4,
+  remember: 10,
+  recall: 11,
+  define: 12,
+  defineRegister: 13,
+  defineOffset: 14,
+  argumentsSize: 0x2e,
+  advance: 0x40,
+  saved: 0x80,
+  restored: 0xc0,
+} as const;
+
+/** Returns a function that gives an address within each call, innermost first. It stops at what it cannot follow. */
+export function callersIn(file: ElfFile): (address: number, stack: StackCopy) => number[] {
+  const frames = frameRanges(file).sort((one, other) => one.start - other.start);
+  return (address, { rsp: top, rbp: firstRbp, bytes, base }) => {
+    const callers: number[] = [];
+    const load = (at: number): number =>
+      at >= top && at + WORD <= top + bytes.length ? long(bytes, at - top) : NaN;
+    for (let [pc, rsp, rbp] = [address, top, firstRbp]; callers.length < MAX_CALLERS;) {
+      const frame = frames[indexAt(frames, pc)];
+      const rule = frame && ruleAt(frame, pc);
+      if (rule === undefined || (rule.register !== RSP && rule.register !== RBP)) break;
+      rsp = (rule.register === RSP ? rsp : rbp) + rule.offset;
+      if (rule.savedRbp !== undefined) rbp = load(rsp - rule.savedRbp);
+      // A return address follows its call, and may belong to the next line.
+      pc = load(rsp - WORD) - base - 1;
+      if (indexAt(frames, pc) < 0) break;
+      callers.push(pc);
+    }
+    return callers;
+  };
+}
+
+function ruleAt({ start, rules, hasAugmentation }: Frame, address: number): Rule | undefined {
+  const cursor = new Cursor(rules);
+  if (hasAugmentation) cursor.at = cursor.varint() + cursor.at;
+  const remembered: Rule[] = [];
+  let rule: Rule | undefined = { register: RSP, offset: WORD };
+  for (let at = start; at <= address && cursor.at < rules.length && rule !== undefined;) {
+    const byte = cursor.byte();
+    const [op, low] = byte < OP.advance ? [byte, 0] : [byte & 0xc0, byte & 0x3f];
+    if (op === OP.advance) at += low;
+    else if (op > 1 && op <= OP.advance4) at += cursor.integer(2 ** (op - 2));
+    else if (op === OP.saved || op === OP.restored) {
+      const savedRbp = op === OP.saved ? cursor.varint() * WORD : undefined;
+      if (low === RBP) rule = { ...rule, savedRbp };
+    } else if (op === OP.define) rule = { ...rule, register: cursor.varint(), offset: cursor.varint() };
+    else if (op === OP.defineRegister) rule = { ...rule, register: cursor.varint() };
+    else if (op === OP.defineOffset) rule = { ...rule, offset: cursor.varint() };
+    else if (op === OP.remember) remembered.push(rule);
+    else if (op === OP.recall) rule = remembered.pop();
+    else if (op === OP.argumentsSize) cursor.varint();
+    else if (op !== OP.nop) return undefined;
+  }
+  return rule;
+}

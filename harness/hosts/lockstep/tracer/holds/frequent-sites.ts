@@ -1,0 +1,60 @@
+/** The sites of the policy `frequent`: a few at a time, and as many as it takes for some thread to pass one. */
+import type { Random } from '../../../../../nemesis/random.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import { drawDuration, type HoldPolicy } from './hold-policy.ts';
+import type { ArmedSites, GroupActivity, HoldRequest } from './hold-source.ts';
+
+const MAX_SITES = 256;
+/** The sites are far apart, so arming and disarming this many costs almost as much as a step. */
+const SITES_PER_STEP = 4;
+/** Passes after the first of a draw rarely lead to a hold, and would favor the code that comes first in a request. */
+const MAX_PASSES = 3;
+/** After this many draws that no thread has passed, the file counts as idle, and a draw lasts up to this long, in ns. */
+const [MAX_MISSED, IDLE_PERIOD] = [12, 1000 * MILLISECOND];
+
+export class FrequentSites implements ArmedSites {
+  readonly sites = new Set<number>();
+  nextChange: number;
+  version = 0;
+  readonly #candidates: Uint32Array;
+  readonly #policy: HoldPolicy;
+  readonly #random: Random;
+  #count = 1;
+  #from = 0;
+  #passes = 0;
+  #idleUntil = 0;
+  /** The node's steps before the last draw. */
+  #steps = -Infinity;
+  /** How many draws in a row no thread has passed. */
+  #missed = 0;
+
+  constructor(candidates: Uint32Array, policy: HoldPolicy, random: Random, now: number) {
+    [this.#candidates, this.#policy, this.#random] = [candidates, policy, random];
+    this.nextChange = candidates.length === 0 ? Infinity : now - (now % MILLISECOND);
+  }
+
+  advance(now: number, { processes, steps }: GroupActivity): void {
+    if (now < this.nextChange) return;
+    const due = this.nextChange;
+    this.nextChange = now - (now % MILLISECOND) + this.#policy.period;
+    // Every process must be patched, which should cost less than the node's own work since the last draw.
+    if (steps - this.#steps < (this.#count * processes) / SITES_PER_STEP) return;
+    if (this.#passes === 0 && now < this.#idleUntil) return;
+    if (this.#passes === 0) this.#count = Math.min(MAX_SITES, this.#count * 2);
+    else if (this.#passes > MAX_PASSES) this.#count = Math.ceil(this.#count / 2);
+    this.#missed = this.#passes === 0 ? this.#missed + 1 : 0;
+    const isIdle = this.#missed > MAX_MISSED;
+    [this.#from, this.#passes, this.#idleUntil] = [due, 0, isIdle ? now + IDLE_PERIOD : 0];
+    this.#steps = steps;
+    this.version++;
+    this.sites.clear();
+    for (let left = this.#count; left > 0; left--)
+      this.sites.add(this.#candidates[this.#random.int(this.#candidates.length)]!);
+  }
+
+  pass(site: number, hold: (request: HoldRequest) => boolean): void {
+    if (!this.sites.delete(site)) return;
+    this.#passes++;
+    hold({ from: this.#from, pass: 1, duration: drawDuration(this.#policy, this.#random) });
+  }
+}
