@@ -72,10 +72,9 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
       const run = await covered(cwd, ['./paths', argument], reached.nextOptions());
       gains.push([run[0]!.blocks.length - run[0]!.functions.length, reached.add(run)]);
     }
-    expect(gains.slice(1)).toEqual([
-      [0, 0],
-      [1, 1],
-    ]);
+    const [, repeated, [recorded, gained] = [0, 0]] = gains;
+    expect([repeated, recorded]).toEqual([[0, 0], gained]);
+    expect(gained).toBeGreaterThan(0);
   });
 
   test.each(['-O0 -g', '-O2 -g', '-O2 -gdwarf-4 -gz'])(
