@@ -43,15 +43,14 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(otherLines!.at(-1), 'order').not.toBe(lines!.at(-1));
   });
 
-  test('a traced command opens relative paths from its working directory', async () => {
-  test("numbers new files in /tmp in the same way, whatever the machine's /tmp holds", async () => {
+  test("new files in /tmp get the same inode numbers, whatever the machine's /tmp holds", async () => {
     // The folder of the first run is one more entry for the second.
     const numberOfNewFile = async (): Promise<string> =>
       (await run(['sh', '-c', 'stat -c %i $(mktemp -p /tmp)'])).output;
     expect([await numberOfNewFile(), await numberOfNewFile()]).toEqual(['1025\n', '1025\n']);
   });
 
-  test('opens relative paths from its working directory', async () => {
+  test('a traced command opens relative paths from its working directory', async () => {
     const script =
       'mkdir -p /dev/shm/paths/a/b && cd /dev/shm/paths/a/b && echo up >../../stat && cat ../../stat';
     const { output } = await run(['sh', '-c', `${script}; cd /proc && cat loadavg`]);
