@@ -38,6 +38,6 @@ test.each([
   [['valid', 'unknown'], 'unknown'],
   [['valid', 'valid'], 'valid'],
   [[], 'unknown'],
-] as const)('the worst of the verdicts %j is %s', (verdicts, worst) =>
+] as const)('combining the verdicts %j gives the worst one, %s', (verdicts, worst) =>
   expect(composeVerdicts(verdicts)).toBe(worst),
 );

@@ -33,6 +33,6 @@ test.each([
   [() => ({ valid: false }), /expected \{ verdict/],
   [() => Promise.reject(new TypeError('oops')), /threw TypeError: oops/],
   [undefined, /none is loaded/],
-])('a broken check is never valid: %s', async (check, summary) => {
+])("a workload's check that is itself faulty never gives valid: %s", async (check, summary) => {
   expect(await checked(check)).toMatchObject({ verdict: 'unknown', summary: expect.stringMatching(summary) });
 });

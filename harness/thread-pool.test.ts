@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { threadPool } from './thread-pool.ts';
 
-test('a thread loads no ES module with `require`, in which its end would abort the process', async () => {
+test('a worker thread never loads an ES module with `require`, because ending the thread during that would abort the process', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'faultline-threads-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const file = join(folder, 'required.mjs');

@@ -20,7 +20,7 @@ test.each([
   [['history.txt', 'jepsen.log', 'test.jepsen', 'history.edn'], 'history.edn'],
   [['jepsen.log', 'history.edn.gz'], 'history.edn.gz'],
   [['jepsen.log', 'results.edn'], 'jepsen.log'],
-])('the history of a folder that contains %j is %s', (names, expected) => {
+])('in a folder that contains %j, the history file is %s', (names, expected) => {
   put(...names);
   expect(historyAt(folder)).toBe(join(folder, expected));
 });
@@ -32,7 +32,7 @@ test("the path of Jepsen's binary file resolves to the history file beside it", 
   expect(() => historyAt(join(folder, 'test.jepsen'))).toThrow(/beside test\.jepsen, which is binary/);
 });
 
-test('a file of any name is used as is, and a missing one is reported', () => {
+test('an explicitly named history file is used whatever its name, and a missing one is reported', () => {
   put('mine');
   expect(historyAt(join(folder, 'mine'))).toBe(join(folder, 'mine'));
   mkdirSync(join(folder, 'empty'));

@@ -48,7 +48,7 @@ test('the run folder and a live reader have every line before, during and after 
   expect(isLineByLine(`${path}.gz`)).toBe(true);
 });
 
-test('closing finishes a compression that has begun', () => {
+test('closing a history file completes a compression that is in progress', () => {
   const file = new HistoryFile(path, 1e6);
   for (let batch = 0; batch < 10; batch++) file.append(batchOf(batch));
   file.close();
@@ -56,7 +56,7 @@ test('closing finishes a compression that has begun', () => {
   expect([...readHistory(`${path}.gz`)]).toHaveLength(10 * LINES);
 });
 
-test('an incomplete last block leaves the blocks before it readable', async () => {
+test('the complete blocks of a compressed history are readable if the last block is truncated', async () => {
   const file = new HistoryFile(path, 0);
   for (let batch = 0; batch < 3; batch++) file.append(batchOf(batch));
   file.close();

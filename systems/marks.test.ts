@@ -8,7 +8,7 @@ import { isProgram } from './program.ts';
 const STANDS_ON: { readonly [system: string]: readonly string[] } = { 'txn-kv': ['raft-kv'] };
 
 describe.each(Object.keys(systems))('%s', (name) => {
-  test('every mark of the system is declared and appears in its code', async () => {
+  test('every mark that the system declares appears in its code, and the reverse', async () => {
     const { system } = await systems[name]!();
     const { marks } = system;
     if (marks === undefined) return;

@@ -22,7 +22,7 @@ describe('draw', () => {
     expect(generator.final()).toEqual(['k1', 'k2', 'k3'].map((key) => ({ f: 'read', key })));
   });
 
-  test('a read is sent to the client as a get', () => {
+  test('a read of the draw workload is sent to the client as a get', () => {
     expect(draw.toClient({ f: 'read', key: 'k1' })).toEqual({ f: 'get', key: 'k1' });
     expect(draw.toClient({ f: 'draw', key: 'k1' })).toEqual({ f: 'draw', key: 'k1' });
   });

@@ -82,7 +82,7 @@ describe('the final reads', () => {
   });
 });
 
-test('a run-module operation is sent to the client as a run', () => {
+test('a run-module operation is sent to the client as a run operation', () => {
   const invocation = { f: 'run-module', key: 'k1', value: { kind: 'module' } };
   expect(mapreduceJob.toClient(invocation)).toEqual({ ...invocation, f: 'run' });
 });

@@ -33,7 +33,7 @@ test.each([
   ['lock', 'answers-for-itself', 'linearizable'],
   ['unique-ids', 'answers-for-itself', 'unique-ids'],
   ['bank', 'half-transfers', 'bank'],
-])('%s: a system that %s is found by %s', async (object, bug, check) => {
+])('with the workload %s, the bug "%s" is found by the check %s', async (object, bug, check) => {
   const { verdict, checks } = await simulate(planOf(catalogue, object, { seed: 1, bug }));
   expect(verdict, JSON.stringify(checks)).toBe('invalid');
   expect(checks.find(({ checker }) => checker === check)?.verdict).toBe('invalid');

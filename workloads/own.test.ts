@@ -36,7 +36,7 @@ describe('a stack whose client names its operations put and take', () => {
     expect(verdict, JSON.stringify(checks)).toBe('valid');
   });
 
-  test('a stack that returns the oldest element is caught', async () => {
+  test('a stack that pops the oldest element is invalid', async () => {
     const { verdict, checks } = await simulate(planOf(STACK, 'oldest-first'));
     expect(verdict, JSON.stringify(checks)).toBe('invalid');
     expect(checks.find(({ checker }) => checker === 'linearizable')?.verdict).toBe('invalid');
@@ -66,7 +66,7 @@ describe.each(Object.keys(models).filter((name) => name !== 'multi-register'))('
   const own: OwnWorkload = { model, functions: usualFunctions(model) };
   const workload = ownWorkload(own);
 
-  test('generated operations have a legal order for any responses', () => {
+  test('each generated operation is legal for the model if all earlier outcomes are unknown', () => {
     const generator = workload.generator({ keys: 2, ops: workload.functions }, randomOf(1));
     const { init, step } = workload.model!;
     const states = new Map<string | undefined, unknown>();

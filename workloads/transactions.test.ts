@@ -8,7 +8,7 @@ import { workloads } from './index.ts';
 type Step = readonly [f: string, key: string, value: Json];
 
 test.each(['list-append', 'rw-register', 'long-fork'])(
-  '%s: a store that does one transaction after another is strict serializable, and every key is read in the end',
+  '%s: a store that runs transactions serially is strict serializable, and the final reads cover every key',
   (name) => {
     const generator = xoroshiro128plus(7);
     const random = { int: (bound: number) => uniformInt(generator, 0, bound - 1) };

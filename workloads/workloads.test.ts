@@ -96,7 +96,7 @@ describe.each([kv, register])('$name', (workload) => {
     }
   });
 
-  test('keys are drawn evenly', () => {
+  test('generated operations are spread evenly over the keys', () => {
     const generator = workload.generator({ keys: 10, ops: workload.functions }, randomOf(1));
     const counts = new Map<string, number>();
     for (let i = 0; i < 10_000; i++) {

@@ -20,13 +20,13 @@ function program(lines: readonly object[], code = ''): readonly [string, ...stri
 }
 
 describe('a benchmarked program', () => {
-  test('the result that a program reports is accepted', async () => {
+  test("a benchmarked program's reported result is accepted", async () => {
     const performed = await runContestant(program([LOADED, CHECKED]), LIMITS);
     expect(performed).toMatchObject({ loaded: LOADED, rounds: [CHECKED], end: { kind: 'finished' } });
   });
 
   test(
-    'a program whose check takes too long is stopped, and keeps its earlier results',
+    'a benchmarked program that exceeds the time limit is stopped, and its earlier results are kept',
     { tags: ['deep'] },
     async () => {
       const performed = await runContestant(

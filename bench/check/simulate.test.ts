@@ -135,7 +135,7 @@ describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'uni
 test.each([
   ['a queue', { enqueue: 1, dequeue: 1 }],
   ['a set', { add: 5, read: 1 }],
-])('%s returns its elements in order', (_, weights) => {
+])('reads of %s in a generated history return the elements in order', (_, weights) => {
   for (const seed of seeds(20)) {
     const applied: number[] = [];
     const traffic = { ...BASE, weights, seed, operations: 200, unknown: 0 };

@@ -30,7 +30,7 @@ const few: CaseMeasurement = {
 
 const squeezed = (line: string): string => line.replaceAll(/ {2,}/g, ' | ');
 
-test('a row shows the lower of two times and the missed goals', () => {
+test('a benchmark row shows the lower of two measured times, and the goals that were missed', () => {
   expect(squeezed(lineOf(fast))).toBe(
     'fast | 40 ms | 120 ms | 50 MB | 200 ms | 50 MB | 5.00 × time 2.00 × off',
   );
@@ -41,11 +41,11 @@ test('a row shows the lower of two times and the missed goals', () => {
   expect(squeezed(lineOf(few))).toBe('few | 5 of 10 decided 2.00 × off');
 });
 
-test('a wrong verdict is highlighted', () => {
+test('the benchmark table highlights a wrong verdict', () => {
   expect(lineOf({ ...fast, wrong: 'the history is valid' })).toContain('WRONG: the history is valid');
 });
 
-test('the distance to a goal is undefined for a missing result, and infinite for an unfinished one', () => {
+test('missed benchmark goals are listed farthest first, with unfinished cases on top and unmeasured ones omitted', () => {
   expect(byDistance([fast, absent, slow, few])).toEqual([
     '',
     '0 of 3 cases with goals meet them; farthest from them:',

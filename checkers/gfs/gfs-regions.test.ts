@@ -312,7 +312,7 @@ const histories = fc
   });
 
 describe('gfs-regions', () => {
-  test.each(cases)('the check gives the expected verdict: %s', (_, text, verdict, summary) => {
+  test.each(cases)('the gfs-regions check gives the expected verdict: %s', (_, text, verdict, summary) => {
     const result = judge(gfsRegions(), ops(text));
     expect(result, text).toMatchObject({ checker: 'gfs-regions', verdict });
     expect(result.summary).toMatch(summary);

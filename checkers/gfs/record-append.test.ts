@@ -201,7 +201,7 @@ const mutations: readonly ((op: Op, n: number) => Json)[] = [
 ];
 
 describe('record-append', () => {
-  test.each(cases)('the check gives the expected verdict: %s', (_, text, verdict, summary) => {
+  test.each(cases)('the record-append check gives the expected verdict: %s', (_, text, verdict, summary) => {
     const result = judge(recordAppend(), ops(text));
     expect(result, text).toMatchObject({ checker: 'record-append', verdict });
     expect(result.summary).toMatch(summary);

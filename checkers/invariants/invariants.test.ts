@@ -18,7 +18,7 @@ function look(index: number, node: string, facts?: Json, state = 'up'): Op {
 const RAFT: SystemInvariants = { system: 'raft-kv', invariants };
 const SAME = { led: [], committed: [[16, 1, 7]] };
 
-test('the verdict is valid if there are enough samples and no violation', () => {
+test('the invariants check is valid if there are enough status samples and no violation', () => {
   const { verdict, summary, details } = judge(new Invariants(RAFT), [
     look(0, 'n1', SAME),
     look(1, 'n2', SAME),
@@ -56,13 +56,13 @@ test.each<[string, SystemInvariants | undefined, readonly Op[], RegExp]>([
     /^in .\/system$/,
   ],
   ['no system', undefined, [look(0, 'n1', SAME)], /^the history does not name its system/],
-])('the verdict is unknown if there is too little to check: %s', (_, system, ops, summary) => {
+])('the invariants check is unknown if there is too little to check: %s', (_, system, ops, summary) => {
   const result = judge(new Invariants(system), ops);
   expect(result.verdict).toBe('unknown');
   expect(result.summary).toMatch(summary);
 });
 
-test('the result reports the first violation and later ones', () => {
+test('the invariants check reports the first violation and also later ones', () => {
   const { verdict, summary, details } = judge(new Invariants(RAFT), [
     look(0, 'n1', { led: [4], committed: [[16, 1, 7]] }),
     look(1, 'n2', { led: [], committed: [[16, 1, 8]] }),
@@ -98,7 +98,7 @@ test('a violated invariant is not checked again, but the others are', () => {
   expect(asked).toEqual({ a: 1, b: 3 });
 });
 
-test('ops other than status samples are ignored', () => {
+test('the invariants check ignores ops other than status samples', () => {
   const { verdict } = judge(new Invariants(RAFT), [
     look(0, 'n1', { led: [4] }),
     { ...look(1, 'n2', { led: [4] }), process: 'runner' },

@@ -80,7 +80,7 @@ function randomCalls(seed: number, longest: number, hasTokens: boolean): readonl
 }
 
 test.for([true, false])(
-  'a history that a correct server can produce is valid; tokens: %s',
+  'a lease history that a correct server can produce is valid (fencing tokens: %s)',
   { tags: ['drawn'] },
   (hasTokens) => {
     const verdicts = new Set<string>();
@@ -95,7 +95,7 @@ test.for([true, false])(
 );
 
 test.for([true, false])(
-  'a history of instantaneous operations is valid only if a correct server can produce it; tokens: %s',
+  'a lease history of instantaneous operations is valid only if a correct server can produce it (fencing tokens: %s)',
   { tags: ['drawn'] },
   (hasTokens) => {
     for (let seed = 1; seed <= draws(10_000); seed++) {
@@ -137,13 +137,13 @@ test.each<[string, Call[]]>([
   ],
   ['duplicate token: op 0 and op 2 both got token 7', [call(2, 'acquire', 6, 7)]],
   ['token went back: op 2 got token 3, although op 0 had already got 7', [call(2, 'acquire', 6, 3)]],
-])('the check reports %s', (summary, calls) => {
+])('the lease check reports %s', (summary, calls) => {
   const result = check([call(1, 'acquire', 1, 7), ...calls]);
   expect(result.summary).toBe(summary);
   expect((result.details as BreachDetails).breaches.count).toBe(1);
 });
 
-test('clock faults excuse an early handover, with a warning', () => {
+test('a lease that changes holder early during a clock fault is valid, with a warning', () => {
   const calls = [call(1, 'acquire', 1, 7), call(2, 'acquire', 2, 8)];
   expect(check(calls).verdict).toBe('invalid');
   const clock: Partial<Op> = { process: 'nemesis-0', type: 'invoke', f: 'clock.start' };
@@ -153,13 +153,13 @@ test('clock faults excuse an early handover, with a warning', () => {
   });
 });
 
-test('clock faults do not excuse a stale renewal', () => {
+test('renewing a lease that has another holder is invalid even during a clock fault', () => {
   const calls = [call(1, 'acquire', 1, 7), call(2, 'acquire', 2, 8), call(1, 'renew', 3)];
   const clock: Partial<Op> = { process: 'nemesis-0', type: 'invoke', f: 'clock.start' };
   expect(check(calls, [clock]).summary).toMatch(/^stale renewal/);
 });
 
-test('only a revocation that may have taken effect ends a lease', () => {
+test('a lease counts as revoked only if the revocation may have taken effect', () => {
   const verdict = (type: Call['type']) =>
     check([call(1, 'acquire', 1, 7), { ...call(1, 'revoke', 2), type }, call(2, 'acquire', 3, 8)]).verdict;
   expect([verdict('ok'), verdict('info'), verdict('fail')]).toEqual(['valid', 'valid', 'invalid']);
@@ -175,7 +175,7 @@ test.each([
   ['token', 7, /the guard refused 1 late write$/],
   ['token', undefined, /needs tokens/],
 ] as const)(
-  "a write after the holder's lease has ended is judged according to the guard %s and the token %s",
+  'the lease check reports a write after expiry according to the guard (%s) and the fencing token (%s)',
   (guard, token, summary) => {
     const calls = [
       call(1, 'acquire', 1, token),

@@ -96,7 +96,7 @@ describe('pairing', () => {
     expect(transcript(history)).toEqual(expected),
   );
 
-  test('each operation keeps its times and its node', () => {
+  test('a paired operation keeps the times and the node of its ops', () => {
     const history = ops(`1 0 invoke put x 1
                          3 0 ok     put x @n2
                          4 0 invoke put x 2`);

@@ -32,7 +32,7 @@ function historyOf(keys: { readonly [label: string]: readonly Operation[] }): Re
   return recording;
 }
 
-test('keys that the first attempt leaves undecided are decided in threads, with complete results', async () => {
+test('keys that the first attempt leaves undecided are checked in worker threads, with complete results', async () => {
   const keys = historyOf({ a: key(10, false), b: key(1000, true), c: key(500, false) });
   const decided: number[] = [];
   const { verdict, partitions } = await checkInParallel(keys, {
@@ -57,7 +57,7 @@ test('keys that the first attempt leaves undecided are decided in threads, with 
   expect([...new Set(decided)]).toEqual([0, 1, 2, 3]);
 });
 
-test('options of other checkers are not sent to a thread', async () => {
+test('a worker thread of the linearizability check does not receive the options of other checkers', async () => {
   const others = { logs: () => [], logPattern: 'panic' };
   const { verdict } = await checkInParallel(historyOf({ a: key(10, false) }), {
     ...others,
@@ -68,7 +68,7 @@ test('options of other checkers are not sent to a thread', async () => {
   expect(verdict).toBe('valid');
 });
 
-test('a crashed thread leaves its key unknown, with the reason', async () => {
+test('a key whose worker thread crashes is unknown, with the reason', async () => {
   const broken = historyOf({ x: [{ ...key(1, false)[0]!, input: { f: 'no' } }] });
   const { verdict, partitions } = await checkInParallel(broken, {
     firstTry: -1,
@@ -78,7 +78,7 @@ test('a crashed thread leaves its key unknown, with the reason', async () => {
   expect(partitions[0]!.reason).toMatchObject({ kind: 'internal' });
 });
 
-test('a thread that does not answer by the deadline is abandoned', async () => {
+test('a worker thread that does not answer by the deadline is abandoned', async () => {
   const { verdict, partitions } = await checkInParallel(historyOf({ a: key(10, false) }), {
     timeout: 60_000,
     deadline: performance.now(),

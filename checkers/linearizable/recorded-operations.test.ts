@@ -52,7 +52,7 @@ function draw({ process, f, key, value, node, output, isOpen }: Picked, i: numbe
 
 // `ownedMutex` covers models whose inputs include the process.
 test.each([kv(), ownedMutex()] as Model<unknown, Input, Output>[])(
-  'the recording returns the operations that were added: $name',
+  'recorded operations are read back as they were added: $name',
   (model) => {
     const reader = new OperationReader(model as Model);
     // 5000 operations cover histories that span several storage chunks.

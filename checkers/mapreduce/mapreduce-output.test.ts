@@ -61,7 +61,7 @@ function good({
 const verdictOf = (ops: readonly Op[]) => judge(mapreduceOutput(), ops);
 const without = (part: TestPart, change: TestPart): TestPart => ({ ...part, ...change });
 
-test('the verdict is valid if every result equals that of the sequential run', () => {
+test('a MapReduce history is valid if every result equals that of the sequential run', () => {
   expect(verdictOf(good())).toMatchObject({ verdict: 'valid' });
 });
 
@@ -200,7 +200,7 @@ describe('allowed histories', () => {
       ),
     ],
     ['a large output that is reported only by checksums', good({ output: short() })],
-  ])('the verdict is valid for %s', (_, ops) => {
+  ])('a MapReduce history is valid with %s', (_, ops) => {
     expect(verdictOf(ops)).toMatchObject({ verdict: 'valid' });
   });
 });
@@ -250,14 +250,14 @@ describe('inconclusive histories', () => {
     ['no final read', good().filter(({ f }) => f !== 'output'), 'the output was not read after the last run'],
     ['a malformed result', good({ run: 'yes' }), 'expected the result of a job'],
     ['nothing', [], 'no operation to check'],
-  ])('the verdict is unknown for %s', (_, ops, summary) => {
+  ])('a MapReduce history is unknown with %s', (_, ops, summary) => {
     expect(verdictOf(ops)).toMatchObject({
       verdict: 'unknown',
       summary: expect.stringContaining(summary) as string,
     });
   });
 
-  test('two jobs with the same ID give unknown', () => {
+  test('a history in which two jobs have the same ID gives unknown', () => {
     const ops = good();
     const other = history([3, 'invoke', 'run', { kind: 'grep' }], [3, 'fail', 'run', { kind: 'grep' }]);
     const both = [...other, ...ops].map((op, index) => ({ ...op, index, time: index }));

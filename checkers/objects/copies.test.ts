@@ -35,11 +35,14 @@ describe('a replicated set', () => {
     [['[3,5]', '[3]'], 'invalid', '1 of 2 elements lost: 5 never reached n1'],
     [['[3,7]', '[3,7]'], 'invalid', 'refused element'],
     [['[3,9]', '[3,9]'], 'invalid', 'never added element'],
-  ])('a set whose replicas are read as %s is %s', (values, verdict, summary) => {
-    const result = judge(new ConvergenceChecker(), reads(...values));
-    expect(result.summary).toContain(summary);
-    expect(result.verdict).toBe(verdict);
-  });
+  ])(
+    'a replicated set with the final reads %s on its nodes gets the verdict %s',
+    (values, verdict, summary) => {
+      const result = judge(new ConvergenceChecker(), reads(...values));
+      expect(result.summary).toContain(summary);
+      expect(result.verdict).toBe(verdict);
+    },
+  );
 });
 
 describe('a replicated counter', () => {
@@ -48,11 +51,14 @@ describe('a replicated counter', () => {
     [['3', '5'], 'invalid', 'final reads returned 5 on n1'],
     [['10'], 'invalid', 'final reads returned 10 on n0'],
     [[], 'unknown', 'has no final read'],
-  ])('a counter whose replicas are read as %s is %s', (values, verdict, summary) => {
-    const result = judge(new FinalSum(), reads(...values));
-    expect(result.summary).toContain(summary);
-    expect(result.verdict).toBe(verdict);
-  });
+  ])(
+    'a replicated counter with the final reads %s on its nodes gets the verdict %s',
+    (values, verdict, summary) => {
+      const result = judge(new FinalSum(), reads(...values));
+      expect(result.summary).toContain(summary);
+      expect(result.verdict).toBe(verdict);
+    },
+  );
 
   test('the final sum may include any subset of the additions with an unknown outcome', () => {
     const additions = fc.array(fc.record({ delta: fc.integer({ min: -5, max: 5 }), isSure: fc.boolean() }), {
@@ -82,19 +88,19 @@ test('the echo check requires each response to equal its request', () => {
   });
 });
 
-describe('answers', () => {
+describe('the echo check', () => {
   const ended = (type: string, error = '') =>
     judge(
       new Answers(),
       ops(`0 0 invoke read\n1 0 ${type} read`).map((op) => (op.type === 'invoke' ? op : { ...op, error })),
     );
-  test('malformed responses are shown with their request', () => {
+  test('the echo check shows a malformed response with its request', () => {
     expect(ended('fail', 'wrong answer: answered this with that')).toMatchObject({
       verdict: 'invalid',
       summary: 'a node answered this with that (op 1)',
     });
   });
-  test('missing responses make the verdict unknown', () => {
+  test('the echo check is unknown if responses are missing', () => {
     expect(ended('fail', 'timeout')).toMatchObject({
       verdict: 'unknown',
       summary: 'no `read` ever succeeded; last error: timeout',

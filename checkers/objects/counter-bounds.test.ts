@@ -192,7 +192,7 @@ function withOneRead(history: readonly Op[], process: Op['process'], invoked: nu
 describe('properties of counter', () => {
   const runs = { numRuns: 2000 };
 
-  test('a correct counter is never invalid', () => {
+  test('the history of a correct counter is never invalid', () => {
     fc.assert(
       fc.property(histories(fc.constant(undefined)), (history) => {
         expect(judge(counterBounds(), history).verdict, transcript(history)).not.toBe('invalid');

@@ -32,30 +32,36 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     [10_200, 'power-loss', 'invalid'],
     [8500, 'shutdown', 'invalid'],
     [8500, 'partition', 'invalid'],
-  ])('an element added at %d ms and lost after a %s is %s', async (added, fault, verdict) => {
-    expect((await resultOf(historyOf(added, fault), 2000)).verdict).toBe(verdict);
-  });
+  ])(
+    'an element added at %d ms and lost after a %s at 10 s gets the verdict %s',
+    async (added, fault, verdict) => {
+      expect((await resultOf(historyOf(added, fault), 2000)).verdict).toBe(verdict);
+    },
+  );
 
   test.each([
     [9000, 'valid'],
     [6000, 'invalid'],
-  ])('after a pause from 5.5 s to %d ms, the loss of an element from 5 s is %s', async (until, verdict) => {
-    const pause = [5500, 5501, until - 1, until].map((ms, step) => ({
-      process: 'nemesis-1',
-      type: step % 2 === 0 ? 'invoke' : 'ok',
-      f: step < 2 ? 'pause.start' : 'pause.stop',
-      time: ms * 1e6,
-    }));
-    const history = [...historyOf(5000, 'power-loss'), ...pause].sort((a, b) => a.time - b.time);
-    expect(
-      (
-        await resultOf(
-          history.map((op, index) => ({ ...op, index }) as Op),
-          2000,
-        )
-      ).verdict,
-    ).toBe(verdict);
-  });
+  ])(
+    'if the node was paused from 5.5 s to %d ms, losing an element added at 5 s gets the verdict %s',
+    async (until, verdict) => {
+      const pause = [5500, 5501, until - 1, until].map((ms, step) => ({
+        process: 'nemesis-1',
+        type: step % 2 === 0 ? 'invoke' : 'ok',
+        f: step < 2 ? 'pause.start' : 'pause.stop',
+        time: ms * 1e6,
+      }));
+      const history = [...historyOf(5000, 'power-loss'), ...pause].sort((a, b) => a.time - b.time);
+      expect(
+        (
+          await resultOf(
+            history.map((op, index) => ({ ...op, index }) as Op),
+            2000,
+          )
+        ).verdict,
+      ).toBe(verdict);
+    },
+  );
 
   /** Adds ops to a history, each with its time in ms. */
   const merged = (history: readonly Op[], ...more: readonly (readonly [number, object])[]): readonly Op[] =>
@@ -87,7 +93,7 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
       'invalid',
     ],
   ])(
-    'whether a loss at a power failure is excused depends on what else happened: %s',
+    'durableAfter permits a loss at a power failure only if the element need not have been durable: %s',
     async (_, added, more, verdict) => {
       expect((await resultOf(merged(historyOf(added, 'power-loss'), ...more), 2000)).verdict).toBe(verdict);
     },
@@ -101,11 +107,16 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     [{ targets: ['monitor'] }, 'unknown'],
     [{ targets: ['volume'], evidence: undone }, 'valid'],
     [{ targets: ['monitor', 'n1'] }, 'valid'],
-  ])('a recent loss on n1 after the crash %j is %s', async (crash, verdict) => {
-    expect((await resultOf(served('n1', historyOf(8500, 'power-loss', crash)), 2000)).verdict).toBe(verdict);
-  });
+  ])(
+    'a recently added element that n1 loses after the crash %j gets the verdict %s',
+    async (crash, verdict) => {
+      expect((await resultOf(served('n1', historyOf(8500, 'power-loss', crash)), 2000)).verdict).toBe(
+        verdict,
+      );
+    },
+  );
 
-  test('a crash does not excuse an element that was added again afterwards', async () => {
+  test('losing an element that was added again after the crash is invalid', async () => {
     const again = { process: 1, f: 'add', value: 1 };
     const history = merged(
       historyOf(8500, 'crash'),
@@ -115,11 +126,11 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     expect((await resultOf(history, 2000)).verdict).toBe('invalid');
   });
 
-  test('a crash that had no effect excuses nothing', async () => {
+  test('durableAfter permits no loss after a crash that had no effect', async () => {
     expect((await resultOf(historyOf(8500, 'crash', { observed: false }), 2000)).verdict).toBe('invalid');
   });
 
-  test('excused elements are reported, and none is excused after a skipped fault or without durableAfter', async () => {
+  test('permitted losses are reported, and none is permitted after a skipped fault or without durableAfter', async () => {
     expect((await resultOf(historyOf(8500, 'crash'), 2000)).summary).toContain(
       '1 lost within `durableAfter`',
     );

@@ -21,13 +21,13 @@ function check(...steps: string[]): string {
 const SENDS = ['send 7 [0,7]', 'send 8 [1,8]', 'send 9 [2,9]'];
 const assign = (from: number): string => `assign ["k1"] {"k1":${from}}`;
 
-test('a message that no poll asked for is not lost', () => {
+test('a message is not reported as lost if no poll covered its offset', () => {
   expect(check(...SENDS, assign(1), 'poll null {"k1":[[1,8],[2,9]]}', 'poll-all ["k1"] fail')).toMatch(
     /^valid/,
   );
 });
 
-test('a message is lost if a poll that asked for it returned a later one', () => {
+test('a message is reported as lost if a poll that covered its offset returned only later ones', () => {
   expect(check(...SENDS, assign(0), 'poll null {"k1":[[1,8],[2,9]]}')).toBe(
     'invalid: 1 lost: 7 of k1, acknowledged at offset 0 (op 1): no poll returned it, and op 9 skipped its offset',
   );
@@ -52,7 +52,7 @@ test.each([
   expect(check(...steps)).toMatch(new RegExp(`^invalid: .*${problem}`));
 });
 
-test('offsets may be sparse and wider than a double', () => {
+test('the logs check accepts offsets that are sparse or exceed the precision of a double', () => {
   const [a, b, c] = ['1', '2', '3'].map((last) => `{"#int":"170000000000000000${last}"}`);
   const sends = ['send 6 [5,6]', `send 7 [${a},7]`, `send 8 [${b},8]`, `send 9 [${c},9]`];
   expect(check(...sends, `poll null {"k1":[[5,6],[${a},7],[${b},8],[${c},9]]}`)).toMatch(

@@ -246,7 +246,7 @@ function histories(
 describe('properties of set-full', () => {
   const runs = { numRuns: 2000 };
 
-  test('a correct set is never invalid', () => {
+  test('the history of a correct set is never invalid', () => {
     fc.assert(
       fc.property(histories(false, fc.constant(undefined)), (history) => {
         for (const linearizable of [false, true]) {

@@ -204,7 +204,7 @@ describe('set', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('rejected elements are counted only on request', () => {
+  test('with `refused: report`, a present element whose add failed is counted but is not a violation', () => {
     const history = ops(`0 0 invoke add 1
                          1 0 ok     add
                          2 0 invoke add 2

@@ -206,7 +206,7 @@ describe('total-queue', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('duplicate dequeues are violations only on request', () => {
+  test('a duplicate dequeue is a violation only if the option asks for it', () => {
     const history = ops(`${PUT}
                          2 0 invoke drain
                          3 0 ok     drain [1,1,1]`);
@@ -215,7 +215,7 @@ describe('total-queue', () => {
     expect(detailsOf(details).duplicated).toEqual({ count: 1, first: [{ element: 1, times: 2 }] });
   });
 
-  test('rejected elements are counted only on request', () => {
+  test('with `refused: report`, a dequeued element whose enqueue failed is counted but is not a violation', () => {
     const history = ops(`${PUT}
                          2 0 invoke enqueue 2
                          3 0 fail   enqueue

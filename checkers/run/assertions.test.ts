@@ -13,12 +13,15 @@ const line = (type: string, message: string, condition: boolean, hit = true): st
   });
 const check = (...lines: string[]) => new Assertions([{ node: 'n2', file: '0.jsonl', lines }]).finish();
 
-test.each(['always', 'reachability'])('a false condition of type %s is a violation', (type) => {
-  expect(check(line('always', 'fine', true), line(type, 'terms grow', false))).toMatchObject({
-    verdict: 'invalid',
-    summary: 'an assertion failed on n2: terms grow; see a.go:7',
-  });
-});
+test.each(['always', 'reachability'])(
+  'an assertion of type %s with a false condition is a violation',
+  (type) => {
+    expect(check(line('always', 'fine', true), line(type, 'terms grow', false))).toMatchObject({
+      verdict: 'invalid',
+      summary: 'an assertion failed on n2: terms grow; see a.go:7',
+    });
+  },
+);
 
 test('declarations, a false `sometimes`, other events and a truncated line are not violations', () => {
   const lines = [line('always', 'declared', false, false), line('sometimes', 'rare', false)];
@@ -27,7 +30,7 @@ test('declarations, a false `sometimes`, other events and a truncated line are n
   expect(result.details).toHaveProperty('marks', {});
 });
 
-test('a true `sometimes` and a reached `reachable` are marks', () => {
+test('a true `sometimes` assertion and a reached `reachable` assertion are recorded as marks', () => {
   const lines = [line('sometimes', 'a', true), line('reachability', 'b', true), line('always', 'c', true)];
   expect(check(...lines).details).toEqual({ failed: [], marks: { a: 1, b: 1 } });
 });

@@ -9,8 +9,8 @@ function measure(text: string): AvailabilityDetails & { summary: string } {
   return { ...(details as AvailabilityDetails), summary };
 }
 
-describe('windows', () => {
-  test('a window lasts from the invocation of the start to the completion of the stop; ops count at their completion', () => {
+describe('fault windows', () => {
+  test('a fault window lasts from the invocation of its start to the completion of its stop, and ops count at their completion', () => {
     const { windows, inside, outside, summary } = measure(`
          0 0         invoke put x 1
        100 0         ok     put x
@@ -70,7 +70,7 @@ describe('windows', () => {
     expect(windows).toMatchObject([{ firstOk: 45, ok: 2, until: null, observed: null }]);
   });
 
-  test('overlapping windows count separately, but once in the total', () => {
+  test('overlapping fault windows are counted separately, but only once in the total', () => {
     const { windows, inside, outside } = measure(`
         0 nemesis-0 invoke pause.start
         0 nemesis-0 ok     pause.start

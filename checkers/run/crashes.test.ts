@@ -39,7 +39,7 @@ test.each([
   ],
   ['it exited with code 3; last output: bye', 'crash: exit code 3'],
   ['TypeError: entry is undefined\n    at apply (node.js:4:1)', 'crash: TypeError: entry is undefined'],
-])('the exit %j is a finding of the kind %j', (reason, kind) => {
+])('a node exit with the reason %j is a finding of the kind %j', (reason, kind) => {
   expect(check([served, exit(reason)])).toMatchObject({ verdict: 'invalid', kinds: [kind] });
 });
 

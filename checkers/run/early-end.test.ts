@@ -8,7 +8,7 @@ const results = (logs: Verdict): CheckResult[] => [
   { checker: 'goals', verdict: 'invalid', summary: '', details: null },
 ];
 
-test('a run that ended at a violation has no goals and no advice on its faults', () => {
+test('after a violation ends a run early, the non-vacuity check is reported as not checked', () => {
   expect(afterEarlyEnd(results('invalid')).map(({ checker, summary }) => [checker, summary])).toEqual([
     ['logs', ''],
     ['non-vacuity', 'not checked: the run ended early'],

@@ -45,7 +45,7 @@ test('the unnamed start and stop ops of an old Jepsen test become a fault window
   ).toEqual([['nemesis', null, 10, 40]]);
 });
 
-test("an effect of Jepsen's faults is neither required nor reported", () => {
+test('the non-vacuity check counts a Jepsen fault without requiring an observed effect', () => {
   const { verdict, summary } = judge(
     new NonVacuity({ okOps: 1, faults: 0 }),
     ops(`
@@ -57,14 +57,14 @@ test("an effect of Jepsen's faults is neither required nor reported", () => {
   expect([verdict, summary]).toEqual(['valid', '1 ok ops, 1 fault recorded']);
 });
 
-test('a fault lasts until every node that left has joined again', () => {
+test('a Jepsen membership fault lasts until every node that left has joined again', () => {
   const actions = ['leave', 'leave', 'join', 'join'].flatMap((f, at) =>
     [10, 15].map((time) => `${10 * at + time} nemesis info ${f}`),
   );
   expect(windowsOf(actions.join('\n'))).toEqual([['membership', null, 10, 45]]);
 });
 
-test('a kill that threw does not count as a fault, and an unknown action is named', () => {
+test('a Jepsen kill that threw an exception is not counted as a fault, and an unknown action is named', () => {
   const history = ops(
     ['kill', 'kill', 'start', 'start', 'bitflip', 'bitflip']
       .map((f, at) => `${at} nemesis info ${f}`)

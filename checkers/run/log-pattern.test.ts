@@ -90,7 +90,7 @@ describe('log-pattern', () => {
   });
 });
 
-test('an anchored pattern matches the event of a JSON line', () => {
+test('an anchored log pattern matches the event field of a JSON line', () => {
   const verdictOf = (event: string) =>
     new LogPattern(/^panic: /, () => [log('n1', JSON.stringify({ time: 1, event }))]).finish().verdict;
   expect(verdictOf('panic: write dropped')).toBe('invalid');
@@ -107,14 +107,14 @@ describe('the output of a program', () => {
   const REMOVED =
     '[faultline: this file exceeded 64 MiB; the output between its first 16 MiB and here was removed]';
 
-  test('a line and its copy in node.log count once', () => {
+  test('a line of program output and its copy in node.log count as one match', () => {
     expect(search(['ERROR a'], ['ERROR a', 'ERROR a']).details).toMatchObject({ matches: { count: 2 } });
     expect(search(['ERROR a'], ['\u001b[31mERROR a\u001b[0m ']).summary).toBe(
       'n1 logged, on line 1 of node.log: ERROR a',
     );
   });
 
-  test('each template of matching lines is an anomaly, even after many lines of another', () => {
+  test('each distinct template of matching log lines is reported, even after many lines of another template', () => {
     const lines = [...Array.from({ length: 100 }, (_, index) => `ERROR slow ${index}`), 'ERROR corrupt'];
     expect(search(lines.slice(0, 5), lines).anomalies?.map(({ kind }) => kind)).toEqual([
       'n# logged, on line # of node.log: ERROR slow #',
@@ -122,7 +122,7 @@ describe('the output of a program', () => {
     ]);
   });
 
-  test('removed output makes the check unknown, unless node.log has all of it', () => {
+  test('the log check is unknown if part of the output was dropped, unless node.log has all of it', () => {
     expect(
       search(['a', '[faultline: skipped 9 bytes of output that came too fast to follow]'], ['a', REMOVED])
         .verdict,

@@ -169,7 +169,7 @@ describe('an inconclusive run', () => {
   });
 });
 
-test('manual interventions are reported', () => {
+test('the non-vacuity check reports manual interventions', () => {
   const text = `
   0    0      invoke put x 1
   100  runner info   workload.paused

@@ -75,7 +75,7 @@ test("recovery: a system that is stuck in virtual time is a violation, reported 
   });
 });
 
-test('recovery: a system that never answered is not the violation that a plan expects', () => {
+test('a plan that expects a violation gets unknown from the recovery check if the system never answered', () => {
   const stuck: Line = { process: 'runner', type: 'info', f: 'stuck', value: { within: 15_000 } };
   const never = [mark, invoke(0, 'a'), fail(0, 'a'), stuck];
   const once = [invoke(0, 'a'), ok(0, 'a'), ...never];
@@ -142,9 +142,12 @@ test.each<readonly [string, readonly Line[], 'valid' | 'unknown']>([
     'valid',
   ],
   ['before a bit was flipped on its disk', [halted('n1'), ...on('flip'), ...over('flip')], 'unknown'],
-])('the nodes check excuses a halt only if a disk fault explains it: %s', (_, lines, verdict) => {
-  expect(judged(new Nodes(), lines).verdict).toBe(verdict);
-});
+])(
+  'the nodes check accepts a halted node only if a disk fault explains the halt: %s',
+  (_, lines, verdict) => {
+    expect(judged(new Nodes(), lines).verdict).toBe(verdict);
+  },
+);
 
 test('the nodes check lists the halts that a fault caused', () => {
   expect(judged(new Nodes(), [...on('disk'), halted('n1'), ...over('disk')]).summary).toBe(

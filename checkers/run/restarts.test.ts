@@ -75,7 +75,7 @@ test.each<[string, string, readonly Line[]]>([
   ],
   ['on a failing disk', 'allowed', [...failing.start, ...restart, halted]],
   ['on a flipped bit', 'allowed', [...fault(1, 'flip', ['n1'], ['n1']).all, ...restart, halted]],
-])('the panic of a node %s is %s', (_name, expected, lines) => {
+])('a node that panics %s is classified as %s', (_name, expected, lines) => {
   const { verdict, anomalies } = check(lines);
   const kind = anomalies?.[0]?.kind.startsWith('crash: ') ? 'a crash' : 'a failed restart';
   expect({ valid: 'allowed', unknown: 'unknown', invalid: kind }[verdict]).toBe(expected);

@@ -38,7 +38,7 @@ function resultOf(...parts: readonly (Entry | readonly Entry[])[]) {
   return checker.finish();
 }
 
-test('an acknowledged key that ends with a definite error is reported with that error', () => {
+test('a key with an acknowledged write whose final read fails definitely is reported with that error', () => {
   expect(resultOf(done(PUT), fault('power-loss', {}), HEALED, OTHER, failing(GET, LOST))).toMatchObject({
     verdict: 'invalid',
     summary: expect.stringMatching(
@@ -85,7 +85,7 @@ test.each<[string, readonly (Entry | readonly Entry[])[]]>([
     'the run was interrupted',
     [done(PUT), HEALED, OTHER, failing(GET, LOST), { ...HEALED, f: 'interrupted' }],
   ],
-])('nothing is reported if %s', (_, history) => {
+])('no key is reported as unreadable if %s', (_, history) => {
   expect(resultOf(...history).verdict).toBe('valid');
 });
 
@@ -125,7 +125,7 @@ test.each([
       undefined,
     ],
   ],
-])('errors of the kind "%s" are recognized', (kind, errors) => {
+])('read errors are classified as "%s" by their text', (kind, errors) => {
   expect(errors.map(errorKind)).toEqual(errors.map(() => kind));
 });
 
@@ -133,7 +133,7 @@ test.each([
   ['only the unreadable key', [], 'unknown'],
   ['another key too', failing({ f: 'get', key: 'k3' }, 'timeout'), 'invalid'],
 ])(
-  'if the reads of %s stay unanswered in virtual time, recovery reports a stall only for other keys',
+  'with failing final reads of %s, the recovery check reports a stall only if a key is not known to be unreadable',
   (_, more, verdict) => {
     const unreadable = new Unreadable();
     const recovery = new Recovery({ unreadable });

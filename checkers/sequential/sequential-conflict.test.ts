@@ -9,7 +9,7 @@ const conflicts = fc.array(fc.uniqueArray(fc.nat(19), { minLength: 1, maxLength:
   maxLength: 4,
 });
 
-test('the reported conflict is contradictory and minimal', () => {
+test('the reported set of conflicting operations is contradictory and minimal', () => {
   fc.assert(
     fc.property(conflicts, (sets) => {
       const contradict = (kept: ReadonlySet<number>): boolean =>
@@ -23,7 +23,7 @@ test('the reported conflict is contradictory and minimal', () => {
   );
 });
 
-test('a small conflict among many operations is found with few queries', () => {
+test('a small set of conflicting operations is found among many with few searches', () => {
   let asked = 0;
   const many = Array.from({ length: 10_000 }, (_, n) => n);
   const found = smallestConflict(many, (kept) => {
@@ -34,10 +34,10 @@ test('a small conflict among many operations is found with few queries', () => {
   expect(asked).toBeLessThan(50);
 });
 
-test('the conflict is empty if the fixed operations are already contradictory', () => {
+test('the set of conflicting operations is empty if the fixed operations already contradict each other', () => {
   expect(smallestConflict(numbers, () => true)).toEqual([]);
 });
 
-test('an undecided query gives no conflict', () => {
+test('no conflicting operations are reported if a search is undecided', () => {
   expect(smallestConflict(numbers, () => undefined)).toBeUndefined();
 });

@@ -72,11 +72,11 @@ test.each([
   [`0 trim 5; 0 ok; ${poll(A, B, { ended: true, oldest: 5 })}`, 'wrong end of stream'],
   ['0 put @x "c"; 0 ok 4', 'position went back: op 6 got position 4, although op 2 had already got 5'],
   ['0 put @x "c"; 2 put @x "d"; 0 ok 7; 2 ok 7', 'position reused'],
-])('after two puts, the stream %s is judged: %s', (rest, expected) => {
+])('after two puts, a watch stream with the polls %s gets the result: %s', (rest, expected) => {
   expect(judged(historyOf(`${START}; ${rest}`.split('; '))).slice(0, expected.length)).toBe(expected);
 });
 
-test('the summary counts the gaps that polls of unknown outcome explain', () => {
+test('the watch summary counts the missing events that polls of unknown outcome may have received', () => {
   const checker = new Watch();
   for (const op of historyOf(`${START}; 2 poll @s; 2 info; ${poll(B)}`.split('; '))) checker.push(op);
   expect(checker.finish().summary).toMatch(/in order and with 1 gap after a poll of unknown outcome$/);
@@ -97,35 +97,41 @@ test.each<[Delivery, string, string]>([
   ['latest', `2 delete @x; 2 fail; ${poll(B)}`, 'missed event'],
   ['latest', `${BATCH}; 0 put @y "e"; 0 ok 7; ${poll(C, event(7, 'y', 'e'))}`, 'valid'],
   ['latest', `${BATCH}; 0 put @x "e"; 0 ok 7; ${poll(C, event(7, 'x', 'e'))}`, 'partial batch'],
-])('with the delivery %s and two puts, the stream %s is judged: %s', (delivery, rest, expected) => {
-  const history = historyOf(`${START}; ${rest}`.split('; '));
-  expect(judged(history, delivery).slice(0, expected.length)).toBe(expected);
-});
+])(
+  'with the delivery guarantee %s, a watch stream with the polls %s gets the result: %s',
+  (delivery, rest, expected) => {
+    const history = historyOf(`${START}; ${rest}`.split('; '));
+    expect(judged(history, delivery).slice(0, expected.length)).toBe(expected);
+  },
+);
 
 test.each([
   [0, 'unknown'],
   [6, 'valid'],
-])('a run whose only fault begins at op %i is %s', (at, verdict) => {
-  const fault = (['invoke', 'ok'] as const).map((type) => ({
-    process: 'nemesis-0',
-    type,
-    f: 'pause.start',
-    time: 0,
-  }));
-  const ops: readonly Omit<Op, 'index'>[] = historyOf(`${START}; ${poll(A, B)}`.split('; '));
-  expect(judged(ops.toSpliced(at, 0, ...fault).map((op, index) => ({ ...op, index, time: index })))).toBe(
-    verdict,
-  );
-});
+])(
+  'the watch check requires a stream to be open during a fault: a fault at op %i gives %s',
+  (at, verdict) => {
+    const fault = (['invoke', 'ok'] as const).map((type) => ({
+      process: 'nemesis-0',
+      type,
+      f: 'pause.start',
+      time: 0,
+    }));
+    const ops: readonly Omit<Op, 'index'>[] = historyOf(`${START}; ${poll(A, B)}`.split('; '));
+    expect(judged(ops.toSpliced(at, 0, ...fault).map((op, index) => ({ ...op, index, time: index })))).toBe(
+      verdict,
+    );
+  },
+);
 
-test('the summary names every further kind of anomaly once', () => {
+test('the watch summary names each additional kind of anomaly once', () => {
   const history = `${START}; ${poll(B, A, A, { ended: true, oldest: 9 })}`;
   expect(judged(historyOf(history.split('; ')))).toMatch(
     /^missed event: .*, and 3 more \(also event out of order, wrong end of stream\)$/,
   );
 });
 
-test('a conflicting event is not also reported as a partial batch', () => {
+test('a watch event that conflicts with another is not also reported as a partial batch', () => {
   const history = `${START}; ${poll(event(2, 'y', 'b'))}`;
   expect(judged(historyOf(history.split('; ')))).toMatch(/^conflicting event: .* has x="a"$/);
 });
@@ -215,7 +221,7 @@ test('with openAhead, streams start after the newest change, and a correct store
   }
 });
 
-test('streams keep delivering although trims often end them', () => {
+test('the watch workload keeps receiving events although history trims often end its streams', () => {
   let polls = 0;
   for (let seed = 1; seed <= 30; seed++) simulate(seed, (batches) => (polls++, batches), { trim: 10 });
   expect(polls).toBeGreaterThan(300);

@@ -96,7 +96,7 @@ test.for<Write>(['append', 'w'])(
   },
 );
 
-test('a deletion does not hide a violation on other keys, and cannot cause one', () => {
+test('a deletion neither hides nor causes a violation of monotonic atomic view on other keys', () => {
   const writer: Transaction = [
     ['w', 'x', 1],
     ['w', 'y', 1],

@@ -21,7 +21,7 @@ function withRepeats(seed: number, on: 'lists' | 'registers'): readonly Op[] {
 }
 
 test.each(['lists', 'registers'] as const)(
-  '%s with repeated values, aborts and initial values agree with brute force',
+  'the verdict on %s with repeated values, aborts and initial values equals that of brute force',
   { tags: ['drawn'] },
   (on) => {
     const counts = { holds: 0, broken: 0, undecided: 0 };
@@ -36,29 +36,33 @@ test.each(['lists', 'registers'] as const)(
   },
 );
 
-test('writes of null agree with brute force', { tags: ['drawn'] }, () => {
-  const found = new Set<string>();
-  for (let seed = 1; seed <= draws(4000); seed++) {
-    const ops = randomTransactions(seed, 'registers', 5).map((op): Op => {
-      const steps = op.value as [string, string, Json][];
-      return {
-        ...op,
-        value: steps.map(([f, key, value]) => [f, key, Number(value) % 2 === 0 ? null : value]),
-      };
-    });
-    const all = compareWithBruteForce(ops, 'registers', seed % 2 === 0 ? {} : { x: 1 });
-    expect(differenceIn(ops, all), `seed ${seed}`).toBeUndefined();
-    for (const one of all) found.add(one.found);
-    expect(all).not.toEqual([]);
-  }
-  expect(found).toEqual(new Set(['holds', 'broken']));
-});
+test(
+  'the verdict on register transactions that write null equals that of brute force',
+  { tags: ['drawn'] },
+  () => {
+    const found = new Set<string>();
+    for (let seed = 1; seed <= draws(4000); seed++) {
+      const ops = randomTransactions(seed, 'registers', 5).map((op): Op => {
+        const steps = op.value as [string, string, Json][];
+        return {
+          ...op,
+          value: steps.map(([f, key, value]) => [f, key, Number(value) % 2 === 0 ? null : value]),
+        };
+      });
+      const all = compareWithBruteForce(ops, 'registers', seed % 2 === 0 ? {} : { x: 1 });
+      expect(differenceIn(ops, all), `seed ${seed}`).toBeUndefined();
+      for (const one of all) found.add(one.found);
+      expect(all).not.toEqual([]);
+    }
+    expect(found).toEqual(new Set(['holds', 'broken']));
+  },
+);
 
 test.each([
   [{ timeout: 0 }, '--timeout'],
   [{ deadline: -1 }, '--timeout'],
   [{ memory: 1000 }, '--memory'],
-])('the verdict is unknown beyond the limit %o', (options, advice) => {
+])('a history with repeated values is unknown if the search exceeds the limit %o', (options, advice) => {
   const checker = new Transactions('serializable', options);
   for (const op of simulate({ transactions: 5000, on: 'registers', isolation: 'serializable' }))
     checker.push(op);

@@ -29,22 +29,25 @@ function check(ops: readonly Op[], level: RequestedLevel) {
 test.each([
   ['append', [1], []],
   ['w', 1, null],
-])('monotonic atomic view depends on the order of reads (%s)', (f, seen, missed) => {
-  const writer: Steps = [
-    [f, 'x', 1],
-    [f, 'y', 1],
-  ];
-  const reads: Steps = [
-    ['r', 'x', seen],
-    ['r', 'y', missed],
-  ];
-  expect(check(concurrent(writer, reads.toReversed()), 'monotonic-atomic-view').verdict).toBe('valid');
-  const { summary, proofs } = check(concurrent(writer, reads), 'monotonic-atomic-view');
-  expect(summary).toMatch(/^not monotonic-atomic-view: non-monotonic view; read-committed holds/);
-  expect(proofs[0]).toMatchObject({ level: 'monotonic-atomic-view', adya: 'OTV' });
-});
+])(
+  "the verdict on monotonic atomic view depends on the order of a transaction's reads (%s)",
+  (f, seen, missed) => {
+    const writer: Steps = [
+      [f, 'x', 1],
+      [f, 'y', 1],
+    ];
+    const reads: Steps = [
+      ['r', 'x', seen],
+      ['r', 'y', missed],
+    ];
+    expect(check(concurrent(writer, reads.toReversed()), 'monotonic-atomic-view').verdict).toBe('valid');
+    const { summary, proofs } = check(concurrent(writer, reads), 'monotonic-atomic-view');
+    expect(summary).toMatch(/^not monotonic-atomic-view: non-monotonic view; read-committed holds/);
+    expect(proofs[0]).toMatchObject({ level: 'monotonic-atomic-view', adya: 'OTV' });
+  },
+);
 
-test('two views of registers that need opposite orders of writes are not monotonic', () => {
+test('two reads that imply opposite orders of register writes violate monotonic atomic view', () => {
   const writers = [1, 2].map((value): Steps => [
     ['w', 'x', value],
     ['w', 'y', value],
@@ -59,7 +62,7 @@ test('two views of registers that need opposite orders of writes are not monoton
   );
 });
 
-test('monotonic atomic view lies between read committed and read atomic', () => {
+test('monotonic atomic view is stronger than read committed and weaker than read atomic', () => {
   const seen = new Set<string>();
   for (let seed = 0; seed < draws(3000); seed++) {
     const ops = randomTransactions(seed);
@@ -103,7 +106,7 @@ test('repeatable read forbids write skew on items, and allows it on predicates',
   expect(proof!.transactions.map(({ steps }) => steps)).toContain('select g → [], insert 1 into g');
 });
 
-test('a range depends only on the rows inside it', () => {
+test('a range select conflicts only with inserts inside its range', () => {
   const skew = (high: number) =>
     concurrent(
       [

@@ -157,7 +157,7 @@ test('an append that was rolled back is reported as lost, with both reads', () =
   ]);
 });
 
-test('only committed transactions are counted', () => {
+test('the transaction count includes only committed transactions', () => {
   const { summary, details } = judged(history('+0 a x 1', '-0 fail', '+0 a x 2', '-0 info', '+1 r x'));
   expect(summary).toBe(
     '1 transaction on 1 key is strict-serializable; 2 more failed or have an unknown outcome',
@@ -190,7 +190,7 @@ test('a cycle is explained in as few steps as its keys and sessions allow', () =
   expect(stale.transactions).toHaveLength(2);
 });
 
-test('elements are compared by content', () => {
+test('list elements in transactions are compared by content', () => {
   const ops: readonly Op[] = [
     { index: 0, time: 0, process: 0, type: 'invoke', f: 'txn', value: [['append', 'x', { a: 1, b: 2 }]] },
     { index: 1, time: 1, process: 0, type: 'ok', f: 'txn', value: [['append', 'x', { b: 2, a: 1 }]] },

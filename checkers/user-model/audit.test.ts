@@ -72,7 +72,7 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
     },
   );
 
-  test('a model whose reads empty it to undefined is valid if it rejects wrong reads', async () => {
+  test('a model may use undefined as a state after a read, if it returns ILLEGAL for wrong reads', async () => {
     const slot: Model<unknown, Input, Output> = {
       name: 'slot',
       init: () => undefined,
@@ -134,7 +134,7 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
     expect((await check(new Mutex(), twice('acquire'))).verdict).toBe('invalid');
   });
 
-  test('a result that equals the argument is no violation', async () => {
+  test("a user model checks a result even if it equals the operation's argument", async () => {
     const model = {
       name: 'sum',
       init: () => 0,

@@ -39,7 +39,7 @@ function wroteThenRead(read: number | null): readonly GivenOp[] {
 const keepIn = false;
 
 describe('a history in a test', () => {
-  test('a linearizable history passes', async () => {
+  test('assertLinearizable passes for a linearizable history', async () => {
     await assertLinearizable(wroteThenRead(1), 'register', { keepIn });
     await assertLinearizable(wroteThenRead(1), register(), { keepIn });
   });

@@ -19,14 +19,14 @@ test.each([
   [{ set: 3 }, /option `set`: expected /],
   [{ out: true }, /option `out`: expected a string, found true/],
   ['sim', /expected an object of options/],
-])('runPlan rejects the options %j', async (options, message) => {
+])('runPlan rejects the invalid options %j', async (options, message) => {
   await expect(runPlan(PLAN, options as never)).rejects.toMatchObject({
     name: 'PlanMistake',
     message: expect.stringMatching(message),
   });
 });
 
-test('runPlan applies `set` as an object', async () => {
+test('runPlan applies overrides that are given as an object in `set`', async () => {
   const out = mkdtempSync(join(tmpdir(), 'faultline-assert-'));
   onTestFinished(() => rmSync(out, { recursive: true }));
   const { verdict } = await runPlan(PLAN, {
@@ -50,7 +50,7 @@ test.each([
   },
 );
 
-test('`key` may name a field of the ops in an array', async () => {
+test('the option `key` selects the field that holds the key of each op', async () => {
   const history = HISTORY.map((op) => ({ ...op, object: op.f }));
   expect((await judgeHistory(history, 'register', { key: 'object', keepIn: false })).verdict).toBe('invalid');
 });

@@ -37,7 +37,7 @@ describe('every command', () => {
   test('the top-level help lists the main commands', () =>
     expect(commands).toEqual(expect.arrayContaining(['run', 'check', 'init', 'doctor', 'complete'])));
 
-  test('the subcommands that printed command lines recognize match those in the help', () => {
+  test('the list of subcommands used to print command lines matches the help', () => {
     expect(SUBCOMMANDS.toSorted()).toEqual(commands.toSorted());
   });
 

@@ -62,7 +62,7 @@ describe.skipIf(process.platform === 'win32')('an untrusted run folder', () => {
       },
     );
 
-    test('a special file in place of a log or the report is left untouched, and the folder opens', async () => {
+    test('a special file in place of a log or the report is left untouched, and the run folder can still be read', async () => {
       for (const file of ['nodes/n1/node.log', 'messages.jsonl', 'report.html', 'report.html.draft'])
         replace(`run/${file}`, make);
       expect((await faultline('report', 'run')).exitCode).toBe(0);
@@ -74,7 +74,7 @@ describe.skipIf(process.platform === 'win32')('an untrusted run folder', () => {
     });
   });
 
-  test('a shard whose record names other paths is merged only into --out', async () => {
+  test('merging a shard whose record names other paths writes only into --out', async () => {
     replace('shard', (path) => cpSync(at('made'), path, { recursive: true }));
     const file = at(`shard/shards/${readdirSync(at('shard/shards'))[0]}`);
     const record = JSON.parse(readFileSync(file, 'utf8')) as {

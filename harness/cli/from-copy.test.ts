@@ -17,7 +17,7 @@ function scratch() {
 }
 
 describe.runIf(available)('explore --moments', { tags: ['deep'] }, () => {
-  test('explore --moments sets up the cluster once, at an earlier virtual time, and a finding replays exactly', async () => {
+  test('explore --moments initializes the cluster once and copies it for each seed, and a finding replays exactly', async () => {
     const out = scratch();
     const log = join(out, 'steps');
     const system = {
@@ -34,7 +34,7 @@ describe.runIf(available)('explore --moments', { tags: ['deep'] }, () => {
     expect(again.stdout, again.all).toMatch(/identical, byte for byte$/);
   });
 
-  test('explore --moments sets up each cluster if the program cannot start from a copy', async () => {
+  test('explore --moments initializes the cluster for each seed if the program cannot start from a copy', async () => {
     const once = 'mkdir started && exec "$0" -e "$1" "$2"';
     const server = `require('http').createServer((_, r) => r.end('[]')).listen(8080, process.argv[1])`;
     const faultline = smallStore({

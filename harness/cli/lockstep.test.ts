@@ -11,7 +11,7 @@ const RUN = ['run', 'plan.yaml', '--host', 'lockstep', '--seed', '1'];
 const ONCE = { for: '100ms', every: '1h' };
 
 describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
-  test('lockstep finds a bug whose window is one system call, and replays the run exactly', async () => {
+  test('lockstep finds a bug that needs a crash between two system calls, and replays the run exactly', async () => {
     const nemesis = [
       { fault: 'pause', for: '200ms', every: '1h', after: '10ms' },
       { fault: 'crash', on: { after: 'remove', file: 'set', nth: 9 }, ...ONCE },
@@ -53,7 +53,7 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
     expect(exitCode).toBe(2);
   });
 
-  test("a node's network device is up from the start, without state that the kernel adds in real time", async () => {
+  test("a node's network device is up from the start, so that nothing about it depends on real time", async () => {
     const check = 'ip link show eth0 | grep "state UP" && ! ip -6 addr show eth0 | grep inet6';
     const faultline = smallStore({
       system: { setup: ['sh', '-c', check] },

@@ -7,7 +7,7 @@ const canMount = worksInSandbox('[ -c /dev/fuse ]; exec 3<>/dev/fuse');
 const ONCE = { for: '100ms', every: '1h' };
 
 describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
-  test('a fault at a moment hits a window of one system call, also in a replay', async () => {
+  test('a crash at a moment lands between two specific system calls, also in a replay', async () => {
     const nemesis = [{ fault: 'crash', on: { after: 'remove', file: 'set', nth: 2 }, ...ONCE }];
     const faultline = smallStore({ isCareless: true, plan: { nemesis } });
     const { stdout, all } = await faultline('run', 'plan.yaml', '--out', 'out');
@@ -16,7 +16,7 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
     expect((await faultline('replay', 'out/latest', '--out', 'again')).stdout).toContain('elements are lost');
   });
 
-  test('explore --moments finds a window of one system call without a hint', async () => {
+  test('explore --moments finds a bug that needs a crash between two system calls, without a hint', async () => {
     const faultline = smallStore({ isCareless: true, plan: { time: '1500ms', checks: ['set'] } });
     const options = ['--moments', '--loses', 'nothing', '--no-shrink', '--host', 'netns', '--jobs', '2'];
     const { stdout, all, exitCode } = await faultline('explore', 'plan.yaml', ...options);
@@ -25,7 +25,7 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
     expect(stdout).toContain('lost element');
   });
 
-  test('a power loss names the changes that it undid', async () => {
+  test('a power loss reports the file changes that it undid', async () => {
     const nemesis = [{ fault: 'power-loss', loses: 'folders', on: { after: 'reply', nth: 3 }, ...ONCE }];
     const { stdout, all } = await smallStore({ plan: { nemesis, seed: 1 } })('run', 'plan.yaml');
     expect(stdout.replaceAll(/\s+/g, ' '), all).toMatch(
@@ -33,7 +33,7 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
     );
   });
 
-  test('other faults can start on a held node, and a moment that is never reached is reported', async () => {
+  test('other faults can start on a node that is stopped at a moment, and a moment that is never reached is reported', async () => {
     const nemesis = [
       { fault: 'pause', on: { before: 'sync' }, ...ONCE },
       { fault: 'clock', mode: 'bump', offset: '5s', on: { before: 'write', nth: 4 }, ...ONCE },

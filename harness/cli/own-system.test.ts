@@ -50,7 +50,7 @@ test.each([
 });
 
 test(
-  'shrink keeps options that prepare needs, that are fixed, or without which nodes crash',
+  'shrink keeps the options that `prepare` needs, that the plan fixes, or without which nodes crash',
   { tags: ['deep'] },
   async () => {
     const members = `
@@ -77,7 +77,7 @@ test(
   },
 );
 
-test('a stuck simulation is a violation, however large `settle` is', async () => {
+test('a simulated system that never recovers is a violation, however large `settle` is', async () => {
   const members = `createNode: (env, config) => Object.assign(base.createNode(env, config), { onRequest() {} })`;
   const run = await faultlineIn(folder, 'run', project('stuck', members, '{}', 'time: 1s\nsettle: 6m'));
   expect(run.stdout, run.stderr).toContain('within 360 s of virtual time');
@@ -85,7 +85,7 @@ test('a stuck simulation is a violation, however large `settle` is', async () =>
 });
 
 test.each(['explore', 'shrink', 'repeat'])(
-  'the error of %s for a plan with real programs does not blame an option',
+  'the error of the command %s for a plan with real programs does not suggest changing an option',
   { tags: ['deep'] },
   async (command) => {
     writeFileSync(

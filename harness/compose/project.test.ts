@@ -64,13 +64,13 @@ test.each([
   [{ sysctls: { 'kernel.shmmax': '1' } }, 'kernel.shmmax'],
   [{ networks: { default: { ipv6_address: 'fd00::1' } } }, 'ipv6_address'],
   [{ volumes: [{ type: 'volume', source: 'old', target: '/s' }] }, 'replaced by new ones: old'],
-])('the harmless setting %j is accepted with a note', (service, words) => {
+])('the compose setting %j has no effect on a test, and is accepted with a note', (service, words) => {
   const rest = { volumes: { old: { external: true } } };
   expect(project({ db: service }, rest).notes.join()).toContain(words);
   expect(launch(service, rest).container.sysctls).toEqual({});
 });
 
-test('a service is awaited only if another waits for its completion', () => {
+test('a service is run to completion first only if another service depends on its completion', () => {
   const depends_on = {
     init: { condition: 'service_completed_successfully' },
     db: { condition: 'service_healthy' },

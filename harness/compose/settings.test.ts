@@ -31,7 +31,10 @@ test.each([
   [{ command: ['--config', '/conf/c.yml'], volumes }, 'net.port', '7003'],
   [{ environment: { PASSWORD_FILE: '/conf/key' }, volumes }, 'PASSWORD', 'from-file'],
   [{ command: ['--port-range', '7'] }, 'port', undefined],
-])('in %j, the setting %s is %j', (service, name, value) => {
-  const { services } = projectOf({ name: 'shop', services: { db: service } });
-  expect(settingOf(services[0]!, name)).toBe(value);
-});
+])(
+  'the setting of a service is read from its command or environment: in %j, %s is %j',
+  (service, name, value) => {
+    const { services } = projectOf({ name: 'shop', services: { db: service } });
+    expect(settingOf(services[0]!, name)).toBe(value);
+  },
+);

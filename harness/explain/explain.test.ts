@@ -139,8 +139,8 @@ describe('the explanation of each anomaly', () => {
 
 describe('faults during the violation', () => {
   test.each([
-    ['is lost if no read returns it', [], 'lost write'],
-    ['is late if a later read returns it', ['1 get k1', '1 ok a b'], 'stale read'],
+    ['is explained as a lost write if no later read returns it', [], 'lost write'],
+    ['is explained as a stale read if a later read returns it', ['1 get k1', '1 ok a b'], 'stale read'],
   ])('an append that is missing after a power loss %s', async (_, later, pattern) => {
     const writes = ['0 put k1 a', '0 ok @n1', '0 append k1 b', '0 ok @n1'];
     const found = await explained(...writes, 'power off', 'power gone', '1 get k1', '1 ok a @n2', ...later);

@@ -98,7 +98,7 @@ const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: strin
   },
 };
 
-test('there is an explanation for each model', () => {
+test('every built-in model has an explanation of its violations', () => {
   expect(Object.keys(HISTORIES).sort()).toEqual(Object.keys(models).sort());
 });
 

@@ -23,7 +23,7 @@ test('a node whose process ended without a fault counts as exited, even before t
   expect(life.state).toBe('exited');
 });
 
-test('a node is down while it is being killed', async () => {
+test("a node's state is `down` while it is being killed", async () => {
   const { life, report } = started();
   const killed = life.kill();
   expect(life.state).toBe('down');
@@ -32,7 +32,7 @@ test('a node is down while it is being killed', async () => {
   expect(life.state).toBe('down');
 });
 
-test('a node is down as soon as its process obeys a shutdown', async () => {
+test("a node's state is `down` as soon as its process exits after a shutdown signal", async () => {
   const { life, exit, report } = started();
   const states = await life.shutDown(async () => {
     const before = life.state;

@@ -23,7 +23,7 @@ test('a user module is loaded before the system is created', async () => {
   expect(moduleAt(join(folder, 'good.mjs'))).toBeDefined();
 });
 
-test('no module is loaded if the plan names none', async () => {
+test('no user module is loaded if the plan names none', async () => {
   await prepareSystem(system, { bugs: [], options: { module: '' } });
   expect(moduleAt('')).toBeUndefined();
 });

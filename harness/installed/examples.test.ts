@@ -41,7 +41,7 @@ function example(name: keyof typeof EXAMPLES): string {
   return found[0]!.code;
 }
 
-test('every JavaScript example of a model or a client is run', () => {
+test('every JavaScript example of a model or a client in the documentation has a test', () => {
   const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter((file) =>
     file.endsWith('.md'),
   );
@@ -109,7 +109,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     );
   });
 
-  test('the custom models accept a correct history and reject a wrong one', async () => {
+  test('the documented custom models accept a correct history and reject a wrong one', async () => {
     const judge =
       "console.log((await (await import('faultline')).judgeHistory(history, thermostat)).verdict)";
     const [right, wrong] = [22, 20].map((result) => `const history = ${history('turn', 2, 'look', result)};`);
@@ -123,7 +123,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     [1, 0],
     [2, 1],
   ])(
-    'the tests for Vitest and node:test, given a read of %d after a write of 1, exit with %d',
+    'the documented tests for Vitest and node:test, given a read of %d after a write of 1, exit with %d',
     async (read, code) => {
       const ops = history('write', 1, 'read', read);
       write('example.test.js', `const driveIt = () => ${ops};\n${example('vitest')}`);
@@ -147,23 +147,26 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   test.runIf(process.platform === 'linux').each([
     ['', /\bVALID/],
     ['forgets', /INVALID/],
-  ])('the client module, with a server that has the bug %j, gives %s', async (bug, verdict) => {
-    write('client.mjs', example('client'));
-    const operations = [
-      { client: 0, at: '0ms', f: 'get', key: 'k1' },
-      { client: 0, at: '10ms', f: 'put', key: 'k1', value: 'a' },
-      { client: 0, at: '20ms', f: 'put', key: 'k1', value: 'b' },
-      { client: 0, at: '30ms', f: 'get', key: 'k1' },
-    ];
-    const command = `${JSON.stringify(process.execPath)} http-server.js {ip} ${bug}`;
-    const fields = parse(example('clientFields')) as object;
-    const system = { nodes: 1, command, ports: [8080], ready: { port: 8080 }, ...fields };
-    const workload = { name: 'kv', clients: 1, keys: 1, opTimeout: '20s', operations };
-    expect(await run({ system, workload, time: '3s' })).toMatch(verdict);
-  });
+  ])(
+    'the documented client module, against a server with the bugs %j, gives the verdict %s',
+    async (bug, verdict) => {
+      write('client.mjs', example('client'));
+      const operations = [
+        { client: 0, at: '0ms', f: 'get', key: 'k1' },
+        { client: 0, at: '10ms', f: 'put', key: 'k1', value: 'a' },
+        { client: 0, at: '20ms', f: 'put', key: 'k1', value: 'b' },
+        { client: 0, at: '30ms', f: 'get', key: 'k1' },
+      ];
+      const command = `${JSON.stringify(process.execPath)} http-server.js {ip} ${bug}`;
+      const fields = parse(example('clientFields')) as object;
+      const system = { nodes: 1, command, ports: [8080], ready: { port: 8080 }, ...fields };
+      const workload = { name: 'kv', clients: 1, keys: 1, opTimeout: '20s', operations };
+      expect(await run({ system, workload, time: '3s' })).toMatch(verdict);
+    },
+  );
 
   test.runIf(existsSync('/usr/lib/postgresql'))(
-    'the SQL client appends to lists and reads them',
+    'the documented SQL client appends to lists and reads them',
     async () => {
       symlinkSync(join(root, 'node_modules', 'pg'), join(project, 'node_modules', 'pg'), 'dir');
       const operations = [
@@ -190,29 +193,35 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   test.each([
     [[], 'revisions rise'],
     [['forgets'], 'a revision went back'],
-  ])('the check over the whole history, with the bugs %j, reports: %s', async (bugs, summary) => {
-    write(
-      'checked.js',
-      `import { workload as other } from './own-workload.js';
+  ])(
+    'the documented whole-history check, against a system with the bugs %j, reports: %s',
+    async (bugs, summary) => {
+      write(
+        'checked.js',
+        `import { workload as other } from './own-workload.js';
        export const workload = { functions: other.functions, generator: other.generator, ${example('check')} };`,
-    );
-    const system = { name: './store.js', bugs, options: { workload: 'watch' } };
-    expect(
-      await run({ system, host: 'sim', workload: { name: './checked.js', rate: '50/s' }, time: '2s' }),
-    ).toContain(summary);
-  });
+      );
+      const system = { name: './store.js', bugs, options: { workload: 'watch' } };
+      expect(
+        await run({ system, host: 'sim', workload: { name: './checked.js', rate: '50/s' }, time: '2s' }),
+      ).toContain(summary);
+    },
+  );
 
-  test('the MapReduce job gives a valid run', async () => {
+  test('the documented MapReduce job gives a valid run', async () => {
     write('letters.mjs', example('job'));
     const job = ['--set', 'system.options.module=./letters.mjs', '--set', 'workload.ops={run-module: 1}'];
     expect(await faultline('run', 'mapreduce', '--host', 'sim', '--seed', '1', ...job)).toMatch(/\bVALID/);
   });
 
-  test.runIf(existsSync('/usr/bin/python3'))('the Maelstrom node is valid without faults', async () => {
-    write('node.py', example('maelstromNode'));
-    const operations = [{ client: 0, at: '0ms', f: 'add', value: 1 }];
-    const system = { protocol: 'maelstrom', nodes: 3, command: './node.py' };
-    const workload = { name: 'broadcast', clients: 3, opTimeout: '20s', operations };
-    expect(await run({ system, workload, time: '1s', settle: '60s' })).toMatch(/\bVALID/);
-  });
+  test.runIf(existsSync('/usr/bin/python3'))(
+    'the documented Maelstrom node is valid without faults',
+    async () => {
+      write('node.py', example('maelstromNode'));
+      const operations = [{ client: 0, at: '0ms', f: 'add', value: 1 }];
+      const system = { protocol: 'maelstrom', nodes: 3, command: './node.py' };
+      const workload = { name: 'broadcast', clients: 3, opTimeout: '20s', operations };
+      expect(await run({ system, workload, time: '1s', settle: '60s' })).toMatch(/\bVALID/);
+    },
+  );
 });

@@ -72,9 +72,12 @@ describe.each<[string, (all: Events) => string]>([
     [3, 'valid'],
     [2, 'valid'],
     [1, 'invalid'],
-  ])('a history of call and return events with a final read of %d is %s', async (read, verdict) => {
-    expect((await checkText(format(events(read)))).split(':')[0]).toBe(verdict);
-  });
+  ])(
+    'a history of call and return events whose final read returns %d gets the verdict %s',
+    async (read, verdict) => {
+      expect((await checkText(format(events(read)))).split(':')[0]).toBe(verdict);
+    },
+  );
 });
 
 test('a return with the status fail means that the call had no effect', async () => {
@@ -104,13 +107,13 @@ const op = (f: string, argument: string, result = argument, type = 'ok'): [strin
 describe.each([{ checker: 'counter' }, { model: 'counter' }] as const)('with %o', (options) => {
   const start = [...op('read', '[1 nil]'), ...op('add', '[1 4]')];
 
-  test('a read of nil before the first addition is valid', async () => {
+  test('a counter read that returns nil before the first addition is valid', async () => {
     expect(await checkText(edn(...start, ...op('read', '[1 nil]', '[1 4]')), options)).toMatch(
       /^valid.*nil read as 0/,
     );
   });
 
-  test('a read of nil after an addition is invalid, unless reads of nil are ignored', async () => {
+  test('a counter read that returns nil after an addition is invalid, unless reads of nil are ignored', async () => {
     const history = edn(...start, ...op('read', '[1 nil]', '[1 4]'), ...op('read', '[1 nil]'));
     expect(await checkText(history, options)).toMatch(/^invalid/);
     expect(await checkText(history, { ...options, nilReads: 'unknown' })).toMatch(/^valid/);

@@ -164,7 +164,7 @@ test('a report of a store that was not empty, or with another model, is refused'
   expect(await check([created], { model: 'kv' })).toMatch(/^refused.*omit --model/s);
 });
 
-test('limiting writes to their possible revisions never changes a verdict', () => {
+test('restricting etcd writes to their possible revisions never changes a verdict', () => {
   const key = fc.constantFrom('a', 'b');
   const request = fc.record({
     key,

@@ -414,7 +414,7 @@ test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
 });
 
 test.each(['k', 'lock', 'accountId', 'file-name'])(
-  'a member that may be the key is named in the message: %s',
+  'the error for an unrecognized member suggests it as the key: %s',
   async (name) => {
     const file = join(folder, 'history.edn');
     writeFileSync(file, `{:process 0, :type :invoke, :f :put, :${name} "a", :value 1}\n`);
@@ -425,7 +425,7 @@ test.each(['k', 'lock', 'accountId', 'file-name'])(
   },
 );
 
-test('properties that appear only at the end of a long history are detected', async () => {
+test('the model is inferred from the whole history, even if the deciding op is the last of a long file', async () => {
   const writes = Array.from({ length: 600 }, (_, n) => done(0, 'add', String(n))).flat();
   const all = `[${Array.from({ length: 599 }, (_, n) => n).join(',')}]`;
   const lines = [...writes, ...done(1, 'read', undefined, all)];

@@ -257,6 +257,6 @@ test.each<[TextOptions, RegExp]>([
   [{ model: 'set', key: 'shard' }, /no op has a field named shard/],
   [{ model: 'set', map: 'fail=x' }, /--map fail=… has no effect/],
   [{ checker: 'linearizable', workload: 'broadcast' }, /use --checker everywhere/],
-])('the options %j are rejected', async (options, expected) => {
+])('checking a Jepsen history with the invalid options %j is rejected', async (options, expected) => {
   expect(await checkText(edn('0 add 1', '0 read nil -> [1]'), options)).toMatch(expected);
 });

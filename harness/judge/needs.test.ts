@@ -17,7 +17,7 @@ test('a short run gets no warning about memory or disk space', async () => {
   expect(await needs([])).toBeUndefined();
 });
 
-test('a soak of kv needs disk space, but bounded memory', async () => {
+test('a long kv run is estimated to need much disk space, but bounded memory', async () => {
   expect(await needs(SOAK)).toMatchObject({ operations: 144e6, bounded: true, fits: true });
   expect((await needs(SOAK, { disk: GB }))!.lines.at(-1)).toMatch(/^warning: .* disk, which has 1.0 GB free/);
 });

@@ -78,7 +78,7 @@ test('a crash of the online checker is reported', async () => {
   });
 });
 
-test('a violated invariant is reported too, if the plan checks invariants', async () => {
+test('the online checker also reports a violated invariant, if the plan checks invariants', async () => {
   const leads = (node: string): Entry => ({
     process: 'host',
     type: 'info',

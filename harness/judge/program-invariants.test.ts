@@ -239,7 +239,7 @@ describe('the consensus invariants', () => {
         printed('n1', 'follower', 3, 5, { hash: 'b' }),
       ],
     ],
-  ])('the consensus invariants report %s if %s', async (kind, _, system, steps) => {
+  ])('the consensus invariants report a violation of %s if %s', async (kind, _, system, steps) => {
     expect(kindsIn(await check(system, steps))).toBe(kind);
   });
 
@@ -328,14 +328,14 @@ describe('a declared rule', () => {
     [{ module: 'rules.mjs' }, [x('n1', 2), x('n1', 1)], 'on n1, x fell'],
     [{ module: './rules.mjs' }, [x('n1', 0)], 'has a bug: TypeError: the function returned false'],
   ])(
-    'the declared rule %j gives the expected result for its statuses (%#)',
+    'a rule declared in the plan, %j, gives the expected result for its statuses (%#)',
     async (rule, steps, expected) => {
       const { verdict, summary } = await check(withRule(rule), steps);
       expect(verdict === 'valid' ? verdict : summary).toContain(expected);
     },
   );
 
-  test('a declared rule can be an invariant of a JavaScript system, which receives the response as its facts', async () => {
+  test("a declared rule also works for a JavaScript system, and receives the node's status facts", async () => {
     const steps = [7, 8].map((hash, at) =>
       printed(`n${at + 1}`, 'follower', 1, 1, { committed: [[16, 1, hash]] }),
     );

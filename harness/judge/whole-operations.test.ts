@@ -106,7 +106,7 @@ describe('the outcome of a write', () => {
     },
   );
 
-  test('a row without an end may have taken effect', async () => {
+  test('a table row without an end time has an unknown outcome', async () => {
     const history = (read: number): string =>
       `client,start_ns,end_ns,op,value\n1,30,,write,2\n0,10,20,write,1\n2,50,60,read,${read}`;
     expect(await verdicts(history)).toBe(EXPECTED.info);
@@ -195,7 +195,7 @@ test('numeric status codes are rejected until --map defines them', async () => {
   expect(await verdicts(history, { map: 'get=0,put=1' })).toBe(EXPECTED.ok);
 });
 
-test("a spreadsheet's serial dates are read as days", async () => {
+test('the serial dates of a spreadsheet are read as times in days', async () => {
   const history =
     'client,start,end,f,value\n0,46082.375,46082.3751157407,write,1\n0,46082.3752,46082.3752314815,read,1';
   expect(await checkText(history)).toMatch(/2 ok in 20\.0 s/);

@@ -49,7 +49,7 @@ test('the matrix searches for each bug with its own plan and with the swarm of i
   });
 });
 
-test("a swarm that names a bug in `finds` is used for it, and a bug's own plan may be a swarm", () => {
+test('the matrix searches for a bug with the swarm that names it in `finds`, or with its own plan if that is a swarm', () => {
   expect(
     agenda({
       'bugs/raft-kv/stale-read.yaml': 'explore: { nodes: [3, 5] }\n',

@@ -60,7 +60,7 @@ function scene(options: Partial<SearchOptions> = {}): {
 }
 
 test.each(['plan', 'swarm'] as const)(
-  'a bug is found with its %s, and the saved plan reproduces it',
+  'the matrix finds a seeded bug with its %s, and the saved plan reproduces it',
   async (way) => {
     const { aim, options } = scene();
     const row = await searchForBug(aim, way, 'sim', options);
@@ -93,7 +93,7 @@ test('a bug without a plan is reported as not found', async () => {
   });
 });
 
-test('seeds of a correct system show no violation', async () => {
+test('the matrix reports no violation for seeds of a correct system', async () => {
   const { file, options } = scene({ seeds: 5 });
   const row = await correctSeeds({ system: 'raft-kv', file }, options);
   expect(row).toMatchObject({ seeds: 5, invalid: 0, failed: 0, summaries: [] });

@@ -47,7 +47,7 @@ const drawn = (way: MessageTrace | undefined, width = 100): string[] =>
   drawTrace(way!, width).map(({ text }) => text);
 
 test.each(['ok', 'fail'] as const)(
-  'of two clients that invoke at once, the trace follows the one that was answered: %s',
+  'if two clients invoke at once, the message trace follows the one that got the response (outcome: %s)',
   async (type) => {
     const file = recorded(`
     10 c1 n0 {"type":"write"}
@@ -58,7 +58,7 @@ test.each(['ok', 'fail'] as const)(
   },
 );
 
-test('a value is traced to every node that lacked it, and similar values are ignored', async () => {
+test('the message trace follows a value to every node that lacked it, and ignores similar values', async () => {
   const file = recorded(`
     5  c1 n0 {"type":"broadcast","message":1,"msg_id":1}
     7  n0 n1 {"type":"gossip","round":7,"seen":[1]}

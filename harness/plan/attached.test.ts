@@ -26,7 +26,7 @@ test.each([
   { name: 'redis-sentinel', at, options: { group: 'mymaster' } },
   { name: 'seaweedfs', at, login: { token: '${T}' } },
   { at, client, faults: { crash: commands } },
-])('the system %j runs on host attached, and is read back from a run folder', (system) => {
+])('a plan with the system %j selects host attached, and round-trips through a run folder', (system) => {
   const resolved = resolve(system);
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   expect(resolved.plan.host).toBe('attached');
@@ -58,7 +58,7 @@ test.each<[object, object, string]>([
   [{ name: 'rabbitmq', at }, { nemesis: [{ fault: 'do', target: 'leader' }] }, 'role'],
   [{ name: 'mongodb', at, options: { shards: 3 } }, {}, 'configures the servers'],
   [{ at, client: { ...client, get: { do: 'GET /value', ok: { 200: 'text' } } } }, {}, 'has no `{key}`'],
-])('the running system %j with %j is rejected', (system, fields, message) => {
+])('a plan with the running system %j and the fields %j is rejected', (system, fields, message) => {
   const resolved = resolve(system, fields);
   expect(JSON.stringify('problems' in resolved && resolved.problems)).toContain(message);
 });

@@ -42,7 +42,7 @@ test.each([
     "program: 'python3 client.py {ip}', operations: [get, put]",
     /^system.client.program: `\{ip\}` is not replaced/,
   ],
-])('the client { %s } is validated with the expected errors', async (client, expected) => {
+])('validating the client { %s } gives the expected errors', async (client, expected) => {
   expect(await problems(`{ command: ./server, client: { ${client} } }`)).toMatch(expected);
 });
 
@@ -61,7 +61,7 @@ test.each([
   ['redis', '{ model: string-append }', /^$/],
   ['redis', '{ model: log }', /^workload.model: .* no `read` for an object of type `log`$/],
 ])(
-  'the system { name: %s } with the workload %s is validated with the expected errors',
+  'validating the system { name: %s } with the workload %s gives the expected errors',
   async (system, workload, expected) => {
     expect(await problems(`{ name: ${system} }`, workload)).toMatch(expected);
   },
@@ -85,7 +85,7 @@ test.each([
   ["model: 'set', generator: () => ({ next() {}, final: () => [] })", /next\(\) of .* returned undefined/],
   ["model: 'set', generator: () => ({ next: () => ({ f: 'read' }) })", /expected \{ next\(\), final\(\) \}/],
 ])(
-  'a workload module for Redis with `add`, `read` and %s is validated with the expected errors',
+  'validating a workload module for Redis with `add`, `read` and %s gives the expected errors',
   async (members, expected) => {
     const file = `workload-${++modules}.mjs`;
     writeFileSync(

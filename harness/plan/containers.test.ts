@@ -41,6 +41,6 @@ test.each([
   [`name: etcd, ${KINDS}, login: { password: literal }`, '', 'an environment variable such as'],
   [`name: redis, ${KINDS}`, '', 'clients would talk to 3 nodes'],
   [`name: etcd, ${KINDS}, options: { auth: true }`, '', 'option `auth` configures the servers'],
-])('the container plan %s %s is rejected', (system, rest, message) => {
+])('the invalid container plan %s %s is rejected', (system, rest, message) => {
   expect(errorsOf(planOf(system, rest))).toContain(message);
 });

@@ -84,6 +84,6 @@ test('each listed plan name can be run and has a description', () => {
   }
 });
 
-test("a system's name selects its valid plan, not the violation or the swarm of the same name", () => {
+test("a system's name selects its plan in plans/real, not another plan of the same name", () => {
   expect(find('galera')).toEqual(find('real/galera'));
 });

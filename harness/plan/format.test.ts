@@ -103,7 +103,7 @@ test('problems are formatted with the colours that the caller supplies', () => {
   );
 });
 
-test('printable keeps line ends and tabs, printableLine shows them', () => {
+test('`printable` keeps newlines and tabs, and `printableLine` escapes them', () => {
   expect(printable('a\tb\nc\r\u001b')).toBe('a\tb\nc\\r\\x1b');
   expect(printableLine('a\tb\nc\r\u001b\u2028\ud800\u{e0001}é漢👍')).toBe(
     'a\\tb\\nc\\r\\x1b\\u2028\\ud800\\u{e0001}é漢👍',

@@ -80,7 +80,7 @@ test.each([
   expect(errorsOf(KINDS.replace(from, to))).toMatch(expected);
 });
 
-test('Sentinels are processes of the nodes, or nodes of their own kind', () => {
+test('Redis Sentinels run either as processes of the nodes or as nodes of their own kind', () => {
   const rest = 'workload: { name: kv }\nnemesis: [{ fault: crash, target: sentinel }]\nseed: 1';
   const sentinels = (system: string) =>
     planTopology(planOf(`system: ${system}\n${rest}`)).groups.get('sentinel');

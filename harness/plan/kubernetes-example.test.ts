@@ -5,7 +5,7 @@ import { loadCatalogue, resolvePlan } from './index.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../../docs/${path}`, import.meta.url), 'utf8');
 
-test('the plan in the Kubernetes example is valid, and is the one that the page shows', async () => {
+test('the plan in the Kubernetes example is valid, and equals the one in the documentation', async () => {
   const plan = String(parseAllDocuments(read('kubernetes/run.yaml'))[0]!.getIn(['data', 'plan.yaml']));
   expect(resolvePlan(plan, '/plan/plan.yaml', {}, await loadCatalogue())).toMatchObject({
     plan: { host: 'attached' },

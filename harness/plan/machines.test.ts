@@ -27,7 +27,7 @@ test.each<[object, string]>([
   [{ name: 'redis', machines }, 'n1'],
   [{ machines, names: ['a', 'b'], upload: ['.'], command: 'python3 server.py', client }, 'a b'],
   [{ machines, kinds: { a: { nodes: 2 }, b: {} }, command: 'server', client }, 'a1 a2 b1'],
-])('the system %j runs on host ssh, and is read back from a run folder', (system, nodes) => {
+])('a plan with the system %j selects host ssh, and round-trips through a run folder', (system, nodes) => {
   const resolved = resolve(system);
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   expect(resolved.plan.host).toBe('ssh');
@@ -57,7 +57,7 @@ test.each<[object, object, string]>([
   [{ name: 'etcd' }, { host: 'ssh' }, 'no `system.machines`'],
   [{ name: 'etcd', machines }, { nemesis: [{ fault: 'clock' }] }, 'does not support fault'],
   [{ name: 'etcd', machines }, { nemesis: [{ fault: 'power-loss' }] }, 'does not support fault'],
-])('the ssh system %j with %j is rejected', (system, fields, message) => {
+])('a plan with the ssh system %j and the fields %j is rejected', (system, fields, message) => {
   const resolved = resolve(system, fields);
   expect(JSON.stringify('problems' in resolved && resolved.problems)).toContain(message);
 });

@@ -50,7 +50,7 @@ test.each([
   );
 });
 
-test('a host without disks supports only the moment after a reply', () => {
+test('on a host without disk faults, only the moment after a reply is accepted', () => {
   const on = (moment: string) => resolve(`nemesis: [{ fault: crash, on: ${moment} }]`, 'raft-kv', 'sim');
   expect(on('{ after: reply }')).toHaveProperty('plan');
   expect(on('{ after: sync }')).toMatchObject({
@@ -58,7 +58,7 @@ test('a host without disks supports only the moment after a reply', () => {
   });
 });
 
-test('a host without disks cannot start from a copy', () => {
+test('a plan that starts nodes from copied data is rejected on a host without disks', () => {
   expect(resolve('fromCopy: true', 'raft-kv', 'sim')).toMatchObject({
     problems: [{ message: 'host `sim` cannot copy data folders' }],
   });

@@ -22,11 +22,14 @@ test.each([
   ['fault: packet, links: [n1-n2], reorder: 0%', 'has no effect'],
   ['fault: clock, skews: {}', 'has no effect'],
   ['fault: clock, skews: { n1: { offset: 0s, rate: 1 } }', 'has no effect'],
-])('a schedule with { %s } is refused, but its recorded run opens', (fields, message) => {
-  expect(problems(scheduled(fields))).toContain(message);
-  expect(problems(scheduled(fields), { ...catalogue, isToRead: true })).toBe('');
-  expect(problems(scheduled(fields), { ...catalogue, isReplay: true })).toBe('');
-});
+])(
+  'a scheduled fault without effect, { %s }, is rejected in a plan, but accepted in a recorded run',
+  (fields, message) => {
+    expect(problems(scheduled(fields))).toContain(message);
+    expect(problems(scheduled(fields), { ...catalogue, isToRead: true })).toBe('');
+    expect(problems(scheduled(fields), { ...catalogue, isReplay: true })).toBe('');
+  },
+);
 
 test.each([
   'fault: disk, nodes: [n1], trouble: slow, delay: 1s',
@@ -34,15 +37,17 @@ test.each([
   'fault: delay, links: [n1-n2], delay: 0s, jitter: 1ms',
   'fault: packet, links: [n1-n2], loss: 0%, reorder: 1%',
   'fault: clock, skews: { n1: { rate: 1.1 } }',
-])('a schedule with { %s } is accepted', (fields) => expect(problems(scheduled(fields))).toBe(''));
+])('the scheduled fault { %s } has an effect and is accepted', (fields) =>
+  expect(problems(scheduled(fields))).toBe(''),
+);
 
-test('a generated delay of 0 is refused when jitter is omitted', () => {
+test('a periodic delay fault with a delay of 0 and no jitter is rejected', () => {
   expect(problems('system: { name: raft-kv }\nnemesis: [{ fault: delay, delay: 0s }]')).toContain(
     'has no effect',
   );
 });
 
-test('host proxies runs at most 120 nodes', () => {
+test('a plan with more than 120 nodes is rejected on host proxies', () => {
   const client = '{ module: ./client.js, operations: [get, put, cas] }';
   const plan = (host: string, nodes: number): string =>
     `host: ${host}\nsystem: { command: server, ports: [80], nodes: ${nodes}, client: ${client} }`;

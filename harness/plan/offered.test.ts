@@ -34,7 +34,7 @@ test('a plan that weights an unsupported operation gets the list of supported on
   );
 });
 
-test('the operation for final reads is required even without a weight', () => {
+test('a client must support the operation of the final reads, even if it has no weight', () => {
   const store = { ...catalogue.systems['store']!, operations: ['put'] };
   const resolved = resolvePlan(
     'system: { name: store }\nworkload: { name: kv, ops: { put: 1 } }\n',

@@ -15,7 +15,7 @@ test('docs/reference/plan-fields.md matches the schema', async () => {
   await expect(code).toMatchFileSnapshot(file);
 });
 
-test('the reference states every type in full, and shared fields once', () => {
+test('the plan reference spells out every type, and lists shared fields once', () => {
   const reference = planReference().replaceAll('\n  ', ' ');
   expect(reference).not.toContain('undefined');
   expect(reference).toContain('**`drift`** (fraction or range)');

@@ -114,7 +114,7 @@ test('a plan with every field resolves to the given values', () => {
   });
 });
 
-test('listed operations determine the numbers of clients and keys', () => {
+test("a plan's listed operations determine its numbers of clients and keys", () => {
   const { workload } = planOf(`system: { name: raft-kv }
 workload:
   name: kv
@@ -129,7 +129,7 @@ workload:
   ]);
 });
 
-test('listed faults name every link, and are described like generated ones', () => {
+test("a plan's listed faults resolve to explicit links, and are described like generated ones", () => {
   const { nemesis, schedule } = planOf(`${SMALL}schedule:
   - { at: 1.2s, for: 300ms, fault: partition, links: [n1-n2, n1-n3, n2>n1] }
   - { at: 2s, for: 0, fault: crash, nodes: [n3, n2] }
@@ -206,7 +206,7 @@ test('a minimal plan is completed with defaults', () => {
   });
 });
 
-test('a plan without a seed gets a different one each time', () => {
+test('a plan without a seed gets a different seed each time it is resolved', () => {
   expect(new Set(Array.from({ length: 20 }, () => planOf(SMALL).seed)).size).toBeGreaterThan(10);
 });
 
@@ -219,7 +219,9 @@ test.each([
   ['latest.yaml', 'plan'],
   ['/dev/fd/63', '63'],
   [`${'x'.repeat(200)}.yaml`, 'x'.repeat(100)],
-])('the plan in the file %s is named %s', (file, name) => expect(planOf(SMALL, {}, file).name).toBe(name));
+])('a plan without a name in the file %s gets the name %s', (file, name) =>
+  expect(planOf(SMALL, {}, file).name).toBe(name),
+);
 
 test('empty fields are treated as absent', () => {
   const plan = planOf(
@@ -445,7 +447,7 @@ nemesis:
     expect(timings(LATE, { time: '12s' })).toEqual([undefined, undefined, 6000, undefined]);
   });
 
-  test('a fault that the user placed too late is an error', () => {
+  test("a fault that is scheduled after the end of the plan's own time is an error", () => {
     const resolved = resolvePlan(LATE, 'late.yaml', { time: '6s', set: ['nemesis.0.after=7s'] }, catalogue);
     expect(resolved).toHaveProperty('problems');
   });

@@ -10,7 +10,7 @@ function countingLexemes(): () => number {
 }
 
 test.each(['[', '{a: ', '- ', '? '])(
-  'a megabyte of nested "%s" is rejected after its first levels',
+  'a megabyte of nested "%s" is rejected without being parsed completely',
   (level) => {
     const lexemes = countingLexemes();
     const { mistakes } = parseYaml(level.repeat(1e6 / level.length));

@@ -25,7 +25,10 @@ test("an SQL client without a built-in system replaces its dialect's port", () =
   expect(portResolver({}, { sql: 'postgres', port: { main: 26257 } }, KINDS)('main', 5432)).toBe(26257);
 });
 
-test.each(Object.keys(systems))('system %s declares its client port if it is a program', async (name) => {
-  const { system } = await systems[name]!();
-  expect(isProgram(system) && system.attach?.ports?.[0] === undefined).toBe(false);
-});
+test.each(Object.keys(systems))(
+  'the built-in system %s declares its client port if it is a program',
+  async (name) => {
+    const { system } = await systems[name]!();
+    expect(isProgram(system) && system.attach?.ports?.[0] === undefined).toBe(false);
+  },
+);

@@ -53,7 +53,7 @@ describe('a run’s folder', () => {
     expect(omittedFilesMessage(packed)).toMatch(/^came back without history.jsonl, as/);
   });
 
-  test('smaller logs of the nodes do not displace the history', () => {
+  test('when a packed run folder exceeds the size limit, node logs are omitted before the history', () => {
     const noise = (length: number): string => Array.from({ length }, (_, at) => (at * 7919) % 10007).join();
     write('history.jsonl', noise(5000));
     const room = packFolder(join(folder, 'run')).files['history.jsonl']!.length;
@@ -91,7 +91,7 @@ describe('worker eligibility', () => {
     expect(whyIneligible(campaign, { ...able, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
   });
 
-  test('a user module requires permission and an identical copy', () => {
+  test('a worker runs a user module only with permission, and only if its copy is identical', () => {
     const modules = join(folder, 'project');
     const asked = own();
     expect(whyIneligible(asked, able)).toMatch(/--allow-modules DIR/);

@@ -42,7 +42,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   const queueClient = (): QueueClient =>
     new QueueClient({ server, campaign, onRefusal: () => undefined, onRun: () => '' });
 
-  test('a result that arrived while the client was down is kept until its seed is requested again', async () => {
+  test('a result that arrives while the campaign is interrupted is delivered when it resumes', async () => {
     const ran: number[] = [];
     const first = queueClient();
     void first.run(plan(1), signal);

@@ -100,7 +100,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     ]);
   });
 
-  test('a run whose worker is stopped three times is retried, and the next result counts', async () => {
+  test('a seed whose worker is stopped three times is retried, and its next result is used', async () => {
     const correct = ['--set', 'system.bugs=[]', '--out', 'handed-over'];
     const asked = start('explore', 'small.yaml', '--host', 'process', '--seeds', '1', '--json', ...correct);
     // Stop a worker three times, which is as many attempts as a job has.
@@ -152,7 +152,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect(reportIn(asked).tally).toMatchObject({ seeds: 1, crashed: 0 });
   });
 
-  test('a database that the server lacks is refused', async () => {
+  test('a queue URL with a database number that the server lacks is rejected', async () => {
     const run = await start('worker', '--idle', '1s', '--queue', `${server.url}/99`);
     expect([run.exitCode, run.stderr]).toEqual([255, expect.stringMatching(/no database with that number/)]);
   });
@@ -171,7 +171,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     },
   );
 
-  test('an out-of-memory server is reported', async () => {
+  test('a queue server that is out of memory is reported', async () => {
     const full = await startRedis(folder, '--maxmemory', '1mb');
     const run = await start('explore', 'small.yaml', '--seeds', '1', '--queue', full.url);
     await full.end();

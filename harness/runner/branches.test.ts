@@ -61,11 +61,11 @@ async function expectBranches(plan: Plan, first: number, second: number): Promis
   expect(await historyOf(planOf(stringifyPlan(twice)))).toEqual(grandchild);
 }
 
-test('a branch of a simulation keeps the prefix, redraws the rest, and can be branched and saved', () =>
+test('a branch of a simulated run repeats its prefix, continues with new random choices, and can be saved and branched again', () =>
   expectBranches(planOf(SIMULATED), 1200.5, 2000));
 
 test.runIf(canTraceRedis)(
-  'a branch in lockstep keeps the prefix, redraws the rest, and can be branched and saved',
+  'a branch of a lockstep run repeats its prefix, continues with new random choices, and can be saved and branched again',
   { tags: ['deep'] },
   () => {
     const release = keepTracers();
@@ -83,7 +83,7 @@ test('no fault starts after a branch with `faults: false`', async () => {
   expect(faultStarts(calm)).toEqual(faultStarts(between(original, 0, 1200)));
 });
 
-test('branches that are out of order are refused', () => {
+test('a plan whose branches are not in time order is rejected', () => {
   expect(() => planOf(`${SIMULATED}\nbranches: [{ at: 2s, seed: 1 }, { at: 1s, seed: 1 }]`)).toThrow(
     /in order of time/,
   );

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Generator } from '../../workloads/types.ts';
 import { GeneratedSource } from './generated-source.ts';
 
-test('a source issues operations at the rate of the burst during each burst, and at its own rate between them', () => {
+test("operations are generated at the burst rate during each burst, and at the workload's rate between bursts", () => {
   const generator = { next: () => ({ f: 'get' }), final: () => [] } as unknown as Generator;
   const source = new GeneratedSource(generator, 10, undefined, {
     rate: 300,

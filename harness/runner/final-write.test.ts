@@ -28,7 +28,7 @@ function attempt(
   });
 }
 
-test('a healthy system gets one final write, with a function that has succeeded before', async () => {
+test('a healthy system gets one final write, which uses a function that has succeeded before', async () => {
   expect(await attempt(['get', 'delete', 'put'], () => OK)).toEqual({
     invocation: { f: 'put' },
     completion: OK,

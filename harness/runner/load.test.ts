@@ -83,7 +83,7 @@ function expectWellFormed(ops: readonly Op[]): void {
   }
 }
 
-test('the load keeps its rate without drift, however long each operation takes', async () => {
+test('the load generator keeps its rate without drift, however long each operation takes', async () => {
   const load = loadOf(after(7, { type: 'ok', value: null }));
   load.start();
   await vi.advanceTimersByTimeAsync(10_000);
@@ -99,7 +99,7 @@ test.each([
   ['quiet', false, 1010],
   ['stall', true, 5005],
 ])(
-  '%s keeps clients from invoking, and only a stall delays their results',
+  'the client fault `%s` stops new invocations, and only `stall` also delays results',
   async (_, isDeaf, completedAt) => {
     const start = performance.now();
     const load = loadOf(after(10, { type: 'ok', value: null }), { clients: 2, rate: Infinity });
@@ -124,7 +124,7 @@ test.each([
   },
 );
 
-test('operations missed while all clients were busy do not cause a burst', async () => {
+test('operations that were due while all clients were busy are not invoked later in a burst', async () => {
   let stuckUntil = 3000;
   const load = loadOf(
     (_, done) =>
@@ -225,7 +225,7 @@ test('clients know which reads are final, but the history does not mark them', a
   expect(recorded().filter((op) => 'final' in op)).toEqual([]);
 });
 
-test('unanswered final reads are returned after the time limit', async () => {
+test('final reads that are still unanswered at the time limit are reported to the caller', async () => {
   const load = loadOf(after(5, { type: 'fail', error: 'no-leader' }));
   const unanswered = load.finalReads(500);
   await vi.advanceTimersByTimeAsync(2000);
@@ -233,7 +233,7 @@ test('unanswered final reads are returned after the time limit', async () => {
   load.close();
 });
 
-test('draining waits for pending operations and starts no new ones', async () => {
+test('draining the load waits for pending operations and starts no new ones', async () => {
   const load = loadOf(after(300, { type: 'ok', value: null }), { rate: Infinity });
   load.start();
   await vi.advanceTimersByTimeAsync(100);
@@ -298,7 +298,7 @@ test('a listed operation waits only for its own client, which stays usable after
   ]);
 });
 
-test('listed operations that no client was free for are not invoked once the load is over', async () => {
+test('listed operations that are still waiting for their client are not invoked after the load ends', async () => {
   const source = new ScriptedSource([put(0, 0, 'a'), put(10, 0, 'b')], [{ f: 'get', key: 'k1' }]);
   const load = loadOf(after(100, { type: 'ok' }), { clients: 1, source });
   load.start();
@@ -385,7 +385,7 @@ function programLoad(createClient: System['createClient'], onFailure?: (error: u
   });
 }
 
-test('clients of a program are given the object type', () => {
+test("the invocations that a program's client receives include the workload's object type", () => {
   const invoke = vi.fn();
   const createClient = vi.fn((_: ClientEnv) => ({ invoke, close() {} }));
   const load = programLoad(createClient);

@@ -13,7 +13,7 @@ const SERVER = fileURLToPath(new URL('fixtures/elector.py', import.meta.url));
 const { available } = await lockstepAvailability();
 
 test.skipIf(!available)(
-  'a program that prints two leaders of a term has that finding, and none for its restart or its unfinished line',
+  'a program that logs two leaders in one term gets that finding, and none for a restart or an incomplete line',
   { tags: ['deep'] },
   async () => {
     const cwd = mkdtempSync(join(tmpdir(), 'faultline-printed-'));

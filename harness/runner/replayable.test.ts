@@ -104,7 +104,7 @@ test('a saved plan with thousands of listed operations can be loaded again', { t
   expect(resolvePlan(stringifyPlan(first.plan), 'plan.yaml', {}, catalogue)).toEqual(first);
 });
 
-test('an operation that lacks its argument is refused, not run', () => {
+test('a listed operation without its argument is rejected before the run', () => {
   const text = `system: { name: raft-kv }
 workload: { name: kv, operations: [{ at: 0s, client: 0, f: put, key: k1 }] }`;
   expect(resolvePlan(text, 'plan.yaml', {}, catalogue)).toMatchObject({

@@ -60,7 +60,7 @@ function drivers(pid = String(process.pid)): string[] {
 }
 
 describe.runIf(available && hasRedis)('a campaign', { tags: ['deep'] }, () => {
-  test('one driver serves several runs, and a later run is the same as alone', async () => {
+  test('one sandbox process serves several runs, and a later run has the same hash as when it runs alone', async () => {
     const closeTracers = keepTracers();
     onTestFinished(closeTracers);
     const first = await run(1);
@@ -75,9 +75,13 @@ describe.runIf(available && hasRedis)('a campaign', { tags: ['deep'] }, () => {
   });
 });
 
-test.runIf(available)('a driver that has used a password is not kept', { tags: ['deep'] }, async () => {
-  const planWith = (system: object): Promise<Plan> =>
-    planOf({ system: { name: 'redis', ...system }, workload: { name: 'set' } });
-  expect(await isSandboxReusable(await planWith({}))).toBe(true);
-  expect(await isSandboxReusable(await planWith({ login: { password: '${PATH}' } }))).toBe(false);
-});
+test.runIf(available)(
+  'a sandbox process is not reused after a run that used a password',
+  { tags: ['deep'] },
+  async () => {
+    const planWith = (system: object): Promise<Plan> =>
+      planOf({ system: { name: 'redis', ...system }, workload: { name: 'set' } });
+    expect(await isSandboxReusable(await planWith({}))).toBe(true);
+    expect(await isSandboxReusable(await planWith({ login: { password: '${PATH}' } }))).toBe(false);
+  },
+);

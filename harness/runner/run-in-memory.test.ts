@@ -41,14 +41,18 @@ test('the same plan and seed give the same run, and another seed a different one
   expect(textOf(other.history)).not.toBe(textOf(first.history));
 });
 
-test('runs that never reach a required mark do not stay in memory', { tags: ['deep'] }, async () => {
-  const runs = 12;
-  const before = queryObjects(SimHost, { format: 'count' });
-  for (let seed = 1; seed <= runs; seed++)
-    expect((await simulate(planOf(`seed=${seed}`, 'require.marks=[lease-read]'))).verdict).toBe('unknown');
-  // The JIT compiler may still reference the last few hosts.
-  expect(queryObjects(SimHost, { format: 'count' }) - before).toBeLessThan(runs);
-});
+test(
+  'a run that never reaches a required mark is garbage-collected afterwards',
+  { tags: ['deep'] },
+  async () => {
+    const runs = 12;
+    const before = queryObjects(SimHost, { format: 'count' });
+    for (let seed = 1; seed <= runs; seed++)
+      expect((await simulate(planOf(`seed=${seed}`, 'require.marks=[lease-read]'))).verdict).toBe('unknown');
+    // The JIT compiler may still reference the last few hosts.
+    expect(queryObjects(SimHost, { format: 'count' }) - before).toBeLessThan(runs);
+  },
+);
 
 test('a correct system is valid under all faults', async () => {
   for (let seed = 1; seed <= 10; seed++) {
@@ -96,7 +100,7 @@ test('membership actions add and remove nodes, and are rejected for a system wit
 });
 
 test(
-  'diverged replicas appear in reads that are repeated once no replica may lag',
+  'the final reads detect diverged replicas when they are repeated after the replicas have settled',
   { tags: ['deep'] },
   async () => {
     const regions = (bugs: string): string[] => [

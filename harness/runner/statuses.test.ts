@@ -30,17 +30,21 @@ function planOf(...set: string[]): Plan {
 const isLook = ({ f }: Op): boolean => f === 'node.status';
 const BOTH = 'checks=[linearizable, invariants]';
 
-test('sampling changes nothing in a run except the status ops', { tags: ['deep'] }, async () => {
-  for (const seed of [1, 2, 3]) {
-    const without = await simulate(planOf(`seed=${seed}`));
-    const asked = await simulate(planOf(`seed=${seed}`, BOTH));
-    expect(without.history.filter(isLook)).toEqual([]);
-    const rest = asked.history.filter((op) => !isLook(op)).map((op, index) => ({ ...op, index }));
-    expect(rest).toEqual(without.history);
-    expect(asked.schedule).toEqual(without.schedule);
-    expect(asked.marks).toEqual(without.marks);
-  }
-});
+test(
+  'sampling node statuses changes nothing in a run except the status ops',
+  { tags: ['deep'] },
+  async () => {
+    for (const seed of [1, 2, 3]) {
+      const without = await simulate(planOf(`seed=${seed}`));
+      const asked = await simulate(planOf(`seed=${seed}`, BOTH));
+      expect(without.history.filter(isLook)).toEqual([]);
+      const rest = asked.history.filter((op) => !isLook(op)).map((op, index) => ({ ...op, index }));
+      expect(rest).toEqual(without.history);
+      expect(asked.schedule).toEqual(without.schedule);
+      expect(asked.marks).toEqual(without.marks);
+    }
+  },
+);
 
 test('every node is sampled during and after the run, except while paused or down', async () => {
   const { history, virtual } = await simulate(planOf(BOTH));
@@ -77,7 +81,7 @@ test('a correct system violates no invariant', async () => {
   }
 });
 
-test('a violated invariant ends the run before clients notice', async () => {
+test('a violated invariant ends the run before any client observes an anomaly', async () => {
   const file = fileURLToPath(new URL('../../plans/bugs/raft-kv/two-leaders-one-term.yaml', import.meta.url));
   const loaded = loadPlan(file, { host: 'sim', seed: 1, set: [BOTH] }, catalogue);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
@@ -105,7 +109,7 @@ test.each([
   ['one-lease-at-a-time', 'gfs/overlapping-leases'],
   ['replicas-equal', 'gfs/secondaries-unordered'],
   ['committed-mutations-survive', 'gfs/ack-before-secondaries'],
-])('the invariant %s is the only check that the bug %s violates', async (invariant, bug) => {
+])('the invariant %s is the only check that fails with the seeded bug %s', async (invariant, bug) => {
   const file = fileURLToPath(new URL(`../../plans/bugs/${bug}.yaml`, import.meta.url));
   const loaded = loadPlan(file, { host: 'sim', set: ['checks=[invariants]'] }, catalogue);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));

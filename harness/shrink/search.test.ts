@@ -56,7 +56,7 @@ test('shrinking leaves only the two operations and the fault that the failure ne
   expect(found.tried).toBe(found.runs);
 });
 
-test('the recorded steps lead from the original plan to the smallest, each with its cost', async () => {
+test('the recorded shrinking steps lead from the original plan to the smallest, each with its cost', async () => {
   const { steps, smallest, tried } = await shrunk(start, {
     judge: (plan) => verdict(plan, needsThree(plan)),
   });
@@ -72,7 +72,7 @@ test('the recorded steps lead from the original plan to the smallest, each with 
   expect(steps.reduce((sum, step) => sum + step.tried, 0)).toBeLessThanOrEqual(tried);
 });
 
-test('the search repeats the passes until none makes progress', async () => {
+test('shrinking repeats its passes until none makes progress', async () => {
   // The partition is needed only while the write of v0 remains, and that write only while the pause of n2 remains.
   const judge = (plan: Plan): SimulationResult =>
     verdict(
@@ -167,7 +167,7 @@ test('Ctrl-C during a run keeps the smallest plan so far, whatever the result of
   expect(needsThree(smallest.plan)).toBe(true);
 });
 
-test('the same input gives the same result, and the reported size never grows', async () => {
+test('shrinking the same plan twice gives the same result, and the reported size never grows', async () => {
   const once = async (): Promise<[Plan, Progress[]]> => {
     const progress: Progress[] = [];
     const { smallest } = await shrunk(start, {

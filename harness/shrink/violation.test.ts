@@ -12,12 +12,12 @@ const run = (checker: string, ...kinds: string[]) => ({
   ],
 });
 
-test('a check without a verdict shows no finding', () => {
+test('a check without a verdict does not count as reproducing a finding', () => {
   const checks = [{ checker: 'set', verdict: 'unknown' as const, summary: 'lost element' }];
   expect(findingNamed({ checks }, 'set: lost element')).toBeUndefined();
 });
 
-test('a finding is recognized among others of the same check, and not by another kind or check', () => {
+test('a finding counts as reproduced among other findings of its check, but not by another kind or check', () => {
   expect(
     findingNamed(run('transactions', 'write skew', 'duplicate element'), 'transactions: duplicate element'),
   ).toBeDefined();
@@ -30,6 +30,9 @@ test.each([
   ['linearizable', 'stale read', 'phantom value', false],
   ['linearizable', 'duplicate append', 'lost write', false],
   ['watch', 'missed event', 'wrong order', false],
-])('in real time, a finding of %s (%s) counts as reproduced by %s: %s', (checker, kind, shown, expected) => {
-  expect(findingLike(run(checker, shown), { checker, kind }) !== undefined).toBe(expected);
-});
+])(
+  'in real time, a %s finding of the kind "%s" is reproduced by one of the kind "%s": %s',
+  (checker, kind, shown, expected) => {
+    expect(findingLike(run(checker, shown), { checker, kind }) !== undefined).toBe(expected);
+  },
+);

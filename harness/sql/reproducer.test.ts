@@ -87,7 +87,7 @@ const WRITER: RecordedTransaction['steps'] = [
   ['r', 'z', null],
 ];
 
-test('a reproducer keeps only what the anomaly needs', async () => {
+test('an SQL reproducer keeps only the statements that the anomaly needs', async () => {
   const earlier = recorded([['append', 'x', 1]], [0, 2]);
   const writer = recorded(WRITER, [20, 22, 24]);
   const { script } = await shrunk(

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { isolationSpec, meets, parseScript, scriptLines } from './script.ts';
 
-test('a comment gives its session to the statements of its line, and its result to the last one', () => {
+test('a session comment applies to all statements on its line, and its expected result to the last one', () => {
   const source = [
     '\uFEFF-- A comment about T1; not a statement.',
     'create table t (v text);',
@@ -21,7 +21,7 @@ test('a comment gives its session to the statements of its line, and its result 
   ]);
 });
 
-test.each(['→', '->', '=>'])('an expectation may follow %s', (arrow) => {
+test.each(['→', '->', '=>'])('an expected result in an SQL script may follow the arrow %s', (arrow) => {
   expect(parseScript(`select 1; -- T1 ${arrow} (1)`)).toEqual([
     { text: 'select 1', session: 'T1', expected: '(1)' },
   ]);
@@ -45,17 +45,20 @@ test.each(
   ]
     .map((comment) => ` -- ${comment}`)
     .concat(' /* T2 */', ' # T2', ' // T2', ' — T2', ' --> (1)'),
-)('the malformed comment%s is reported with its line', (comment) => {
+)('the malformed session comment%s is reported with its line number', (comment) => {
   expect(() => parseScript(`select 'a\nb'; -- T1\nselect 1;${comment}\n`)).toThrow(
     /^line 3: .*"-- T1 → RESULT"/,
   );
 });
 
-test.each(['-- T2', '-- T2 → (1)', '-- → (1)'])('%s on a line of its own is reported', (comment) => {
-  expect(() => parseScript(`select 1; -- T1\n${comment}\nselect 2;`)).toThrow(/^line 2: /);
-});
+test.each(['-- T2', '-- T2 → (1)', '-- → (1)'])(
+  'the comment %s on a line without a statement is reported as an error',
+  (comment) => {
+    expect(() => parseScript(`select 1; -- T1\n${comment}\nselect 2;`)).toThrow(/^line 2: /);
+  },
+);
 
-test('prose beside a tag or on its own line is not reported', () => {
+test('ordinary comment text is accepted after a session name or on its own line', () => {
   const source = `-- T1 reads -> T2 writes\n-- s1 is a name\nselect a->'b' - 1; -- T1. Shows 1 => 10\nselect 2; -- T2, BLOCKS\nselect 3; -- either`;
   expect(parseScript(source).map(({ session }) => session)).toEqual(['T1', 'T2', undefined]);
 });
@@ -65,7 +68,7 @@ test.each([
   ['1 row', 'waits, then 1 row', false],
   ['waits, then error 40001: new text', 'waits, then error 40001: old text', true],
   ['(1)', '(2)', false],
-])('the result "%s" meets the expectation "%s": %s', (actual, expected, isMet) => {
+])('matching the result "%s" against the expectation "%s" gives %s', (actual, expected, isMet) => {
   expect(meets(actual, expected)).toBe(isMet);
 });
 

@@ -23,7 +23,7 @@ function run(name: string, module?: Parameters<typeof aboutText>[1]): RunFolder 
   return folder;
 }
 
-test('the commands of a moved folder use its new path', () => {
+test('the suggested commands of a moved run folder use its new path', () => {
   const before = shown(run('before').path);
   const now = join(out, 'it is here');
   renameSync(join(out, 'before'), now);
@@ -43,14 +43,14 @@ test('suggested commands that cannot work on this machine are omitted', () => {
   expect(followUpCommands(folder, written)).toEqual([]);
 });
 
-test('a run whose system is missing cannot be replayed', () => {
+test('replay is not suggested for a run whose system is missing', () => {
   const replay = (folder: RunFolder): readonly string[] =>
     followUpCommands(folder, [`faultline replay ${shown(folder.path)}`]);
   expect(replay(run('gone', { fromFolder: '../system', fromProject: './no-system-here' }))).toEqual([]);
   expect(replay(run('moved', { fromFolder: '../system', fromProject: './harness' }))).toHaveLength(1);
 });
 
-test('a folder of a newer format is rejected with a message, and one without a version opens', () => {
+test('a run folder of a newer format is rejected with a message, and one without a version is accepted', () => {
   const folder = run('run');
   writeFileSync(folder.about, '{"format":2}');
   expect(() => findRunFolder(folder.path)).toThrow(/newer Faultline: its format is 2, and this one reads 1/);
@@ -66,7 +66,7 @@ test.each([
   ' -n',
   '\necho hello',
   " -n '\u001b[201~'",
-])('a stored command that ends in %j is not offered', (ending) => {
+])('a stored command with the unsafe suffix %j is not suggested', (ending) => {
   const folder = run('run');
   expect(followUpCommands(folder, [`faultline replay ${shown(folder.path)}${ending}`])).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { sideBySide, cell, fit, line, numberCell, span, widthOf, wrapText, type 
 
 const text = (one: Line): string => one.map(({ text }) => text).join('');
 
-test('control characters are escaped', () => {
+test('control characters in displayed text are escaped', () => {
   expect(span('a\x1b[31mb\r\nc\u202ed\x9b').text).toBe('a\\x1b[31mb\\r\\nc\\u202ed\\x9b');
 });
 
@@ -19,7 +19,7 @@ test.each([
   expect(text(fit(line(given), width))).toBe(shown);
 });
 
-test('any text fits exactly the given cells and contains no control character', () => {
+test('any text is fitted to exactly the given width, without control characters', () => {
   fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 }), fc.nat(40), (texts, width) => {
       const shown = fit(

@@ -65,7 +65,7 @@ test.each([
   expect(failureCause(output.split('\n'))).toBe(cause);
 });
 
-test('an error that the program survived is not reported as the cause', () => {
+test('an error message after which the program kept running is not reported as the cause of its exit', () => {
   const served = Array.from({ length: 20 }, (_, index) => `request ${index}`);
   expect(describeFailure('it was killed by SIGKILL', ['BrokenPipeError: [Errno 32]', ...served])).toBe(
     'it was killed by SIGKILL; last output: request 17 | request 18 | request 19',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ownName, typeable } from './own-name.ts';
 
-test('printed commands start with a name that the shell can find', () => {
+test('printed commands start with a name of the executable that the shell can find', () => {
   const here = mkdtempSync(join(tmpdir(), 'faultline-name-'));
   const bin = join(here, 'node_modules', '.bin');
   try {
@@ -27,7 +27,7 @@ test('printed commands start with a name that the shell can find', () => {
   }
 });
 
-test('each command in a composed line is rewritten only once', () => {
+test("the executable's name is substituted only once in each command of a compound line", () => {
   const line = typeable('to reproduce: faultline replay results/p');
   // The name depends on whether `faultline` is on PATH.
   expect(line).toMatch(/^to reproduce: (faultline|npx faultline|node \S+) replay results\/p$/);

@@ -25,7 +25,7 @@ const nasty = fc
   )
   .map((parts) => parts.join(''));
 
-test('any text becomes one line without terminal or CI commands', () => {
+test('sanitizing any text gives one line without terminal escapes or CI workflow commands', () => {
   expect(printableLine('a\n::error file=x::b')).toBe('a\\n::error file=x::b');
   expect(printableLine('::error file=x::b')).toBe('\\x3a:error file=x::b');
   expect(printableLine('::1 is an address')).toBe('::1 is an address');
@@ -40,13 +40,13 @@ test('any text becomes one line without terminal or CI commands', () => {
   );
 });
 
-test('only escape sequences for colour and weight are kept', () => {
+test('sanitizing styled text keeps only the escape sequences for colour and weight', () => {
   expect(styledLine('\u001b[31mred\u001b[39m \u001b[2J\u001b[8mhidden')).toBe(
     '\u001b[31mred\u001b[39m \\x1b[2J\\x1b[8mhidden',
   );
 });
 
-test('printable JSON parses to the same value, and contains no terminal or CI commands', () => {
+test('sanitized JSON parses to the same value, and contains no terminal escapes or CI workflow commands', () => {
   fc.assert(
     fc.property(fc.oneof(nasty, fc.string({ unit: 'binary' })), (text) => {
       const json = printableJson(JSON.stringify({ [text]: [text] }, null, 2));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { elided } from './text.ts';
 
-test('elided never makes a string longer', () => {
+test('eliding the middle of a string never makes it longer', () => {
   for (let length = 0; length < 400; length++) {
     expect(elided('x'.repeat(length)).length).toBeLessThanOrEqual(Math.min(length, 180));
   }

@@ -81,7 +81,7 @@ describe('invalid EDN is rejected', () => {
   });
 });
 
-test('truncated input asks for more text and yields no partial form', () => {
+test('the EDN reader asks for more input on truncated text, and yields no partial value', () => {
   const text = '[{:a "x\\u00e9", :b #{1 2/3}} #inst "t" \\newline :key 12 ^{:m 1} sym ##Inf] ';
   for (let size = 0; size < text.length - 1; size++) {
     expect(() => new EdnReader(text.slice(0, size), 0, false).form()).toThrow(Incomplete);
@@ -89,7 +89,7 @@ test('truncated input asks for more text and yields no partial form', () => {
   expect(exactJson(new EdnReader(text, 0, false).form())).toHaveLength(7);
 });
 
-test('thousands of keywords and strings keep their values, also when read again', () => {
+test('the EDN reader returns correct values for thousands of distinct keywords and strings, also when they repeat', () => {
   const names = Array.from({ length: 20_000 }, (_, i) => `k${(i * 7919) % 20_000}`);
   const text = `[${names.map((name) => `:${name} "${name}"`).join(' ')}]`;
   const expected = names.flatMap((name) => [{ '#keyword': name }, name]);

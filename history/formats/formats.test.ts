@@ -197,7 +197,7 @@ describe('keys', () => {
   });
 
   const pairs = `{:process 0 :type :invoke :f :read :value [a nil]}\n{:process 0 :type :ok :f :read :value [a [1 2]]}`;
-  test('pairs are read as key and value on request', async () => {
+  test('two-element values are read as key and value if the option asks for it', async () => {
     const { ops } = await read(pairs, { key: { from: 'value' } });
     expect(ops.map(({ key, value }) => [key, value])).toEqual([
       ['a', undefined],

@@ -120,7 +120,7 @@ describe.each<[string, Script, Invocation, Completion]>([
   });
 });
 
-test('a retry sends the same request later', () => {
+test('a retry sends the same request again after a delay', () => {
   const { asked } = play([HERE, PUSHED, SILENCE, HERE, PUSHED, DONE], WRITE);
   const writes = asked.filter(
     ({ body }) => typeof body === 'object' && body !== null && 'f' in body && body.f === 'write',

@@ -149,7 +149,7 @@ describe('violations of the GFS invariants', () => {
     expect(brokenBy(words)).toEqual(broken);
   });
 
-  test('the invariants count the replicas that they compared', () => {
+  test('the GFS invariants report how many replicas they compared', () => {
     const replicas = invariants.map((make) => make()).find(({ name }) => name === 'replicas-equal')!;
     const say = (node: string, hash: number): void => {
       const chunk = { ...WORD, hash };

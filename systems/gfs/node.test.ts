@@ -98,7 +98,7 @@ describe('a write that is longer than a mutation', () => {
   const options = { chunkSize: 4_194_304, compactAfter: 16_777_216 };
   const data = long(2_700_000);
 
-  test('a long write is pushed before it is ordered, and is read back unchanged', () => {
+  test('a long write is pushed to the replicas before the primary orders it, and is read back unchanged', () => {
     const cluster = startedCluster({ options });
     const pushes: string[] = [];
     cluster.onArriving = ({ parcel }) => {

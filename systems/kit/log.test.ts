@@ -50,25 +50,28 @@ function recovered(disk: SimDisk): Log<Entry> {
   return log;
 }
 
-test.each([false, true])('a flipped bit never loses an entry that was synced; rewritten: %s', (rewritten) => {
-  const bits = 8 * synced(rewritten).disk.read('log')!.length;
-  let noticed = 0;
-  for (let bit = 0; bit < bits; bit++) {
-    const { disk, log } = synced(rewritten);
-    disk.flip((bit + 0.5) / bits);
-    try {
-      const again = recovered(disk);
-      for (let index = log.start.index + 1; index <= 5; index++) {
-        expect(again.at(index), `bit ${bit}, entry ${index}`).toEqual(log.at(index));
+test.each([false, true])(
+  'a flipped bit never silently loses a synced log entry (log rewritten: %s)',
+  (rewritten) => {
+    const bits = 8 * synced(rewritten).disk.read('log')!.length;
+    let noticed = 0;
+    for (let bit = 0; bit < bits; bit++) {
+      const { disk, log } = synced(rewritten);
+      disk.flip((bit + 0.5) / bits);
+      try {
+        const again = recovered(disk);
+        for (let index = log.start.index + 1; index <= 5; index++) {
+          expect(again.at(index), `bit ${bit}, entry ${index}`).toEqual(log.at(index));
+        }
+      } catch (error) {
+        if (!(error instanceof CorruptFile)) throw error;
+        noticed++;
       }
-    } catch (error) {
-      if (!(error instanceof CorruptFile)) throw error;
-      noticed++;
     }
-  }
-  // Every flipped bit is detected, except those in the last 12-byte end-of-sync marker.
-  expect(noticed).toBe(bits - 8 * 12);
-});
+    // Every flipped bit is detected, except those in the last 12-byte end-of-sync marker.
+    expect(noticed).toBe(bits - 8 * 12);
+  },
+);
 
 test('a crash keeps all synced entries, and unsynced leftovers are not mistaken for corruption', () => {
   const { log: whole } = synced(false);
@@ -85,7 +88,7 @@ test('a crash keeps all synced entries, and unsynced leftovers are not mistaken 
   }
 });
 
-test('a truncated log continues at the point of truncation', () => {
+test('after a log is truncated, new entries follow the point of truncation', () => {
   const { disk, log } = synced(false);
   log.write(6, [put('six')]);
   disk.crash(() => ({ operations: 0, torn: 20 }));

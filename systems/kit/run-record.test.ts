@@ -3,7 +3,7 @@ import type { Json } from '../contract.ts';
 import { encodeJson } from './json-records.ts';
 import { recordOf } from './run-record.ts';
 
-test('the record cache shares identical runs of entries and keeps different ones apart', () => {
+test('the record cache reuses the encoding of an identical batch of entries, and never that of a different one', () => {
   const runs: readonly (readonly Json[])[] = [
     [[1, ['put', 1, 'a']]],
     [[1, ['put', 1, 'b']]],

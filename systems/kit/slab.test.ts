@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { allocateBytes } from './slab.ts';
 
-test('arrays of any size start zeroed and do not overlap', () => {
+test('arrays allocated from a slab start zeroed and do not overlap, for any size', () => {
   const lengths = [0, 1, 8192, 8193, 70_000, ...Array.from({ length: 100 }, (_, i) => i * 83)];
   const arrays = lengths.map((length, index) => {
     const bytes = allocateBytes(length);

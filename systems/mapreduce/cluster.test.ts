@@ -95,7 +95,7 @@ describe('a worker', () => {
     expectRight(cluster);
   });
 
-  test('a worker that restarts with truncated files is detected', () => {
+  test('the coordinator detects a worker that restarts with truncated files', () => {
     const cluster = startJobs();
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', 6);
@@ -191,7 +191,7 @@ describe('the coordinator', () => {
     ).toHaveLength(1);
   });
 
-  test('the coordinator drops a torn end of its log', () => {
+  test('the coordinator discards an incomplete last record of its log', () => {
     const cluster = startJobs();
     runUntilComplete(cluster, invoke(cluster, 'run', 'j', JOB));
     cluster.at('n1').disk.append('log-0', new Uint8Array(30));

@@ -114,7 +114,7 @@ test('a node that replays its log to a different state is a violation', () => {
   ).toEqual([[], ['states-agree']]);
 });
 
-test('the evidence names the nodes and their statuses', () => {
+test('the evidence of a violated invariant names the nodes and their statuses', () => {
   const [onePrimary, statesAgree] = invariants.map((make) => make());
   const look = (node: string, facts: Json) => ({
     node,

@@ -33,7 +33,7 @@ test('the hash of one entry differs from that of two entries or none', () => {
   expect(new Set(hashes).size).toBe(hashes.length);
 });
 
-test('the chain reports its position, a few recent hashes and a few older ones', () => {
+test('the chain of commit hashes reports its position, a few recent hashes and a few older ones', () => {
   const indices = chainOf(2000).claims.map(([index]) => index);
   expect(indices).toEqual([
     1888, 1904, 1920, 1936, 1952, 1968, 1984, 2000, 256, 512, 768, 1024, 1280, 1536, 1792, 2000,

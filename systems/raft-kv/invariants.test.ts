@@ -125,7 +125,7 @@ describe('violations', () => {
     expect(found.at(-1)).toEqual(names);
   });
 
-  test('a violation comes with a description', () => {
+  test('a violation of a Raft invariant includes a description', () => {
     const [one, , stays] = invariants.map((make) => make());
     one!.observe(sample(['n1', { led: [5] }], 0));
     expect(one!.observe(sample(['n4', { led: [5] }], 1))).toEqual({
@@ -142,7 +142,7 @@ describe('violations', () => {
   });
 });
 
-test('only statuses of different nodes count as compared', () => {
+test('only pairs of statuses from different nodes are counted as comparisons', () => {
   const [, match, stays] = invariants.map((make) => make());
   for (const invariant of [match!, stays!]) {
     invariant.observe(sample(['n1', { committed: [A] }], 0));

@@ -40,18 +40,22 @@ test.each(['txn-kv', 'txn-kv-snapshot-isolation', 'txn-kv-read-committed', 'txn-
 test.each([
   ['snapshot-isolation', 'serializable'],
   ['read-committed', 'read-atomic'],
-])('the mode %s violates the stronger level %s', async (isolation, stronger) => {
+])('the store in mode %s violates the stronger isolation level %s', async (isolation, stronger) => {
   const { checks } = await simulate(planOf(`txn-kv-${isolation}`, 'seed=1', ...SHORT));
   const { details } = checks.find(({ checker }) => checker === 'transactions')!;
   const broken = (details as unknown as TransactionsDetails).broken.map(({ level }) => level);
   expect(broken).toContain(stronger);
 });
 
-test.each(Object.keys(bugs))('the seeded bug %s is found', { tags: ['deep'] }, async (bug) => {
-  const { checks } = await simulate(planOf(`bugs/txn-kv/${bug}`));
-  const { verdict } = checks.find(({ checker }) => checker === 'transactions')!;
-  expect(verdict, JSON.stringify(checks)).toBe('invalid');
-});
+test.each(Object.keys(bugs))(
+  'the transactions check finds the seeded bug %s',
+  { tags: ['deep'] },
+  async (bug) => {
+    const { checks } = await simulate(planOf(`bugs/txn-kv/${bug}`));
+    const { verdict } = checks.find(({ checker }) => checker === 'transactions')!;
+    expect(verdict, JSON.stringify(checks)).toBe('invalid');
+  },
+);
 
 test('the bank total changes if readers see half of a transfer', { tags: ['deep'] }, async () => {
   const plan = planOf('txn-kv-bank', 'seed=1', 'system.bugs=[snapshot-moves]', 'workload.rate=200/s');

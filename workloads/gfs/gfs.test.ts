@@ -194,7 +194,7 @@ describe.each(all)('$name', (workload) => {
   });
 });
 
-test('a correct run of gfs-file also passes the gfs-regions check', async () => {
+test('a correct run of the workload gfs-file also passes the gfs-regions check', async () => {
   const generator = gfsFile.generator({ keys: 4, ops: gfsFile.functions }, randomOf(1));
   expect(await verdictOf(gfsFile, 'gfs-regions', historyOf(gfsFile, generator, 200))).toBe('valid');
 });
@@ -215,7 +215,7 @@ test.each<[Breakage, Workload, Check]>([
   expect(await verdictOf(workload, check, historyOf(workload, generator, 200, broken))).toBe('invalid');
 });
 
-test('a duplicated record satisfies at-least-once', async () => {
+test('the record-append check accepts a duplicated record, because appends are at-least-once', async () => {
   const generator = gfsAppend.generator({ keys: 3, ops: gfsAppend.functions }, randomOf(11));
   const history = historyOf(gfsAppend, generator, 200, 'doubled-record');
   expect(await verdictOf(gfsAppend, 'record-append', history)).toBe('valid');

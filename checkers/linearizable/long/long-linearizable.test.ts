@@ -85,7 +85,7 @@ test('a write that was read and fails many segments later is a violation', async
   for (const end of ['ok', 'info']) expect((await inSegments(history(end), 20)).verdict).toBe('valid');
 });
 
-test('a time limit of zero gives unknown', async () => {
+test('checking in segments with a time limit of zero gives unknown', async () => {
   const { verdict, summary } = await inSegments([...simulate(SOAK)], 500, KV, 0);
   expect(verdict).toBe('unknown');
   expect(summary).toContain('no verdict within 0 s');

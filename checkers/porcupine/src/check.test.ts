@@ -185,7 +185,7 @@ describe.each([
   ['register', register(), REGISTER],
   ['kv', kv(), KV],
 ])('%s', (_, model, rows) => {
-  test.each(rows)('the history with %s is %s', (_name, verdict, drawing) => {
+  test.each(rows)('the history with %s gets the verdict %s', (_name, verdict, drawing) => {
     const result = checkOperations(model as Model, timeline(drawing), {
       witness: true,
       counterexample: true,
@@ -268,7 +268,7 @@ describe('an exhausted budget gives unknown, with the partial result', () => {
     expect(partitions[0]!.reason!.explained).toBeLessThan(partitions[0]!.reason!.completions);
   });
 
-  test('a history that needs no search is decided under any memory limit', () => {
+  test('a sequential history is valid even with a memory limit of one byte', () => {
     const history = Array.from({ length: 1000 }, (_, id) => ({
       id,
       process: 0,
@@ -298,7 +298,7 @@ describe('an exhausted budget gives unknown, with the partial result', () => {
     });
   });
 
-  test('wrong hints of a model are detected', () => {
+  test('a model whose hints contradict its step function is detected', () => {
     const lying: Model = {
       name: 'lying',
       init: () => 0,
@@ -379,7 +379,7 @@ describe('the counterexample', () => {
     expect(ids.includes(1) && !ids.includes(3)).toBe(false);
   });
 
-  test('a counterexample ends at the first illegal completion, although the search looks ahead', () => {
+  test('a counterexample ends at the first illegal completion, even if later ones are illegal too', () => {
     const { partitions } = checkOperations(
       register(),
       timeline(`write 1   |--|
@@ -424,7 +424,7 @@ describe('a model with its own handling of unknown outputs', () => {
     ['modified', (value: number) => value + 4, true, 1],
     ['modified, and the hints omit that', (value: number) => value + 4, false, 1],
   ])(
-    'every algorithm finds the violation if a write with an unknown output stores its value %s',
+    'every algorithm finds a violation if the model changes what a write of unknown outcome stores: %s',
     (_, lost, said, blocked) => {
       for (const algorithm of ['auto', 'zones', 'jit', 'general'] as const) {
         const { partitions } = checkOperations(model(lost, said), timeline(drawing), { algorithm });
@@ -479,7 +479,7 @@ describe('stopping early', () => {
   const history = [put('a', 0), ...stale('b', 10), ...stale('c', 20), put('c', 30)];
 
   test.each(['auto', 'jit', 'general'] as const)(
-    'a check that stops early returns only the verdict, with %s',
+    'a check that stops early returns only the verdict (algorithm: %s)',
     (algorithm) => {
       const { verdict, partitions } = checkOperations(kv(), history, { algorithm, longest: false });
       expect(verdict).toBe('invalid');
@@ -516,7 +516,7 @@ describe('stopping early', () => {
   });
 });
 
-test('one intractable partition does not block the verdicts of the others', () => {
+test('a partition that is too hard to decide does not block the verdicts of the others', () => {
   useSteppingClock();
   const twoKeys: typeof bag = {
     ...bag,
@@ -546,7 +546,7 @@ test('one intractable partition does not block the verdicts of the others', () =
   expect(heard.map(({ label }) => label)).toContain('hopeless');
 });
 
-test('an intractable partition is not retried if an invalid one suffices', () => {
+test('an undecided partition is not retried once another partition has made the history invalid', () => {
   useSteppingClock();
   const twoKeys: typeof bag = {
     ...bag,
@@ -577,7 +577,7 @@ test('an intractable partition is not retried if an invalid one suffices', () =>
   expect(heard.at(-1)).toBe('broken');
 });
 
-test('the zones algorithm stops reading a history that it cannot decide', () => {
+test('the zones algorithm gives up at the first operation that it does not support', () => {
   const plain = set();
   let asked = 0;
   const model: typeof plain = {

@@ -18,13 +18,16 @@ describe('the algorithm', () => {
     expect(partitions[0]!.algorithm).toEqual({ name: 'zones', why: 'all written values are distinct' });
   });
 
-  test.each(['general', 'jit', 'zones'] as const)('the algorithm %s is used on request', (name) => {
-    const { verdict, partitions } = checkOperations(register(), stale, { algorithm: name });
-    expect(verdict).toBe('invalid');
-    expect(partitions[0]).toMatchObject({ algorithm: { name, why: 'requested explicitly' }, blocked: 3 });
-  });
+  test.each(['general', 'jit', 'zones'] as const)(
+    'the algorithm %s is used if the options request it',
+    (name) => {
+      const { verdict, partitions } = checkOperations(register(), stale, { algorithm: name });
+      expect(verdict).toBe('invalid');
+      expect(partitions[0]).toMatchObject({ algorithm: { name, why: 'requested explicitly' }, blocked: 3 });
+    },
+  );
 
-  test('an inapplicable algorithm gives unknown', () => {
+  test('requesting an algorithm that does not apply to the model gives unknown', () => {
     const { verdict, partitions } = checkOperations(register(), stale, { algorithm: 'distinct' });
     expect(verdict).toBe('unknown');
     expect(partitions[0]!.reason).toMatchObject({ kind: 'inapplicable', explained: 0, completions: 4 });

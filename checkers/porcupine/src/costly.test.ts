@@ -22,7 +22,7 @@ const read = { id: 20, process: 20, input: 0, output: 2 ** 20 + 0.5, call: 1, re
 const late = { id: 21, process: 21, input: 7, output: undefined, call: 3, return: Infinity };
 
 describe.each(['jit', 'general'] as const)('%s', (algorithm) => {
-  test('an unknown verdict names the operations of unknown outcome that were tried most', () => {
+  test('an unknown verdict names the operations of unknown outcome that cost the most search steps', () => {
     useSteppingClock();
     const { partitions } = checkOperations(sum, [...lost, read, late], { algorithm, timeout: 300 });
     const { verdict, reason } = partitions[0]!;

@@ -93,7 +93,7 @@ describe('a violation at the end of a long history shows in two operations', () 
   );
 });
 
-test('a wrong mismatch after a long history has a proof of two operations, despite old unknown outcomes', () => {
+test('a wrongly failed cas after a long history has a counterexample of two operations, despite earlier unknown outcomes', () => {
   const step = (id: number, input: object, output?: object): Operation => {
     const end = output === undefined ? Infinity : 2 * id + 1;
     return { id, process: id, call: 2 * id, return: end, input, output };

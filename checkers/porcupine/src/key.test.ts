@@ -16,12 +16,12 @@ describe('the key', () => {
     ['equal records', { f: 'cas', value: [1, 2] }, { f: 'cas', value: [1, 2] }],
     ['records without a prototype', Object.assign(Object.create(null), { a: 1 }), { a: 1 }],
     ['the same object', point, point],
-  ])('two values have the same key if they are %s', (_, a, b) => {
+  ])('two values have the same comparison key if they are %s', (_, a, b) => {
     const keys = new Keys();
     expect(keys.of(a)).toBe(keys.of(b));
   });
 
-  test('different values have different keys', () => {
+  test('different values have different comparison keys', () => {
     const different: unknown[] = [
       undefined,
       null,
@@ -68,7 +68,7 @@ describe('the key', () => {
     expect(different.map((value) => keys.of(value))).toEqual(numbers);
   });
 
-  test('a circular value equals only itself', () => {
+  test('a circular value has the same comparison key only as itself', () => {
     const circular = (): unknown[] => {
       const list: unknown[] = [1];
       list.push(list);

@@ -75,12 +75,12 @@ describe('a log that begins in the middle', () => {
       verdictOf(`read → 2  |--|
                  read → 1       |--|`),
     ).toBe('invalid'));
-  test('a failed cas excludes one initial value', () =>
+  test('a failed cas excludes its expected value from the possible initial values', () =>
     expect(
       verdictOf(`cas 2 1 → mismatch  |--|
                  read → 2                 |--|`),
     ).toBe('invalid'));
-  test('a set of possible states is described by listing the remaining ones', () => {
+  test('the description of a set of states lists the states that are still possible', () => {
     const { partitions } = checkOperations(
       anywhere,
       timeline<RegisterInput, RegisterOutput>(`cas 2 1 → mismatch  |--|

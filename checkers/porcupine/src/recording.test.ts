@@ -97,7 +97,7 @@ describe.each<readonly [string, Partial<Simulation>]>([
   });
 });
 
-test('operations may arrive in any order and keep their real-time order', () => {
+test('operations that are recorded in any order are checked in their real-time order', () => {
   const random = new Random(3);
   const verdicts = new Set<string>();
   for (let seed = 0; seed < 60; seed++) {
@@ -195,7 +195,7 @@ describe('a model whose hints contradict its step function', () => {
     ],
     ['of a rejection that changes something', write(1, 2), { kind: 'reject', state: 5 }],
     ['of an operation that observes the state', write(1, 2), { kind: 'noop' }],
-  ])('a wrong hint %s gives no verdict', (_, operation, lie) => {
+  ])('a wrong hint %s gives the verdict unknown', (_, operation, lie) => {
     const effect: Model['effect'] = (input, output) =>
       input === operation.input ? lie : honest.effect!(input, output);
     const model: Model = { ...honest, effect };
@@ -231,36 +231,40 @@ describe('a malformed history is rejected in every input form', () => {
     }
   });
 
-  test('operation IDs may arrive in any order', () => {
+  test('a recording accepts operation IDs in any order', () => {
     const history = [put(5, 0, 1), put(6, 2, 3), put(4, 4, 5)];
     expect(checkOperations(kv(), history).verdict).toBe('valid');
     expect(checkRecording(recorded(history)).verdict).toBe('valid');
   });
 });
 
-test('linearizing operations as they arrive changes no verdict', { tags: ['deep'] }, () => {
-  const random = new Random(11);
-  const seen = new Set<string>();
-  for (let seed = 0; seed < 900; seed++) {
-    const values = seed % 7 < 3 ? { values: 3 } : {};
-    const good = simulate({
-      seed,
-      operations: 60,
-      clients: 3,
-      keys: 1 + (seed % 11),
-      ...values,
-      weights: WEIGHTS,
-      unknown: 0.05,
-    });
-    const history = seed % 2 === 0 ? good : mutate(good, mutations[random.int(mutations.length)]!, random);
-    const orders = [history, history.toSorted((a, b) => a.return - b.return || 0), history.toReversed()];
-    const recording = new Recording(kv(), { replay: true, written: seed % 5 });
-    for (const operation of orders[seed % 3]!) recording.add(operation);
-    const { partitions } = checkRecording(recording);
-    const verdicts = (some: typeof partitions): unknown =>
-      Object.fromEntries(some.map(({ label, verdict }) => [label, verdict]));
-    expect(verdicts(partitions)).toEqual(verdicts(checkOperations(kv(), history).partitions));
-    for (const { algorithm, verdict } of partitions) seen.add(`${algorithm.name} ${verdict}`);
-  }
-  expect([...seen]).toEqual(expect.arrayContaining(['replay valid', 'zones valid', 'zones invalid']));
-});
+test(
+  'checking operations incrementally while they are recorded gives the same verdict as checking them afterwards',
+  { tags: ['deep'] },
+  () => {
+    const random = new Random(11);
+    const seen = new Set<string>();
+    for (let seed = 0; seed < 900; seed++) {
+      const values = seed % 7 < 3 ? { values: 3 } : {};
+      const good = simulate({
+        seed,
+        operations: 60,
+        clients: 3,
+        keys: 1 + (seed % 11),
+        ...values,
+        weights: WEIGHTS,
+        unknown: 0.05,
+      });
+      const history = seed % 2 === 0 ? good : mutate(good, mutations[random.int(mutations.length)]!, random);
+      const orders = [history, history.toSorted((a, b) => a.return - b.return || 0), history.toReversed()];
+      const recording = new Recording(kv(), { replay: true, written: seed % 5 });
+      for (const operation of orders[seed % 3]!) recording.add(operation);
+      const { partitions } = checkRecording(recording);
+      const verdicts = (some: typeof partitions): unknown =>
+        Object.fromEntries(some.map(({ label, verdict }) => [label, verdict]));
+      expect(verdicts(partitions)).toEqual(verdicts(checkOperations(kv(), history).partitions));
+      for (const { algorithm, verdict } of partitions) seen.add(`${algorithm.name} ${verdict}`);
+    }
+    expect([...seen]).toEqual(expect.arrayContaining(['replay valid', 'zones valid', 'zones invalid']));
+  },
+);

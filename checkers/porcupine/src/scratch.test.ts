@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Scratch, withScratch } from './scratch.ts';
 
-test('arrays are zeroed and do not overlap, even beyond the reserved size', () => {
+test('scratch arrays are zeroed and do not overlap, even beyond the reserved size', () => {
   const scratch = new Scratch(100);
   for (let round = 0; round < 3; round++) {
     scratch.begin();
@@ -12,7 +12,7 @@ test('arrays are zeroed and do not overlap, even beyond the reserved size', () =
   }
 });
 
-test('nested allocations are freed, and earlier ones are untouched', () => {
+test('leaving a nested scope frees its scratch arrays and leaves earlier ones untouched', () => {
   const scratch = new Scratch(0);
   const before = scratch.int32(10, 7);
   for (let length = 1; length < 10_000; length *= 3) scratch.within(() => scratch.int32(length, 9));
@@ -22,7 +22,7 @@ test('nested allocations are freed, and earlier ones are untouched', () => {
   expect(scratch.lease).not.toBe(lease);
 });
 
-test('retained arrays survive later checks and allocations', () => {
+test('retained scratch arrays survive later checks and allocations', () => {
   const scratch = new Scratch(64);
   const kept = scratch.int32(8, 3);
   scratch.keep();
@@ -33,7 +33,7 @@ test('retained arrays survive later checks and allocations', () => {
   }
 });
 
-test('a nested check gets its own memory', () => {
+test('a nested check gets its own scratch memory', () => {
   withScratch(1000, (outer) => {
     const numbers = outer.int32(10, 1);
     withScratch(1000, (inner) => inner.int32(200, 2));

@@ -35,7 +35,7 @@ function visited({ partitions, ...history }: Split<KvInput, KvOutput>): KvOperat
 
 const keys = fc.array(fc.constantFrom('a', 'b', 'c', undefined), { maxLength: 30 });
 
-test('a model with keys is split by key and visited in history order', () => {
+test('a history of a model with keys is partitioned by key, and its operations are iterated in history order', () => {
   fc.assert(
     fc.property(keys, (drawn) => {
       const history = drawn.map((key, id) => get(id, key));
@@ -46,7 +46,7 @@ test('a model with keys is split by key and visited in history order', () => {
   );
 });
 
-test('a custom partition function is used; without one there is a single partition', () => {
+test("a history is split by the model's partition function, or is a single partition if there is none", () => {
   const history = ['a', 'b', 'a'].map((key, id) => get(id, key));
   const label = 'all but the first';
   const own = { ...kv(), partition: () => [{ label, operations: history.slice(1) }] };
@@ -57,7 +57,7 @@ test('a custom partition function is used; without one there is a single partiti
   expect(visited(split(whole, history))).toEqual(history);
 });
 
-test('a history that is already split is visited interleaved, each operation once and in partition order', () => {
+test('iterating over a history that was partitioned in advance yields each operation once', () => {
   const lengths = fc.array(fc.oneof(fc.nat(5), fc.nat(30_000)), { maxLength: 6 });
   fc.assert(
     fc.property(lengths, (drawn) => {
@@ -72,7 +72,7 @@ test('a history that is already split is visited interleaved, each operation onc
   );
 });
 
-test('a history that was split during recording is visited in recording order, also with lazily built operations', () => {
+test('a history that was partitioned during recording is iterated in recording order, also with lazily built operations', () => {
   const labels = ['a', 'b', 'nobody'];
   const partitionOf = Int32Array.of(0, 1, 0);
   const history = ['a', 'b', 'a'].map((key, id) => get(id, key));

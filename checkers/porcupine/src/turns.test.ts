@@ -29,14 +29,14 @@ test.each<readonly [string, readonly number[], number]>([
   expect(decidedOf(needs, timeout)).toEqual([...needs.keys()]);
 });
 
-test('intractable partitions do not block the verdicts of others', () => {
+test('partitions that are too hard to decide do not block the verdicts of others', () => {
   const hopeless = Array.from({ length: 1500 }, () => Infinity);
   expect(decidedOf([...hopeless, ...easy(500)], 2000)).toEqual(
     Array.from({ length: 500 }, (_, i) => 1500 + i),
   );
 });
 
-test('the check stops at the deadline, after each partition has had a turn', () => {
+test('the check stops at the deadline, after every partition has had some search time', () => {
   const turns = new Set<number>();
   const budget = new Budget({ timeout: 10 });
   inTurns([0, 1, 2], budget, (part, share) => {

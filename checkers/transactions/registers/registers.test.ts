@@ -52,12 +52,12 @@ test('write skew is explained by the reads of both transactions', () => {
   });
 });
 
-test('a value that its own transaction overwrote is visible to no other', () => {
+test('reading a value that its own transaction later overwrote is an anomaly', () => {
   expect(judged(concurrent('w x 1, w x 2', 'r x 1')).details!.broken[0]!.name).toBe('intermediate read');
   expect(judged(concurrent('w x 1, w x 2, r x 2', 'r x 2')).verdict).toBe('valid');
 });
 
-test('lists and registers cannot be checked together', () => {
+test('a history that mixes list and register transactions cannot be checked', () => {
   const { verdict, summary } = judged([
     { index: 0, time: 0, process: 0, type: 'invoke', f: 'txn', value: [['w', 'x', 1]] },
     { index: 1, time: 1, process: 1, type: 'invoke', f: 'txn', value: [['append', 'y', 1]] },

@@ -3,7 +3,7 @@ import { heapFor } from './heap.ts';
 
 const GB = 2 ** 30;
 
-test('only a large history gets a larger heap, and only if memory is available', () => {
+test('`check` raises the heap limit only for a large history, and only if memory is available', () => {
   expect(heapFor(GB / 10, 4 * GB, 24 * GB)).toBeUndefined();
   expect(heapFor(2 * GB, 4 * GB, 24 * GB)).toBe(18 * 1024);
   expect(heapFor(2 * GB, 4 * GB, 4 * GB)).toBeUndefined();

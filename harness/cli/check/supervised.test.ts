@@ -22,7 +22,7 @@ const operation = (f: string, value: number): string =>
 const STALE = operation('write', 1) + operation('write', 2) + operation('read', 1);
 writeFileSync(join(folder, 'stale.jsonl'), STALE);
 
-test('limits that are not reached do not change the result, also for standard input', async () => {
+test('--timeout and --memory do not change the result if they are not reached, also for standard input', async () => {
   const [plain, limited] = await Promise.all([
     check(['-'], STALE),
     check(['-', '--timeout', '1m', '--memory', '1GB'], STALE),
@@ -63,7 +63,7 @@ test.each([
   ['invariants', 'valid', ['linearizable'], 'unknown', false],
   ['transactions', 'valid', [], 'valid', false],
 ] as const)(
-  'at a limit, a %s result of %s with %j still pending gives the verdict %s',
+  'when a limit ends the check, a %s result of %s with the checks %j unfinished gives the verdict %s',
   (checker, verdict, pending, expected, isOmitted) => {
     const checks = [{ checker, verdict, summary: '', details: null }];
     const judged = { ops: 1, checks, torn: undefined, format: 'jsonl', changes: [] } as const;

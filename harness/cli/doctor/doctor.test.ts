@@ -25,7 +25,7 @@ function doctor(...args: string[]) {
 }
 
 test(
-  'doctor reports each finding with a figure or a reason, and leaves no files',
+  'doctor reports each item with a measurement or a reason, and leaves no files',
   { tags: ['deep'] },
   async () => {
     const run = await doctor('--json');
@@ -63,7 +63,7 @@ test(
   },
 );
 
-test('the text output ends with a summary line', { tags: ['deep'] }, async () => {
+test('the text output of doctor ends with a summary line', { tags: ['deep'] }, async () => {
   const run = await doctor();
   expect(run.exitCode, run.stdout).toBe(0);
   expect(run.stdout).toMatch(/^ {2}✓ Node /m);
@@ -84,7 +84,7 @@ test(
   },
 );
 
-test('a failed probe is reported as a finding', async () => {
+test('doctor reports a probe that fails as one of its results', async () => {
   const failing = () => Promise.reject(new Error('no such thing\n    at somewhere'));
   const said = { name: 'disk', found: 'could not be checked: no such thing' };
   expect(await runDiagnostic('disk', failing, true)).toMatchObject([

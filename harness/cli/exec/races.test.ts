@@ -85,7 +85,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining(`ran without holds, because ${reason}`)]);
   });
 
-  test('exec slows a loop that polls the clock, unless that makes the seed fail', async () => {
+  test('exec slows down a loop that polls the clock, unless that makes the seed fail', async () => {
     const cwd = await built('cc -O2 -pthread -o correct correct.c');
     const polling = await faultlineIn(cwd, 'exec', '--', './correct', 'polling');
     expect(polling.stdout).toMatch(/^\nPASSED seed 1 .*, \d{1,3} steps/);

@@ -23,7 +23,7 @@ async function project(): Promise<string> {
 }
 
 describe.runIf(canRun)('the code coverage of a campaign', { tags: ['deep'] }, () => {
-  test('names the functions that no seed entered, also after a merge of shards', async () => {
+  test('the coverage report names the functions that no seed entered, also after a merge of shards', async () => {
     const cwd = await project();
     const never = /server\.c: no seed entered persist, put$/m;
     for (const shard of ['1', '2']) {
@@ -47,7 +47,7 @@ describe.runIf(canRun)('the code coverage of a campaign', { tags: ['deep'] }, ()
       expect((await execa('genhtml', ['-o', 'html', lcov], { cwd })).stdout).toContain('(4 of 6 functions)');
   });
 
-  test('is not recorded with --no-coverage', async () => {
+  test('no coverage is recorded with --no-coverage', async () => {
     const { stdout } = await faultlineIn(
       await project(),
       ...EXPLORE,

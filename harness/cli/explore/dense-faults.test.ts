@@ -32,24 +32,24 @@ const outputOf = (node: string): string => readFileSync(inRun('nodes', node, 'ou
 describe.skipIf(hosts['lockstep']?.available !== true)('in lockstep', { tags: ['deep'] }, () => {
   const reset = { fault: 'partition', mode: 'reset', for: '20ms', every: '1h' };
 
-  test('a reset after a connect fails the first send, and the run replays', async () => {
+  test('a connection reset right after a connect fails the first send, and the run replays', async () => {
     await run('nemesis', [{ ...reset, on: { after: 'connect', node: 'n1' } }]);
     expect(outputOf('n1')).toContain('failed to send');
     expect((await faultlineIn(folder, 'replay')).stdout).toContain('identical, byte for byte');
   });
 
-  test('a hold after an accept makes the peer time out while it waits for the reply', async () => {
+  test('holding a server after an accept makes the peer time out while it waits for the reply', async () => {
     await run('nemesis', [{ fault: 'hold', on: { after: 'accept', node: 'n2' }, for: '900ms', every: '1h' }]);
     expect(outputOf('n1')).toContain('failed to receive');
   });
 
-  test('a crash during a transfer leaves the peer with the first part', async () => {
+  test('a crash during a transfer leaves the peer with only the first part of the data', async () => {
     const on = { during: 'transfer', bytes: 5000, node: 'n1' };
     await run('nemesis', [{ fault: 'crash', on, for: '0s', every: '1h' }]);
     expect(outputOf('n2')).toContain('received only 5000 bytes');
   });
 
-  test('the faults of startup are active in their phase, and end before the first operation', async () => {
+  test('startup faults are active while the nodes start, and end before the first operation', async () => {
     const forming = [{ fault: 'partition', target: 'n1', after: '0s', for: '2s', every: '1h' }];
     await run('startup', { forming, preparing: [{ fault: 'pause', always: true }] });
     const history = [...readHistory(inRun('history.jsonl'))];

@@ -24,16 +24,19 @@ test.each([
   ['invalid', { valid: 9, crashed: 1 }, 1],
   ['invalid', { crashed: 1 }, 255],
   ['invalid', { unknown: 5, hung: 1 }, 2],
-] as const)('a campaign that expects %s and counts %j exits with %i', (expected, counts, exit) => {
-  const tally = {
-    ...EMPTY_TALLY,
-    ...counts,
-    seeds: Object.values<number>(counts).reduce((a, b) => a + b, 0),
-  };
-  const report = { tally, expect: expected, failures: tally.invalid > 0 ? [LOST] : [], recorded: [] };
-  expect(exploreExit({ ...report, interrupted: false })).toBe(exit);
-  expect(exploreExit({ ...report, interrupted: true })).toBe(130);
-});
+] as const)(
+  'a campaign that expects %s and has the verdict counts %j exits with %i',
+  (expected, counts, exit) => {
+    const tally = {
+      ...EMPTY_TALLY,
+      ...counts,
+      seeds: Object.values<number>(counts).reduce((a, b) => a + b, 0),
+    };
+    const report = { tally, expect: expected, failures: tally.invalid > 0 ? [LOST] : [], recorded: [] };
+    expect(exploreExit({ ...report, interrupted: false })).toBe(exit);
+    expect(exploreExit({ ...report, interrupted: true })).toBe(130);
+  },
+);
 
 const search = {
   tally: { ...EMPTY_TALLY, seeds: 1, invalid: 1 },
@@ -41,7 +44,7 @@ const search = {
   interrupted: false,
 } as const;
 
-test('an expected finding does not pass if it does not reproduce', () => {
+test('a campaign does not pass on an expected finding that does not reproduce', () => {
   expect(exploreExit({ ...search, failures: [LOST], recorded: recorded(true) })).toBe(0);
   expect(exploreExit({ ...search, failures: [LOST], recorded: recorded(false) })).toBe(255);
 });

@@ -64,7 +64,7 @@ function shouldPass(seeds: readonly Seed[], known: readonly string[], percent: n
   );
 }
 
-test('a campaign passes exactly if every finding is known and enough seeds are conclusive', async () => {
+test('a campaign passes if and only if every finding is known and enough seeds are conclusive', async () => {
   const plan = planFrom(SMALL);
   const root = spaceOf(plan, catalogue);
   const outcomes = new Set<boolean>();

@@ -39,7 +39,7 @@ test('a missing Go installation is reported', async () => {
 describe('with Go', { tags: ['deep'] }, () => {
   beforeEach(needsGo);
 
-  test('busy loops, signal handlers and files work, and the package is not changed', async () => {
+  test('go-test runs tests with busy loops, signal handlers and files, and does not modify the package', async () => {
     const folder = folderWith('cases');
     const summary = await goTest(folder, 'cases', '--run', 'TestPass', '--seeds', '3');
     expect(summary).toMatchObject({ exitCode: 0, runs: 12, failures: [] });
@@ -62,7 +62,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     expect([exitCode, lines(text)]).toEqual([0, lines(native.stdout)]);
   });
 
-  test('each kind of failure has its own message', async () => {
+  test('go-test reports each kind of failure with its own message', async () => {
     const pattern = 'Panic|Fatal|Deadlock|Recursion';
     const { exitCode, failures } = await goTest(
       folderWith('cases'),
@@ -81,7 +81,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     ]);
   });
 
-  test('a goroutine that never blocks is located, and its test is not run again', async () => {
+  test('go-test names a goroutine that never blocks, and does not run its test again', async () => {
     const folder = folderWith('cases');
     const summary = await goTest(folder, 'cases', '--run', 'Hang', '--limit', '1s', '--jobs', '1');
     const lines = readFileSync(join(folder, 'cases/cases_test.go'), 'utf8').split('\n');
@@ -212,7 +212,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     },
   );
 
-  test('the correct Raft passes its tests', async () => {
+  test('go-test passes a correct Raft implementation', async () => {
     expect(await goTest(folderWith('lab'), 'lab/raft', '--seeds', '10')).toMatchObject({
       runs: 30,
       failures: [],

@@ -32,7 +32,7 @@ async function made(): Promise<void> {
 
 describe('init', () => {
   test(
-    'the project runs without edits, on real processes and in simulation',
+    'the generated project runs without edits, on real processes and in simulation',
     { tags: ['deep'] },
     async () => {
       await made();

@@ -50,7 +50,7 @@ test.each([
   expect(planOf({ ...usual, consistencyModels }, [])).toMatchObject({ isolation });
 });
 
-test('every challenge is a valid plan', async () => {
+test('the plan for every Gossip Glomers challenge is valid', async () => {
   const catalogue = await loadCatalogue();
   for (const [number, challenge] of Object.entries(CHALLENGES)) {
     const text = JSON.stringify(planOf({ ...usual, ...challenge }, []));

@@ -98,21 +98,21 @@ describe('an exploration', () => {
     expect(readFileSync(join(folder, 'j.xml'), 'utf8')).toContain('failures="1"');
   });
 
-  test('--trend adds one line for all shards, and none while one is missing', async () => {
+  test('merge --trend adds one line for all shards, and none if a shard is missing', async () => {
     const lacking = await faultline('merge', 'e1', '--trend', 'kept/trend.jsonl');
     expect(lacking.stdout).toMatch(/not recorded in kept\/trend.jsonl/);
     await faultline('merge', 'e1', 'e2', '--trend', 'kept/trend.jsonl');
     expect(readTrend(join(folder, 'kept/trend.jsonl'))).toMatchObject([{ plan: 'small', seeds: 4 }]);
   });
 
-  test('--trend is refused at once for a file that can’t be written, and for shards of runs', async () => {
+  test('merge rejects --trend at once for a file that cannot be written, and for shards of plain runs', async () => {
     const blocked = await faultline(...EXPLORE, '--trend', 'small.yaml/trend.jsonl');
     expect([blocked.exitCode, blocked.stdout]).toEqual([254, '']);
     const runs = await faultline('merge', 'r1', 'r2', '--trend', 'runs.jsonl');
     expect([runs.exitCode, runs.stderr]).toEqual([254, expect.stringMatching(/records no coverage/)]);
   });
 
-  test('the merged advice on reaching a mark is the best of all shards, and is given only if all of them missed it', async () => {
+  test('a merge keeps the best advice on reaching a mark, and gives it only if no shard reached the mark', async () => {
     const report = answer(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
     const shard = (reached: number, reach: readonly MarkSearchResult[]): ExplorationReport => ({
       ...report,
@@ -127,7 +127,7 @@ describe('an exploration', () => {
     expect(mergedReport([shard(0, noWay), shard(1, [way])]).reach).toEqual([way]);
   });
 
-  test('the example seed of a failure stays first after a merge, even if another shard has a lower one', async () => {
+  test("a merge keeps a failure's example seed first in its list, even if another shard has a lower seed", async () => {
     const report = answer(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
     const failingAt = (...seeds: number[]): ExplorationReport => {
       const group = { checker: 'linearizable', kind: 'stale read', summary: `of seed ${seeds[0]}` };

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { interpretationNames } from './interpretation-names.ts';
 import { asArguments, withInterpretationOptions } from './interpretation-options.ts';
 
-test('every interpretation option is passed on to the suggested command', () => {
+test('every option that affects how a history is read is repeated in the suggested command', () => {
   const typed = [
     '--model',
     'set',

@@ -80,7 +80,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
-test("a campaign's page has each finding's count, first seed, explanation, traits, shrunk case and commands", async () => {
+test("a campaign's page shows each finding's count, first seed, explanation, traits, shrunk case and commands", async () => {
   const [{ count, failures }] = report.failures as [ExplorationReport['failures'][number]];
   const section = textOf(/<section id="finding-1">.*?<\/section>/s.exec(await pageOf(campaign))![0]);
   expect(section).toContain(`${count} of 90 seeds · first seed ${failures[0]!.seed} (build=buggy)`);
@@ -94,7 +94,7 @@ test("a campaign's page has each finding's count, first seed, explanation, trait
   expect(section).toContain(`replay ${report.recorded[0]!.folder} `);
 });
 
-test('the commands of a moved campaign name the new place of its files', async () => {
+test('the commands on the page of a moved campaign use the new paths of its files', async () => {
   const text = textOf(await pageOf(copyTo('downloads/results')));
   expect(text).toContain(`replay downloads/${report.recorded[0]!.folder} `);
   expect(text).toContain(`run downloads/${report.failures[0]!.failures[0]!.plan} `);
@@ -109,7 +109,7 @@ test('a campaign without traits or run folders has a page that says what is miss
   expect(textOf(await pageOf(folder))).toMatch(/recorded without the traits.*No run or plan of this finding/);
 });
 
-test('the page of a merge that lacks a shard is incomplete, although its seeds passed', async () => {
+test('the page of a merge that lacks a shard shows the campaign as incomplete, although its seeds passed', async () => {
   const shard = ['--seeds', '4', '--shard', '1/2', '--variant', 'build=correct', '--out', 'shard'];
   await faultlineIn(root, 'explore', 'small.yaml', ...shard, ...ONE_JOB);
   const text = textOf(
@@ -175,7 +175,7 @@ describe.runIf(hasBrowser)('in a browser', () => {
     await expectToFit(page);
   });
 
-  test('the list of serve marks an expected violation, filters its rows, and keeps the filter on reload', async () => {
+  test('the run list of `serve` marks an expected violation, filters its rows, and keeps the filter on reload', async () => {
     const server = resultsServer(join(root, 'results')).listen(0, '127.0.0.1');
     onTestFinished(() => void server.close().closeAllConnections());
     await once(server, 'listening');

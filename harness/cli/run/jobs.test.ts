@@ -36,7 +36,7 @@ function start(...args: string[]) {
 }
 
 test(
-  'parallel plans have labelled lines, and outcomes and reports in plan order',
+  'plans that run in parallel print labelled lines, and their outcomes and reports are in plan order',
   { tags: ['deep'] },
   async () => {
     const files = [
@@ -69,26 +69,30 @@ test(
   },
 );
 
-test('each job gets the options of the command, and all share the budget', { tags: ['deep'] }, async () => {
-  const files = [plan('a', 'host: sim'), plan('b', '', '2h')];
-  const run = await start(
-    ...files,
-    '--jobs',
-    '2',
-    '--seed',
-    '9',
-    '--set',
-    'workload.clients=4',
-    '--budget',
-    '1h',
-  );
-  expect(run.exitCode, run.stderr).toBe(2);
-  expect(run.stdout).toContain('not run: the budget was used up');
-  const kept = readFileSync(join(folder, 'results', 'latest', 'plan.yaml'), 'utf8');
-  expect(kept).toContain('seed: 9');
-  expect(kept).toContain('clients: 4');
-  expect(readdirSync(join(folder, 'results'))).toEqual(['a', 'latest']);
-});
+test(
+  'each parallel job gets the options of the command, and all jobs share the time budget',
+  { tags: ['deep'] },
+  async () => {
+    const files = [plan('a', 'host: sim'), plan('b', '', '2h')];
+    const run = await start(
+      ...files,
+      '--jobs',
+      '2',
+      '--seed',
+      '9',
+      '--set',
+      'workload.clients=4',
+      '--budget',
+      '1h',
+    );
+    expect(run.exitCode, run.stderr).toBe(2);
+    expect(run.stdout).toContain('not run: the budget was used up');
+    const kept = readFileSync(join(folder, 'results', 'latest', 'plan.yaml'), 'utf8');
+    expect(kept).toContain('seed: 9');
+    expect(kept).toContain('clients: 4');
+    expect(readdirSync(join(folder, 'results'))).toEqual(['a', 'latest']);
+  },
+);
 
 /** Processes whose command line names this test's folder. */
 function left(): readonly string[] {
@@ -134,7 +138,7 @@ describe.runIf(process.platform === 'linux')('ending parallel jobs', () => {
   );
 });
 
-test('an unknown verdict passes only if the plan allows it', async () => {
+test('a run with the verdict unknown passes only if the plan sets `onUnknown: pass`', async () => {
   const asks = 'host: sim\nrequire: { okOps: 1000000 }\n';
   const [strict, lenient] = [plan('strict', asks), plan('lenient', `${asks}onUnknown: pass`)];
   expect((await faultlineIn(folder, 'run', strict)).exitCode).toBe(2);

@@ -25,7 +25,7 @@ workload: { name: kv, clients: 1, rate: 5/s }
 time: 3s`;
 
 test.runIf(available)(
-  'a node that dies after a refused call makes the run unknown, not a crash',
+  'a node that dies after an unsupported system call makes the run unknown, and is not reported as a crash',
   { tags: ['deep'] },
   async () => {
     const cwd = mkdtempSync(join(tmpdir(), 'faultline-refused-'));

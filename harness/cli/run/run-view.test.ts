@@ -162,7 +162,7 @@ test(
 );
 
 test(
-  'several plans show their position, never wait for input, and keep every verdict on screen',
+  "with several plans, the dashboard shows the plan's number, never waits for input, and keeps every verdict on screen",
   { tags: ['deep'] },
   async () => {
     const terminal = faultline(BUG, ...UNTIL_FOUND);
@@ -235,7 +235,8 @@ describe('the dashboard needs an interactive terminal and a real-time run', asyn
     ['CI', false, 'process', { stdin: tty, stdout: tty, env: { CI: 'true' } }],
     ['a dumb terminal', false, 'process', { stdin: tty, stdout: tty, env: { TERM: 'dumb' } }],
     ['a simulation', false, 'sim', { stdin: tty, stdout: tty, env: {} }],
-  ])('for the case "%s", the dashboard is shown: %s', (_, can, host, terminal) =>
-    expect(canDashboard(planOn(host), terminal)).toBe(can),
+  ])(
+    'the dashboard is used only on an interactive terminal in real time (%s: %s)',
+    (_, can, host, terminal) => expect(canDashboard(planOn(host), terminal)).toBe(can),
   );
 });

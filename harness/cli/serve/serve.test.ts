@@ -118,13 +118,13 @@ test.each([
   ['serve --rate 5', '--rate has no effect'],
   ['test --bin node --port 80', '--port applies only'],
   ['test', "required option '--bin <path>'"],
-])('the command maelstrom %s is rejected', async (words, message) => {
+])('`faultline maelstrom %s` is rejected', async (words, message) => {
   const { stderr, exitCode } = await faultlineIn(tmpdir(), 'maelstrom', ...words.split(' '));
   expect(stderr).toContain(message);
   expect(exitCode).toBe(254);
 });
 
-test('faultline serve names a port that is in use', async () => {
+test('faultline serve reports a port that is already in use', async () => {
   const taken = resultsServer(tmpdir()).listen(0, '127.0.0.1');
   await once(taken, 'listening');
   const { port } = taken.address() as AddressInfo;

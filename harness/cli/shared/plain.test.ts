@@ -95,7 +95,9 @@ test.each<[Parameters<typeof describeNemesis>[0], string]>([
     { fault: 'flip', target: 'one', timing: { kind: 'always' } },
     'flip a bit on the disk of a node all the time',
   ],
-])('the fault %j has a readable description', (entry, words) => expect(describeNemesis(entry)).toBe(words));
+])('the fault %j is described in readable text', (entry, words) =>
+  expect(describeNemesis(entry)).toBe(words),
+);
 
 test('the line for the end of a fault includes its observed effect', () => {
   const told = (f: string, value: Op['value']): string | undefined =>
@@ -195,7 +197,7 @@ test('escape sequences from the system under test never reach the terminal', () 
   expect(lines.join('\n')).toContain('\\x1b[2J');
 });
 
-test('with several plans, the exit code has the precedence 1, 255, 2, 0', () => {
+test('with several plans, exit code 1 takes precedence over 255, 2 and 0, in that order', () => {
   expect(worstExit([EXIT.met, EXIT.unknown])).toBe(2);
   expect(worstExit([EXIT.unknown, EXIT.harness, EXIT.met])).toBe(255);
   expect(worstExit([EXIT.harness, EXIT.violated, EXIT.met])).toBe(1);

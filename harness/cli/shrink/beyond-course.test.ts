@@ -34,7 +34,7 @@ test.each([
   ['labrpc', 'fault: packet, reorder: 5%', 'delay a request by more than 27 ms'],
   ['maelstrom', 'fault: crash', 'crash a server'],
 ])(
-  'for the protocol %s with %s, the note on faults beyond the course names: %s',
+  "for the protocol %s with %s, shrink notes what the course's own tester would never do: %s",
   async (protocol, fault, note) => {
     const { plan } = await load(protocol, fault);
     expect(beyondCourseLines(plan, true)).toEqual(note === undefined ? [] : [expect.stringContaining(note)]);

@@ -47,24 +47,28 @@ async function failingRun(folder: string): Promise<string> {
 const named = ({ factors }: Why, conclusion: string): readonly string[] =>
   factors.filter((factor) => factor.conclusion === conclusion).map(({ id }) => id);
 
-test('why names the crash and the bug that lose a write, and not the pause', { tags: ['deep'] }, async () => {
-  const folder = project();
-  const run = await failingRun(folder);
-  const { exitCode, stdout } = await faultlineIn(folder, 'why', '--budget', '1h');
-  expect([exitCode, stdout]).toEqual([
-    0,
-    expect.stringMatching(/necessary +crash n1 at 0.200 s.* 0 of \d+ without/),
-  ]);
-  const why = readWhy(run)!;
-  expect(named(why, 'necessary')).toEqual(['fault: crash', 'setting: the seeded bug ack-before-sync']);
-  expect(named(why, 'unnecessary')).toEqual(['fault: pause']);
-  expect(why.timeline!.interval!.to.at).toBeGreaterThan(200);
-  expect(why.timeline!.points.filter(({ at, failed }) => at <= 200 && failed > 0)).toEqual([]);
-  expect(why.functions!.neighbours).toBeGreaterThan(0);
-});
+test(
+  '`why` names the crash and the seeded bug as causes of a lost write, but not an unrelated pause',
+  { tags: ['deep'] },
+  async () => {
+    const folder = project();
+    const run = await failingRun(folder);
+    const { exitCode, stdout } = await faultlineIn(folder, 'why', '--budget', '1h');
+    expect([exitCode, stdout]).toEqual([
+      0,
+      expect.stringMatching(/necessary +crash n1 at 0.200 s.* 0 of \d+ without/),
+    ]);
+    const why = readWhy(run)!;
+    expect(named(why, 'necessary')).toEqual(['fault: crash', 'setting: the seeded bug ack-before-sync']);
+    expect(named(why, 'unnecessary')).toEqual(['fault: pause']);
+    expect(why.timeline!.interval!.to.at).toBeGreaterThan(200);
+    expect(why.timeline!.points.filter(({ at, failed }) => at <= 200 && failed > 0)).toEqual([]);
+    expect(why.functions!.neighbours).toBeGreaterThan(0);
+  },
+);
 
 test(
-  'after a fix, replay names the changed module, and why refuses the run',
+  'after the code is fixed, replay names the changed module, and `why` rejects the run',
   { tags: ['deep'] },
   async () => {
     const folder = project();
@@ -95,7 +99,7 @@ test(
 );
 
 test.runIf(canHold)(
-  'why names the function in which a hold loses an update',
+  '`why` names the function in which holding a thread causes a lost update',
   { tags: ['deep'] },
   async () => {
     const folder = await built('cc -g -O1 -pthread -o workers workers.c counter.c');
@@ -120,7 +124,7 @@ test.runIf(canHold)(
   },
 );
 
-test('why refuses a run without a finding', async () => {
+test('`why` rejects a run without a finding', async () => {
   const folder = project();
   await faultlineIn(folder, 'run', 'plan.yaml', '--seed', '1', '--set', 'system.bugs=[]');
   expect(await faultlineIn(folder, 'why')).toMatchObject({

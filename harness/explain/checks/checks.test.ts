@@ -82,7 +82,7 @@ test.each<[CheckerName, string, string, RegExp]>([
   ['durability', APPEND, `${read('[]')}; ${read('[1]')}`, /^valid$/],
   ['durability', '0 txn [["append","x",1]]; 0 info', read('[]'), /^valid$/],
 ])(
-  'the explanation of the check %s names the anomaly in "%s" followed by "%s"',
+  'the explanation of the check %s names the anomaly for the operations "%s" and "%s"',
   async (name, before, after, expected) => {
     expect(await judged(name, before, after)).toMatch(expected);
   },

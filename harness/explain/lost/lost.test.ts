@@ -45,7 +45,7 @@ const MESSAGES = [
   '{"sent":1',
 ];
 
-test('each lost element is traced using only the recorded messages', async () => {
+test('the explanation follows each lost element through the recorded messages only', async () => {
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
   writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));
@@ -66,7 +66,7 @@ test.each([
   [102.5, 'after the last read of n1 began at 0.103 s'],
   [110, 'arrived from n0 at 0.111 s, after the last read of n1 ended at 0.104 s'],
 ])(
-  'the explanation distinguishes a message sent at %d ms from one that arrived after the last read',
+  'the explanation of a lost element says whether a message sent at %d ms arrived before the last read',
   async (ms, sentence) => {
     const file = join(folder, 'history.jsonl');
     writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));

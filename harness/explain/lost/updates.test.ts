@@ -31,7 +31,7 @@ async function explained(messages: readonly (readonly [number, string, string, o
   return (await explainFile(file, [judge(new FinalSum(), HISTORY)])) satisfies Explanation | undefined;
 }
 
-test('a low counter is explained by an update that another node overwrote without reading it', async () => {
+test('a counter that is too low is explained by an update that another node overwrote without reading it', async () => {
   expect(
     await explained([
       [11, 'n0', 'seq-kv', { type: 'read', key: 'all', msg_id: 1 }],

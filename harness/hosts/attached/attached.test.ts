@@ -45,7 +45,7 @@ async function store() {
 }
 
 test(
-  'a second run is not misled by old data, no secret is recorded, and a replay needs consent',
+  'on running servers, a second run ignores old data, no secret is recorded, and a replay needs confirmation',
   { tags: ['deep'] },
   async () => {
     const { site, system } = await store();
@@ -71,7 +71,7 @@ test(
 );
 
 test(
-  'a wrong token, a missing variable and an untrusted certificate are named, without the secret',
+  'a wrong token, a missing variable and an untrusted certificate are reported without printing the secret',
   { tags: ['deep'] },
   async () => {
     const { site, system } = await store();
@@ -93,7 +93,7 @@ test(
   },
 );
 
-test('a fault counts only if it is observed', { tags: ['deep'] }, async () => {
+test('a fault on running servers counts only if its effect is observed', { tags: ['deep'] }, async () => {
   const { site, system, start } = await store();
   const partition = {
     start: 'touch cut-{from}-{to}',
@@ -124,26 +124,30 @@ test('a fault counts only if it is observed', { tags: ['deep'] }, async () => {
   expect(existsSync(join(site.folder, 'undone'))).toBe(true);
 });
 
-test('a fault starts when it took effect, not when that was confirmed', { tags: ['deep'] }, async () => {
-  const { site, system } = await store();
-  await site.run({ ...system, faults: { pause: PAUSE } }, { nemesis: [once('pause')] });
-  const ops = site
-    .read('out/latest/history.jsonl')
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line) as Op);
-  const log = new FaultLog();
-  for (const op of ops) log.push(op);
-  const { index, started } = log.faults[0]!;
-  const confirmed = ops.find(({ f, type }) => f === 'pause.start' && type === 'ok')!;
-  // The confirmation waits 1.5 s for a response.
-  expect(confirmed.time - started!.time).toBeGreaterThan(1e9);
-  expect(started!.index).toBeGreaterThan(index);
-  expect(ops[started!.index - 1]!.time).toBeLessThanOrEqual(started!.time);
-  expect(ops[started!.index]!.time).toBeGreaterThanOrEqual(started!.time);
-});
+test(
+  "a fault's start time is when its command ran, not when its effect was confirmed",
+  { tags: ['deep'] },
+  async () => {
+    const { site, system } = await store();
+    await site.run({ ...system, faults: { pause: PAUSE } }, { nemesis: [once('pause')] });
+    const ops = site
+      .read('out/latest/history.jsonl')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as Op);
+    const log = new FaultLog();
+    for (const op of ops) log.push(op);
+    const { index, started } = log.faults[0]!;
+    const confirmed = ops.find(({ f, type }) => f === 'pause.start' && type === 'ok')!;
+    // The confirmation waits 1.5 s for a response.
+    expect(confirmed.time - started!.time).toBeGreaterThan(1e9);
+    expect(started!.index).toBeGreaterThan(index);
+    expect(ops[started!.index - 1]!.time).toBeLessThanOrEqual(started!.time);
+    expect(ops[started!.index]!.time).toBeGreaterThanOrEqual(started!.time);
+  },
+);
 
-test('a fault is undone after SIGKILL of the harness', async () => {
+test('a fault on running servers is undone even if the harness is killed with SIGKILL', async () => {
   const { site, system } = await store();
   const running = site.run(
     { ...system, faults: { pause: PAUSE } },

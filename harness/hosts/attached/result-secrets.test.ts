@@ -18,7 +18,7 @@ test('a secret is hidden at any depth of a result, in its error and in its state
   expect(JSON.stringify(hidden)).not.toContain('hunter2');
 });
 
-test('values that the workload wrote are kept even if they contain a short password', () => {
+test('redaction keeps values that the workload wrote, even if they contain a short password', () => {
   const redactor = redactorFor('12');
   for (const value of ['123', 'x1', '2y']) redactor.sending({ f: 'append', key: 'k1', value });
   const { value } = redactor.hideIn({ type: 'ok', value: ['123', 'x12y', 12, 'password 12'] });

@@ -28,7 +28,7 @@ function write(path: string, text = ''): void {
   writeFileSync(join(folder, path), text);
 }
 
-test('symbolic links in an image never lead out of it', () => {
+test('symbolic links in an image never resolve to a path outside it', () => {
   write('var/file');
   symlinkSync('/run', join(folder, 'var/run'));
   symlinkSync('../../../../etc', join(folder, 'var/up'));
@@ -39,7 +39,7 @@ test('symbolic links in an image never lead out of it', () => {
   expect(() => resolveBelow(folder, '/loop')).toThrow('too many symbolic links');
 });
 
-test("users and groups are those of the image, by Docker's rules", () => {
+test("users and groups are resolved from the image's files, as Docker does", () => {
   expect(accountOf(folder, '', [])).toEqual({ uid: 0, gid: 0, groups: [], home: '/' });
   write('etc/passwd', 'root:x:0:0::/root:/bin/sh\ndb:x:70:71::/var/db:/bin/sh\n');
   write('etc/group', 'db:x:71:\nssl:x:101:other,db\nstaff:x:50:\n');
@@ -106,7 +106,7 @@ test("a volume is on a node's disk unless several nodes share it, and starts wit
   expect(readFileSync(join(folder, 'e/volumes/data/seed'), 'utf8')).toBe('from the image');
 });
 
-test('a writable bind mount is copied without the results, and a missing one is not created', async () => {
+test('a writable bind mount is copied without the results folder, and a missing one is not created', async () => {
   write('project/app.py', 'code');
   write('project/results/plan/run/history.jsonl');
   write('conf/a.conf');
@@ -123,7 +123,7 @@ test('a writable bind mount is copied without the results, and a missing one is 
   );
 });
 
-test('nodes see what a job writes into an enclosing bind mount', async () => {
+test("a job's bind mount and the nodes' mounts of its subfolders share one copy", async () => {
   const users = [
     userOf('job', [bind('certs')], true),
     userOf('a', [bind('certs/a', true)]),
@@ -134,7 +134,7 @@ test('nodes see what a job writes into an enclosing bind mount', async () => {
   );
 });
 
-test('a copy of a bind mount keeps only what the run wrote, and no file that is named like a secret', () => {
+test("after a run, a bind mount's copy keeps only the files that the run wrote, except those named like secrets", () => {
   const unchanged = ['.env', 'config/settings.yaml', 'certs/server'];
   for (const path of [...unchanged, 'prod.env', 'key.pem', 'data/log']) write(`project/${path}`, 'before');
   for (const path of unchanged) write(`copy/${path}`, 'before');

@@ -159,7 +159,7 @@ test('missing requirements for shaping links are reported', async () => {
   );
 });
 
-test('these tests are skipped only on a machine that cannot shape links', async () => {
+test('the link shaping tests are skipped only on a machine that cannot shape links', async () => {
   const { works, can } = await trySandbox();
   expect(works && canShape).toBe(works && can.includes('links'));
 });

@@ -31,7 +31,7 @@ test('the output log reads a burst completely, and yields to other work meanwhil
   await expect.poll(() => lines).toBe(5000);
 });
 
-test('the output log skips the middle of a flood, limits the file size, and records later output', async () => {
+test('the output log drops the middle of excessive output, limits the file size, and records later output', async () => {
   const lines = new Set<string>();
   const flood = NOISE.repeat(MAX_OUTPUT / NOISE.length + 1000);
   const { file, log, follower } = follow(`first\n${flood}last\n`, (line) => lines.add(line));

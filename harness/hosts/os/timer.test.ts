@@ -26,7 +26,7 @@ test('a cancelled timer does not fire, even if it had been rearmed', async () =>
   expect(fired).toBe(0);
 });
 
-test('a very long timer does not fire at once', async () => {
+test('a timer with a delay beyond the range of setTimeout does not fire at once', async () => {
   let fired = false;
   const cancel = setTimer(2 ** 40, () => (fired = true));
   await new Promise<void>((resolve) => setTimer(10, resolve));

@@ -62,10 +62,13 @@ describe('every fault', { tags: ['deep'] }, () => {
 /** An upgrade needs two releases of a program, and a hold needs a compiled one; their own tests provide them. */
 const TESTED_ELSEWHERE: readonly string[] = ['upgrade', 'hold'];
 
-test.each(PROBED_HOSTS)('the table has a row for every fault of host %s', (host) => {
-  const expected = hosts[host].faults.filter((fault) => !TESTED_ELSEWHERE.includes(fault));
-  expect(new Set(rowsOf(host).map(({ entry }) => entry.fault))).toEqual(new Set(expected));
-});
+test.each(PROBED_HOSTS)(
+  'the table of expected fault effects has a row for every fault of host %s',
+  (host) => {
+    const expected = hosts[host].faults.filter((fault) => !TESTED_ELSEWHERE.includes(fault));
+    expect(new Set(rowsOf(host).map(({ entry }) => entry.fault))).toEqual(new Set(expected));
+  },
+);
 
 test('docs/reference/faults.md shows the faults and cut modes of every host', () => {
   const page = readFileSync(new URL('../../../docs/reference/faults.md', import.meta.url), 'utf8');

@@ -20,7 +20,7 @@ function logOf(node: string): string {
   return files.sort((a, b) => statSync(b).size - statSync(a).size)[0]!;
 }
 
-test('a node drops a torn end of its log and keeps serving', async () => {
+test('a node discards an incomplete last record of its log and keeps serving', async () => {
   await trio.write(ENOUGH);
   await trio.replicated(ENOUGH);
   await trio.host.crash('n1');

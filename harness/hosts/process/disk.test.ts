@@ -74,7 +74,7 @@ describe('append and sync', () => {
     expect(onDisk('log')).toBe('one;');
   });
 
-  test('syncs requested in one turn complete in order', async () => {
+  test('syncs that are requested in one turn of the event loop complete in order', async () => {
     const { disk, completed, done } = open();
     const tokens = ['a', 'b', 'c'].map((letter) => {
       disk.append('log', bytes(letter));
@@ -150,7 +150,7 @@ describe('replace', () => {
     expect(onDisk('meta')).toBe('2+');
   });
 
-  test('a temporary file that a killed process left is gone at the next start', () => {
+  test('a temporary file that a killed process left is removed at the next start', () => {
     writeFileSync(join(directory, 'meta'), 'whole');
     writeFileSync(join(directory, '.meta.new'), 'ha');
     const { disk, text } = open();
@@ -186,7 +186,7 @@ describe('errors', () => {
     expect(onDisk('meta')).toBe('new');
   });
 
-  test('a file that is a directory fails its sync and no other file', async () => {
+  test("if a file's path is a directory, only the sync of that file fails", async () => {
     const { disk, done } = open();
     mkdirSync(join(directory, 'log'));
     disk.append('log', bytes('x'));
@@ -197,7 +197,7 @@ describe('errors', () => {
   });
 
   test.each(['', '.', '..', '.hidden', 'a/b', '../x', 'a\0b', 'a b', 'x'.repeat(101)])(
-    'rejects the file name %j',
+    'the disk rejects the invalid file name %j',
     (name) => {
       const { disk } = open();
       expect(() => disk.append(name, bytes('x'))).toThrow('invalid file name');
@@ -269,7 +269,7 @@ describe('disk faults', () => {
     expect(onDisk('log')).toBe('ac');
   });
 
-  test('a failure is reported in the turn of its request, before any later event', async () => {
+  test('a disk failure is reported in the same turn as its request, before any later event', async () => {
     const { disk, health, completed } = open();
     health.set({ kind: 'fail' });
     disk.append('log', bytes('a'));
@@ -321,7 +321,7 @@ describe('a flipped bit', () => {
       return sum;
     }, 0);
 
-  test('a bit flip changes one bit at the given position across all files in name order, excluding harness files', () => {
+  test("a bit flip changes one bit at the given offset into the node's files in name order, excluding harness files", () => {
     const all = { a: 'aaaa', b: '', c: 'c'.repeat(12), '.a.new': 'x'.repeat(100) };
     for (const where of [0, 0.2, 0.25, 0.6, 1 - 2 ** -30]) {
       for (const [name, content] of Object.entries(all)) writeFileSync(join(directory, name), content);

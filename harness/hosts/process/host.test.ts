@@ -105,7 +105,7 @@ describe('a healthy system', () => {
     expect(host.clientEnv(5).random('x')).toBe(host.clientEnv(5).random('y'));
   });
 
-  test('a callback never runs before its request returns', async () => {
+  test("a client's callback never runs before its request has returned", async () => {
     await start();
     let returned = false;
     const answer = new Promise<boolean>((resolve) => {
@@ -125,7 +125,7 @@ describe('a healthy system', () => {
 });
 
 describe('crash and restart', () => {
-  test('synced increments survive, unsynced ones are lost', async () => {
+  test('synced increments survive a crash, and unsynced ones are lost', async () => {
     await start();
     for (let i = 1; i <= 5; i++) expect(await ask('n1', ['increment'])).toEqual(reply(i));
     expect(await ask('n1', ['increment-unsynced'])).toEqual(reply(6));
@@ -144,7 +144,7 @@ describe('crash and restart', () => {
     expect(events).toEqual([]); // no node exited on its own
   });
 
-  test('a restarted node finds the torn end that its crash left', { tags: ['deep'] }, async () => {
+  test('a restarted node finds the incomplete record that its crash left', { tags: ['deep'] }, async () => {
     await start();
     await ask('n1', ['increment']);
     await ask('n1', ['increment']);
@@ -296,7 +296,7 @@ describe('links', { tags: ['deep'] }, () => {
     expect(await ask('n1', ['increment'])).toEqual(reply(2));
   });
 
-  test('with responses cut off, a request takes effect without its client knowing', async () => {
+  test('if only responses are cut off, a request takes effect although its client gets no answer', async () => {
     await start();
     await ask('n1', ['echo', 1]);
     const back = { from: 'n1', to: CLIENTS };
@@ -306,7 +306,7 @@ describe('links', { tags: ['deep'] }, () => {
     expect(await ask('n1', ['increment'])).toEqual(reply(2));
   });
 
-  test('a reset link closes, then rejects sends, then recovers', async () => {
+  test('a link that is cut by a reset closes its connection, rejects sends, and recovers after the heal', async () => {
     await start();
     await ask('n1', ['echo', 1]);
     const pending = ask('n1', ['never answered']);
@@ -377,7 +377,7 @@ describe('links', { tags: ['deep'] }, () => {
 });
 
 describe('nodes that exit unexpectedly', { tags: ['deep'] }, () => {
-  test('a halt reports its reason, and sends none of the messages of that turn', async () => {
+  test('a node that halts reports its reason, and sends none of the messages that the same handler queued', async () => {
     await start();
     expect(await ask('n1', ['halt'])).toEqual({ kind: 'no-answer', why: 'closed' });
     await expect.poll(() => events).toEqual([{ node: 'n1', state: 'halted', reason: 'asked to halt' }]);
@@ -422,7 +422,7 @@ describe('nodes that exit unexpectedly', { tags: ['deep'] }, () => {
 });
 
 describe('marks', { tags: ['deep'] }, () => {
-  test('a wait for a mark reports the next node that reaches it', async () => {
+  test('waiting for a mark returns the next node that reaches it', async () => {
     await start();
     const signal = new AbortController().signal;
     await ask('n1', ['mark', 'elected']);
@@ -456,7 +456,7 @@ describe('marks', { tags: ['deep'] }, () => {
   });
 });
 
-describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tags: ['deep'] }, () => {
+describe.runIf(process.platform === 'linux')("invalid data at a node's port", { tags: ['deep'] }, () => {
   const frames = (...payloads: readonly Payload[]) => {
     const writer = new FrameWriter();
     for (const payload of payloads) writer.push(payload);
@@ -547,7 +547,7 @@ describe('start and stop', () => {
     expect([1, 2, 3].map((n) => pidOf(`n${n}`))).toEqual([NaN, NaN, NaN]);
   });
 
-  test('stop ends paused nodes and requests, and is idempotent', async () => {
+  test('stopping the host ends paused nodes and pending requests, and is idempotent', async () => {
     await start();
     await ask('n1', ['echo', 1]);
     const pids = host.nodes.map(pidOf);

@@ -84,7 +84,7 @@ describe.runIf(process.platform === 'linux')('cleanup', () => {
   });
 });
 
-describe('a registration', () => {
+describe('a registration with the supervisor', () => {
   test.each([
     { group: 4711, alive: true, started: '12345' },
     { group: 4711, alive: false, started: '' },

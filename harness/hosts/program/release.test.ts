@@ -56,7 +56,7 @@ test('an executable that is missing from the release is never taken from PATH', 
   await expect(releaseOf([], { bin: join(bin, 'server') })).rejects.toThrow('is not a folder');
 });
 
-test('a script is identified by its digest, without being run', async () => {
+test('the version of a script is its digest, and the script is not run', async () => {
   const bin = folderWith({ server: 'touch "$0.ran"; echo 1.0' });
   const { programs, version } = await releaseOf([{ name: 'server' }], { bin });
   expect(programs[0]?.version).toMatch(/^sha256:[0-9a-f]{12}$/);

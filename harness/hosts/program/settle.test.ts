@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 const CLI = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 test.for(['settle', 'prepare'])(
-  'a node that exits during a %s that never ends is reported',
+  "a node's exit is reported even while the `%s` hook never returns",
   { tags: ['deep'] },
   async (hook) => {
     const cwd = mkdtempSync(join(tmpdir(), 'faultline-settle-'));

@@ -45,7 +45,7 @@ function dial(): Socket {
   return socket;
 }
 
-test('a connection with the secret is passed on with all its data, however it is chunked', async () => {
+test('a connection that presents the secret is forwarded with all its data, however it is chunked', async () => {
   const said = frames(hello('a', secret), message('one'), message('two'));
   const socket = dial();
   for (const byte of said.subarray(0, 12)) {

@@ -58,7 +58,7 @@ test('a frame of exactly the maximum length is written, and a longer one is not'
   expect(writer.size).toBe(HEADER_SIZE + MAX_FRAME);
 });
 
-test('an oversized length ends the framing, after the earlier frames are returned, and the bytes are kept', () => {
+test('an oversized frame length stops the parsing, after the earlier frames are returned, and the remaining bytes are kept', () => {
   const good = frames('a', 'b');
   const garbage = Buffer.from('GET / HTTP/1.1\r\n');
   const assembler = new FrameAssembler();
@@ -81,7 +81,7 @@ test('every kind of frame is read as it was written', () => {
   ]);
 });
 
-test('binary data travels beside the JSON of a message, however it is chunked', () => {
+test("a message's binary data is delivered with its JSON, however it is chunked", () => {
   fc.assert(
     fc.property(
       fc.dictionary(fc.string(), fc.jsonValue()),
@@ -146,7 +146,7 @@ test.each([
   expect(seen).toEqual([{ kind: 'welcome' }, { kind: 'welcome' }]); // the valid frame before the error was delivered, once per call
 });
 
-test('nothing is read after the reader was told to stop', () => {
+test('the frame reader returns no frame after it is stopped', () => {
   let count = 0;
   new FrameReader().push(frames(welcome, welcome, '{'), () => ++count < 2);
   expect(count).toBe(2);

@@ -14,7 +14,7 @@ const inPieces = (run: Buffer, size: number): Buffer[] =>
 const said = (kept: KeptMessages): unknown[] =>
   [...messagesIn(kept.take())].map(({ message }) => JSON.parse(message) as unknown);
 
-test('messages are recorded with their endpoints, fate and times, but handshakes are not', () => {
+test('messages are recorded with their endpoints, delivery status and times, but handshakes are not', () => {
   const kept = new KeptMessages();
   const [there, back, between] = [
     { from: 'clients', to: 'n1' },
@@ -62,7 +62,7 @@ test.each([1_000_000, 70_000, 6])(
   },
 );
 
-test('only the latest messages are kept, up to the limit', () => {
+test('the message log keeps only the latest messages, up to its limit', () => {
   const kept = new KeptMessages();
   const link = kept.add({ from: 'n1', to: 'n2' });
   const text = 'x'.repeat(100_000);

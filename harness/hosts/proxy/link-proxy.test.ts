@@ -180,7 +180,7 @@ describe('a node that is down', () => {
     expect(far.frames).toEqual(['hello']);
   });
 
-  test('the reset from a node that is down does not cross a cut link', async () => {
+  test('the connection reset for a node that is down is not delivered over a cut link', async () => {
     await proxy.ask({ kind: 'address', node: 'b', address: null });
     await cut([ba], 'stall');
     const near = await dial('a', 'b');
@@ -192,7 +192,7 @@ describe('a node that is down', () => {
   });
 });
 
-test('the proxy records each message with its fate', async () => {
+test('the proxy records whether each message was delivered', async () => {
   const { near, far } = await connected();
   const say = (text: string): string => JSON.stringify(['message', text]);
   near.send(say('one'));
@@ -222,7 +222,7 @@ test('the proxy records each message with its fate', async () => {
   ]);
 });
 
-describe('stall', () => {
+describe('the cut mode stall', () => {
   test('a one-way stall holds only that direction, and the heal delivers everything in order', async () => {
     const { near, far } = await connected();
     await cut([ab], 'stall');
@@ -292,7 +292,7 @@ describe('stall', () => {
     expect(far.frames).toEqual(['hello', 'last']);
   });
 
-  test('a stall holds a partial frame', async () => {
+  test('a stall also holds back a partially sent frame', async () => {
     const { near, far } = await connected();
     const bytes = frames('in two halves');
     near.socket.write(bytes.subarray(0, 7));
@@ -336,7 +336,7 @@ describe('stall', () => {
   });
 });
 
-describe('reset', () => {
+describe('the cut mode reset', () => {
   test("a reset ends the link's connections and refuses new ones", async () => {
     const { near, far } = await connected();
     await cut([ab], 'reset');
@@ -361,7 +361,7 @@ describe('reset', () => {
   });
 
   test(
-    'a reset during the FIN of a connection does not prevent the thread from stopping',
+    'the proxy thread can stop after a reset that arrives while a connection is closing',
     { tags: ['deep'] },
     async () => {
       for (let i = 0; i < 40; i++) {
@@ -385,7 +385,7 @@ describe('reset', () => {
   });
 });
 
-describe('discard', () => {
+describe('the cut mode discard', () => {
   test('a discard permanently drops whole messages in one direction', async () => {
     const { near, far } = await connected();
     await cut([ab], 'discard');
@@ -471,7 +471,7 @@ describe('discard', () => {
   });
 });
 
-describe('shape', () => {
+describe('delays', () => {
   const shape = (link: Link, delay: number, jitter: number) =>
     proxy.ask({ kind: 'shape', links: [link], shape: { delay, jitter } });
 
@@ -542,7 +542,7 @@ describe('shape', () => {
   });
 });
 
-describe('single messages', { tags: ['deep'] }, () => {
+describe('packet faults', { tags: ['deep'] }, () => {
   const mangle = (link: Link, chances: Pick<Shape, 'loss' | 'duplicate' | 'reorder'>) =>
     proxy.ask({ kind: 'shape', links: [link], shape: { delay: 0, jitter: 0, ...chances } });
   const sent = Array.from({ length: 200 }, (_, i) => `${i}`);
@@ -590,7 +590,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
   });
 
-  test('a handshake is never lost', async () => {
+  test('packet loss never drops a handshake', async () => {
     await mangle(ab, { loss: 1 });
     const near = await dial('a', 'b');
     near.send('hello', 'lost');
@@ -613,7 +613,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     expect(far.aligned).toBe(true);
   });
 
-  test('duplicates arrive twice, except client requests', async () => {
+  test('packet duplication delivers messages twice, except client requests', async () => {
     const { near, far } = await connected();
     await mangle(ab, { duplicate: 1 });
     near.send('one', 'two');
@@ -630,7 +630,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     expect(client.far.frames).toEqual(['hello', 'request']);
   });
 
-  test('reordering loses nothing, and the FIN comes last', async () => {
+  test('packet reordering loses no message, and the FIN comes last', async () => {
     const { near, far } = await connected();
     await mangle(ab, { reorder: 0.2 });
     near.send(...sent);
@@ -654,7 +654,7 @@ describe('single messages', { tags: ['deep'] }, () => {
   });
 });
 
-describe('control', { tags: ['deep'] }, () => {
+describe('control commands', { tags: ['deep'] }, () => {
   test('a command for an unknown link or node is rejected and changes nothing', async () => {
     const { near, far } = await connected();
     await expect(cut([ab, { from: 'a', to: 'z' }], 'stall')).rejects.toThrow('no link from a to z');

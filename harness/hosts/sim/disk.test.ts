@@ -22,7 +22,7 @@ function rig(duration = 10) {
   return { queue, completions, disk, text };
 }
 
-test('written data is readable immediately, and durable only after a sync', () => {
+test('written data on a simulated disk is readable immediately, and durable only after a sync', () => {
   const { queue, completions, disk, text } = rig();
   disk.append('log', bytes('one'));
   expect(text('log')).toBe('one');
@@ -67,7 +67,7 @@ test('replace is atomic, even with torn writes', () => {
   expect(text('vote')).toBe('new');
 });
 
-test('operations take effect in the order they were asked for', () => {
+test('disk operations take effect in the order in which they were requested', () => {
   const { queue, disk, text } = rig();
   disk.append('log', bytes('abcdef'));
   disk.truncate('log', 3);
@@ -98,7 +98,7 @@ test('the simulated disk never modifies the buffers that a node passes in', () =
   expect(new TextDecoder().decode(given)).toBe('given');
 });
 
-test('syncs of one file end in the order they were asked for', () => {
+test('syncs of one file complete in the order in which they were requested', () => {
   const queue = new EventQueue();
   const durations = [10, 1];
   const ended: number[] = [];
@@ -183,7 +183,7 @@ test('a bit flip at a given byte applies only if that byte is durable', () => {
   expect(() => disk.flipBit('vote', 0, 0)).toThrow('vote has no byte 0');
 });
 
-test('there is nothing to flip on an empty disk', () => {
+test('a bit flip on an empty disk has no effect', () => {
   const { disk } = rig();
   disk.append('log', bytes('not durable'));
   expect(disk.flip(0.5)).toBeUndefined();

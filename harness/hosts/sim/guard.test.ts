@@ -93,7 +93,7 @@ test('a node that reads the real clock ends the run and is not reported as crash
   expect(() => start(() => void Date.now())).toThrow(/n1 used Date\.now\(\).*env\.now\(\)/);
 });
 
-test('an env that is used from outside of a handler ends the run', () => {
+test("using a node's env outside of a handler ends the run with an error", () => {
   let kept: Env | undefined;
   start((env) => (kept = env));
   expect(() => kept!.setTimer(5)).toThrow(/outside of a handler/);
@@ -117,7 +117,7 @@ test('a node that throws exits like a process, without local paths in its reason
   expect(host.state('n1')).toBe('exited');
 });
 
-test('host code that handles the exit of a node is not guarded: `onEvent` may use timers', () => {
+test('host code may use timers while it handles the exit of a node', () => {
   const system: System = {
     name: 'ends-itself',
     about: '',
@@ -163,7 +163,7 @@ test('a library that loads after a simulation finds the original promise methods
   expect(await then.call(Promise.resolve(3), (value: unknown) => value)).toBe(3);
 });
 
-test('the guard does not slow Math down', () => {
+test("the determinism guard keeps V8's fast property access for Math", () => {
   asNode('n1', () => undefined, undefined);
   setFlagsFromString('--allow-natives-syntax');
   const isQuick = new Function('object', 'return %HasFastProperties(object)') as (object: object) => boolean;

@@ -162,7 +162,7 @@ test('a request in transit to a crashing node never reaches its next incarnation
   expect(answers).toEqual([{ kind: 'no-answer', why: 'closed' }]);
 });
 
-test('a request to a node that is cut off times out, and may still arrive when it is healed', async () => {
+test('a request to a node that is cut off times out, and may still arrive after the heal', async () => {
   const { host, ask, run, seen } = rig();
   await host.cut(toAndFrom('n1'), 'stall');
   const answers = ask('late', 50);
@@ -229,7 +229,7 @@ test('a clock fault affects env.now and nothing else', async () => {
   expect(await host.clockError('n1')).toBe(0);
 });
 
-test('a wait for a mark ends with the node that reaches it first, or when it is aborted', async () => {
+test('waiting for a mark returns the first node that reaches it, and can be aborted', async () => {
   const { host, ask, run } = rig();
   const never = new AbortController().signal;
   const waiting = host.reached('marked', never);

@@ -205,7 +205,7 @@ test('an extra message on one link does not change the timing of another', () =>
   expect(timesOn(5)).toEqual(timesOn(0));
 });
 
-test('a network has no random faults after it is calmed', () => {
+test('after calm(), the network loses no message and has normal latency', () => {
   const { queue, network, arrived, times, send } = rig({ loss: 0.9, latency: { min: 500, max: 900 } });
   network.calm();
   for (let i = 0; i < 50; i++) send();

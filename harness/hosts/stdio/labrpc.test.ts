@@ -16,7 +16,7 @@ function setUp(): { readonly lab: LabRpc; readonly failures: string[] } {
 const request = (src: string, dest: string, id: number) => ({ src, dest, body: { msg_id: id } });
 const reply = (src: string, dest: string, id: number) => ({ src, dest, body: { in_reply_to: id } });
 
-test("a labrpc caller learns of a lost request or reply as quickly as in the course's network", () => {
+test("a labrpc call whose request or reply is lost fails after the same time as in MIT's labrpc", () => {
   const { lab, failures } = setUp();
   lab.onFate('lost', request('clerks', 'n0', 1));
   lab.onFate('down', request('n1', 'n0', 2));
@@ -26,7 +26,7 @@ test("a labrpc caller learns of a lost request or reply as quickly as in the cou
   expect(failures).toEqual(['clerks 1 after 27', 'n1 2 after 100', 'n1 3 after 100']);
 });
 
-test('a crash or a partition fails exactly the calls in progress, once each', () => {
+test('a crash or a partition fails exactly the labrpc calls in progress, once each', () => {
   const { lab, failures } = setUp();
   for (const [id, dest] of ['n0', 'n0', 'n2', 'n3'].entries()) lab.onFate('ok', request('n1', dest, id));
   lab.onFate('ok', reply('n0', 'n1', 0));
@@ -36,7 +36,7 @@ test('a crash or a partition fails exactly the calls in progress, once each', ()
   expect(failures).toEqual(['n1 1 after 100', 'n1 2 after 100']);
 });
 
-test('a delay holds a reply for its whole length, and a request only as long as the course does', () => {
+test('a delay fault applies fully to a labrpc reply, and at most 27 ms to a request', () => {
   const arrivals: number[] = [];
   const network = new Network({
     nodes: ['n0', 'n1'],

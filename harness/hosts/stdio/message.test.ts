@@ -17,7 +17,7 @@ test.each([
   expect(parseExact(text)).toEqual(value);
 });
 
-test('any number is written back as it was, and can be stored in a history', () => {
+test('any number in a message is serialized with its original text, and can be stored in a history', () => {
   const number = fc.stringMatching(/^-?(0|[1-9]\d{0,25})(\.\d{1,25})?([eE][+-]?\d{1,3})?$/, {
     size: 'large',
   });
@@ -31,7 +31,7 @@ test('any number is written back as it was, and can be stored in a history', () 
   );
 });
 
-test.each(['', '"id":3,'])('a delivered message has a new id, given %j', (id) => {
+test.each(['', '"id":3,'])('a delivered message gets a new id, whether or not it had one (%j)', (id) => {
   const rest = '"src":"n0","dest":"n1","body":{"n":18446744073709551615}}';
   const line = `{${id}${rest}`;
   expect(withId(9, readMessage(line) as Message, line)).toBe(`{"id":9,${rest}`);

@@ -79,7 +79,7 @@ test('an invalid message line is reported with the reason', () => {
   expect(readMessage('{"src":"n0","dest":"n1","body":[]}')).toContain('"body"');
 });
 
-test("the suggested topology has the same neighbours as Maelstrom's", () => {
+test('the topology sent to nodes has the same neighbours as in Maelstrom', () => {
   const nodes = ['n0', 'n1', 'n2', 'n3', 'n4'];
   expect(topology('line', nodes)['n1']).toEqual(['n0', 'n2']);
   expect(topology('grid', nodes)['n1']).toEqual(['n4', 'n0', 'n2']);

@@ -75,7 +75,7 @@ test('lin-tso returns increasing timestamps from 0', () => {
 });
 
 test.each(['lin-kv', 'seq-kv'])(
-  '%s compares values, not their text, and returns numbers as written',
+  'the service %s compares JSON values, not their text, and returns numbers as written',
   (name) => {
     const service = ask(name);
     const send = (text: string): string => jsonText(service(parseVerbatim(text) as Body));

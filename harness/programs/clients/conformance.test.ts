@@ -188,7 +188,7 @@ describe.each(Object.entries(SUBJECTS))('%s', (name, subject) => {
   }
   const replying = (reply: Reply) => (socket: Socket) => void socket.write(reply);
 
-  test('only an error on the allow-list makes a write `fail`, and nothing is retried', async () => {
+  test('a write is `fail` only for an error that is known to be definite, and is never retried', async () => {
     const cases = [
       ...subject.noEffect.map((reply) => ({ reply, type: 'fail' })),
       ...subject.unknown.map((reply) => ({ reply, type: 'info' })),

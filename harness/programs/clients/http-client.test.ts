@@ -36,9 +36,12 @@ test.each<[Invocation, Omit<HttpOperation, 'ok'>, RegExp]>([
     { do: 'POST /', json: { ops: '{value}' } },
     /\{"ops":\[\["r","k1",null\]\]\}$/,
   ],
-])('the invocation %j is substituted into the request %j', async (invocation, operation, expected) => {
-  expect((await exchange(invocation, { ...operation, ok: 204 }, 204)).request).toMatch(expected);
-});
+])(
+  'the fields of the invocation %j are substituted into the HTTP request %j',
+  async (invocation, operation, expected) => {
+    expect((await exchange(invocation, { ...operation, ok: 204 }, 204)).request).toMatch(expected);
+  },
+);
 
 const ok = (value?: Completion['value']): Completion => ({
   type: 'ok',

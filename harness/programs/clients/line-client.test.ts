@@ -97,58 +97,75 @@ test.each([
   ],
   ['omits the newline', `read l; printf '{"id":1,"type":"ok"}'; exec sleep 600`, /and no newline/],
   ['prints an endless line', 'exec cat /dev/zero', /more than 16 MB without an answer/],
-])('a program that %s ends the run before any operation', async (_, script, message) => {
-  const { newClient, aborted } = runOf(['sh', '-c', script], false, 4);
-  newClient();
-  expect(await aborted).toMatch(/^SetupError: the client program/);
-  expect(await aborted).toMatch(message);
-});
+])(
+  'a client program that %s is reported, and the run ends before any operation',
+  async (_, script, message) => {
+    const { newClient, aborted } = runOf(['sh', '-c', script], false, 4);
+    newClient();
+    expect(await aborted).toMatch(/^SetupError: the client program/);
+    expect(await aborted).toMatch(message);
+  },
+);
 
 const INIT = `read l; echo '{"id":1,"type":"ok"}';`;
 
 test.runIf(process.platform === 'linux').each([
-  ['reads on', 'while read l; do echo hello there; done', /`init` and waits for more input.*hello there/],
+  [
+    'keeps reading without answering',
+    'while read l; do echo hello there; done',
+    /`init` and waits for more input.*hello there/,
+  ],
   ['hangs', 'echo waiting for a lock >&2; exec sleep 600', /`init`, and is idle.*waiting for a lock/],
-  ['hangs later', `${INIT} read l; echo deadlock; exec sleep 600`, /an operation, and is idle.*deadlock/],
+  [
+    'hangs after init',
+    `${INIT} read l; echo deadlock; exec sleep 600`,
+    /an operation, and is idle.*deadlock/,
+  ],
   ['answers with garbage', `${INIT} read l; echo OK; exec sleep 600`, /answered an operation with OK/],
-])('a program that %s ends the run before the final reads', async (_, script, message) => {
-  const { newClient, aborted } = runOf(['sh', '-c', script], true, 10);
-  const client = newClient();
-  let problem: string | undefined;
-  void aborted.then((text) => (problem = text));
-  while (problem === undefined) await put(client, 1, 100);
-  expect(problem).toMatch(message);
-});
+])(
+  'a client program that %s is reported, and the run ends before the final reads',
+  async (_, script, message) => {
+    const { newClient, aborted } = runOf(['sh', '-c', script], true, 10);
+    const client = newClient();
+    let problem: string | undefined;
+    void aborted.then((text) => (problem = text));
+    while (problem === undefined) await put(client, 1, 100);
+    expect(problem).toMatch(message);
+  },
+);
 
-test.runIf(process.platform === 'linux')('a program that waits for a server is not blamed', async () => {
-  const { port } = await mockServer(() => undefined);
-  const waiting = `require('node:net').connect(${port}, '127.0.0.1'); ${OBEDIENT}`;
-  const { newClient, aborted, clock } = runOf([process.execPath, '-e', waiting], true);
-  const client = newClient();
-  for (let timeouts = 0; timeouts < 3; clock.ahead += 5000 * Math.sign(timeouts))
-    if ((await put(client, 'silent', 50)).type === 'info') timeouts++;
-  expect(await Promise.race([aborted, put(client, { type: 'ok' })])).toMatchObject({ type: 'ok' });
-});
+test.runIf(process.platform === 'linux')(
+  'a client program that waits for a server is not reported as hung',
+  async () => {
+    const { port } = await mockServer(() => undefined);
+    const waiting = `require('node:net').connect(${port}, '127.0.0.1'); ${OBEDIENT}`;
+    const { newClient, aborted, clock } = runOf([process.execPath, '-e', waiting], true);
+    const client = newClient();
+    for (let timeouts = 0; timeouts < 3; clock.ahead += 5000 * Math.sign(timeouts))
+      if ((await put(client, 'silent', 50)).type === 'info') timeouts++;
+    expect(await Promise.race([aborted, put(client, { type: 'ok' })])).toMatchObject({ type: 'ok' });
+  },
+);
 
-test('a slow program may print log lines before it answers init', async () => {
+test('a slow client program may print log lines before it answers init', async () => {
   const slow = `console.log('{"id":7,"type":"info"}\\nconnecting'); setTimeout(() => { ${OBEDIENT} }, 1000);`;
   const { newClient, aborted } = runOf([process.execPath, '-e', slow]);
   expect(await Promise.race([aborted, put(newClient(), { type: 'ok' })])).toMatchObject({ type: 'ok' });
 });
 
-test('a program that does not exist ends the run', async () => {
+test('a client program that does not exist ends the run with an error', async () => {
   const { newClient, aborted } = runOf(['/no/such/program']);
   newClient();
   expect(await aborted).toMatch(/could not be started .*ENOENT/);
 });
 
-test('a program that crashes on its first operation ends the run', async () => {
+test('a client program that crashes on its first operation ends the run with an error', async () => {
   const { newClient, aborted } = obedient();
   await put(newClient(), 'throw');
   expect(await aborted).toContain('no such table');
 });
 
-test('the final reads do not wait for a program that never answered init', async () => {
+test('the final reads do not wait for a client program that never answered init', async () => {
   const { newClient, aborted, clock } = runOf(['sleep', '600']);
   const client = newClient();
   clock.ahead = 6000;
@@ -156,7 +173,7 @@ test('the final reads do not wait for a program that never answered init', async
   expect(await aborted).toContain('did not answer `init`');
 });
 
-test('the final reads do not wait for a program that never answered an operation', async () => {
+test('the final reads do not wait for a client program that never answered an operation', async () => {
   const { newClient, aborted } = obedient(true);
   const client = newClient();
   while ((await put(client, 'silent', 20)).type !== 'info');

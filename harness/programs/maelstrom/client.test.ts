@@ -102,7 +102,7 @@ function runKafka(loses: number | undefined): {
   };
 }
 
-test('the kafka workload replaces full keys and passes a correct node', () => {
+test('the kafka workload moves on to new keys when keys are full, and passes a correct node', () => {
   const { verdict, lengths } = runKafka(undefined);
   expect(verdict).toBe('valid');
   expect(Math.max(...lengths)).toBe(5);

@@ -77,11 +77,11 @@ test.each([
   fasterSeed,
   fewerLanes,
   lessLoad,
-])('the pass $name keeps everything if no smaller plan fails', async (pass) => {
+])('the shrinking pass $name leaves the plan unchanged if no smaller plan fails', async (pass) => {
   expect(await after(pass, plan, () => false)).toBe(plan);
 });
 
-test('a stalled partition stays only if the failure needs the stall', async () => {
+test('shrinking keeps the cut mode stall only if the failure needs it', async () => {
   const stalls = (of: Plan): boolean =>
     faults(of).some(({ effect }) => effect.fault === 'partition' && effect.mode === 'stall');
   const needed = await plainMessages.shrink(failingRun(plan), attempts(stalls).attempt);
@@ -89,13 +89,13 @@ test('a stalled partition stays only if the failure needs the stall', async () =
   expect([stalls(needed.plan), stalls(unneeded.plan)]).toEqual([true, false]);
 });
 
-test('the longest fault is tried alone first', async () => {
+test('shrinking first tries to keep only the longest fault', async () => {
   const { attempt, tried } = attempts(() => true);
   await singleFault.shrink(failingRun(plan), attempt);
   expect(tried.map(faults)).toEqual([[faults(plan)[1]]]);
 });
 
-test('a fault that only moved the leader is removed by moving the other fault', async () => {
+test('shrinking removes a fault that only changed the leader, by aiming the other fault at the original leader', async () => {
   const from = withSchedule(plan, [pause(600, 900, 'n1'), partitionBetween(1000, 2000, 'n2-n3', 'n2-n4')]);
   const cutsLeader = (of: Plan): boolean => {
     const leader = faults(of).some(({ effect }) => effect.fault === 'pause') ? 'n2' : 'n1';
@@ -110,7 +110,7 @@ test('a fault that only moved the leader is removed by moving the other fault', 
 });
 
 describe('operations', () => {
-  test("most operations are removed in one attempt, but not the counterexample's", async () => {
+  test('shrinking removes most operations in one attempt, but keeps those of the counterexample', async () => {
     const proving = operations(plan)[5]!;
     const counterexample = { operations: [{ f: 'put', value: `v${proving.at}` }] };
     const details = { keys: [{ key: proving.key!, verdict: 'invalid', counterexample }] };
@@ -201,7 +201,7 @@ describe('nodes', () => {
     expect(faults(left).filter(({ effect }) => effect.fault === 'partition')).toHaveLength(1);
     expect(JSON.stringify(faults(left))).not.toMatch(/n[3-9]/);
   });
-  test('clock faults follow their nodes when those are renamed', async () => {
+  test('when shrinking renames nodes, clock faults are renamed with them', async () => {
     const skewed = withSchedule(plan, [
       scheduledFault({
         at: 0,
@@ -238,7 +238,7 @@ describe('times', () => {
     expect(second).toBeLessThan(700);
     expect(left.time).toBe(10_000 - (9000 - second!));
   });
-  test('a fault that spans a gap becomes shorter with it', async () => {
+  test('when shrinking closes a gap, a fault that spans it is shortened accordingly', async () => {
     const one = planOf({
       operations: [operation(0, 0, 'k1'), operation(4000, 0, 'k1')],
       schedule: [pause(0, 4000, 'n1')],
@@ -250,7 +250,7 @@ describe('times', () => {
     );
     expect(faults(left)[0]!.until).toBe(operations(left)[1]!.at);
   });
-  test('no time becomes negative, whatever its precision', async () => {
+  test('shrinking never makes a time negative, whatever its precision', async () => {
     // Generated operations have times with repeating decimals, such as a third of a millisecond.
     for (const rate of [3, 7, 382.3, 91.7]) {
       const drawn = planOf({
@@ -367,7 +367,7 @@ describe('generated operations and faults', () => {
   });
 });
 
-test('a duration that would round to zero is kept', async () => {
+test('shrinking does not round a duration to zero', async () => {
   const short = { ...planOf({ operations: [], schedule: [] }), time: 1.5 };
   expect((await after(roundTimes, short, () => true)).time).toBe(1);
   expect((await after(roundTimes, { ...short, time: 1 }, () => true)).time).toBe(1);

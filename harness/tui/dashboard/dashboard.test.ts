@@ -90,7 +90,7 @@ describe('screens', () => {
 const ALLOWED = /\x1b\[(\?(1049|25|7|2026)[hl]|2J|\d+;\d+H|[\d;]*m)/g;
 
 describe('what reaches the terminal', () => {
-  test('frames overwrite without erasing, are written at once, and the terminal is restored at the end', async () => {
+  test('each frame overwrites the last in one write without erasing, and the terminal is restored at the end', async () => {
     const terminal = show('calm');
     await terminal.frame('first operation answered');
     const screen = await press(terminal, '2', 'nothing logged yet');
@@ -108,7 +108,7 @@ describe('what reaches the terminal', () => {
     expect(terminal.text()).not.toContain('faultline · staged');
   });
 
-  test('no information is lost without colours', { tags: ['deep'] }, async () => {
+  test('the dashboard shows the same information without colours', { tags: ['deep'] }, async () => {
     const coloured = show('violation');
     const colours = still(await coloured.frame('stale read'));
     const plain = show('violation', 80, 24, { NO_COLOR: '1' });

@@ -26,7 +26,7 @@ test('totals, rates and the clock are updated each second, and the number of sto
   );
 });
 
-test('a silent node keeps its last status, marked as stale', () => {
+test('a node that stops answering keeps its last status, marked as stale', () => {
   const calm = after(sceneOf('calm', plan, '/run'));
   const silent: RunEvent = {
     kind: 'look',

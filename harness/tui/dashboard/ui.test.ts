@@ -58,7 +58,7 @@ test('`p` pauses and resumes only while the workload is running', () => {
   expect(over.ui).toMatchObject({ hint: 'the run is already ending', overlay: { kind: 'none' } });
 });
 
-test('a manual fault has a kind and a target, h heals it, and only one can be active', () => {
+test('a manual fault asks for a kind and a target, `h` heals it, and only one can be active', () => {
   const calm = pictureOf('calm');
   const { ui, actions } = pressed(calm, ['f', 'down', 'return', '3', 'return']);
   expect(actions).toEqual([
@@ -73,7 +73,7 @@ test('a manual fault has a kind and a target, h heals it, and only one can be ac
   expect(pressed(calm, ['h'])).toMatchObject({ actions: [], ui: { hint: 'no manual fault is active' } });
 });
 
-test('ending the run needs confirmation', () => {
+test('ending the run from the dashboard asks for confirmation', () => {
   const calm = pictureOf('calm');
   expect(pressed(calm, ['e', 'n']).actions).toEqual([]);
   expect(pressed(calm, ['e', 'y']).actions).toEqual([{ kind: 'end' }]);

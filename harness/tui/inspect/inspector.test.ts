@@ -194,7 +194,7 @@ test('the terminal is restored after a signal', async () => {
   expect(terminal.raw()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
 });
 
-test('NO_COLOR loses no information', { tags: ['deep'] }, async () => {
+test('the inspector shows the same information with NO_COLOR', { tags: ['deep'] }, async () => {
   const coloured = inspect([EARLIER]);
   const plain = new Terminal(process.execPath, [program, 'inspect', EARLIER], {
     columns: 80,

@@ -47,7 +47,7 @@ function lines(count: number, size = 3): readonly string[] {
 const indices = (rows: readonly Row[]): readonly (number | string)[] =>
   rows.map((row) => (row.kind === 'op' ? row.op.index : row.problem));
 
-test('rows are counted, and can be fetched by number anywhere in the file', async () => {
+test('the rows of a history file are counted, and any row can be fetched by number', async () => {
   const history = await loaded(`${lines(20_000).join('\n')}\n`);
   expect([history.length, history.isComplete, history.progress]).toEqual([40_000, true, 1]);
   expect(history.counts).toEqual({ invoke: 20_000, ok: 16_000, fail: 0, info: 4000 });
@@ -122,7 +122,7 @@ test('fault windows are derived from the ops of the nemesis', async () => {
   expect(faults.windows().map(({ name, from, until }) => [name, from, until])).toEqual([['pause', 20, 50]]);
 });
 
-test('each row equals its line, for arbitrary lines', async () => {
+test('each row of a history file has the text of its line, for arbitrary lines', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fc.string({ unit: 'binary' }), { maxLength: 200 }), async (values) => {
       const ops = values.map((value, index) => ({

@@ -23,7 +23,7 @@ async function shown(): Promise<string> {
   return text.join('\n');
 }
 
-test('the summary reports a history that lost operations after it was checked', async () => {
+test('the summary reports a history file that has fewer operations than when it was checked', async () => {
   expect(await shown()).not.toContain('shorter than its verdict');
   const file = join(path, 'history.jsonl');
   const lines = readFileSync(file, 'utf8').split('\n');

@@ -48,7 +48,7 @@ const drawn = (counterexample: Counterexample, width: number): readonly string[]
       .trimEnd(),
   );
 
-test('bars preserve overlap and order, and pending operations are open-ended', () => {
+test('timeline bars preserve overlap and order, and pending operations are open-ended', () => {
   const operations = [
     operation(0, null, '1', 'put 1'),
     operation(1, 4, '2', 'put 2'),

@@ -52,7 +52,7 @@ describe.each([
   ['as it was written', undefined],
   ['rewritten after each mutation', 1],
 ])('%s', (_, compactAfter) => {
-  test('recovery restores a chunk, with mutations not known to be committed in its tail', () => {
+  test('recovery restores a chunk, and keeps mutations that may be uncommitted as pending', () => {
     const { disk } = written(compactAfter);
     const again = chunkOn(disk);
     expect(again.recover(true)).toEqual({ torn: 0 });
@@ -121,7 +121,7 @@ test('recovery drops a long write that is torn in its data or at its end', () =>
   }
 });
 
-test('recovery of a long file restores the committed content and leaves a short tail', () => {
+test('recovery of a long chunk file restores the committed content and leaves few mutations pending', () => {
   const { disk, flush } = diskWith((token) => void chunk.file.completed(token));
   const options = { size: 8_000_000, strong: true, compactAfter: 100_000_000, onCompacted: () => undefined };
   const chunk = new Chunk(disk, 7, options);
@@ -143,7 +143,7 @@ test('recovery of a long file restores the committed content and leaves a short 
   for (let serial = 1; serial <= 20; serial++) expect(again.read((serial - 1) * length, 1)[0]).toBe(serial);
 });
 
-test('the first message of a primary keeps matching mutations and replaces the others', () => {
+test("a new primary's first message keeps a secondary's matching mutations and replaces the others", () => {
   const { chunk, disk, flush } = written();
   chunk.prepare([4, 'append', 7, 13, 1, bytesOf('gone')]);
   chunk.begin(4, 2, 4, [

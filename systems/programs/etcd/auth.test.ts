@@ -29,7 +29,7 @@ async function member() {
   return { env: envOf(port), state };
 }
 
-test('with `auth`, the status is read as root, with one login for each start of the member', async () => {
+test('with `auth`, the status is read as root, with one login for each start of the etcd member', async () => {
   const { env, state } = await member();
   await system.program.prepare!(env, runOn, { auth: true });
   const loginsBefore = state.logins;
@@ -40,7 +40,7 @@ test('with `auth`, the status is read as root, with one login for each start of 
   expect(state.logins - loginsBefore).toBe(2);
 });
 
-test('with `auth`, a trim is sent as root', async () => {
+test('with `auth`, a compaction request is sent as root', async () => {
   const { env } = await member();
   await system.program.prepare!(env, runOn, { auth: true });
   const trim = { f: 'trim', value: 5, object: 'stream' };

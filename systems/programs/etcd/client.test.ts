@@ -23,21 +23,24 @@ test('the client decodes responses and reuses one connection', async () => {
 test.each([
   [0, 'fail'],
   [1, 'info'],
-])('an increment that loses the response to request %i of its read and write is %s', async (lost, type) => {
-  const { port } = await mockServer((_, socket, n) =>
-    n === lost ? socket.destroy() : socket.write(response({})),
-  );
-  const add = { f: 'add', key: 'k1', value: 2, object: 'counter' };
-  expect((await invokeAndWait(clientFor(system, envOf(port)), add)).type).toBe(type);
-});
+])(
+  'an increment whose request %i (0: read, 1: write) gets no response has the outcome %s',
+  async (lost, type) => {
+    const { port } = await mockServer((_, socket, n) =>
+      n === lost ? socket.destroy() : socket.write(response({})),
+    );
+    const add = { f: 'add', key: 'k1', value: 2, object: 'counter' };
+    expect((await invokeAndWait(clientFor(system, envOf(port)), add)).type).toBe(type);
+  },
+);
 
-test('a client first connects to its home node', async () => {
+test('a client first connects to the node that it was assigned', async () => {
   const { port } = await mockServer((_, socket) => socket.write(response({})));
   const env = { ...envOf(port, port, port), home: 'n3' };
   expect((await invokeAndWait(clientFor(system, env), GET)).node).toBe('n3');
 });
 
-test("a follower's status names its leader, although each probe gets a new environment", async () => {
+test("a follower's status names its leader, even if the leader was seen by an earlier probe", async () => {
   const member = (id: string) =>
     mockServer((_, socket) => socket.write(response({ header: { member_id: id }, leader: '11' })));
   const ports = [(await member('11')).port, (await member('22')).port];
@@ -51,25 +54,31 @@ const bodyOf = (text: string): unknown => JSON.parse(text.slice(text.indexOf('\r
 test.each([
   ['transaction', 'success', { succeeded: true }, 'ok'],
   ['else-branch', 'failure', {}, 'fail'],
-])('the form %s reports the result of the nested transaction', async (requests, branch, inner, type) => {
-  const { port, received } = await mockServer((_, socket) =>
-    socket.write(response({ succeeded: branch === 'success', responses: [{ response_txn: inner }] })),
-  );
-  const client = system.createClient(envOf(port), { bugs: [], options: { requests } });
-  onTestFinished(() => client.close());
-  expect((await invokeAndWait(client, CAS)).type).toBe(type);
-  expect(bodyOf(received.join(''))).toMatchObject({
-    [branch]: [{ requestTxn: { compare: [{ key: 'azE=' }] } }],
-  });
-});
+])(
+  'with `requests: %s`, a cas reports the result of its nested transaction',
+  async (requests, branch, inner, type) => {
+    const { port, received } = await mockServer((_, socket) =>
+      socket.write(response({ succeeded: branch === 'success', responses: [{ response_txn: inner }] })),
+    );
+    const client = system.createClient(envOf(port), { bugs: [], options: { requests } });
+    onTestFinished(() => client.close());
+    expect((await invokeAndWait(client, CAS)).type).toBe(type);
+    expect(bodyOf(received.join(''))).toMatchObject({
+      [branch]: [{ requestTxn: { compare: [{ key: 'azE=' }] } }],
+    });
+  },
+);
 
-test.each([false, true])('a serializable read is linearizable only if it is final: %s', async (final) => {
-  const { port, received } = await mockServer((_, socket) => socket.write(response({})));
-  const client = system.createClient(envOf(port), { bugs: [], options: { reads: 'serializable' } });
-  onTestFinished(() => client.close());
-  await invokeAndWait(client, { f: 'read', key: 'k1', object: 'set', ...(final && { final }) });
-  expect(received.join('').includes('serializable')).toBe(!final);
-});
+test.each([false, true])(
+  'with `reads: serializable`, only final reads are sent as linearizable (final: %s)',
+  async (final) => {
+    const { port, received } = await mockServer((_, socket) => socket.write(response({})));
+    const client = system.createClient(envOf(port), { bugs: [], options: { reads: 'serializable' } });
+    onTestFinished(() => client.close());
+    await invokeAndWait(client, { f: 'read', key: 'k1', object: 'set', ...(final && { final }) });
+    expect(received.join('').includes('serializable')).toBe(!final);
+  },
+);
 
 test.each([
   ['3.2.17', '/v3alpha/'],
@@ -81,7 +90,7 @@ test.each([
   expect(received[0]).toContain(`POST ${path}kv/range`);
 });
 
-test('the form beside-history reads an old revision in the transaction of a write', async () => {
+test("with `requests: beside-history`, a write's transaction also reads an old revision", async () => {
   const { port, received } = await mockServer((_, socket) =>
     socket.write(response({ succeeded: true, responses: [{ response_put: {} }, { response_range: {} }] })),
   );
@@ -96,7 +105,7 @@ test.each([
   ['2', '1'],
   [undefined, '2'],
 ])(
-  'a repeated acquire whose earlier lease has the TTL %s waits in the lock service with lease %s',
+  'a retried lock acquire reuses its lease only if that is still alive (TTL %s: lease %s)',
   async (TTL, lease) => {
     let [grants, locks] = [0, 0];
     const { port, received } = await mockServer((text, socket) => {

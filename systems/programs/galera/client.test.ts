@@ -23,7 +23,7 @@ test('a statement that found nothing to change is a mismatch', async () => {
 test.each([
   ['insert', 'fail', ['begin', 'insert', 'rollback']],
   ['commit', 'info', ['begin', 'insert', 'commit']],
-])('a deadlock reported for the %s of a transaction is %s', async (failing, type, sent) => {
+])('a deadlock error at the %s of a transaction gives the outcome %s', async (failing, type, sent) => {
   const { port, statements } = await mysqlServer((socket, statement) =>
     socket.write(statement.startsWith(failing) ? mysqlError(1213) : okPacket(1)),
   );
@@ -32,7 +32,7 @@ test.each([
   expect(statements.map((statement) => statement.split(' ')[0])).toEqual(sent);
 });
 
-test('a transaction whose connection breaks before the commit is a fail', async () => {
+test('a transaction whose connection breaks before the commit has the outcome fail', async () => {
   const { port } = await mysqlServer((socket, statement) =>
     statement === 'begin' ? socket.write(okPacket(0)) : socket.destroy(),
   );

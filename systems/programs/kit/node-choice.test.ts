@@ -23,7 +23,7 @@ function clientAt(home: string, routing: Routing = 'leader-writes') {
   return { clock, ask };
 }
 
-test('reads stay with a node that times out, while writes leave a node that refuses them', () => {
+test('reads stay on a node that times out, while writes move away from a node that rejects them', () => {
   const { ask, clock } = clientAt('n2');
   expect([ask(GET, ERROR), ask(PUT, REFUSED), ask(PUT, { kind: 'declined', error: 'mismatch' })]).toEqual([
     'n2',
@@ -34,7 +34,7 @@ test('reads stay with a node that times out, while writes leave a node that refu
   expect([ask(GET), ask(PUT)]).toEqual(['n2', 'n3']);
 });
 
-test('reads skip unreachable nodes, and try the home node again later', () => {
+test("reads skip unreachable nodes, and try the client's assigned node again later", () => {
   const { ask, clock } = clientAt('n3');
   const unreachable = (): string => ask(GET, ERROR, false);
   expect([unreachable(), unreachable(), unreachable(), ask(GET), ask(GET)]).toEqual([

@@ -16,6 +16,9 @@ test.each<[Stage, string, number, readonly string[], string]>([
   ['write', 'MongoWriteConcernError', 10_107, [], 'error'],
   ['write', 'MongoServerError', 11_602, [], 'error'],
   ['retried write', 'MongoServerError', 10_107, [], 'error'],
-])('the case "%s" (%s %d with labels %j) has the outcome %s', (stage, name, code, errorLabels, kind) => {
-  expect(outcomeOf(Object.assign(new Error('no'), { name, code, errorLabels }), stage).kind).toBe(kind);
-});
+])(
+  'the MongoDB error "%s" (%s %d with labels %j) has the outcome %s',
+  (stage, name, code, errorLabels, kind) => {
+    expect(outcomeOf(Object.assign(new Error('no'), { name, code, errorLabels }), stage).kind).toBe(kind);
+  },
+);

@@ -41,7 +41,7 @@ test('without a primary, the error says why each node was rejected', async () =>
 });
 
 test.each(['n2', 'n3'])(
-  'with `reads: standby`, a client at %s sends read-only transactions there',
+  'with `reads: standby`, a client assigned to %s sends read-only transactions to that standby',
   async (home) => {
     const env = {
       ...envFor(await Promise.all([postgresServer({ answer: withRows }), standby(), standby()])),

@@ -32,7 +32,7 @@ test('an enqueue succeeds once the broker confirms it, and a dequeue acknowledge
   await expect.poll(() => methods).toEqual([PUBLISH, GET, ACK]);
 });
 
-test('an unroutable message is a fail, and an unconfirmed one has an unknown outcome', async () => {
+test('an unroutable message has the outcome fail, and an unconfirmed one has an unknown outcome', async () => {
   const lost = await broker((_, socket) => socket.write(Buffer.concat([returnFrames, ackFrame])));
   expect(await invokeAndWait(clientOf(lost.port), ENQUEUE)).toEqual({
     type: 'fail',

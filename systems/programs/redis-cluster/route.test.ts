@@ -33,24 +33,27 @@ test.each([
   ['plain', 'asking set'],
   ['pipeline', 'asking ping asking set asking ping'],
   ['transaction', 'asking multi set exec'],
-])('after ASK, the form %s sends `%s` to the importing node, but only once', async (commands, expected) => {
-  const namesIn = (text: string) => [...text.matchAll(/\*\d+\r\n\$\d+\r\n(\w+)/g)].map(([, name]) => name);
-  const answering = (replies: Record<string, string>) =>
-    mockServer((text, socket) =>
-      socket.write(
-        namesIn(text)
-          .map((name) => `${replies[name!] ?? '+OK'}\r\n`)
-          .join(''),
-      ),
-    );
-  const source = await answering({ set: '-ASK 12706 localhost:6379', exec: '-EXECABORT discarded' });
-  const importer = await answering({ exec: '*1\r\n+OK' });
-  const client = clientOf([source.port, importer.port], { commands });
-  expect(await invokeAndWait(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
-  expect(namesIn(importer.received.join('')).join(' ')).toBe(expected);
-  await invokeAndWait(client, PUT);
-  expect(namesIn(source.received.join('')).filter((name) => name === 'set')).toHaveLength(2);
-});
+])(
+  'after an ASK redirect, the command form %s sends `%s` to the importing node, but only once',
+  async (commands, expected) => {
+    const namesIn = (text: string) => [...text.matchAll(/\*\d+\r\n\$\d+\r\n(\w+)/g)].map(([, name]) => name);
+    const answering = (replies: Record<string, string>) =>
+      mockServer((text, socket) =>
+        socket.write(
+          namesIn(text)
+            .map((name) => `${replies[name!] ?? '+OK'}\r\n`)
+            .join(''),
+        ),
+      );
+    const source = await answering({ set: '-ASK 12706 localhost:6379', exec: '-EXECABORT discarded' });
+    const importer = await answering({ exec: '*1\r\n+OK' });
+    const client = clientOf([source.port, importer.port], { commands });
+    expect(await invokeAndWait(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
+    expect(namesIn(importer.received.join('')).join(' ')).toBe(expected);
+    await invokeAndWait(client, PUT);
+    expect(namesIn(source.received.join('')).filter((name) => name === 'set')).toHaveLength(2);
+  },
+);
 
 test('the client gives up on a redirect loop', async () => {
   const first = await mockServer((_, socket) => socket.write('-MOVED 12706 localhost:6379\r\n'));

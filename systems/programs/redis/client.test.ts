@@ -50,7 +50,7 @@ test.each([
   ['+OK\r\n+QUEUED\r\n*1\r\n-OOM command not allowed\r\n', 'info'],
   // The server became available between the commands, so the write ran outside a transaction.
   ['-LOADING Redis is loading\r\n+OK\r\n-ERR EXEC without MULTI\r\n', 'info'],
-])('a transaction that is answered with %j is %s', async (replies, type) => {
+])('a transaction that is answered with %j has the outcome %s', async (replies, type) => {
   const { port } = await mockServer((text, socket) => text.includes('exec') && socket.write(replies));
   const client = system.createClient(envOf(port), { bugs: [], options: { commands: 'transaction' } });
   onTestFinished(() => client.close());
@@ -61,7 +61,7 @@ test.each([
   ['*2\r\n:1\r\n:0\r\n', 'ok'],
   ['*2\r\n:0\r\n:0\r\n', 'info'],
   ['-LOADING Redis is loading\r\n', 'info'],
-])('a write whose WAITAOF is answered with %j is %s', async (reply, type) => {
+])('a write whose WAITAOF is answered with %j has the outcome %s', async (reply, type) => {
   const { port } = await mockServer((text, socket) =>
     socket.write(text.includes('waitaof') ? reply : '+OK\r\n'),
   );
@@ -75,7 +75,7 @@ test.each([
   ['7', '*-1\r\n', { type: 'fail', error: 'conflict' }],
   ['6', '', { type: 'fail', error: 'mismatch' }],
 ])(
-  'a watched compare-and-set that reads %s and whose EXEC returns %j is %o',
+  'a compare-and-set with WATCH that reads %s and whose EXEC returns %j has the outcome %o',
   async (value, executed, outcome) => {
     const replies = {
       watch: '+OK',
@@ -97,7 +97,7 @@ test.each([
 test.each([
   ['+OK\r\n', 'ok'],
   ['-ERR Background save already in progress\r\n', 'info'],
-])('a write whose SAVE is answered with %j is %s', async (reply, type) => {
+])('a write whose SAVE is answered with %j has the outcome %s', async (reply, type) => {
   const { port } = await mockServer((text, socket) =>
     socket.write(text.includes('save') ? reply : '+OK\r\n'),
   );
@@ -110,15 +110,18 @@ test.each([
   ['$-1', ['set k1 8 ifeq 7'], 'fail'],
   ['-ERR syntax error', ['set k1 8 ifeq 7', 'eval'], 'ok'],
   ['-ERR out of luck', ['set k1 8 ifeq 7'], 'info'],
-])('a newer form of a command that is answered with %s leads to %j and is %s', async (reply, sent, type) => {
-  const { port, received } = await mockServer((_, socket, n) =>
-    socket.write(n === 0 ? `${reply}\r\n` : ':1\r\n'),
-  );
-  const client = clientFor(system, envOf(port), { commands: 'synonyms' });
-  expect((await invokeAndWait(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).type).toBe(type);
-  const words = received.map((text) => text.split('\r\n').filter((line) => /^[^*$]/.test(line)));
-  expect(words.map((one) => (one[0] === 'eval' ? 'eval' : one.join(' ')))).toEqual(sent);
-});
+])(
+  'if SET IFEQ is answered with %s, the client sends %j and reports the outcome %s',
+  async (reply, sent, type) => {
+    const { port, received } = await mockServer((_, socket, n) =>
+      socket.write(n === 0 ? `${reply}\r\n` : ':1\r\n'),
+    );
+    const client = clientFor(system, envOf(port), { commands: 'synonyms' });
+    expect((await invokeAndWait(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).type).toBe(type);
+    const words = received.map((text) => text.split('\r\n').filter((line) => /^[^*$]/.test(line)));
+    expect(words.map((one) => (one[0] === 'eval' ? 'eval' : one.join(' ')))).toEqual(sent);
+  },
+);
 
 test("on a running server, the function library has the run's prefix and is deleted at the end", async () => {
   const { port, received } = await mockServer((text, socket) =>

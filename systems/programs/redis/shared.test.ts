@@ -7,6 +7,9 @@ test.each([
   ['redis-server', '8.0.0', 'io-threads=2', false],
   ['valkey-server', '8.0.1', 'io-threads=2', true],
   ['valkey-server', '8.0.1', '', false],
-])('%s %s with the settings `%s` is expected to spin: %s', (executable, version, settings, spins) => {
-  expect(whySpins({ settings }, version, executable) !== undefined).toBe(spins);
-});
+])(
+  '%s %s with the settings `%s` is recognized as busy-waiting in its I/O threads: %s',
+  (executable, version, settings, spins) => {
+    expect(whySpins({ settings }, version, executable) !== undefined).toBe(spins);
+  },
+);

@@ -59,7 +59,7 @@ function start(
   return { sent, client, database, env };
 }
 
-test('a write tries its statements in turn, and survives a duplicate key in a savepoint', async () => {
+test('a write tries its alternative statements in turn, and recovers from a duplicate key with a savepoint', async () => {
   const append = [[{ always: 'lock {key}' }, 'a {table}', { savepoint: 'b {value}' }, 'c', 'd']];
   const { sent, client } = start({ changes: { append, begin: ['start {isolation}'] } }, (text) =>
     text === 'a 1' ? { count: 0 } : text === 'b 7' ? failure('23505') : undefined,
@@ -96,13 +96,16 @@ test.each([
   ['two-phase', 'commit prepared', '40001', 'info'],
   ['autocommit', 'insert', '40001', 'fail'],
   ['autocommit', 'insert', 'XX000', 'info'],
-])('with the form %s, %s failing with %s is %s', async (statements, failing, code, type) => {
-  const { client, env } = start({ statements }, (text) =>
-    text.startsWith(failing) ? failure(code) : undefined,
-  );
-  env.random = () => 0.99;
-  expect((await invokeAndWait(client, APPEND)).type).toBe(type);
-});
+])(
+  'with the statement form %s, a %s that fails with %s has the outcome %s',
+  async (statements, failing, code, type) => {
+    const { client, env } = start({ statements }, (text) =>
+      text.startsWith(failing) ? failure(code) : undefined,
+    );
+    env.random = () => 0.99;
+    expect((await invokeAndWait(client, APPEND)).type).toBe(type);
+  },
+);
 
 test('a new connection rolls back abandoned prepared transactions, and no others', async () => {
   const rows = ['faultline_1', 'faultline_2', 'other'].map((gid) => ({ gid }));
@@ -115,7 +118,7 @@ test('a new connection rolls back abandoned prepared transactions, and no others
   expect(sent.filter((text) => text.startsWith('rollback'))).toEqual([`rollback prepared 'faultline_1'`]);
 });
 
-test('a form that the server rejects is left out, unless the plan asks for it', async () => {
+test('a statement form that the server rejects is no longer used, unless the plan names it', async () => {
   const noMerge = (text: string) => (text.startsWith('merge') ? failure('42601') : undefined);
   const { database, env } = start({ statements: 'all' }, noMerge);
   await database.setUp(env);
@@ -127,7 +130,7 @@ test('a form that the server rejects is left out, unless the plan asks for it', 
 });
 
 test.each([postgres, mysql])(
-  'subsets of $name are small or large, and together cover the catalogue',
+  'random subsets of the statement forms of $name vary in size, and together include every form',
   ({ catalogue }) => {
     const subsets = Array.from({ length: 200 }, (_, at) =>
       selectForms(catalogue, { ...SETTINGS, statements: 'all', subset: at + 1 }),
@@ -198,7 +201,7 @@ function slowPrepare(canRollBack: boolean) {
   return { ...started, prepared };
 }
 
-test('the end of a run waits for a late PREPARE, and rolls back only its own transactions', async () => {
+test('the cleanup after a run waits for a late PREPARE, and rolls back only its own transactions', async () => {
   const { client, database, env, prepared, sent } = slowPrepare(true);
   expect((await invokeAndWait(client, APPEND)).type).toBe('info');
   expect(await database.cleanUp(env)).toEqual([]);
@@ -206,7 +209,7 @@ test('the end of a run waits for a late PREPARE, and rolls back only its own tra
   expect([...prepared]).toEqual(['of_another_user']);
 });
 
-test('the end of a run says how to roll back the prepared transactions that may remain', async () => {
+test('the cleanup after a run explains how to roll back prepared transactions that may remain', async () => {
   const { client, database, env } = slowPrepare(false);
   await invokeAndWait(client, APPEND);
   expect(await database.cleanUp(env)).toEqual([

@@ -322,11 +322,14 @@ describe('invalid, and the operations that show it', () => {
 });
 
 describe('undecided', () => {
-  test.each(each(UNDECIDED))('a %s history is left undecided: %s', (kind, _, drawing) => {
-    expect(decide(kind, drawing).kind).toBe('undecided');
-  });
+  test.each(each(UNDECIDED))(
+    'the algorithm for distinct elements does not decide a %s history: %s',
+    (kind, _, drawing) => {
+      expect(decide(kind, drawing).kind).toBe('undecided');
+    },
+  );
 
-  test('a model that does not declare a collection is left undecided', () => {
+  test('the algorithm for distinct elements does not decide a model that declares no collection', () => {
     const { collection: _, ...model } = collection('fifo');
     expect(distinct(model, { operations: [] }, new Budget({})).run().kind).toBe('undecided');
   });

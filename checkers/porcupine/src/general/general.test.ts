@@ -103,7 +103,7 @@ function changed(history: readonly KvOperation[], random: Random): KvOperation[]
   });
 }
 
-test('the general search ignores the hints of the model', () => {
+test("the general search finds a violation even if the model's hints are wrong", () => {
   const lying = { ...register(), effect: () => ({ kind: 'noop' as const }), pure: () => true };
   const history = timeline<never, never>(`write 1  |--|
                                           read → 2     |--|`);

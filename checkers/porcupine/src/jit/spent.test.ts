@@ -9,7 +9,7 @@ function counted(steps: readonly number[]): string {
   return [...steps].sort((a, b) => a - b).join();
 }
 
-it('two multisets get the same number exactly when they are equal, in any order', () => {
+it('two multisets are interned to the same ID exactly when they are equal, in any order', () => {
   const random = new Random(1);
   const table = new SpentTable();
   const ids = new Map<string, number>([['', EMPTY_MULTISET]]);

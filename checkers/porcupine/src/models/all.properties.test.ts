@@ -107,7 +107,7 @@ describe.each(Object.keys(models))('%s', (name) => {
     }
   });
 
-  test('an unknown function gives the verdict unknown', () => {
+  test('a function that the model does not have gives the verdict unknown', () => {
     const strange = { id: 0, process: 0, input: { f: 'fly' }, output: {}, call: 0, return: 1 };
     expect(checkOperations(model, [strange]).verdict).toBe('unknown');
   });

@@ -554,19 +554,22 @@ test.each(TABLE)('$model: the history "$name" is $verdict', ({ model, drawing, v
 });
 
 describe('every model', () => {
-  test.each(Object.keys(models))('the table has a valid and an invalid history for the model %s', (name) => {
-    if (name === 'register' || name === 'kv') return;
-    const verdicts = new Set(ROWS[name]!.map(([, verdict]) => verdict));
-    expect(verdicts.has('valid') && verdicts.has('invalid')).toBe(true);
-  });
+  test.each(Object.keys(models))(
+    'the table of example histories has a valid and an invalid one for the model %s',
+    (name) => {
+      if (name === 'register' || name === 'kv') return;
+      const verdicts = new Set(ROWS[name]!.map(([, verdict]) => verdict));
+      expect(verdicts.has('valid') && verdicts.has('invalid')).toBe(true);
+    },
+  );
 });
 
-test('a lock operation without a client gives no verdict', () => {
+test('a lock operation that names no client gives the verdict unknown', () => {
   const { verdict } = checkOperations(models['owned-mutex']!.make(), timeline('acquire |--|'));
   expect(verdict).toBe('unknown');
 });
 
-test('without full reads, the elements of a set are independent', () => {
+test('a set history without reads of the whole set is partitioned by element', () => {
   const drawing = `add 1               |--|
                    contains 2 → false  |--|`;
   const { partitions } = checkOperations(models['set']!.make(), timeline(drawing));

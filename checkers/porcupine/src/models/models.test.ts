@@ -77,7 +77,7 @@ describe.each([
     );
   });
 
-  test('states with the same text are equal, unless it is empty', () => {
+  test('non-empty states with the same description are equal', () => {
     fc.assert(
       fc.property(state, state, (a, b) => {
         const text = model.text?.(a);
@@ -137,7 +137,7 @@ describe('updates of a key', () => {
     );
   });
 
-  test('the lineage of a state after appends ends with the lineage of the state before them', () => {
+  test('the earlier states that `lineage` lists after appends include all those that it listed before them', () => {
     fc.assert(
       fc.property(value, fc.array(text, { maxLength: 3 }), (start, added) => {
         const from = put(start);

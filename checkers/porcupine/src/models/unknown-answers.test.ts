@@ -50,7 +50,7 @@ function sameLanguage<S>(
 }
 
 describe('nondeterministic states', () => {
-  test('after unknown dequeues, an unordered queue covers every possible bag', () => {
+  test('after dequeues of unknown outcome, the unordered queue model allows every possible content', () => {
     const next: Nondeterministic<readonly number[]> = (world, { input, answer }) => {
       if (input.f === 'enqueue') return [[...world, Number(input.value)].sort()];
       if (answer?.ok === false) return world.length === 0 ? [world] : [];
@@ -69,7 +69,7 @@ describe('nondeterministic states', () => {
     sameLanguage(modelOf('unordered-queue'), [], next, step, 14);
   });
 
-  test('after unknown acquires, a fenced mutex covers every possible last token', () => {
+  test('after acquires of unknown outcome, the fenced mutex model allows every possible last token', () => {
     interface World {
       readonly holder: string | null;
       readonly last: number;

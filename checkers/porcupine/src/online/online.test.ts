@@ -109,7 +109,7 @@ test('a malformed history is rejected', () => {
   expect(() => checker.push(returns(0))).toThrow(MalformedHistory);
 });
 
-describe('limits', () => {
+describe('limits of the online check', () => {
   const bag: Model<string, number> = {
     name: 'bag in order',
     init: () => '',
@@ -117,7 +117,7 @@ describe('limits', () => {
       output === undefined || output === state ? state + String(input) : ILLEGAL,
   };
 
-  test('too many configurations give unknown, with the cause', () => {
+  test('exceeding the limit on search configurations gives unknown, with the cause', () => {
     const checker = online(bag, { maxConfigurations: 50, chunk: 4 });
     for (let id = 0; id < 30; id++) {
       checker.push({ kind: 'call', id, process: id, input: id });
@@ -151,7 +151,7 @@ describe('limits', () => {
   });
 });
 
-test('memory does not grow with the history', () => {
+test('the memory of the online check does not grow with the length of the history', () => {
   const weights = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
   const history = simulate({ seed: 1, operations: 20_000, clients: 20, keys: 4, weights, unknown: 0 });
   const checker = online(kv());

@@ -189,7 +189,7 @@ test.each<[string, Services, string, object]>([
     { name: 'mongodb', client: { to: ['entry'], port: 27_020 } },
   ],
 ])(
-  'the first plan for %s has the right targets and client, without a guess',
+  'the plan that init writes for %s has the right fault targets and client, and no uncertain choice',
   (_, services, targets, system) => {
     expect(planned(services)).toMatchObject({ targets, system, guesses: [], edits: [] });
   },
@@ -216,12 +216,12 @@ test.each<[string, Services, string]>([
   ['a server with TLS', { e: run('etcd', 'etcd --listen-client-urls https://0.0.0.0:2379') }, 'requires TLS'],
   ['a hidden password', { db: { image: 'postgres' } }, 'DB_PASSWORD'],
   ['RabbitMQ nodes that may not be joined', three('q', { image: 'rabbitmq' }), 'form one cluster'],
-])('the first plan for %s says what to check', (_, services, words) => {
+])('the plan that init writes for %s says what the user must verify', (_, services, words) => {
   const { guesses, edits } = planned(services);
   expect([...guesses, ...edits].join('\n')).toContain(words);
 });
 
-test('a protocol without a built-in client gets a module, and faults also hit its coordinator', () => {
+test('init writes a client module for a protocol without a built-in client, and faults also hit its coordinator', () => {
   const services = { zk: { image: 'zookeeper' }, ...three('k', { image: 'apache/kafka', ...needs('zk') }) };
   expect(planned(services)).toMatchObject({
     targets: 'k1 k2 k3 zk',
@@ -229,7 +229,7 @@ test('a protocol without a built-in client gets a module, and faults also hit it
   });
 });
 
-test('the first crash hits the server that takes writes, and no fault hits another service', () => {
+test('the first crash in a generated plan hits the server that takes writes, and no fault hits another service', () => {
   const { nemesis } = planned({
     app: { image: 'app' },
     copy: run('redis', '--replicaof main 6379'),
@@ -243,7 +243,7 @@ test('the first crash hits the server that takes writes, and no fault hits anoth
   ]);
 });
 
-test('a service that the user names is tested, even beside a larger system', () => {
+test('init tests the service that the user names, even if the file has a larger system', () => {
   const services = { api: { image: 'api', ...published(3000), ...needs('e1') }, ...three('e', ETCD) };
   expect(planned(services, ['api'])).toMatchObject({
     targets: 'api e1 e2 e3',

@@ -80,7 +80,7 @@ describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', {
     expect(resolvedLogin(login, choice)).toEqual({ password: 'a b $c', token: 'a b $c' });
   });
 
-  test('an unknown server gets a valid plan and a module that cannot run until it is filled in', async () => {
+  test('for an unknown server, init writes a valid plan and a client module that refuses to run until it is completed', async () => {
     const folder = projectWith({ 'x.yaml': services('a: { image: own, expose: [7000] }') });
     expect((await faultlineIn(folder, 'init', '--from', 'x.yaml')).stdout).toContain(
       'edit the client module',

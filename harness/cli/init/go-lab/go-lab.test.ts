@@ -38,7 +38,7 @@ const SOLVED = 'func send() { end.Call("Raft.AppendEntries") }\n';
 
 afterEach(() => void vi.unstubAllEnvs());
 
-test('an unfinished skeleton is ignored, and a package directory selects its service', () => {
+test('init ignores an unfinished lab skeleton, and a package directory selects its service', () => {
   const folder = write(folderWith(), {
     'src/go.mod': 'module example.com/labs\n',
     'src/labrpc/labrpc.go': '',
@@ -74,7 +74,7 @@ test.each(['../labrpc', 'labrpc'])('without go.mod, an import of "%s" becomes a 
   expect([...files.keys()].filter((file) => file.startsWith('raft/'))).toEqual(['raft/raft.go']);
 });
 
-test('only the needed declarations of a helper are kept, with their imports', () => {
+test('init copies only the needed declarations of a Go helper file, with their imports', () => {
   const source =
     'package kv\nimport (\n\t"testing"\n\t"x/tester1"\n)\ntype Test struct{ t *testing.T }\nconst (\n\tGid = tester.GRP0\n)\n';
   expect(extractDeclarations(source, new Set(['Gid']))).toBe(
@@ -106,7 +106,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     expect(readFileSync(join(project, 'plan.yaml'), 'utf8')).toBe('edited');
   });
 
-  test('a key-value lab in the layout of 2025 builds', async () => {
+  test('init creates a project that builds from a key-value lab in the course layout of 2025', async () => {
     const folder = folderWith();
     cpSync(templateFolder('go-lab'), join(folder, 'src'), { recursive: true });
     expect(await faultlineIn(folder, 'init', 'mine', '--from', 'src')).toMatchObject({

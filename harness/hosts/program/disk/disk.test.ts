@@ -132,7 +132,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
   test.for([
     ['before', ''],
     ['after', 'x'],
-  ] as const)('a power loss %s a sync leaves "%s"', async ([when, left]) => {
+  ] as const)('a power loss %s a sync leaves the file content "%s"', async ([when, left]) => {
     const { reached } = disk.watch({ when, operation: 'sync' });
     const ended = fails('printf x > a; sync a; printf y >> a');
     await reached;
@@ -205,7 +205,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
   });
 });
 
-test('these tests are skipped only on a machine that cannot run disk faults', async () => {
+test('the disk fault tests are skipped only on a machine that cannot run disk faults', async () => {
   const { works, can } = await trySandbox();
   expect(works && canMount).toBe(works && can.includes('disks'));
 });

@@ -140,7 +140,7 @@ function follow(steps: readonly Step[], root: string): void {
 }
 
 describe('after a power loss', () => {
-  test('a power loss keeps all names and restores each file to its last sync, except for resizes before a later sync or new name', () => {
+  test("a power loss keeps all file names and restores each file's last synced content, but keeps resizes that a later sync or new name made durable", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const folder = mkdtempSync(`${root}/`);
@@ -159,7 +159,7 @@ describe('a file', () => {
     return handle;
   };
 
-  test('a read-only file is restored too, and stays read-only', () => {
+  test('a power loss also restores a read-only file, which stays read-only', () => {
     const files = new Files(root);
     const handle = make(files, 'cookie', 'written and never synced', 0o400);
     files.close(handle);

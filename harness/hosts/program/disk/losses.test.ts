@@ -50,9 +50,12 @@ test.each<[Losses, string[]]>([
   ['unsynced', ['a=o']],
   ['torn', ['a=o', 'a=x', 'a=xy', 'a=xyz']],
   ['pages', ['a=o', 'a=o_z', 'a=oy', 'a=oyz', 'a=x', 'a=x_z', 'a=xy', 'a=xyz']],
-])('loses: %s leaves exactly these states of three unsynced pages', (loses, expected) => {
-  expect(states(loses, (files) => files.close(write(files, 'a', 'xyz')))).toEqual(expected);
-});
+])(
+  'a power loss with `loses: %s` leaves exactly the expected states of three unsynced pages',
+  (loses, expected) => {
+    expect(states(loses, (files) => files.close(write(files, 'a', 'xyz')))).toEqual(expected);
+  },
+);
 
 test.each<[Losses, boolean, string[]]>([
   ['torn', false, ['a=n']],
@@ -61,7 +64,7 @@ test.each<[Losses, boolean, string[]]>([
   ['folders', false, ['a=o', 'a=o b=n']],
   ['folders', true, ['a=n']],
 ])(
-  '`loses: %s` leaves the expected states after a synced file replaces another (folder synced: %s)',
+  'a power loss with `loses: %s` leaves the expected states after a synced file replaces another (folder synced: %s)',
   (loses, isSynced, expected) => {
     const replace = (files: Files): void => {
       const handle = write(files, 'b', 'n');
@@ -77,11 +80,14 @@ test.each<[Losses, boolean, string[]]>([
 const open = (files: Files, name: string): number => files.open(files.folders.lookup(ROOT, name).id, true);
 const pages = (from: number, to: number) => ({ from: from * PAGE, to: to * PAGE });
 
-test.each<Losses>(['torn', 'pages', 'names'])('loses: %s keeps or undoes a resize as a whole', (loses) => {
-  expect(states(loses, (files) => files.resize(open(files, 'a'), 4 * PAGE))).toEqual(['a=o', 'a=o___']);
-});
+test.each<Losses>(['torn', 'pages', 'names'])(
+  'a power loss with `loses: %s` keeps or undoes a resize as a whole',
+  (loses) => {
+    expect(states(loses, (files) => files.resize(open(files, 'a'), 4 * PAGE))).toEqual(['a=o', 'a=o___']);
+  },
+);
 
-test('a page that was written into a grown file survives only with the whole new size', () => {
+test('a page that was written past the old end of a file survives a power loss only together with the new size', () => {
   const act = (files: Files): void => {
     files.resize(open(files, 'a'), 3 * PAGE);
     write(files, 'a', 'xy');
@@ -93,7 +99,7 @@ test.each<[string, (files: Files) => void, string]>([
   ['a new name', (files) => write(files, 'b', ''), 'a= b='],
   ['a sync of another file', (files) => files.syncFolder(ROOT)(), 'a='],
   ['nothing', () => undefined, 'a=o'],
-])('a truncation that is followed by %s leaves one state', (_, later, expected) => {
+])('a power loss after a truncation and then %s has exactly one possible result', (_, later, expected) => {
   const act = (files: Files): void => {
     files.resize(open(files, 'a'), 0);
     later(files);
@@ -101,7 +107,7 @@ test.each<[string, (files: Files) => void, string]>([
   expect(states('unsynced', act)).toEqual([expected]);
 });
 
-test('loses: names keeps a prefix of truncations, names and appends', () => {
+test('a power loss with `loses: names` keeps a prefix of the truncations, renames and appends, in order', () => {
   const act = (files: Files): void => {
     files.resize(open(files, 'a'), 0);
     files.folders.rename(ROOT, 'a', ROOT, 'b', true);
@@ -111,7 +117,7 @@ test('loses: names keeps a prefix of truncations, names and appends', () => {
   expect(states('names', act)).toEqual(['a=', 'a=o', 'b=']);
 });
 
-test('a punched hole is kept or undone as a whole, and is durable after a later sync', () => {
+test('a power loss keeps or undoes a punched hole as a whole, and keeps it after a later sync', () => {
   const punch = (files: Files): void => {
     const handle = write(files, 'a', 'xyz');
     files.sync(handle)();
@@ -121,7 +127,7 @@ test('a punched hole is kept or undone as a whole, and is durable after a later 
   expect(states('pages', (files) => (punch(files), files.syncFolder(ROOT)()))).toEqual(['a=__z']);
 });
 
-test('a resize that fails is not applied by a power loss', () => {
+test('a resize that failed does not take effect at a later power loss', () => {
   const act = (files: Files): void => {
     const refuse = (): never => expect.fail('EPERM');
     expect(() => files.resize(open(files, 'a'), 0, refuse)).toThrow('EPERM');
@@ -136,7 +142,7 @@ test('a sync of a range makes only its pages durable, and the size that they nee
   expect(states('pages', act)).toEqual(['a=oy', 'a=oyz', 'a=xy', 'a=xyz']);
 });
 
-test('a file that is rewritten many times without a sync is left as one of its versions, or empty', () => {
+test('after a power loss, a file that was rewritten many times without a sync has one of its versions, or is empty', () => {
   const act = (files: Files): void => {
     for (const letter of 'bcdefghijklm') {
       files.resize(open(files, 'a'), 0);
@@ -147,7 +153,7 @@ test('a file that is rewritten many times without a sync is left as one of its v
 });
 
 test.runIf(process.platform === 'linux')(
-  'the unsynced data of an unnamed file is undone after it gets a name',
+  'a power loss undoes the unsynced data of a temporary file that was later linked to a name',
   () => {
     const act = (files: Files): void => {
       const { id, handle } = files.createUnnamed(ROOT, 0o600, owner);
@@ -179,7 +185,7 @@ test.runIf(process.platform === 'linux')(
   },
 );
 
-test('a socket and a FIFO can be removed', async () => {
+test('a socket and a FIFO can be removed from a mounted disk', async () => {
   const root = mkdtempSync(join(tmpdir(), 'faultline-losses-'));
   const server = createServer().listen(join(root, 'socket'));
   onTestFinished(() => {

@@ -49,7 +49,7 @@ async function restarts(host: string): Promise<readonly { files: object; machine
 }
 
 test.for(['lockstep', 'netns'] as const)(
-  'on %s, a power loss undoes exactly the unsynced changes and restarts one machine, and a crash does neither',
+  'on host %s, a power loss undoes exactly the unsynced changes and reboots the node, and a crash does neither',
   { tags: ['deep'] },
   async (host, { skip }) => {
     if (!WORKS[host]) skip();
