@@ -2,10 +2,10 @@ import { defineConfig } from 'vitest/config';
 import { fromBuild } from './testing/from-build.ts';
 import { ByDuration } from './testing/sequencer.ts';
 
-const TESTS = '**/*.test.{ts,tsx}';
+const TEST_FILES = '**/*.test.{ts,tsx}';
 const EXCLUDED = ['**/dist/**', '**/node_modules/**'];
 /** Tests of the hosts that start processes. They inspect their own process's children, so each file needs a new one. */
-const ISOLATED = `harness/hosts/!(sim|stdio)/${TESTS}`;
+const ISOLATED_TESTS = `harness/hosts/!(sim|stdio)/${TEST_FILES}`;
 
 /** `npm run test:deep` runs the tests that `npm test` omits, and the property tests with all their cases. */
 const isDeep = process.env['FAULTLINE_TESTS'] === 'deep';
@@ -37,15 +37,15 @@ export default defineConfig({
         plugins: [fromBuild],
         test: {
           name: 'shared',
-          include: [`{bench,checkers,harness,history,nemesis,plans,systems,workloads}/${TESTS}`],
-          exclude: [...EXCLUDED, ISOLATED],
+          include: [`{bench,checkers,harness,history,nemesis,plans,systems,workloads}/${TEST_FILES}`],
+          exclude: [...EXCLUDED, ISOLATED_TESTS],
           isolate: false,
         },
       },
       {
         extends: true,
         plugins: [fromBuild],
-        test: { name: 'isolated', include: [ISOLATED], exclude: EXCLUDED },
+        test: { name: 'isolated', include: [ISOLATED_TESTS], exclude: EXCLUDED },
       },
     ],
   },

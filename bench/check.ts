@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { cases, type Case } from './check/cases.ts';
 import { Files } from './check/files.ts';
 import { measure, type CaseMeasurement } from './check/measure.ts';
-import { byDistance, lineOf, HEADER_ROW } from './check/table.ts';
+import { byDistance, formatRow, HEADER_ROW } from './check/table.ts';
 
 interface BenchOptions {
   readonly peer?: string;
@@ -24,12 +24,12 @@ interface BenchOptions {
   readonly memory: number;
 }
 
-const positive = (text: string): number => {
+const parsePositive = (text: string): number => {
   const number = Number(text);
   if (!(number > 0)) throw new InvalidArgumentError('expected a number above 0');
   return number;
 };
-const pattern = (text: string): RegExp => {
+const parsePattern = (text: string): RegExp => {
   try {
     return new RegExp(text);
   } catch (error) {
@@ -43,16 +43,16 @@ await new Command('bench:check')
     'also time COMMAND FILE in the "faultline check" cases; exit code 0 is valid, 1 invalid',
   )
   .option('--keep <folder>', 'where to leave the histories')
-  .option('--only <pattern>', 'cases whose name has this regular expression', pattern)
+  .option('--only <pattern>', 'cases whose name has this regular expression', parsePattern)
   .option('--quick', 'each once, and nothing above 100k operations')
   .option('--json', 'one JSON line for each case, on stdout')
-  .option('--times <n>', 'how often each figure is taken', positive, 3)
-  .option('--seconds <n>', 'how long one check may take', positive, 20)
-  .option('--memory <gigabytes>', 'how large a process may become', positive, 8)
-  .action(bench)
+  .option('--times <n>', 'how often each figure is taken', parsePositive, 3)
+  .option('--seconds <n>', 'how long one check may take', parsePositive, 20)
+  .option('--memory <gigabytes>', 'how large a process may become', parsePositive, 8)
+  .action(runBenchmark)
   .parseAsync();
 
-async function bench(options: BenchOptions): Promise<void> {
+async function runBenchmark(options: BenchOptions): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'bench-check-'));
   // Clean up on any exit, including an interrupt: histories are large, and no child process may be left running.
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
@@ -69,16 +69,16 @@ async function bench(options: BenchOptions): Promise<void> {
   };
   const results: CaseMeasurement[] = [];
   if (!options.json) console.log(HEADER_ROW);
-  for (const chosen of cases.filter((one) => isWanted(one, options))) {
+  for (const chosen of cases.filter((one) => matchesFilters(one, options))) {
     const measured = await measure(chosen, means);
     results.push(measured);
-    console.log(options.json ? JSON.stringify(measured) : lineOf(measured));
+    console.log(options.json ? JSON.stringify(measured) : formatRow(measured));
   }
   if (!options.json) for (const text of byDistance(results)) console.log(text);
   if (results.some(({ wrong }) => wrong !== undefined)) process.exitCode = 1;
 }
 
-function isWanted(one: Case, { only, quick }: BenchOptions): boolean {
+function matchesFilters(one: Case, { only, quick }: BenchOptions): boolean {
   const files = one.kind === 'share' ? one.files : [one.file];
   if (quick && files.some(({ traffic }) => traffic.operations > 100_000)) return false;
   return only === undefined || only.test(one.name);

@@ -9,10 +9,10 @@ import type { Op } from '../history/op.ts';
 import { runVerdictSchema } from '../harness/store/verdict.ts';
 import { Terminal } from '../harness/tui/testing/terminal.ts';
 
-const built = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+const builtPath = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const selectedPart = process.argv[process.argv.indexOf('--only') + 1] ?? '';
 const isSelected = (part: string): boolean => !process.argv.includes('--only') || selectedPart === part;
-const line = (name: string, figure: string, goal: string): void =>
+const printFigure = (name: string, figure: string, goal: string): void =>
   console.log(`${name.padEnd(48)} ${figure.padEnd(34)} ${goal}`);
 const percent = (share: number): string => `${(share * 100).toFixed(1)} %`;
 const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1]!;
@@ -23,22 +23,22 @@ const CLOCK_TICKS_PER_SECOND = 100;
 const RUN_SECONDS = 10;
 
 mkdirSync('results', { recursive: true });
-const folder = mkdtempSync(join('results', 'bench-dashboard-'));
+const resultsFolder = mkdtempSync(join('results', 'bench-dashboard-'));
 try {
   if (isSelected('cost')) {
-    await cost(80, 24);
-    await cost(160, 50);
+    await measureDashboardCost(80, 24);
+    await measureDashboardCost(160, 50);
   }
   if (isSelected('run')) await measureDuringRun();
-  if (isSelected('violation')) await violation();
+  if (isSelected('violation')) await measureViolationDelay();
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(resultsFolder, { recursive: true, force: true });
 }
 
 /** Measures the dashboard alone in a separate process, fed with the events of a run at 5,000 ops/s. */
-async function cost(columns: number, rows: number): Promise<void> {
-  const stage = built('../harness/tui/dashboard/fixtures/stage.js');
-  const terminal = new Terminal(process.execPath, [stage, 'storm', folder, String(RUN_SECONDS)], {
+async function measureDashboardCost(columns: number, rows: number): Promise<void> {
+  const stage = builtPath('../harness/tui/dashboard/fixtures/stage.js');
+  const terminal = new Terminal(process.execPath, [stage, 'storm', resultsFolder, String(RUN_SECONDS)], {
     columns,
     rows,
   });
@@ -46,7 +46,7 @@ async function cost(columns: number, rows: number): Promise<void> {
   terminal.close();
   // Parse the fixture's output.
   const { share, fps } = JSON.parse(/over (\{.*\})/.exec(screen)![1]!) as { share: number; fps: number };
-  line(
+  printFigure(
     `dashboard alone, ${columns}×${rows}, ${fps.toFixed(1)} frames/s`,
     `${percent(share)} of a core`,
     'goal: under 5 %',
@@ -58,7 +58,7 @@ async function measureDuringRun(): Promise<void> {
   const shares: Record<'dashboard' | 'plain', number[]> = { dashboard: [], plain: [] };
   for (let round = 0; round < 2; round++) {
     for (const how of ['dashboard', 'plain'] as const) {
-      const terminal = faultline(
+      const terminal = startCli(
         'plans/raft-kv.yaml',
         '--time',
         `${RUN_SECONDS + 4}s`,
@@ -82,9 +82,9 @@ async function measureDuringRun(): Promise<void> {
     }
   }
   const all = (how: keyof typeof shares): string => shares[how].map(percent).join(', ');
-  line('harness at 5,000 ops/s with the dashboard', `${all('dashboard')} of a core`, '');
-  line('  with plain lines', `${all('plain')} of a core`, '');
-  line(
+  printFigure('harness at 5,000 ops/s with the dashboard', `${all('dashboard')} of a core`, '');
+  printFigure('  with plain lines', `${all('plain')} of a core`, '');
+  printFigure(
     '  difference',
     percent(median(shares.dashboard) - median(shares.plain)),
     'goal: under 5 %, noise beside',
@@ -92,16 +92,16 @@ async function measureDuringRun(): Promise<void> {
 }
 
 /** Measures the wall time from the completion that proves a violation to the banner on the screen. */
-async function violation(): Promise<void> {
+async function measureViolationDelay(): Promise<void> {
   const delays: number[] = [];
   for (let round = 0; round < 5; round++) {
-    const terminal = faultline('plans/bugs/raft-kv/stale-read.yaml', '--seed', String(round + 1));
+    const terminal = startCli('plans/bugs/raft-kv/stale-read.yaml', '--seed', String(round + 1));
     await terminal.until('no valid order allows', 90_000);
     const shown = Date.now();
     terminal.type('s');
     await terminal.exited;
     terminal.close();
-    const run = join(folder, 'latest');
+    const run = join(resultsFolder, 'latest');
     const { seen, started } = runVerdictSchema.parse(
       JSON.parse(readFileSync(join(run, 'verdict.json'), 'utf8')),
     );
@@ -112,15 +112,15 @@ async function violation(): Promise<void> {
     const proof = ops.find((op) => op.process === process && op.index > index)!;
     delays.push(shown - Date.parse(started) - proof.time / 1e6);
   }
-  line(
+  printFigure(
     'from the op that proves a violation to the banner',
     `${Math.round(median(delays))} ms, at most ${Math.round(Math.max(...delays))} ms`,
     `goal: within 2 s (${delays.map(Math.round).join(', ')})`,
   );
 }
 
-function faultline(...args: string[]): Terminal {
-  const command = [built('../harness/cli/main.js'), 'run', ...args, '--out', folder];
+function startCli(...args: string[]): Terminal {
+  const command = [builtPath('../harness/cli/main.js'), 'run', ...args, '--out', resultsFolder];
   return new Terminal(process.execPath, command, { columns: 80, rows: 24 });
 }
 

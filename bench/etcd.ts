@@ -64,7 +64,7 @@ function etcdSystem(agent: Agent, leader: string): System {
     createClient: () => ({
       // Every put goes straight to the leader, the best case for etcd.
       invoke: ({ key, value }, timeout, done) => {
-        post(
+        postJson(
           agent,
           leader,
           '/v3/kv/put',
@@ -82,7 +82,7 @@ function etcdSystem(agent: Agent, leader: string): System {
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-function post(
+function postJson(
   agent: Agent,
   base: string,
   path: string,
@@ -116,7 +116,7 @@ async function leaderOf(agent: Agent, clients: readonly string[]): Promise<strin
   const deadline = performance.now() + 20_000;
   while (performance.now() < deadline) {
     for (const client of clients) {
-      const status = await post(agent, client, '/v3/maintenance/status', {}, 1000).catch(() => undefined);
+      const status = await postJson(agent, client, '/v3/maintenance/status', {}, 1000).catch(() => undefined);
       const header = status?.['header'] as { member_id?: string } | undefined;
       if (status?.['leader'] !== undefined && status['leader'] === header?.member_id) return client;
     }

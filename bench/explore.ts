@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
-import { compare, faultline, PLAN, type Campaign } from './explore/campaigns.ts';
+import { compare, startCli, PLAN_PATH, type Campaign } from './explore/campaigns.ts';
 
 const { values } = parseArgs({
   options: {
@@ -18,17 +18,27 @@ const { values } = parseArgs({
     pinned: { type: 'boolean', default: false },
   },
 });
-const out = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
+const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
 try {
   const reports = await compare(onThreads(1), onThreads(Number(values.jobs)));
   if (!reports.every(({ marks }) => isDeepStrictEqual(marks, reports[0]!.marks)))
     throw new Error('the commands reached different marks, so their times are not comparable');
 } finally {
-  rmSync(out, { recursive: true, force: true });
+  rmSync(resultsFolder, { recursive: true, force: true });
 }
 
 function onThreads(threads: number): Campaign {
-  const options = ['--seed', '1', '--seeds', values.seeds, '--jobs', String(threads), '--out', out, '--json'];
+  const options = [
+    '--seed',
+    '1',
+    '--seeds',
+    values.seeds,
+    '--jobs',
+    String(threads),
+    '--out',
+    resultsFolder,
+    '--json',
+  ];
   const cores = values.pinned ? `0-${threads - 1}` : undefined;
-  return { name: `--jobs ${threads}`, start: () => [faultline(['explore', PLAN, ...options], cores)] };
+  return { name: `--jobs ${threads}`, start: () => [startCli(['explore', PLAN_PATH, ...options], cores)] };
 }

@@ -28,13 +28,13 @@ import { GfsClient } from '../systems/gfs/client.ts';
 import { system } from '../systems/gfs/index.ts';
 import { settingsFrom } from '../systems/gfs/settings.ts';
 
-const PATH = '/stream';
+const FILE_PATH = '/stream';
 const TIMEOUT = 120_000;
 /** Bytes per client request, typical for an application. */
 const REQUEST_BYTES = 4 * 1024 * 1024;
 
 /** The chunk size from the GFS paper, and timeouts generous enough for a busy machine. */
-const OPTIONS = {
+const GFS_OPTIONS = {
   chunkSize: 67_108_864,
   compactAfter: 268_435_456,
   attemptTimeout: 10_000,
@@ -53,15 +53,15 @@ const rateSince = (start: number): number => megabytes / ((performance.now() - s
 
 /** Use the results disk, since the temporary folder may be in memory. */
 mkdirSync('results', { recursive: true });
-const folder = mkdtempSync(join('results', 'bench-gfs-'));
+const resultsFolder = mkdtempSync(join('results', 'bench-gfs-'));
 try {
   const bytes = Buffer.alloc(megabytes * 1024 * 1024);
   for (let at = 0; at < bytes.length; at++) bytes[at] = (at * 31) >>> 3;
   console.log(`${megabytes} MB, three replicas; load ${loadavg()[0]!.toFixed(1)}`);
   const rates: { copy: number[]; write: number[]; read: number[] } = { copy: [], write: [], read: [] };
   for (let round = 0; round < rounds; round++) {
-    rates.copy.push(await measureCopy(bytes, join(folder, `copy-${round}`)));
-    const { write, read } = await measureStreaming(bytes, join(folder, `gfs-${round}`));
+    rates.copy.push(await measureCopy(bytes, join(resultsFolder, `copy-${round}`)));
+    const { write, read } = await measureStreaming(bytes, join(resultsFolder, `gfs-${round}`));
     rates.write.push(write);
     rates.read.push(read);
     console.log(
@@ -73,7 +73,7 @@ try {
     `medians: copy ${copy.toFixed(0)} MB/s; write ${write.toFixed(1)} MB/s = ${(write / copy).toFixed(3)} of it (goal: at least 0.2); read ${read.toFixed(1)} MB/s = ${(read / copy).toFixed(3)} of it`,
   );
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(resultsFolder, { recursive: true, force: true });
 }
 
 /** MB/s of a plain copy. */
@@ -107,7 +107,7 @@ async function measureStreaming(
   directory: string,
 ): Promise<{ readonly write: number; readonly read: number }> {
   mkdirSync(directory, { recursive: true });
-  const config = { bugs: [], options: { ...defaultOptions(system), ...OPTIONS } };
+  const config = { bugs: [], options: { ...defaultOptions(system), ...GFS_OPTIONS } };
   const host = await startProcessHost({
     system: 'gfs',
     ...config,
@@ -118,12 +118,12 @@ async function measureStreaming(
   });
   try {
     const client = new GfsClient(host.clientEnv(1), settingsFrom(config.options), bugsNamed(config.bugs));
-    await runOperation((done) => client.invoke({ f: 'create', key: PATH }, TIMEOUT, done));
-    await runOperation((done) => client.writeBytes(PATH, 0, bytes.subarray(0, 1), TIMEOUT, done));
+    await runOperation((done) => client.invoke({ f: 'create', key: FILE_PATH }, TIMEOUT, done));
+    await runOperation((done) => client.writeBytes(FILE_PATH, 0, bytes.subarray(0, 1), TIMEOUT, done));
     const writing = performance.now();
     for (let at = 0; at < bytes.length; at += REQUEST_BYTES) {
       await runOperation((done) =>
-        client.writeBytes(PATH, at, bytes.subarray(at, at + REQUEST_BYTES), TIMEOUT, done),
+        client.writeBytes(FILE_PATH, at, bytes.subarray(at, at + REQUEST_BYTES), TIMEOUT, done),
       );
     }
     const write = rateSince(writing);
@@ -131,7 +131,7 @@ async function measureStreaming(
     const back: Uint8Array[] = [];
     for (let at = 0; at < bytes.length; at += REQUEST_BYTES) {
       await runOperation((done) =>
-        client.readBytes(PATH, at, REQUEST_BYTES, TIMEOUT, (completion, content) => {
+        client.readBytes(FILE_PATH, at, REQUEST_BYTES, TIMEOUT, (completion, content) => {
           back.push(content);
           done(completion);
         }),

@@ -11,14 +11,14 @@ import { runSeeds } from '../harness/seeds/seed-loop.ts';
 import { wasmEngine } from '../harness/go-test/wasm/engine.ts';
 
 const TARGET_SPEED = 20;
-const FIXTURE = fileURLToPath(new URL('../../harness/go-test/fixtures/lab/raft', import.meta.url));
+const RAFT_FIXTURE = fileURLToPath(new URL('../../harness/go-test/fixtures/lab/raft', import.meta.url));
 
-const [path = FIXTURE, seeds = '20'] = process.argv.slice(2);
-const scratch = mkdtempSync(join(tmpdir(), 'faultline-bench-go-test-'));
-const options = { pattern: '', jobs: 1, settings: { timeout: 180_000, limit: 5000 }, scratch };
-const start = process.cpuUsage();
+const [path = RAFT_FIXTURE, seeds = '20'] = process.argv.slice(2);
+const scratchFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-go-test-'));
+const options = { pattern: '', jobs: 1, settings: { timeout: 180_000, limit: 5000 }, scratch: scratchFolder };
+const cpuAtStart = process.cpuUsage();
 try {
-  const engine = await wasmEngine(await openPackage(path, scratch), options);
+  const engine = await wasmEngine(await openPackage(path, scratchFolder), options);
   const { signal } = new AbortController();
   const tally = await runSeeds(engine, {
     firstSeed: 1,
@@ -30,7 +30,7 @@ try {
     signal,
     onRun() {},
   });
-  const { user, system } = process.cpuUsage(start);
+  const { user, system } = process.cpuUsage(cpuAtStart);
   await engine.close();
   const [virtual, cpu] = [tally.virtualMs / 1000, (user + system) / 1e6];
   console.log(
@@ -39,5 +39,5 @@ try {
   );
   if (virtual / cpu < TARGET_SPEED) process.exitCode = 1;
 } finally {
-  rmSync(scratch, { recursive: true, force: true });
+  rmSync(scratchFolder, { recursive: true, force: true });
 }

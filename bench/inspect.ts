@@ -11,26 +11,26 @@ import { runPlan } from '../harness/runner/run.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
 import { Terminal } from '../harness/tui/testing/terminal.ts';
 
-const PROGRAM = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
-const PLAN = 'plans/bugs/raft-kv/stale-read.yaml';
+const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
+const PLAN_PATH = 'plans/bugs/raft-kv/stale-read.yaml';
 const ROUNDS = 5;
-const STEPS = 40;
+const KEY_PRESSES = 40;
 const DOWN_KEY = '\x1b[B';
 const PAGE_DOWN = '\x1b[6~';
 const TERMINAL_SIZE = { columns: 120, rows: 40 };
 
-const given = process.argv[2];
+const givenRunFolder = process.argv[2];
 mkdirSync('results', { recursive: true });
-const out = given === undefined ? mkdtempSync(join('results', 'bench-')) : undefined;
+const resultsFolder = givenRunFolder === undefined ? mkdtempSync(join('results', 'bench-')) : undefined;
 try {
-  await measure(given ?? (await recordSimulatedRun(out!)));
+  await measureInspector(givenRunFolder ?? (await recordSimulatedRun(resultsFolder!)));
 } finally {
-  if (out !== undefined) rmSync(out, { recursive: true, force: true });
+  if (resultsFolder !== undefined) rmSync(resultsFolder, { recursive: true, force: true });
 }
 
 async function recordSimulatedRun(out: string): Promise<string> {
   const set = ['onViolation=continue', 'workload.rate=1000/s', 'workload.keys=50'];
-  const loaded = loadPlan(PLAN, { host: 'sim', seed: '1', time: '1020s', set }, await loadCatalogue());
+  const loaded = loadPlan(PLAN_PATH, { host: 'sim', seed: '1', time: '1020s', set }, await loadCatalogue());
   if ('problems' in loaded) throw new Error(loaded.problems[0]!.message);
   const { folder } = await runPlan(loaded.plan, {
     out,
@@ -41,7 +41,7 @@ async function recordSimulatedRun(out: string): Promise<string> {
   return folder;
 }
 
-async function measure(run: string): Promise<void> {
+async function measureInspector(run: string): Promise<void> {
   const { history } = new RunFolder(run);
   console.log(`history              ${(statSync(history).size / 1e6).toFixed(0)} MB`);
   const firsts: number[] = [];
@@ -49,57 +49,61 @@ async function measure(run: string): Promise<void> {
   for (let round = 0; round < ROUNDS; round++) {
     bare.push(
       await elapsedMs(() =>
-        waitForExit(new Terminal(process.execPath, [PROGRAM, '--version'], TERMINAL_SIZE)),
+        waitForExit(new Terminal(process.execPath, [CLI_PATH, '--version'], TERMINAL_SIZE)),
       ),
     );
     const begin = performance.now();
     const terminal = inspect(run);
     await terminal.frame('[1 summary]');
     firsts.push(performance.now() - begin);
-    await quit(terminal);
+    await quitInspector(terminal);
   }
-  console.log(`faultline --version  ${text(bare)}`);
-  console.log(`first screen         ${text(firsts)}   goal: under 2,000 ms`);
+  console.log(`faultline --version  ${formatLatencies(bare)}`);
+  console.log(`first screen         ${formatLatencies(firsts)}   goal: under 2,000 ms`);
 
   const begin = performance.now();
   const terminal = inspect(run);
   await terminal.frame('[1 summary]');
   terminal.type('2');
   await terminal.frame('[2 ops]');
-  console.log(`step while indexing  ${text(await steps(terminal, DOWN_KEY, 1, 2))}`);
+  console.log(`step while indexing  ${formatLatencies(await keyPressLatencies(terminal, DOWN_KEY, 1, 2))}`);
   await terminal.frame(/^(?!.*reading)/s, 120_000);
   console.log(`indexed after        ${(performance.now() - begin).toFixed(0)} ms`);
   const length = Number(/of ([\d,]+) ops/.exec(terminal.text())![1]!.replaceAll(',', ''));
   console.log(`ops                  ${length.toLocaleString('en-US')}`);
-  console.log(`step                 ${text(await steps(terminal, DOWN_KEY, 1, STEPS + 2))}`);
+  console.log(
+    `step                 ${formatLatencies(await keyPressLatencies(terminal, DOWN_KEY, 1, KEY_PRESSES + 2))}`,
+  );
   const page = terminal.lines().length - 7;
-  console.log(`page                 ${text(await steps(terminal, PAGE_DOWN, page, undefined))}`);
   console.log(
-    `to the end           ${(await elapsedMs(async () => press(terminal, '\x1b[F', `${length.toLocaleString('en-US')} of`))).toFixed(0)} ms`,
+    `page                 ${formatLatencies(await keyPressLatencies(terminal, PAGE_DOWN, page, undefined))}`,
   );
   console.log(
-    `to the middle        ${(await elapsedMs(async () => press(terminal, 'g510s\r', /▶.* 510\.000/))).toFixed(0)} ms`,
+    `to the end           ${(await elapsedMs(async () => timeKeyPress(terminal, '\x1b[F', `${length.toLocaleString('en-US')} of`))).toFixed(0)} ms`,
   );
-  await press(terminal, '\x1b[H', / 1 of/);
+  console.log(
+    `to the middle        ${(await elapsedMs(async () => timeKeyPress(terminal, 'g510s\r', /▶.* 510\.000/))).toFixed(0)} ms`,
+  );
+  await timeKeyPress(terminal, '\x1b[H', / 1 of/);
 
   const search = performance.now();
-  await press(terminal, '/key=k7 type=ok\r', 'that match');
+  await timeKeyPress(terminal, '/key=k7 type=ok\r', 'that match');
   await terminal.frame(/ 1 of [\d,]{2,} that match/);
   console.log(`first matches        ${(performance.now() - search).toFixed(0)} ms`);
-  console.log(`step while searching ${text(await steps(terminal, DOWN_KEY, 1, 2))}`);
+  console.log(`step while searching ${formatLatencies(await keyPressLatencies(terminal, DOWN_KEY, 1, 2))}`);
   await terminal.frame(/^(?!.*searching)/s, 120_000);
   console.log(`filter, all ops      ${(performance.now() - search).toFixed(0)} ms`);
   const peak = /VmHWM:\s+(\d+) kB/.exec(readFileSync(`/proc/${terminal.pid}/status`, 'utf8'))?.[1];
   console.log(`memory at most       ${(Number(peak) / 1000).toFixed(0)} MB`);
-  await quit(terminal);
+  await quitInspector(terminal);
 }
 
 function inspect(run: string): Terminal {
-  return new Terminal(process.execPath, [PROGRAM, 'inspect', run], TERMINAL_SIZE);
+  return new Terminal(process.execPath, [CLI_PATH, 'inspect', run], TERMINAL_SIZE);
 }
 
 /** Returns the latency in ms of each key press. The first moves the cursor to `from`, and each later one by `by`. */
-async function steps(
+async function keyPressLatencies(
   terminal: Terminal,
   key: string,
   by: number,
@@ -107,8 +111,8 @@ async function steps(
 ): Promise<readonly number[]> {
   const times: number[] = [];
   let at = from ?? cursorPosition(terminal) + by;
-  for (let step = 0; step < STEPS; step++, at += by) {
-    times.push(await elapsedMs(() => press(terminal, key, ` ${at.toLocaleString('en-US')} of`)));
+  for (let step = 0; step < KEY_PRESSES; step++, at += by) {
+    times.push(await elapsedMs(() => timeKeyPress(terminal, key, ` ${at.toLocaleString('en-US')} of`)));
   }
   return times;
 }
@@ -117,12 +121,12 @@ function cursorPosition(terminal: Terminal): number {
   return Number(/ ([\d,]+) of/.exec(terminal.text())![1]!.replaceAll(',', ''));
 }
 
-async function press(terminal: Terminal, keys: string, shows: string | RegExp): Promise<void> {
+async function timeKeyPress(terminal: Terminal, keys: string, shows: string | RegExp): Promise<void> {
   terminal.type(keys);
   await terminal.frame(shows);
 }
 
-async function quit(terminal: Terminal): Promise<void> {
+async function quitInspector(terminal: Terminal): Promise<void> {
   terminal.type('q');
   await terminal.exited;
   terminal.close();
@@ -140,7 +144,7 @@ async function elapsedMs(work: () => Promise<void>): Promise<number> {
 }
 
 /** Formats the median and the maximum. */
-function text(times: readonly number[]): string {
+function formatLatencies(times: readonly number[]): string {
   const sorted = [...times].sort((a, b) => a - b);
   return `${sorted[sorted.length >> 1]!.toFixed(0).padStart(5)} ms   worst ${sorted.at(-1)!.toFixed(0)} ms`;
 }

@@ -27,36 +27,46 @@ const { values, positionals } = parseArgs({
     set: { type: 'string', multiple: true },
   },
 });
-const out = mkdtempSync(join(tmpdir(), 'faultline-campaign-'));
-chmodSync(out, 0o711);
+const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-campaign-'));
+chmodSync(resultsFolder, 0o711);
 
 for (const name of positionals) {
   const plans = await plansOf(name);
   const campaigns = new Map<string, readonly string[]>();
   for (const jobs of values.jobs.split(',')) {
     const closeTracers = keepTracers();
-    campaigns.set(jobs, await pLimit(Number(jobs)).map(plans, run).finally(closeTracers));
+    campaigns.set(jobs, await pLimit(Number(jobs)).map(plans, runAndHash).finally(closeTracers));
   }
   for (const [index, plan] of plans.entries()) {
-    const alone = await run(plan);
+    const alone = await runAndHash(plan);
     for (const [jobs, folders] of campaigns)
       compare(`${name}, seed ${plan.seed}, --jobs ${jobs}`, folders[index]!, alone);
   }
 }
-if (process.exitCode === undefined) rmSync(out, { recursive: true });
+if (process.exitCode === undefined) rmSync(resultsFolder, { recursive: true });
 
 async function plansOf(name: string): Promise<readonly Plan[]> {
   const { seed, time, set } = values;
-  const options = { host: 'lockstep', seed, time, set, out, jobs: 1, steer: false, reporter: [] };
+  const options = {
+    host: 'lockstep',
+    seed,
+    time,
+    set,
+    out: resultsFolder,
+    jobs: 1,
+    steer: false,
+    reporter: [],
+  };
   const campaign = await loadCampaign(name, options as ExploreCliOptions);
   if (campaign === undefined) process.exit(1);
   const seeds = Array.from({ length: Number(values.seeds) }, (_, index) => Number(seed) + index);
   return seeds.map((each) => freshCandidate(campaign.space, each).plan);
 }
 
-async function run(plan: Plan): Promise<string> {
+async function runAndHash(plan: Plan): Promise<string> {
   const { signal } = new AbortController();
-  return (await runPlan(plan, { out, signal, onEvent: () => undefined, reproduce: () => [] })).folder;
+  return (await runPlan(plan, { out: resultsFolder, signal, onEvent: () => undefined, reproduce: () => [] }))
+    .folder;
 }
 
 function compare(label: string, together: string, alone: string): void {

@@ -9,32 +9,38 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const MAIN = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
-const PLAN = `name: redis
+const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
+const PLAN_TEXT = `name: redis
 system: { name: redis }
 workload: { name: set, clients: 2, keys: 1 }
 time: 1s
 explore: { clients: [2], rate: [20/s], time: [1s], faults: [crash, power-loss] }
 `;
-const PARTS = 5;
+const CAMPAIGN_PARTS = 5;
 const [seeds = '300'] = process.argv.slice(2);
 
 const cwd = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
 chmodSync(cwd, 0o711);
-writeFileSync(join(cwd, 'plan.yaml'), PLAN);
+writeFileSync(join(cwd, 'plan.yaml'), PLAN_TEXT);
 const args = `explore plan.yaml --seed 1 --seeds ${seeds} --jobs 1 --no-shrink --keep-going`.split(' ');
-const campaign = execa(process.execPath, [MAIN, ...args], { cwd, reject: false });
-const samples: number[] = [];
-const timer = setInterval(() => samples.push(residentKiB(String(campaign.pid))), 500);
-const { stdout, stderr, exitCode = 255 } = await campaign;
-clearInterval(timer);
+const campaignProcess = execa(process.execPath, [CLI_PATH, ...args], { cwd, reject: false });
+const memorySamples: number[] = [];
+const samplingTimer = setInterval(() => memorySamples.push(residentKiB(String(campaignProcess.pid))), 500);
+const { stdout, stderr, exitCode = 255 } = await campaignProcess;
+clearInterval(samplingTimer);
 rmSync(cwd, { recursive: true, force: true });
 if (exitCode > 2) throw new Error(stderr);
-const peaks = Array.from({ length: PARTS }, (_, part) =>
-  Math.max(0, ...samples.slice((samples.length * part) / PARTS, (samples.length * (part + 1)) / PARTS)),
+const peakByPart = Array.from({ length: CAMPAIGN_PARTS }, (_, part) =>
+  Math.max(
+    0,
+    ...memorySamples.slice(
+      (memorySamples.length * part) / CAMPAIGN_PARTS,
+      (memorySamples.length * (part + 1)) / CAMPAIGN_PARTS,
+    ),
+  ),
 );
 console.log(/^[\d,]+ seeds,.*/m.exec(stdout)?.[0] ?? stdout);
-console.log(`peak resident memory: ${peaks.map((peak) => Math.round(peak / 1024)).join(', ')} MiB`);
+console.log(`peak resident memory: ${peakByPart.map((peak) => Math.round(peak / 1024)).join(', ')} MiB`);
 
 /** Returns the sum for a process and its descendants. One that has just ended counts as 0. */
 function residentKiB(pid: string): number {

@@ -14,34 +14,41 @@ import { median } from './check/measure.ts';
 const WARM_UP = 40;
 const ROUNDS = 41;
 
-await new Command('bench:logs').argument('<checkout>', 'a checkout of Porcupine').action(bench).parseAsync();
+await new Command('bench:logs')
+  .argument('<checkout>', 'a checkout of Porcupine')
+  .action(runBenchmark)
+  .parseAsync();
 
-async function bench(checkout: string): Promise<void> {
+async function runBenchmark(checkout: string): Promise<void> {
   const logs = join(checkout, 'test_data', 'jepsen');
-  await measure(
+  await measureFiles(
     'etcd',
-    files(logs, '.log').map((file) => record(join(logs, file), register() as Model)),
+    filesEndingIn(logs, '.log').map((file) => readRecording(join(logs, file), register() as Model)),
   );
   const stores = join(checkout, 'test_data', 'kv');
   // The store's keys start as empty strings.
   const store = modelNamed('kv', { initial: '' })!;
-  for (const file of files(stores, '.txt')) await measure(file, [record(join(stores, file), store)]);
+  for (const file of filesEndingIn(stores, '.txt'))
+    await measureFiles(file, [readRecording(join(stores, file), store)]);
 }
 
-function files(folder: string, end: string): readonly string[] {
+function filesEndingIn(folder: string, end: string): readonly string[] {
   return readdirSync(folder)
     .filter((name) => name.endsWith(end))
     .sort();
 }
 
-async function record(file: string, model: Model): Promise<Recording<unknown, never, never>> {
+async function readRecording(file: string, model: Model): Promise<Recording<unknown, never, never>> {
   const pairing = new OperationPairing(model);
   await readOps(file, (op) => pairing.push(op));
   return pairing.finish().recording as Recording<unknown, never, never>;
 }
 
 /** Prints the sum of the files' median times, and how many are valid. Interleaves the files to warm them equally. */
-async function measure(name: string, loading: readonly ReturnType<typeof record>[]): Promise<void> {
+async function measureFiles(
+  name: string,
+  loading: readonly ReturnType<typeof readRecording>[],
+): Promise<void> {
   const recordings = await Promise.all(loading);
   const times = recordings.map((): number[] => []);
   const verdicts: string[] = [];

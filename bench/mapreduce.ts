@@ -31,10 +31,10 @@ const median = (times: readonly number[]): number => [...times].sort((a, b) => a
 
 /** Use the results disk, since the temporary folder may be in memory. */
 mkdirSync('results', { recursive: true });
-const folder = mkdtempSync(join('results', 'bench-mapreduce-'));
+const resultsFolder = mkdtempSync(join('results', 'bench-mapreduce-'));
 try {
   const names = Array.from({ length: INPUT_FILES }, (_, at) => `input-${at}`);
-  const input = join(folder, 'input');
+  const input = join(resultsFolder, 'input');
   mkdirSync(input);
   for (const [at, name] of names.entries()) {
     writeFileSync(join(input, name), makeText(at, (megabytes * 1e6) / INPUT_FILES));
@@ -45,7 +45,7 @@ try {
   const times: { sequential: number[]; workers: number[] } = { sequential: [], workers: [] };
   for (let round = 0; round < rounds; round++) {
     const sequential = await runSequentially(input, names);
-    const workers = await runOnWorkers(join(folder, `round-${round}`), input, names);
+    const workers = await runOnWorkers(join(resultsFolder, `round-${round}`), input, names);
     if (workers.output !== sequential.output) throw new Error('the outputs differ');
     times.sequential.push(sequential.ms);
     times.workers.push(workers.ms);
@@ -56,10 +56,10 @@ try {
     `medians: sequential ${seconds(median(times.sequential))}, two workers ${seconds(median(times.workers))}: ${ratio.toFixed(2)} × as fast (goal: more than 1)`,
   );
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(resultsFolder, { recursive: true, force: true });
 }
 
-interface Run {
+interface TimedRun {
   /** Wall time from the first byte read until the output is on disk. */
   readonly ms: number;
   /** CPU time in ms, including startup. With several workers, the maximum. */
@@ -68,12 +68,12 @@ interface Run {
   readonly output: string;
 }
 
-async function runSequentially(input: string, names: readonly string[]): Promise<Run> {
+async function runSequentially(input: string, names: readonly string[]): Promise<TimedRun> {
   const { stdout } = await execa(process.execPath, [SEQUENTIAL_SCRIPT, input, String(REDUCERS), ...names]);
-  return JSON.parse(stdout) as Run;
+  return JSON.parse(stdout) as TimedRun;
 }
 
-async function runOnWorkers(directory: string, input: string, names: readonly string[]): Promise<Run> {
+async function runOnWorkers(directory: string, input: string, names: readonly string[]): Promise<TimedRun> {
   const { system } = await systems['mapreduce']!();
   const config = { bugs: [], options: { ...defaultOptions(system), attemptTimeout: TIMEOUT } };
   for (const worker of ['n2', 'n3']) {
@@ -110,7 +110,7 @@ async function runOnWorkers(directory: string, input: string, names: readonly st
 }
 
 /** Formats wall time and CPU time. CPU time is more reliable on a busy machine. */
-function formatTimes({ ms, processor }: Run): string {
+function formatTimes({ ms, processor }: TimedRun): string {
   return `${seconds(ms)} (processor ${seconds(processor)})`;
 }
 

@@ -20,7 +20,7 @@ import { workloads } from '../workloads/index.ts';
 const [ops, folder] = [Number(process.argv[2]), process.argv[3]!];
 
 /** An in-process key-value map, the fastest possible system. */
-const store = new Map<string, string>();
+const inMemoryStore = new Map<string, string>();
 const noop: System = {
   name: 'noop',
   about: 'answers at once, from memory',
@@ -35,13 +35,13 @@ const noop: System = {
   },
   createClient: () => ({
     invoke: ({ f, key, value }, _timeout, done) => {
-      if (f === 'put') store.set(key!, value as string);
+      if (f === 'put') inMemoryStore.set(key!, value as string);
       const [expected, next] = f === 'cas' ? (value as [string, string]) : [undefined, undefined];
-      const hit = f !== 'cas' || store.get(key!) === expected;
-      if (f === 'cas' && hit) store.set(key!, next!);
+      const hit = f !== 'cas' || inMemoryStore.get(key!) === expected;
+      if (f === 'cas' && hit) inMemoryStore.set(key!, next!);
       done(
         hit
-          ? { type: 'ok', ...(f === 'get' && { value: store.get(key!) ?? null }) }
+          ? { type: 'ok', ...(f === 'get' && { value: inMemoryStore.get(key!) ?? null }) }
           : { type: 'fail', error: 'mismatch' },
       );
     },
@@ -49,19 +49,19 @@ const noop: System = {
   }),
 };
 
-const start = performance.now();
+const startTime = performance.now();
 const history = new HistoryWriter(
   join(folder, 'history.jsonl'),
-  () => Math.round((performance.now() - start) * 1e6),
+  () => Math.round((performance.now() - startTime) * 1e6),
   (error) => {
     throw error;
   },
 );
 const workload = workloads['kv']!;
 const seconds = new PerSecondStats();
-let completed = 0;
-let done = (): void => {};
-const enough = new Promise<void>((resolve) => (done = resolve));
+let completedCount = 0;
+let signalDone = (): void => {};
+const allCompleted = new Promise<void>((resolve) => (signalDone = resolve));
 const load = new Load({
   system: noop,
   config: { bugs: [], options: {} },
@@ -77,24 +77,24 @@ const load = new Load({
   clientEnv: () => ({}) as ClientEnv, // the no-op client does not use its env
   onCompletion: (completion, latency) => {
     seconds.add(completion, latency);
-    if (++completed === ops) done();
+    if (++completedCount === ops) signalDone();
   },
 });
 load.start();
-await enough;
+await allCompleted;
 await load.drain();
 history.close();
-const elapsed = (performance.now() - start) / 1000;
-const rss = process.resourceUsage().maxRSS * 1024;
+const elapsedSeconds = (performance.now() - startTime) / 1000;
+const peakRssBytes = process.resourceUsage().maxRSS * 1024;
 load.close();
 
 // Count the ops in the file rather than trusting the in-memory count.
 const stats = new Stats();
-let lines = 0;
+let lineCount = 0;
 for (const op of readHistory(join(folder, 'history.jsonl'))) {
   stats.push(op);
-  lines++;
+  lineCount++;
 }
 process.stdout.write(
-  `${JSON.stringify({ ops: lines / 2, seconds: elapsed, opsPerSecond: completed / elapsed, peakRssMB: rss / 1e6, bytes: statSync(join(folder, 'history.jsonl')).size })}\n`,
+  `${JSON.stringify({ ops: lineCount / 2, seconds: elapsedSeconds, opsPerSecond: completedCount / elapsedSeconds, peakRssMB: peakRssBytes / 1e6, bytes: statSync(join(folder, 'history.jsonl')).size })}\n`,
 );

@@ -15,16 +15,16 @@ const PICTURES_FOLDER = join('docs', 'pictures');
 const TERMINAL_SIZE = { columns: 110, rows: 32 };
 
 // Use a typical results folder, since its path appears in the pictures.
-const out = join('results', 'pictures');
-rmSync(out, { recursive: true, force: true });
+const resultsFolder = join('results', 'pictures');
+rmSync(resultsFolder, { recursive: true, force: true });
 try {
-  const plan = ['run', 'plans/raft-kv.yaml', '--time', '20s', '--out', out];
+  const plan = ['run', 'plans/raft-kv.yaml', '--time', '20s', '--out', resultsFolder];
   // Capture the second half of the run, while a fault is active.
   const isBroken = (screen: string): boolean => / 1\d\.\d of 20\.0 s/.test(screen) && / ✗ /.test(screen);
   await picture('dashboard', plan, [{ shows: isBroken, keys: '\x03' }]);
-  const bug = ['run', 'plans/bugs/raft-kv/stale-read.yaml', '--out', out];
+  const bug = ['run', 'plans/bugs/raft-kv/stale-read.yaml', '--out', resultsFolder];
   await picture('violation', bug, [{ shows: /key "k\d+": process/, keys: 's' }]);
-  const runs = join(out, 'bug-stale-read');
+  const runs = join(resultsFolder, 'bug-stale-read');
   const run = join(runs, readdirSync(runs).sort().at(-1)!);
   await picture(
     'inspector',
@@ -36,19 +36,19 @@ try {
     ],
   );
   await pagePicture('report', run, 1750);
-  await pagePicture('campaign', campaign(), 1400);
+  await pagePicture('campaign', recordCampaign(), 1400);
 } finally {
-  rmSync(out, { recursive: true, force: true });
+  rmSync(resultsFolder, { recursive: true, force: true });
 }
 
-interface Step {
+interface ScreenStep {
   readonly shows: string | RegExp | ((screen: string) => boolean);
   /** Keys to type once the screen matches `shows`. */
   readonly keys: string;
 }
 
 /** Runs a command and captures its screen at the last step, whose keys must end the command. */
-async function picture(name: string, args: readonly string[], steps: readonly Step[]): Promise<void> {
+async function picture(name: string, args: readonly string[], steps: readonly ScreenStep[]): Promise<void> {
   const terminal = new Terminal(process.execPath, [CLI_PATH, ...args], TERMINAL_SIZE);
   try {
     for (const [at, { shows, keys }] of steps.entries()) {
@@ -70,12 +70,12 @@ async function picture(name: string, args: readonly string[], steps: readonly St
 }
 
 /** Explores a seeded bug, and returns the campaign's folder. */
-function campaign(): string {
+function recordCampaign(): string {
   const plan = 'plans/bugs/raft-kv/stale-read.yaml --host sim --time 6s --set expect=valid';
   const space = '--set explore.faults=[partition,crash,pause] --set explore.rate=200/s';
   const args = `explore ${plan} ${space} --seeds 120 --keep-going --no-steer`.split(' ');
-  execaSync(process.execPath, [CLI_PATH, ...args, '--out', out], { reject: false });
-  const parent = join(out, 'bug-stale-read');
+  execaSync(process.execPath, [CLI_PATH, ...args, '--out', resultsFolder], { reject: false });
+  const parent = join(resultsFolder, 'bug-stale-read');
   const name = readdirSync(parent).find((each) => each.startsWith('explored-'))!;
   return join(parent, name);
 }

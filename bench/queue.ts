@@ -22,13 +22,13 @@ import { drawVariation, planOf } from '../harness/explore/variation.ts';
 import { programVersion } from '../harness/queue/identity.ts';
 import { openServer } from '../harness/queue/redis.ts';
 import { hasRedis, startRedis } from '../harness/queue/testing/redis-server.ts';
-import { work } from '../harness/queue/worker.ts';
-import { faultline, PLAN } from './explore/campaigns.ts';
+import { runWorker } from '../harness/queue/worker.ts';
+import { startCli, PLAN_PATH } from './explore/campaigns.ts';
 
-const SAMPLES = 300;
+const SAMPLE_COUNT = 300;
 const CORES_PER_WORKER = 8;
 
-interface Sample {
+interface TimedOutcome {
   readonly ms: number;
   readonly outcome: SeedOutcome;
 }
@@ -42,36 +42,36 @@ const { values } = parseArgs({
 });
 if (!hasRedis) throw new Error('this benchmark needs redis-server: apt-get install redis-server');
 const samples = await realSeeds();
-const mean = samples.reduce((sum, { ms }) => sum + ms, 0) / SAMPLES;
-console.log(`a seed takes ${mean.toFixed(0)} ms of one core`);
-const out = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
-const redis = await startRedis(out);
+const meanSeedMs = samples.reduce((sum, { ms }) => sum + ms, 0) / SAMPLE_COUNT;
+console.log(`a seed takes ${meanSeedMs.toFixed(0)} ms of one core`);
+const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
+const redis = await startRedis(resultsFolder);
 try {
   for (const cores of values.cores.split(',').map(Number)) {
     const rate = await seedsPerSecond(cores);
     console.log(
-      `${cores} cores: ${rate.toFixed(0)} seeds/s, ${((rate * mean) / 1000).toFixed(1)} of them busy`,
+      `${cores} cores: ${rate.toFixed(0)} seeds/s, ${((rate * meanSeedMs) / 1000).toFixed(1)} of them busy`,
     );
   }
 } finally {
   await redis.end();
-  rmSync(out, { recursive: true, force: true });
+  rmSync(resultsFolder, { recursive: true, force: true });
 }
 
-/** Times `SAMPLES` real seeds, after the same number of warm-up seeds. */
-async function realSeeds(): Promise<readonly Sample[]> {
-  const { plans, catalogue } = (await loadPlans([PLAN], {}))!;
+/** Times `SAMPLE_COUNT` real seeds, after the same number of warm-up seeds. */
+async function realSeeds(): Promise<readonly TimedOutcome[]> {
+  const { plans, catalogue } = (await loadPlans([PLAN_PATH], {}))!;
   const space = spaceOf(plans[0]!.plan, catalogue);
   const thread = seedThreads({ threads: 1, limit: 60_000, memory: THREAD_MEMORY });
   const { signal } = new AbortController();
-  const timed: Sample[] = [];
-  for (let seed = 0; seed < 2 * SAMPLES; seed++) {
+  const timed: TimedOutcome[] = [];
+  for (let seed = 0; seed < 2 * SAMPLE_COUNT; seed++) {
     const begin = performance.now();
     const outcome = await thread.run(planOf(space, drawVariation(space, seed), seed), signal);
     timed.push({ ms: performance.now() - begin, outcome });
   }
   await thread.close();
-  return timed.slice(SAMPLES);
+  return timed.slice(SAMPLE_COUNT);
 }
 
 /** Returns stub threads for one worker, shared by all its campaigns. */
@@ -79,7 +79,7 @@ function stubThreads(cores: number): Threads {
   const whenFree = pLimit(cores);
   return {
     run: ({ seed }) =>
-      whenFree(({ ms, outcome }: Sample) => setTimeout(ms, outcome), samples[seed % SAMPLES]!),
+      whenFree(({ ms, outcome }: TimedOutcome) => setTimeout(ms, outcome), samples[seed % SAMPLE_COUNT]!),
     close: () => Promise.resolve(),
   };
 }
@@ -90,7 +90,7 @@ async function seedsPerSecond(cores: number): Promise<number> {
     const server = await openServer(redis.url);
     const threads = Math.min(CORES_PER_WORKER, cores - index * CORES_PER_WORKER);
     const shared = stubThreads(threads);
-    await work({
+    await runWorker({
       server,
       name: `stand-in-${cores}-${index}`,
       able: { faultline: programVersion(), modules: undefined },
@@ -104,10 +104,20 @@ async function seedsPerSecond(cores: number): Promise<number> {
     server.close();
   });
   try {
-    const options = ['--seed', '1', '--for', values.for, '--queue', redis.url, '--out', out, '--json'];
+    const options = [
+      '--seed',
+      '1',
+      '--for',
+      values.for,
+      '--queue',
+      redis.url,
+      '--out',
+      resultsFolder,
+      '--json',
+    ];
     const shards = Array.from({ length: Number(values.shards) }, async (_, index) => {
       const shard = `${index + 1}/${values.shards}`;
-      const { stdout } = await faultline(['explore', PLAN, ...options, '--shard', shard]);
+      const { stdout } = await startCli(['explore', PLAN_PATH, ...options, '--shard', shard]);
       return JSON.parse(String(stdout)) as ExplorationReport;
     });
     return mergedReport(await Promise.all(shards)).seedsPerSecond;

@@ -26,18 +26,18 @@ const formatValues = (values: readonly number[], digits = 0): string =>
 
 const [, , flag, given] = process.argv;
 if (flag === IN_SANDBOX_FLAG && given !== undefined) {
-  await puts(given);
+  await measurePuts(given);
   process.exit();
 }
 mkdirSync('results', { recursive: true });
-const folder = mkdtempSync(join(process.cwd(), 'results', 'bench-'));
+const resultsFolder = mkdtempSync(join(process.cwd(), 'results', 'bench-'));
 try {
-  await start();
+  await measureStartup();
   const [program = '', ...args] = intoSandbox([
     process.execPath,
     fileURLToPath(import.meta.url),
     IN_SANDBOX_FLAG,
-    folder,
+    resultsFolder,
   ]);
   const sandbox = spawn(program, args, { stdio: [...SANDBOX_STDIO], env: sandboxEnvironment() });
   sandbox.stdout?.pipe(process.stdout);
@@ -46,11 +46,11 @@ try {
     sandbox.once('close', (code) => resolve(code ?? 1)),
   );
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(resultsFolder, { recursive: true, force: true });
 }
 
 /** Measures the time from the command to the first completed operation, with three nodes. */
-async function start(): Promise<void> {
+async function measureStartup(): Promise<void> {
   const main = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
   const settings = ['nemesis=[]', 'require.okOps=1'].flatMap((setting) => ['--set', setting]);
   const times: number[] = [];
@@ -58,7 +58,7 @@ async function start(): Promise<void> {
     const begin = performance.now();
     const run = execa(
       process.execPath,
-      [main, 'run', 'plans/real/etcd.yaml', '--time', '1s', ...settings, '--out', folder],
+      [main, 'run', 'plans/real/etcd.yaml', '--time', '1s', ...settings, '--out', resultsFolder],
       { reject: false },
     );
     for await (const text of run) {
@@ -72,7 +72,7 @@ async function start(): Promise<void> {
 }
 
 /** Runs in the sandbox. Alternates between the harness's load and the bare loop on the same cluster. */
-async function puts(directory: string): Promise<void> {
+async function measurePuts(directory: string): Promise<void> {
   const nodes = ['n1', 'n2', 'n3'];
   const needed = [directory, process.cwd(), process.execPath];
   const host = await startProgramHost(new Namespaces({ nodes, identities: {}, needed, isShaped: false }), {

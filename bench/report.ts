@@ -12,7 +12,7 @@ import { reportOf } from '../harness/report/run-report.ts';
 import { runPlan } from '../harness/runner/run.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
 
-const PLAN = 'plans/bugs/raft-kv/stale-read.yaml';
+const PLAN_PATH = 'plans/bugs/raft-kv/stale-read.yaml';
 const ROUNDS = 5;
 /** Waits inside the page, since polling would evaluate strings, which the Content Security Policy forbids. */
 const FIRST_PAINT_SCRIPT = `new Promise((resolve) =>
@@ -22,10 +22,10 @@ const FIRST_PAINT_SCRIPT = `new Promise((resolve) =>
   }).observe({ type: 'paint', buffered: true }))`;
 
 mkdirSync('results', { recursive: true });
-const out = mkdtempSync(join('results', 'bench-'));
+const resultsFolder = mkdtempSync(join('results', 'bench-'));
 try {
   const loaded = loadPlan(
-    PLAN,
+    PLAN_PATH,
     {
       host: 'sim',
       seed: '1',
@@ -36,7 +36,7 @@ try {
   );
   if ('problems' in loaded) throw new Error(loaded.problems[0]!.message);
   const { folder: path, verdict } = await runPlan(loaded.plan, {
-    out,
+    out: resultsFolder,
     signal: new AbortController().signal,
     onEvent: () => undefined,
     reproduce: () => [],
@@ -60,7 +60,7 @@ try {
       : `first paint        ${painted.toFixed(0)} ms   goal: under 1,000 ms`,
   );
 } finally {
-  rmSync(out, { recursive: true, force: true });
+  rmSync(resultsFolder, { recursive: true, force: true });
 }
 
 /** Returns the median time in ms from navigation to first paint, or undefined if no browser is installed. */

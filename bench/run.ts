@@ -14,26 +14,26 @@ import { putsPerSecond } from './puts.ts';
 
 const selectedPart = process.argv[process.argv.indexOf('--only') + 1] ?? '';
 const isSelected = (part: string): boolean => !process.argv.includes('--only') || selectedPart === part;
-const line = (name: string, figure: string, goal: string): void =>
+const printFigure = (name: string, figure: string, goal: string): void =>
   console.log(`${name.padEnd(44)} ${figure.padEnd(34)} ${goal}`);
 const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1]!;
 
 // Use the results disk, since the temporary folder may be in memory.
 mkdirSync('results', { recursive: true });
-const folder = mkdtempSync(join('results', 'bench-'));
+const resultsFolder = mkdtempSync(join('results', 'bench-'));
 try {
-  if (isSelected('noop')) await noop();
-  if (isSelected('puts')) await puts();
-  if (isSelected('start')) await start();
-  if (isSelected('small')) await small();
+  if (isSelected('noop')) await measureHarnessAlone();
+  if (isSelected('puts')) await measurePuts();
+  if (isSelected('start')) await measureStartup();
+  if (isSelected('small')) await measureSmallCommands();
 } finally {
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(resultsFolder, { recursive: true, force: true });
 }
 
 /** The harness alone, on one core, a million operations. */
-async function noop(): Promise<void> {
+async function measureHarnessAlone(): Promise<void> {
   const program = fileURLToPath(new URL('./noop.js', import.meta.url));
-  const command = [process.execPath, program, '1000000', folder];
+  const command = [process.execPath, program, '1000000', resultsFolder];
   const pinned = await execa('taskset', ['-c', '0', ...command], { reject: false });
   const { stdout } = pinned.failed ? await execa(command[0]!, command.slice(1)) : pinned;
   const result = JSON.parse(stdout) as {
@@ -42,39 +42,43 @@ async function noop(): Promise<void> {
     ops: number;
     bytes: number;
   };
-  line(
+  printFigure(
     'harness alone, no-op system, one core',
     `${Math.round(result.opsPerSecond)} ops/s = ${(result.opsPerSecond / 50_000).toFixed(2)} × Jepsen’s 50,000`,
     'goal: at least 1',
   );
-  line(`  memory for ${result.ops} ops recorded`, `${Math.round(result.peakRssMB)} MB`, 'goal: under 300 MB');
+  printFigure(
+    `  memory for ${result.ops} ops recorded`,
+    `${Math.round(result.peakRssMB)} MB`,
+    'goal: under 300 MB',
+  );
 }
 
 /** Compares raft-kv with etcd, three nodes each, alternating on the same machine and disk. */
-async function puts(): Promise<void> {
+async function measurePuts(): Promise<void> {
   const rates: { raft: number[]; etcd: number[] } = { raft: [], etcd: [] };
   for (let round = 0; round < 3; round++) {
-    rates.raft.push(await raftPuts(join(folder, `raft-${round}`)));
-    const etcd = await startEtcd(join(folder, `etcd-${round}`), 3);
+    rates.raft.push(await raftPuts(join(resultsFolder, `raft-${round}`)));
+    const etcd = await startEtcd(join(resultsFolder, `etcd-${round}`), 3);
     if (etcd === undefined) continue;
     rates.etcd.push(
-      await putsPerSecond(etcd.system, { bugs: [], options: {} }, () => ({}) as never, folder, 5000),
+      await putsPerSecond(etcd.system, { bugs: [], options: {} }, () => ({}) as never, resultsFolder, 5000),
     );
     await etcd.stop();
   }
-  line(
+  printFigure(
     'raft-kv, 3 nodes, fsync, 50 clients',
     `${Math.round(median(rates.raft))} puts/s`,
     `(${rates.raft.map(Math.round).join(', ')})`,
   );
   if (rates.etcd.length === 0)
-    return line('  against etcd', 'etcd is not installed', 'apt-get install etcd-server');
-  line(
+    return printFigure('  against etcd', 'etcd is not installed', 'apt-get install etcd-server');
+  printFigure(
     'etcd 3.4, the same, through its JSON gateway',
     `${Math.round(median(rates.etcd))} puts/s`,
     `(${rates.etcd.map(Math.round).join(', ')})`,
   );
-  line('  ratio', `${(median(rates.raft) / median(rates.etcd)).toFixed(2)}`, 'goal: at least 1');
+  printFigure('  ratio', `${(median(rates.raft) / median(rates.etcd)).toFixed(2)}`, 'goal: at least 1');
 }
 
 async function raftPuts(directory: string): Promise<number> {
@@ -90,14 +94,14 @@ async function raftPuts(directory: string): Promise<number> {
     onEvent: (event) => console.error(event),
   });
   try {
-    return await putsPerSecond(system, config, (process) => host.clientEnv(process), folder, 5000);
+    return await putsPerSecond(system, config, (process) => host.clientEnv(process), resultsFolder, 5000);
   } finally {
     await host.stop();
   }
 }
 
 /** Measures the time from the command to the first completed operation, with five nodes. */
-async function start(): Promise<void> {
+async function measureStartup(): Promise<void> {
   const main = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
   const times: number[] = [];
   for (let round = 0; round < 5; round++) {
@@ -115,7 +119,7 @@ async function start(): Promise<void> {
         '--set',
         'require.okOps=1',
         '--out',
-        folder,
+        resultsFolder,
       ],
       { reject: false },
     );
@@ -124,7 +128,7 @@ async function start(): Promise<void> {
     }
     await child;
   }
-  line(
+  printFigure(
     'command to first operation answered, 5 nodes',
     `${(median(times) / 1000).toFixed(2)} s`,
     `goal: under 2 s (${times.map((t) => (t / 1000).toFixed(2)).join(', ')})`,
@@ -132,7 +136,7 @@ async function start(): Promise<void> {
 }
 
 /** Measures the CPU time of frequent, trivial commands, compared with starting Node alone. */
-async function small(): Promise<void> {
+async function measureSmallCommands(): Promise<void> {
   const main = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
   const commands = {
     'node -e 0': ['-e', '0'],
@@ -145,7 +149,7 @@ async function small(): Promise<void> {
     for (const [name, args] of Object.entries(commands)) times.get(name)!.push(await processorTime(args));
   for (const [name, all] of times) {
     const goal = name.startsWith('node') ? '' : 'goal: under 0.25 s';
-    line(name, `${median(all).toFixed(2)} s of processor time`, goal);
+    printFigure(name, `${median(all).toFixed(2)} s of processor time`, goal);
   }
 }
 

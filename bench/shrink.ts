@@ -14,37 +14,37 @@ import {
   type Catalogue,
 } from '../harness/plan/index.ts';
 import { simulate } from '../harness/runner/run-in-memory.ts';
-import { sizeOf, type FailingRun, type Size } from '../harness/shrink/failing.ts';
+import { sizeOf, type FailingRun, type PlanSize } from '../harness/shrink/failing.ts';
 import { shrinkRun } from '../harness/shrink/shrink.ts';
 import { findingsOf } from '../harness/judge/findings.ts';
 import { violationText } from '../harness/shrink/violation.ts';
 
-const SEEDS = 200;
+const MAX_SEEDS = 200;
 
 interface Row {
   readonly bug: string;
   readonly cells: readonly string[];
-  readonly size: Size | undefined;
+  readonly size: PlanSize | undefined;
 }
 
 const { values, positionals: named } = parseArgs({
   options: { budget: { type: 'string', default: '60s' }, system: { type: 'string', default: 'raft-kv' } },
   allowPositionals: true,
 });
-const folder = join('plans/bugs', values.system);
+const plansFolder = join('plans/bugs', values.system);
 const budget = parseDuration(values.budget, { positive: true });
 if ('problem' in budget) throw new Error(`--budget: ${budget.problem}`);
 const catalogue = await loadCatalogue();
 
 const rows: Row[] = [];
-for (const file of readdirSync(folder).sort()) {
+for (const file of readdirSync(plansFolder).sort()) {
   const bug = basename(file, '.yaml');
   if (named.length > 0 && !named.includes(bug)) continue;
-  const row = await measureBug(bug, join(folder, file), catalogue, budget.value);
+  const row = await measureBug(bug, join(plansFolder, file), catalogue, budget.value);
   rows.push(row);
   process.stderr.write(`${bug}: ${row.cells.join(' · ')}\n`);
 }
-const sizes = rows.flatMap(({ size }) => size ?? []);
+const shrunkSizes = rows.flatMap(({ size }) => size ?? []);
 const headerRow = [
   'bug',
   'seed',
@@ -60,16 +60,16 @@ const headerRow = [
   'took',
   'violation',
 ];
-const lines = [headerRow, headerRow.map(() => '---'), ...rows.map(({ bug, cells }) => [bug, ...cells])];
-process.stdout.write(lines.map((line) => `| ${line.join(' | ')} |\n`).join(''));
+const tableLines = [headerRow, headerRow.map(() => '---'), ...rows.map(({ bug, cells }) => [bug, ...cells])];
+process.stdout.write(tableLines.map((line) => `| ${line.join(' | ')} |\n`).join(''));
 process.stdout.write(
-  `\nmedian of ${sizes.length}: ${median(sizes.map(({ ops }) => ops))} operations, ${median(sizes.map(({ faults }) => faults))} faults\n`,
+  `\nmedian of ${shrunkSizes.length}: ${median(shrunkSizes.map(({ ops }) => ops))} operations, ${median(shrunkSizes.map(({ faults }) => faults))} faults\n`,
 );
 
 async function measureBug(bug: string, file: string, catalogue: Catalogue, budget: number): Promise<Row> {
   const begin = performance.now();
   const found = await firstFailing(file, catalogue);
-  if (found === undefined) return { bug, cells: [`none of ${SEEDS}`], size: undefined };
+  if (found === undefined) return { bug, cells: [`none of ${MAX_SEEDS}`], size: undefined };
   const took = performance.now() - begin;
   const shrunk = await shrinkRun(found.plan, { catalogue, budget });
   if (shrunk === undefined)
@@ -93,7 +93,7 @@ async function measureBug(bug: string, file: string, catalogue: Catalogue, budge
 }
 
 async function firstFailing(file: string, catalogue: Catalogue): Promise<FailingRun | undefined> {
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (let seed = 1; seed <= MAX_SEEDS; seed++) {
     const loaded = loadPlan(file, { host: 'sim', seed }, catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
     const run = await simulate(loaded.plan);

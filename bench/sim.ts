@@ -8,7 +8,7 @@
 import { execa } from 'execa';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { compareWithBuild, serve } from './sim/compare-builds.ts';
+import { compareWithBuild, serveSeeds } from './sim/compare-builds.ts';
 import { runnerIn, seedsOf } from './sim/build.ts';
 
 const { values } = parseArgs({
@@ -20,21 +20,21 @@ const { values } = parseArgs({
     serve: { type: 'boolean', default: false },
   },
 });
-const line = (name: string, figure: string, goal = ''): void =>
+const printFigure = (name: string, figure: string, goal = ''): void =>
   console.log(`${name.padEnd(44)} ${figure.padEnd(40)} ${goal}`.trimEnd());
 const sorted = (numbers: readonly number[]): number[] => [...numbers].sort((a, b) => a - b);
 const median = (numbers: readonly number[]): number => sorted(numbers)[numbers.length >> 1]!;
 
 if (values.serve) {
-  await serve(values.beside);
+  await serveSeeds(values.beside);
   process.exit();
 }
 
 // Restart this program pinned to one core if possible, with the garbage collector settings of `explore`'s threads.
-const collector = ['--max-semi-space-size=64', '--no-allocation-site-pretenuring'];
-const file = fileURLToPath(import.meta.url);
+const GC_FLAGS = ['--max-semi-space-size=64', '--no-allocation-site-pretenuring'];
+const scriptPath = fileURLToPath(import.meta.url);
 if (!values.pinned) {
-  const program = [...process.execArgv, ...collector, file, ...process.argv.slice(2), '--pinned'];
+  const program = [...process.execArgv, ...GC_FLAGS, scriptPath, ...process.argv.slice(2), '--pinned'];
   const tied = await execa('taskset', ['-c', '0', process.execPath, ...program], {
     reject: false,
     stdio: 'inherit',
@@ -49,34 +49,37 @@ if (values.beside !== undefined) {
     console.error(`${values.beside} has no build of Faultline: run \`npm ci && npm run build\` in it`);
     process.exit(2);
   }
-  const { ours, theirs, ratios } = await compareWithBuild(values.beside, file, collector);
-  line('virtual s a second', `${ours.toFixed(0)}, beside ${theirs.toFixed(0)}`);
-  line('  times as fast, in each pair of processes', ratios.map((ratio) => ratio.toFixed(2)).join(', '));
+  const { ours, theirs, ratios } = await compareWithBuild(values.beside, scriptPath, GC_FLAGS);
+  printFigure('virtual s a second', `${ours.toFixed(0)}, beside ${theirs.toFixed(0)}`);
+  printFigure(
+    '  times as fast, in each pair of processes',
+    ratios.map((ratio) => ratio.toFixed(2)).join(', '),
+  );
   process.exit();
 }
 
 const seeds = await seedsOf(20);
-const warm = await measure(Number(values.seeds), 1);
-const speeds = await measure(Number(values.seeds), 1001);
-line(
+const warmUpSeeds = await measureSeeds(Number(values.seeds), 1);
+const measuredSeeds = await measureSeeds(Number(values.seeds), 1001);
+printFigure(
   `5 nodes, 10 clients, 100 ops/s, ${seeds.families} fault families`,
-  `${median(speeds.map(({ speed }) => speed)).toFixed(0)} virtual s a second`,
+  `${median(measuredSeeds.map(({ speed }) => speed)).toFixed(0)} virtual s a second`,
   'goal: at least 300',
 );
-line(
+printFigure(
   '  of the seeds, least and most',
-  sorted(speeds.map(({ speed }) => Math.round(speed)))
+  sorted(measuredSeeds.map(({ speed }) => Math.round(speed)))
     .filter((_, i, all) => i === 0 || i === all.length - 1)
     .join(' – '),
 );
-line('  by the time its core gave it', median(speeds.map(({ cpu }) => cpu)).toFixed(0));
-line('  the same before it was warm', `${median(warm.map(({ cpu }) => cpu)).toFixed(0)}`);
-line('  events a second', `${median(speeds.map(({ events }) => events)).toFixed(0)}`);
-line('  verdicts', tally(speeds.map(({ verdict }) => verdict)));
-const memory = await watchMemory(Number(values.memory));
-line(
-  `memory over ${memory.seeds} seeds of 2 s`,
-  memory.figures.map((mb) => `${mb.toFixed(0)} MB`).join(' → '),
+printFigure('  by the time its core gave it', median(measuredSeeds.map(({ cpu }) => cpu)).toFixed(0));
+printFigure('  the same before it was warm', `${median(warmUpSeeds.map(({ cpu }) => cpu)).toFixed(0)}`);
+printFigure('  events a second', `${median(measuredSeeds.map(({ events }) => events)).toFixed(0)}`);
+printFigure('  verdicts', formatCounts(measuredSeeds.map(({ verdict }) => verdict)));
+const memoryUse = await watchMemory(Number(values.memory));
+printFigure(
+  `memory over ${memoryUse.seeds} seeds of 2 s`,
+  memoryUse.figures.map((mb) => `${mb.toFixed(0)} MB`).join(' → '),
   'held after each tenth: flat',
 );
 
@@ -88,7 +91,7 @@ interface SeedMeasurement {
   readonly verdict: string;
 }
 
-async function measure(count: number, first: number): Promise<SeedMeasurement[]> {
+async function measureSeeds(count: number, first: number): Promise<SeedMeasurement[]> {
   const measured: SeedMeasurement[] = [];
   for (let seed = first; seed < first + count; seed++) {
     const begin = performance.now();
@@ -119,7 +122,7 @@ async function watchMemory(count: number): Promise<{ seeds: number; figures: rea
   return { seeds: count, figures };
 }
 
-function tally(words: readonly string[]): string {
+function formatCounts(words: readonly string[]): string {
   const counts = new Map<string, number>();
   for (const word of words) counts.set(word, (counts.get(word) ?? 0) + 1);
   return [...counts].map(([word, count]) => `${count} ${word}`).join(', ');

@@ -12,24 +12,24 @@ import { PERFECT_NETWORK } from '../harness/hosts/stdio/settings.ts';
 import { LineFile } from '../harness/runner/line-file.ts';
 import { messageLine } from '../harness/runner/message-line.ts';
 
-const NODES = 25;
+const NODE_COUNT = 25;
 /** Messages in flight per node. */
 const MESSAGES_IN_FLIGHT = 100;
 const WARM_UP_MS = 2000;
 const MEASURED_MS = 5000;
 const ROUNDS = 3;
 
-const node = fileURLToPath(new URL('stdio/node.js', import.meta.url));
+const nodeScript = fileURLToPath(new URL('stdio/node.js', import.meta.url));
 
 /** If `isRecorded`, also writes every message to a file, as a run does. */
-async function measure(isRecorded: boolean): Promise<void> {
+async function measureThroughput(isRecorded: boolean): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-bench-stdio-'));
   const file = new LineFile(join(folder, 'messages.jsonl'), 256 * 1024 * 1024, (error) => {
     throw error;
   });
   const host = await startStdioHost({
-    command: { argv: [process.execPath, node], env: {} },
-    nodes: Array.from({ length: NODES }, (_, number) => `n${number}`),
+    command: { argv: [process.execPath, nodeScript], env: {} },
+    nodes: Array.from({ length: NODE_COUNT }, (_, number) => `n${number}`),
     network: PERFECT_NETWORK,
     topology: undefined,
     directory: folder,
@@ -64,6 +64,6 @@ async function measure(isRecorded: boolean): Promise<void> {
 }
 
 for (let round = 0; round < ROUNDS; round++) {
-  await measure(false);
-  await measure(true);
+  await measureThroughput(false);
+  await measureThroughput(true);
 }

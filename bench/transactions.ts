@@ -14,17 +14,17 @@ import { Transactions } from '../checkers/transactions/transactions.ts';
 import type { Json, Op } from '../history/op.ts';
 import { runCheckCommand } from './check/check-command.ts';
 import { resetPeakMemory, memoryOf } from './check/proc.ts';
-import { longFork, snapshotHistory, type Workload } from './check/snapshot-store.ts';
+import { longFork, snapshotHistory, type WorkloadSize } from './check/snapshot-store.ts';
 import { writeHistory } from './check/write-history.ts';
 
-interface Case extends TrafficSettings {
+interface BenchmarkCase extends TrafficSettings {
   readonly name: string;
   /** The goal for time, in seconds, and for memory, in MB. */
   readonly goal: readonly [seconds: number, megabytes: number] | undefined;
 }
 
 const STRICT_SERIALIZABLE = { isolation: 'strict-serializable' } as const;
-const cases: readonly Case[] = [
+const cases: readonly BenchmarkCase[] = [
   { name: 'lists, 10,000', on: 'lists', transactions: 1e4, ...STRICT_SERIALIZABLE, goal: undefined },
   { name: 'lists, 100,000', on: 'lists', transactions: 1e5, ...STRICT_SERIALIZABLE, goal: [0.25, 100] },
   {
@@ -54,7 +54,7 @@ const ROUNDS = 4;
 const HEAP_MB = 8000;
 const OPS_PER_WRITE = 10_000;
 
-interface Figures {
+interface Measurement {
   readonly verdict: string;
   readonly seconds: number;
   readonly megabytes: number;
@@ -62,7 +62,7 @@ interface Figures {
 
 const { values } = parseArgs({ options: { only: { type: 'string' }, pieces: { type: 'string' } } });
 if (values.pieces === undefined) await measureAll(values.only ?? '');
-else console.log(JSON.stringify(measure(values.pieces)));
+else console.log(JSON.stringify(measureCheck(values.pieces)));
 
 async function measureAll(only: string): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'bench-transactions-'));
@@ -73,10 +73,10 @@ async function measureAll(only: string): Promise<void> {
       writePieces(file, simulate(traffic), (ops) => `${JSON.stringify(ops)}\n`);
       const program = [`--max-old-space-size=${HEAP_MB}`, '--expose-gc', fileURLToPath(import.meta.url)];
       const { stdout } = await execa(process.execPath, [...program, '--pieces', file]);
-      const { verdict, seconds, megabytes } = JSON.parse(stdout) as Figures;
+      const { verdict, seconds, megabytes } = JSON.parse(stdout) as Measurement;
       const wanted =
         goal === undefined ? '' : `goal ${goal[0]} s${goal[1] < Infinity ? `, ${goal[1]} MB` : ''}`;
-      print(name, `${seconds.toFixed(2)} s, ${megabytes.toFixed(0)} MB, ${verdict}`, wanted);
+      printFigure(name, `${seconds.toFixed(2)} s, ${megabytes.toFixed(0)} MB, ${verdict}`, wanted);
     }
     await measureRegisterFiles(folder, only);
     if ('a file of a million'.includes(only)) await measureFiles(folder);
@@ -89,9 +89,9 @@ async function measureAll(only: string): Promise<void> {
  * Parses the history in chunks, outside the timed sections. Keeping a million transactions as objects would slow down
  * every garbage collection during the check.
  */
-function measure(file: string): Figures {
+function measureCheck(file: string): Measurement {
   const text = readFileSync(file);
-  const rounds = Array.from({ length: ROUNDS }, (): Figures => {
+  const rounds = Array.from({ length: ROUNDS }, (): Measurement => {
     globalThis.gc?.();
     resetPeakMemory();
     const before = memoryOf('self', 'VmRSS') ?? 0;
@@ -130,12 +130,12 @@ async function measureFiles(folder: string): Promise<void> {
       'list-append',
     );
     const figure = `${(cpuMs / 1000).toFixed(1)} s, ${(peakBytes / 1e6).toFixed(0)} MB in all, ${verdict}`;
-    print(`a million, ${name} read and judged`, figure, 'goal 10 s to read it');
+    printFigure(`a million, ${name} read and judged`, figure, 'goal 10 s to read it');
   }
 }
 
 /** Measures `faultline check` on register histories of a snapshot store, from the command to the verdict. */
-interface RegisterFile extends Workload {
+interface RegisterFile extends WorkloadSize {
   readonly level: string;
   /** Whether to list one session after another without timestamps, as research data sets do. */
   readonly isBySession?: boolean;
@@ -161,7 +161,7 @@ async function measureRegisterFiles(folder: string, only: string): Promise<void>
     );
     const { verdict, ms, cpuMs, peakBytes } = await runCheckCommand(file, '--level', level);
     const time = `${(ms / 1000).toFixed(1)} s, CPU ${(cpuMs / 1000).toFixed(1)} s`;
-    print(name, `${time}, ${(peakBytes / 1e6).toFixed(0)} MB, ${verdict}`, '');
+    printFigure(name, `${time}, ${(peakBytes / 1e6).toFixed(0)} MB, ${verdict}`, '');
   }
 }
 
@@ -185,6 +185,6 @@ function ednValue(value: Json): string {
   return value === null ? 'nil' : Array.isArray(value) ? `[${value.join(' ')}]` : String(value);
 }
 
-function print(name: string, figure: string, goal: string): void {
+function printFigure(name: string, figure: string, goal: string): void {
   console.log(`${name.padEnd(40)} ${figure.padEnd(36)} ${goal}`.trimEnd());
 }

@@ -14,7 +14,7 @@ import { startedFaults } from '../harness/why/fault-factors.ts';
 import { readHistory } from '../history/reader.ts';
 
 /** For each plan, the fault that its comment names as the trigger. The cause is the last such fault before the failure. */
-const CAUSES: Readonly<Record<string, string>> = {
+const EXPECTED_CAUSES: Readonly<Record<string, string>> = {
   'raft-kv/log-not-fsynced': 'crash',
   'raft-kv/ack-before-commit': 'partition',
   'raft-kv/apply-twice-on-restart': 'crash',
@@ -27,22 +27,30 @@ const CAUSES: Readonly<Record<string, string>> = {
   'gfs/master-acks-before-log': 'crash',
 };
 
-const MAIN = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
+const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
 const [budget = '1m', ...asked] = process.argv.slice(2);
-const out = mkdtempSync(join(tmpdir(), 'faultline-bench-why-'));
+const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-why-'));
 try {
-  for (const [bug, fault] of Object.entries(CAUSES)) {
+  for (const [bug, fault] of Object.entries(EXPECTED_CAUSES)) {
     if (asked.length > 0 && !asked.includes(bug)) continue;
-    execFileSync(process.execPath, [MAIN, 'run', `bugs/${bug}`, '--host', 'sim', '--out', out], {
-      stdio: 'ignore',
-    });
-    const run = new RunFolder(realpathSync(join(out, 'latest')));
+    execFileSync(
+      process.execPath,
+      [CLI_PATH, 'run', `bugs/${bug}`, '--host', 'sim', '--out', resultsFolder],
+      {
+        stdio: 'ignore',
+      },
+    );
+    const run = new RunFolder(realpathSync(join(resultsFolder, 'latest')));
     const cause = startedFaults([...readHistory(run.history)]).findLast(
       ({ op }) => op.f === `${fault}.start`,
     )!.at;
-    const { stdout } = spawnSync(process.execPath, [MAIN, 'why', run.path, '--budget', budget, '--json'], {
-      encoding: 'utf8',
-    });
+    const { stdout } = spawnSync(
+      process.execPath,
+      [CLI_PATH, 'why', run.path, '--budget', budget, '--json'],
+      {
+        encoding: 'utf8',
+      },
+    );
     const { timeline, factors, runs } = JSON.parse(stdout) as Why;
     const spans = [timeline?.interval ?? [], timeline?.rises ?? []]
       .flat()
@@ -53,5 +61,5 @@ try {
     console.log(JSON.stringify({ bug, cause, isIn, spans, necessary, runs }));
   }
 } finally {
-  rmSync(out, { recursive: true });
+  rmSync(resultsFolder, { recursive: true });
 }

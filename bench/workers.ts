@@ -10,44 +10,53 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { hasRedis, startRedis } from '../harness/queue/testing/redis-server.ts';
-import { compare, faultline, PLAN } from './explore/campaigns.ts';
+import { compare, startCli, PLAN_PATH } from './explore/campaigns.ts';
 
-const SETTINGS = ['system.bugs=[vote-not-persisted]', 'checks=[linearizable]', 'expect=invalid'];
+const PLAN_OVERRIDES = ['system.bugs=[vote-not-persisted]', 'checks=[linearizable]', 'expect=invalid'];
 
 const { values } = parseArgs({
   options: { seed: { type: 'string', default: '2000' }, workers: { type: 'string', default: '2' } },
 });
 if (!hasRedis) throw new Error('this benchmark needs redis-server: apt-get install redis-server');
 const workers = Number(values.workers);
-const out = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
-const redis = await startRedis(out);
+const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
+const redis = await startRedis(resultsFolder);
 try {
   const queue = ['--queue', redis.url];
   const reports = await compare(
-    { name: '1 thread', start: () => [faultline([...search('thread'), '--jobs', '1'])] },
+    { name: '1 thread', start: () => [startCli([...exploreArguments('thread'), '--jobs', '1'])] },
     {
       name: `${workers} workers`,
       start: () => [
-        faultline([...search('workers'), ...queue]),
-        ...Array.from({ length: workers }, () => faultline(['worker', '--jobs', '1', ...queue])),
+        startCli([...exploreArguments('workers'), ...queue]),
+        ...Array.from({ length: workers }, () => startCli(['worker', '--jobs', '1', ...queue])),
       ],
     },
   );
   const { seed, plan } = reports[0]!.failures[0]!.failures[0]!;
-  await faultline(['run', plan!, '--out', join(out, 'again')]);
-  const repeated = historyIn(join(out, 'again', 'latest'));
+  await startCli(['run', plan!, '--out', join(resultsFolder, 'again')]);
+  const repeated = historyIn(join(resultsFolder, 'again', 'latest'));
   if (!reports.every(({ recorded }) => historyIn(recorded[0]!.folder).equals(repeated)))
     throw new Error('the thread, the workers and faultline run did not record the same history');
   console.log(`seed ${seed} fails, and faultline run repeats it byte for byte (${repeated.length} bytes)`);
 } finally {
   await redis.end();
-  rmSync(out, { recursive: true, force: true });
+  rmSync(resultsFolder, { recursive: true, force: true });
 }
 
-function search(folder: string): string[] {
-  const settings = SETTINGS.flatMap((setting) => ['--set', setting]);
+function exploreArguments(folder: string): string[] {
+  const settings = PLAN_OVERRIDES.flatMap((setting) => ['--set', setting]);
   const seeds = ['--seed', values.seed, '--seeds', '100000'];
-  return ['explore', PLAN, ...settings, ...seeds, '--no-shrink', '--json', '--out', join(out, folder)];
+  return [
+    'explore',
+    PLAN_PATH,
+    ...settings,
+    ...seeds,
+    '--no-shrink',
+    '--json',
+    '--out',
+    join(resultsFolder, folder),
+  ];
 }
 
 function historyIn(folder: string): Buffer {

@@ -5,7 +5,7 @@
 import { listed, type TruncatedList } from './listed.ts';
 import type { CheckResult } from './types.ts';
 
-export type Breach = {
+export type RuleViolation = {
   /** The name of the anomaly, such as `missed event`. */
   readonly kind: string;
   readonly what: string;
@@ -14,16 +14,16 @@ export type Breach = {
 };
 
 export type BreachDetails = {
-  readonly breaches: TruncatedList<Breach>;
+  readonly breaches: TruncatedList<RuleViolation>;
   /** The earliest breach of each kind other than the first. */
-  readonly otherKinds: readonly Breach[];
+  readonly otherKinds: readonly RuleViolation[];
 };
 
 /** Returns the invalid result for a non-empty list, with the earliest breach first. */
-export function resultForBreaches(checker: string, breaches: readonly Breach[]): CheckResult {
+export function resultForBreaches(checker: string, breaches: readonly RuleViolation[]): CheckResult {
   const sorted = breaches.toSorted((a, b) => Math.max(...a.ops) - Math.max(...b.ops));
   const { kind, what } = sorted[0]!;
-  const earliest = new Map<string, Breach>();
+  const earliest = new Map<string, RuleViolation>();
   for (const breach of sorted) if (!earliest.has(breach.kind)) earliest.set(breach.kind, breach);
   const otherKinds = [...earliest.values()].slice(1);
   const details: BreachDetails = { breaches: listed(sorted, (breach) => breach), otherKinds };

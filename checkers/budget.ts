@@ -8,12 +8,12 @@ export const WORK_PER_MS = 100_000;
 /** Reading the clock costs more than a unit of work. */
 const WORK_PER_CLOCK_READ = 200_000;
 
-export type Resource = 'time' | 'work' | 'memory';
+export type LimitedResource = 'time' | 'work' | 'memory';
 
 export class OutOfBudget extends Error {
-  readonly resource: Resource;
+  readonly resource: LimitedResource;
 
-  constructor(resource: Resource) {
+  constructor(resource: LimitedResource) {
     super(`out of ${resource}`);
     this.resource = resource;
   }

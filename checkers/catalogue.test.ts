@@ -10,7 +10,7 @@ import type { Json, Op } from '../history/op.ts';
 import { CHECKER_NAMES, checkersByName, unsupportedFunctions, type CheckerName } from './catalogue.ts';
 import { judge } from './testing/judge.ts';
 import { ops } from './testing/ops.ts';
-import { transcript } from './testing/simulate.ts';
+import { formatHistory } from './testing/simulate.ts';
 import { draws } from '../testing/same-draws.ts';
 
 const options = { model: register(), timeout: 60_000 };
@@ -112,7 +112,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
       await fc.assert(
         fc.asyncProperty(fc.oneof(garbage, pairs), async (history) => {
           const { summary, details } = await judge(entry.make(options), history);
-          expect(summary, transcript(history)).not.toBe('');
+          expect(summary, formatHistory(history)).not.toBe('');
           expect(JSON.parse(JSON.stringify(details))).toEqual(details);
         }),
         { numRuns: draws(500) },

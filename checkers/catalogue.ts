@@ -12,7 +12,7 @@ import { RECORD_FUNCTIONS, recordAppend } from './gfs/record-append.ts';
 import { MAX_STALENESS_NS } from './gfs/staleness.ts';
 import { Invariants, type SystemInvariants } from './invariants/invariants.ts';
 import { DRAWS_FUNCTIONS, Draws } from './objects/draws.ts';
-import { Leases, type LeaseOptions } from './leases/lease.ts';
+import { LeaseChecker, type LeaseOptions } from './leases/lease.ts';
 import { LEASE_FUNCTIONS } from './leases/leases.ts';
 import { Linearizable, type LinearizableOptions } from './linearizable/linearizable.ts';
 import { LongLinearizable, type LongOptions } from './linearizable/long/long-linearizable.ts';
@@ -248,7 +248,7 @@ const catalogue = {
     name: 'lease',
     summary: 'no lock changes hands before its lease can have ended, and tokens rise',
     functions: LEASE_FUNCTIONS,
-    make: (options) => new WellFormed('lease', new Leases(options)),
+    make: (options) => new WellFormed('lease', new LeaseChecker(options)),
   },
   answers: {
     name: 'answers',

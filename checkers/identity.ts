@@ -4,12 +4,12 @@ import type { Json } from '../history/op.ts';
 
 /** Returns a `Map` key that is equal exactly for equal values. Numbers, the common case, are returned unchanged. */
 export function identity(value: Json): number | string {
-  return typeof value === 'number' ? value : text(value);
+  return typeof value === 'number' ? value : canonicalText(value);
 }
 
-function text(value: Json): string {
+function canonicalText(value: Json): string {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
-  if (isList(value)) return `[${value.map(text).join(',')}]`;
+  if (isList(value)) return `[${value.map(canonicalText).join(',')}]`;
   const names = Object.keys(value).sort();
-  return `{${names.map((name) => `${JSON.stringify(name)}:${text(value[name]!)}`).join(',')}}`;
+  return `{${names.map((name) => `${JSON.stringify(name)}:${canonicalText(value[name]!)}`).join(',')}}`;
 }

@@ -59,11 +59,11 @@ export class WorkloadCheck implements Checker {
 
   async finish(): Promise<CheckResult> {
     if (this.#check === undefined)
-      return unknown('this check is the `check` function of a workload module, and none is loaded');
+      return unknownResult('this check is the `check` function of a workload module, and none is loaded');
     try {
       return resultOf(await this.#check(operationsIn(this.#history), { history: this.#history }));
     } catch (error) {
-      return unknown(
+      return unknownResult(
         `the workload's check() threw ${error instanceof Error ? `${error.name}: ${error.message}` : inspect(error)}`,
       );
     }
@@ -99,7 +99,7 @@ function resultOf(returned: unknown): CheckResult {
       maxArrayLength: 3,
       maxStringLength: 80,
     });
-    return unknown(
+    return unknownResult(
       `the workload's check() returned ${shown}; expected { verdict: 'valid' | 'invalid' | 'unknown', summary }`,
     );
   }
@@ -119,6 +119,6 @@ function asJson(details: unknown): Json {
   }
 }
 
-function unknown(summary: string): CheckResult {
+function unknownResult(summary: string): CheckResult {
   return { checker: 'workload', verdict: 'unknown', summary, details: null };
 }

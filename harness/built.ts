@@ -10,8 +10,8 @@
 const { statSync } = process.getBuiltinModule('node:fs');
 const { fileURLToPath } = process.getBuiltinModule('node:url');
 
-const root = new URL(import.meta.url.endsWith('.js') ? '../../' : '../', import.meta.url);
-const dist = new URL('dist/', root);
+const packageRoot = new URL(import.meta.url.endsWith('.js') ? '../../' : '../', import.meta.url);
+const distFolder = new URL('dist/', packageRoot);
 
 /**
  * `name` is a module's path relative to the folder of `beside`, which is the caller's `import.meta.url`. Write it as a
@@ -24,21 +24,23 @@ export function builtModule(beside: string, name: string): URL {
 /** Locates a file as the compiler wrote it. It must be listed under `files` in `package.json`. */
 export function compiledFile(beside: string, path: string): URL {
   if (beside.endsWith('.js')) return new URL(`./${path}`, beside);
-  return new URL(`./${path}`, new URL(beside.slice(root.href.length), dist));
+  return new URL(`./${path}`, new URL(beside.slice(packageRoot.href.length), distFolder));
 }
 
 /** Returns the folder of the code that child processes and worker threads run. */
 export function codeFolder(): string {
-  return fileURLToPath(new URL(bundledFile('start.js') === undefined ? '.' : 'bundled/', dist));
+  return fileURLToPath(new URL(bundledFile('start.js') === undefined ? '.' : 'bundled/', distFolder));
 }
 
 /** Returns the file if it exists and is no older than any `.tsbuildinfo`. Published packages lack those files. */
 export function bundledFile(name: string): URL | undefined {
-  const file = new URL(`bundled/${name}`, dist);
+  const file = new URL(`bundled/${name}`, distFolder);
   const made = modificationTime(file);
   if (made === undefined) return undefined;
   const records = ['.tsbuildinfo', '../checkers/porcupine/dist/.tsbuildinfo'];
-  return records.every((record) => made >= (modificationTime(new URL(record, dist)) ?? 0)) ? file : undefined;
+  return records.every((record) => made >= (modificationTime(new URL(record, distFolder)) ?? 0))
+    ? file
+    : undefined;
 }
 
 function modificationTime(file: URL): number | undefined {

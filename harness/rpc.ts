@@ -28,13 +28,13 @@ export interface Peer<Remote extends Api> {
   close(error: Error): void;
 }
 
-interface Listenable {
+interface MessageSource {
   on(event: 'message', listener: (message: unknown) => void): unknown;
   off(event: 'message', listener: (message: unknown) => void): unknown;
 }
 
 /** A `Worker` or `MessagePort`; or a `ChildProcess` or `process` with an IPC channel. */
-export type Channel = Listenable &
+export type Channel = MessageSource &
   (
     | { postMessage(message: unknown): void }
     | { readonly connected: boolean; send?(message: object, callback: () => void): boolean }
@@ -46,7 +46,7 @@ export function connect<Remote extends Api, Local extends Api = Api>(
 ): Peer<Remote> {
   let closed: Error | undefined;
   const rpc = createBirpc<Record<string, (...args: unknown[]) => unknown>, object, false>(handlersOf(local), {
-    post: (message: object) => post(channel, message),
+    post: (message: object) => postToChannel(channel, message),
     on: (listener) => void channel.on('message', listener),
     off: (listener) => void channel.off('message', listener),
     timeout: -1,
@@ -68,7 +68,7 @@ export function connect<Remote extends Api, Local extends Api = Api>(
   };
 }
 
-function post(channel: Channel, message: object): Promise<void> | undefined {
+function postToChannel(channel: Channel, message: object): Promise<void> | undefined {
   if ('postMessage' in channel) return void channel.postMessage(message);
   if (!channel.connected) return undefined;
   // Passing a callback keeps a closed channel from emitting `error`. The process's owner handles the exit.

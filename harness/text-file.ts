@@ -37,9 +37,9 @@ export function decodeText(bytes: Buffer, file: string): string {
   const encoding = utf16Encoding(bytes) ?? 'utf-8';
   let text: string;
   try {
-    text = normalize(new TextDecoder(encoding, { fatal: true }).decode(bytes));
+    text = normalizeLines(new TextDecoder(encoding, { fatal: true }).decode(bytes));
   } catch {
-    const replaced = normalize(new TextDecoder(encoding).decode(bytes));
+    const replaced = normalizeLines(new TextDecoder(encoding).decode(bytes));
     const reason = `the file is not valid ${encoding === 'utf-8' ? 'UTF-8' : 'UTF-16'}`;
     throw new TextEncodingError(file, reason, replaced, replaced.indexOf('\ufffd'));
   }
@@ -52,7 +52,7 @@ export function decodeText(bytes: Buffer, file: string): string {
 }
 
 /** Concatenated files have a byte order mark at the start of a later line, and DOS tools end a file with Ctrl-Z. */
-function normalize(text: string): string {
+function normalizeLines(text: string): string {
   const lines = text.replaceAll(/\r\r?\n|\r/g, '\n').replaceAll(/^\ufeff+/gm, '');
   return lines.endsWith('\x1a') ? lines.slice(0, -1) : lines;
 }

@@ -25,14 +25,14 @@ export function fromBlocks(blocks: Buffer): Buffer {
 }
 
 /** Random access to the uncompressed bytes of a file. */
-export interface Content {
+export interface RandomAccessContent {
   readonly size: number;
   /** As `readSync`; may read fewer bytes than requested. */
   read(buffer: Buffer, offset: number, length: number, position: number): number;
 }
 
 /** The content of an open file, as long as the file is now. Only a file of blocks is decompressed. */
-export function contentOf(fd: number): Content {
+export function contentOf(fd: number): RandomAccessContent {
   const { size } = fstatSync(fd);
   const head = Buffer.alloc(BLOCK_SIGNATURE.length);
   readSync(fd, head, 0, head.length, 0);
@@ -40,7 +40,7 @@ export function contentOf(fd: number): Content {
   return { size, read: (buffer, offset, length, position) => readSync(fd, buffer, offset, length, position) };
 }
 
-class Blocks implements Content {
+class Blocks implements RandomAccessContent {
   readonly size: number;
   readonly #fd: number;
   /** Where each block starts in the file and in the content. The last entries mark the end. */

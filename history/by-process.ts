@@ -9,12 +9,12 @@ export class ByProcess<T> {
   readonly #otherProcesses = new Map<ProcessId, T>();
 
   get(process: ProcessId): T | undefined {
-    return hasPlace(process) ? this.#row[process] : this.#otherProcesses.get(process);
+    return isArrayIndex(process) ? this.#row[process] : this.#otherProcesses.get(process);
   }
 
   /** Setting undefined deletes the entry. */
   set(process: ProcessId, value: T | undefined): void {
-    if (hasPlace(process)) {
+    if (isArrayIndex(process)) {
       // Fill gaps, because sparse arrays are slow.
       while (this.#row.length < process) this.#row.push(undefined);
       this.#row[process] = value;
@@ -29,6 +29,6 @@ export class ByProcess<T> {
   }
 }
 
-function hasPlace(process: ProcessId): process is number {
+function isArrayIndex(process: ProcessId): process is number {
   return typeof process === 'number' && process >>> 0 === process && process < MAX_ARRAY_PROCESS;
 }

@@ -12,8 +12,8 @@ import { utf8Of } from './utf16.ts';
 import { unpackedZstd } from './zstd.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
-const GZIP = '1f8b';
-const ZSTD = '28b52ffd';
+const GZIP_MAGIC = '1f8b';
+const ZSTD_MAGIC = '28b52ffd';
 /** Binary formats that are recognized but not supported. */
 const UNSUPPORTED_FORMATS: readonly (readonly [magic: string, name: string, command: string])[] = [
   ['504b0304', 'a ZIP archive', 'unzip'],
@@ -43,8 +43,8 @@ function decompress(fd: number, file: string, onCut: () => void): AsyncIterable<
   const head = Buffer.alloc(8);
   readSync(fd, head, 0, head.length, 0);
   const magic = head.toString('hex');
-  if (magic.startsWith(GZIP)) return gunzipChunks(fd, file, onCut);
-  if (magic.startsWith(ZSTD)) return unpackedZstd(piecesOf(fd), file, onCut);
+  if (magic.startsWith(GZIP_MAGIC)) return gunzipChunks(fd, file, onCut);
+  if (magic.startsWith(ZSTD_MAGIC)) return unpackedZstd(piecesOf(fd), file, onCut);
   const packed = UNSUPPORTED_FORMATS.find(([start]) => magic.startsWith(start));
   if (packed === undefined) return piecesOf(fd);
   const [, name, command] = packed;
@@ -55,7 +55,7 @@ function decompress(fd: number, file: string, onCut: () => void): AsyncIterable<
 /** Whether `head` starts with a gzip or zstd signature. */
 export function isPacked(head: Buffer): boolean {
   const magic = head.toString('hex', 0, 8);
-  return magic.startsWith(GZIP) || magic.startsWith(ZSTD);
+  return magic.startsWith(GZIP_MAGIC) || magic.startsWith(ZSTD_MAGIC);
 }
 
 /** Reads a file synchronously. Decompresses only the blocks that a run writes (`blocks.ts`). */
@@ -75,7 +75,7 @@ export function* plainChunks(file: string): Generator<Buffer> {
 export function* runChunks(file: string): Generator<Buffer> {
   let isFirst = true;
   for (const chunk of plainChunks(file)) {
-    if (isFirst && chunk.toString('hex', 0, 2) === GZIP) return yield fromBlocks(readFileSync(file));
+    if (isFirst && chunk.toString('hex', 0, 2) === GZIP_MAGIC) return yield fromBlocks(readFileSync(file));
     isFirst = false;
     yield chunk;
   }

@@ -6,21 +6,21 @@ import { createReadStream, existsSync, readdirSync, readFileSync, statSync } fro
 import { basename, dirname, join } from 'node:path';
 import type { Json } from './op.ts';
 
-const FILE = 'operations.json';
+const REPORT_FILE = 'operations.json';
 const CLIENT_FOLDER = /^client-\d+$/;
 
 /** Returns the per-client files in a report folder. */
 export function clientReports(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true })
     .filter((entry) => CLIENT_FOLDER.test(entry.name) && entry.isDirectory())
-    .map(({ name }) => join(folder, name, FILE))
+    .map(({ name }) => join(folder, name, REPORT_FILE))
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
 }
 
 /** Returns the report folder if `file` is one of several per-client files. */
 export function reportAround(file: string): string | undefined {
   const folder = dirname(file);
-  if (basename(file) !== FILE || !CLIENT_FOLDER.test(basename(folder))) return undefined;
+  if (basename(file) !== REPORT_FILE || !CLIENT_FOLDER.test(basename(folder))) return undefined;
   const report = dirname(folder);
   return clientReports(report).length > 1 ? report : undefined;
 }

@@ -5,7 +5,7 @@ import { clientReports, reportAround } from './client-reports.ts';
 import { NoHistoryError } from './malformed.ts';
 
 /** File names in order of preference. Later files are derived from earlier ones or contain less information. */
-const NAMES = [
+const HISTORY_FILE_NAMES = [
   'history.jsonl',
   'history.edn',
   'history.json',
@@ -42,7 +42,7 @@ export function historyAt(path: string): string {
 
 /** Returns the history file in `folder`, the folder itself if it holds per-client files, or undefined. */
 export function historyIn(folder: string): string | undefined {
-  const found = NAMES.flatMap((name) =>
+  const found = HISTORY_FILE_NAMES.flatMap((name) =>
     COMPRESSION_SUFFIXES.map((packed) => join(folder, name + packed)),
   ).find(existsSync);
   return found ?? (clientReports(folder).length > 0 ? folder : undefined);
@@ -55,6 +55,6 @@ function inFolder(folder: string, expected: string): string {
     throw new NoHistoryError(`${found} is not a regular file`);
   if (found !== undefined) return found;
   throw new NoHistoryError(
-    `no history at ${folder}: ${expected} (${NAMES.join(', ')}, optionally compressed)`,
+    `no history at ${folder}: ${expected} (${HISTORY_FILE_NAMES.join(', ')}, optionally compressed)`,
   );
 }

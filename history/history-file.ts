@@ -17,7 +17,7 @@ export interface AppendedRange {
   readonly isCompressed: boolean;
 }
 
-interface Output {
+interface OpenFile {
   readonly fd: number;
   size: number;
 }
@@ -25,9 +25,9 @@ interface Output {
 export class HistoryFile {
   readonly #path: string;
   readonly #compressAbove: number;
-  #output: Output;
+  #output: OpenFile;
   /** The compressed copy while it catches up; `copied` counts plain bytes. */
-  #draft: (Output & { copied: number }) | undefined;
+  #draft: (OpenFile & { copied: number }) | undefined;
   #isCompressed = false;
 
   /** Creates `path`, which must not exist. Every method throws the system's errors. */
@@ -88,7 +88,7 @@ export class HistoryFile {
   }
 }
 
-function write(output: Output, bytes: Buffer): void {
+function write(output: OpenFile, bytes: Buffer): void {
   for (let at = 0; at < bytes.length;) at += writeSync(output.fd, bytes, at);
   output.size += bytes.length;
 }

@@ -10,7 +10,7 @@ const MAX_EXCERPT = 80;
 
 export function formatValue(value: Json): string {
   const json = JSON.stringify(value);
-  return EDN_TAG.test(json) ? edn(value) : json;
+  return EDN_TAG.test(json) ? toEdnText(value) : json;
 }
 
 /** The beginning of a value, for error messages. */
@@ -39,7 +39,7 @@ export function tagsAsText(_name: string, value: Json): Json {
 
 function jsonToEdn(json: string): string {
   try {
-    return edn(JSON.parse(json) as Json);
+    return toEdnText(JSON.parse(json) as Json);
   } catch {
     return json;
   }
@@ -59,9 +59,9 @@ function endOfObject(text: string, start: number): number | undefined {
   return undefined;
 }
 
-function edn(value: Json): string {
+function toEdnText(value: Json): string {
   if (value === null) return 'nil';
-  if (isList(value)) return `[${value.map(edn).join(' ')}]`;
+  if (isList(value)) return `[${value.map(toEdnText).join(' ')}]`;
   if (!isObject(value)) return JSON.stringify(value);
   const entries = Object.entries(value);
   return (entries.length === 1 ? taggedEdn(...entries[0]!) : undefined) ?? mapEdn(entries);
@@ -70,10 +70,10 @@ function edn(value: Json): string {
 /** Returns undefined if `tag` is an ordinary member name or `content` does not fit the tag. */
 function taggedEdn(tag: string, content: Json): string | undefined {
   if (isList(content)) {
-    if (tag === '#set') return `#{${content.map(edn).join(' ')}}`;
+    if (tag === '#set') return `#{${content.map(toEdnText).join(' ')}}`;
     if (tag === '#map' && content.every(isList)) return mapEdn(content);
     const [name, inner] = content;
-    return tag === '#tagged' && typeof name === 'string' ? `#${name} ${edn(inner ?? null)}` : undefined;
+    return tag === '#tagged' && typeof name === 'string' ? `#${name} ${toEdnText(inner ?? null)}` : undefined;
   }
   if (typeof content !== 'string') return undefined;
   switch (tag) {
@@ -96,5 +96,5 @@ function taggedEdn(tag: string, content: Json): string | undefined {
 }
 
 function mapEdn(entries: readonly (readonly Json[])[]): string {
-  return `{${entries.map((entry) => entry.map(edn).join(' ')).join(', ')}}`;
+  return `{${entries.map((entry) => entry.map(toEdnText).join(' ')).join(', ')}}`;
 }

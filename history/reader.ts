@@ -87,7 +87,15 @@ export async function readOps(
     if (chunk.length === 0) continue;
     if (parser === undefined) {
       format = detectFormat(chunk, file);
-      parser = parserOf(format, { file, key, aliases, isOfRun: isOfRun(file), emit, onTorn, onChange });
+      parser = parserOf(format, {
+        file,
+        key,
+        aliases,
+        isOfRun: isWrittenByRun(file),
+        emit,
+        onTorn,
+        onChange,
+      });
     }
     parser.push(chunk);
     bytes += chunk.length;
@@ -108,7 +116,7 @@ export function isLineByLine(file: string): boolean {
   if (isReadOnce(file)) return false;
   const [head = Buffer.alloc(0)] = plainChunks(file);
   if (isPacked(head) || detectFormat(head, file) !== 'jsonl') return false;
-  if (isOfRun(file)) return true;
+  if (isWrittenByRun(file)) return true;
   if (!head.includes('\n')) return false;
   const parser = new JsonLinesParser({
     file,
@@ -128,6 +136,6 @@ export function isLineByLine(file: string): boolean {
 }
 
 /** Whether a Faultline run wrote the file, judging by its name and a plan next to it. */
-function isOfRun(file: string): boolean {
+function isWrittenByRun(file: string): boolean {
   return isRunHistory(basename(file)) && existsSync(join(dirname(file), 'plan.yaml'));
 }

@@ -8,8 +8,8 @@ import { dirname, join, relative, sep } from 'node:path';
 import type { Plugin } from 'vitest/config';
 
 const ROOT = join(import.meta.dirname, '..');
-const FOLDERS = ['history', 'harness', 'systems', 'checkers', 'nemesis', 'workloads', 'bench'];
-const PORCUPINE = 'checkers/porcupine';
+const SOURCE_FOLDERS = ['history', 'harness', 'systems', 'checkers', 'nemesis', 'workloads', 'bench'];
+const PORCUPINE_FOLDER = 'checkers/porcupine';
 /** Tests run from source. So do the test helpers in `harness/`, which find fixtures relative to their own location. */
 const FROM_SOURCE = /\.test\.tsx?$|^testing\/|^harness\/(.*\/)?testing\//;
 
@@ -21,21 +21,21 @@ export const fromBuild: Plugin = {
   resolveId(source, importer) {
     if (importer === undefined || !source.startsWith('.')) return undefined;
     const file = relative(ROOT, join(dirname(importer), source)).replaceAll(sep, '/');
-    if (!FOLDERS.includes(file.split('/')[0]!) || !isBuilt(file)) return undefined;
-    const built = file.startsWith(PORCUPINE) ? file.replace('/src/', '/dist/') : `dist/${file}`;
+    if (!SOURCE_FOLDERS.includes(file.split('/')[0]!) || !isBuilt(file)) return undefined;
+    const built = file.startsWith(PORCUPINE_FOLDER) ? file.replace('/src/', '/dist/') : `dist/${file}`;
     return join(ROOT, built.replace(/tsx?$/, 'js'));
   },
 };
 
-const modified = (file: string): number =>
+const modificationTime = (file: string): number =>
   statSync(join(ROOT, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 /** Vitest's global setup: builds if a source file is newer than the build, so that tests never run outdated code. */
 export function setup(): void {
-  const built = modified('dist/bundled/check.script.js');
-  const sources = FOLDERS.flatMap((folder) =>
+  const built = modificationTime('dist/bundled/check.script.js');
+  const sources = SOURCE_FOLDERS.flatMap((folder) =>
     readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((file) => `${folder}/${file}`),
   ).filter((file) => isBuilt(file) && !/\/(dist|node_modules)\//.test(file));
-  if (sources.some((file) => modified(file) > built))
+  if (sources.some((file) => modificationTime(file) > built))
     execSync('npm run --silent build', { cwd: ROOT, stdio: 'inherit' });
 }

@@ -4,7 +4,7 @@
  */
 import { extendObject } from '../history/extend-object.ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
-import { integer } from './objects.ts';
+import { parseIfInteger } from './objects.ts';
 import type { Generator, Random, ClientTranslation, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
@@ -54,7 +54,7 @@ class BankGenerator implements Generator {
 
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
-  return extendObject(completion, { value: balances(value ?? {}) });
+  return extendObject(completion, { value: parseBalances(value ?? {}) });
 }
 
 /** Maps bank operations to transactions. Each account is stored as a list of its credits and debits. */
@@ -97,7 +97,9 @@ function accountName(at: number): string {
 }
 
 /** Converts balances to numbers, because databases return large integers as strings. */
-function balances(value: Json): Json {
+function parseBalances(value: Json): Json {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([account, balance]) => [account, integer(balance)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([account, balance]) => [account, parseIfInteger(balance)]),
+  );
 }

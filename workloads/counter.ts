@@ -2,7 +2,7 @@
 import { extendObject } from '../history/extend-object.ts';
 import { counter as counterModel } from 'porcupine-ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
-import { integer, keyName } from './objects.ts';
+import { parseIfInteger, keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
@@ -49,5 +49,5 @@ class CounterGenerator implements Generator {
 /** Discards the result of `add`, which is often the new sum. A missing counter reads as 0. */
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
-  return extendObject(completion, { value: integer(value ?? 0) });
+  return extendObject(completion, { value: parseIfInteger(value ?? 0) });
 }

@@ -4,7 +4,7 @@
  */
 import { extendObject } from '../history/extend-object.ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
-import { integer, keyName } from './objects.ts';
+import { parseIfInteger, keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
@@ -31,7 +31,7 @@ export const lease: Workload = {
     if (completion.type !== 'ok') return completion;
     if ((f === 'renew' || f === 'revoke') && value === false)
       return { ...completion, type: 'fail', error: 'not held' };
-    return f === 'acquire' ? extendObject(completion, { value: integer(value ?? null) }) : completion;
+    return f === 'acquire' ? extendObject(completion, { value: parseIfInteger(value ?? null) }) : completion;
   },
 };
 

@@ -9,7 +9,7 @@
 import { extendObject } from '../history/extend-object.ts';
 import { fencedMutex } from 'porcupine-ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
-import { integer, keyName, keyNumber } from './objects.ts';
+import { parseIfInteger, keyName, keyNumber } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
@@ -109,5 +109,5 @@ function holderName(process: number): string {
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f === 'release') return completion.type === 'fail' ? { ...completion, type: 'info' } : completion;
   if (completion.type !== 'ok' || value === undefined) return completion;
-  return extendObject(completion, { value: integer(value) });
+  return extendObject(completion, { value: parseIfInteger(value) });
 }

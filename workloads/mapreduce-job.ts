@@ -41,7 +41,7 @@ class JobGenerator implements Generator {
     const known = this.#jobs.length === 0 ? undefined : this.#jobs[this.#random.int(this.#jobs.length)]!;
     // No job has been submitted yet, so `output` can only check that a job is absent.
     if (known === undefined) return f === 'output' ? { f, key: 'k1' } : this.#run('run');
-    return f === 'output' ? { f, key: known.key } : sequential(known);
+    return f === 'output' ? { f, key: known.key } : sequentialInvocation(known);
   }
 
   listed({ f, key, value }: Invocation): void {
@@ -51,7 +51,7 @@ class JobGenerator implements Generator {
   }
 
   final(): readonly Invocation[] {
-    return this.#jobs.flatMap((job) => [sequential(job), { f: 'output', key: job.key }]);
+    return this.#jobs.flatMap((job) => [sequentialInvocation(job), { f: 'output', key: job.key }]);
   }
 
   /** Consumes the same random numbers regardless of earlier jobs, so that an extra job does not change later jobs. */
@@ -95,7 +95,7 @@ class JobGenerator implements Generator {
   }
 }
 
-function sequential({ key, spec }: SubmittedJob): Invocation {
+function sequentialInvocation({ key, spec }: SubmittedJob): Invocation {
   return { f: 'sequential', key, value: spec };
 }
 

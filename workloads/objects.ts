@@ -14,7 +14,7 @@ export function keyNumber(key: string | undefined): number {
  * Converts a decimal string to an integer, for stores that hold only strings. Anything but the canonical form of a safe
  * integer is returned unchanged, so that the checker reports it as an invalid value.
  */
-export function integer(value: Json): Json {
+export function parseIfInteger(value: Json): Json {
   if (typeof value !== 'string') return value;
   const number = Number(value);
   return Number.isSafeInteger(number) && String(number) === value ? number : value;

@@ -5,7 +5,7 @@
 import { extendObject } from '../history/extend-object.ts';
 import { models } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
-import { integer, keyName } from './objects.ts';
+import { parseIfInteger, keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
@@ -13,14 +13,14 @@ import { Weights } from './weights.ts';
  * The source of argument values: a list, an integer range, or a template in which `{n}` is a counter that makes each
  * value unique.
  */
-export type Values = readonly Json[] | { readonly min: number; readonly max: number } | string;
+export type ValueSource = readonly Json[] | { readonly min: number; readonly max: number } | string;
 
 export interface OwnFunction {
   readonly weight: number;
   /** The operation name in the system's client. Defaults to the model's function name. */
   readonly word?: string | undefined;
   /** The argument values. By default they are derived from the function's signature in the model. */
-  readonly value?: Values | undefined;
+  readonly value?: ValueSource | undefined;
 }
 
 export interface OwnWorkload {
@@ -30,12 +30,12 @@ export interface OwnWorkload {
 }
 
 /** A model function's parsed signature, such as `value → true or false`. */
-interface Signature {
+interface FunctionSignature {
   readonly takes: string;
   readonly answers: string;
 }
 
-function signatureOf(model: string, f: string): Signature {
+function signatureOf(model: string, f: string): FunctionSignature {
   const [takes = '', answers = ''] = (models[model]?.functions[f] ?? '').split('→');
   return { takes: takes.trim(), answers: answers.trim() };
 }
@@ -62,7 +62,7 @@ export function ownWorkload(own: OwnWorkload): Workload {
   const { model, functions } = own;
   const names = Object.keys(functions);
   const wordOf = (f: string): string => functions[f]?.word ?? f;
-  const isOfNumbers = !isOfTexts(own) && names.every((f) => isNumeric(functions[f]!.value));
+  const isOfNumbers = !takesText(own) && names.every((f) => isNumeric(functions[f]!.value));
   return {
     name: model,
     about: `operations defined in the plan, on ${models[model]!.summary}`,
@@ -78,23 +78,29 @@ export function ownWorkload(own: OwnWorkload): Workload {
   };
 }
 
-const isNumeric = (value: Values | undefined): boolean =>
+const isNumeric = (value: ValueSource | undefined): boolean =>
   value === undefined ||
   (typeof value !== 'string' && (!isList(value) || value.every((one) => typeof one === 'number')));
 
-const isList = (value: Values): value is readonly Json[] => Array.isArray(value);
+const isList = (value: ValueSource): value is readonly Json[] => Array.isArray(value);
 
 /** Returns whether a function takes text, as append does, in which case all generated writes are strings. */
-function isOfTexts({ model, functions }: OwnWorkload): boolean {
+function takesText({ model, functions }: OwnWorkload): boolean {
   return Object.keys(functions).some((f) => signatureOf(model, f).takes === 'text');
 }
 
 /** Normalizes a result: a missing value becomes null, and numeric workloads convert decimal strings to integers. */
-function fromClient({ answers }: Signature, isOfNumbers: boolean, completion: Completion): Completion {
+function fromClient(
+  { answers }: FunctionSignature,
+  isOfNumbers: boolean,
+  completion: Completion,
+): Completion {
   if (answers === '' || completion.type !== 'ok') return completion;
   const value = completion.value ?? null;
   if (!isOfNumbers) return extendObject(completion, { value });
-  return extendObject(completion, { value: Array.isArray(value) ? value.map(integer) : integer(value) });
+  return extendObject(completion, {
+    value: Array.isArray(value) ? value.map(parseIfInteger) : parseIfInteger(value),
+  });
 }
 
 interface ObjectState {
@@ -122,7 +128,7 @@ class OwnGenerator implements Generator {
     this.#definition = own;
     this.#weights = new Weights(ops, names);
     this.#random = random;
-    this.#isOfTexts = isOfTexts(own);
+    this.#isOfTexts = takesText(own);
     const hasKeys = models[own.model]!.make().keyOf !== undefined;
     this.#objects = Array.from({ length: hasKeys ? keys : 1 }, (_, index) => ({
       key: hasKeys ? keyName(index + 1) : undefined,

@@ -21,7 +21,7 @@ export const predicate: Workload = {
   fromClient: (_, completion) => completion,
 };
 
-interface Group {
+interface GroupState {
   readonly key: string;
   /** The rows that have not been inserted yet. */
   readonly left: number[];
@@ -31,7 +31,7 @@ class PredicateGenerator implements Generator {
   readonly #random: Random;
   readonly #rows: number;
   readonly #steps: number;
-  readonly #open: Group[];
+  readonly #open: GroupState[];
   #groups = 0;
 
   constructor(
@@ -76,7 +76,7 @@ class PredicateGenerator implements Generator {
     return ['insert', key, row!];
   }
 
-  #newGroup(): Group {
+  #newGroup(): GroupState {
     return { key: keyName(++this.#groups), left: Array.from({ length: this.#rows }, (_, at) => at + 1) };
   }
 }

@@ -8,7 +8,7 @@
 import { extendObject } from '../history/extend-object.ts';
 import { fifoQueue } from 'porcupine-ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
-import { integer, keyName } from './objects.ts';
+import { parseIfInteger, keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
@@ -84,5 +84,5 @@ class QueueGenerator implements Generator {
 /** A dequeue without a value means that the queue was empty. */
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'dequeue' || completion.type !== 'ok') return completion;
-  return extendObject(completion, { value: integer(value ?? null) });
+  return extendObject(completion, { value: parseIfInteger(value ?? null) });
 }

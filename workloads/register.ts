@@ -6,7 +6,7 @@ import { extendObject } from '../history/extend-object.ts';
 import { register as registerModel } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { KeyedGenerator, type Vocabulary } from './keyed.ts';
-import { integer } from './objects.ts';
+import { parseIfInteger } from './objects.ts';
 import type { Workload } from './types.ts';
 
 const vocabulary: Vocabulary = {
@@ -36,14 +36,14 @@ function toClient({ f, key, value }: Invocation): Invocation {
   if (word === undefined) throw new RangeError(`this workload has no function ${f}`);
   const words = { f: word, ...(key !== undefined && { key }) };
   if (value === undefined) return words;
-  return extendObject(words, { value: Array.isArray(value) ? value.map(digits) : digits(value) });
+  return extendObject(words, { value: Array.isArray(value) ? value.map(numberAsText) : numberAsText(value) });
 }
 
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
-  return extendObject(completion, { value: value === undefined ? null : integer(value) });
+  return extendObject(completion, { value: value === undefined ? null : parseIfInteger(value) });
 }
 
-function digits(value: Json): Json {
+function numberAsText(value: Json): Json {
   return typeof value === 'number' ? String(value) : value;
 }

@@ -8,7 +8,7 @@
 import { extendObject } from '../history/extend-object.ts';
 import { set as setModel } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
-import { integer, keyName, keyNumber } from './objects.ts';
+import { parseIfInteger, keyName, keyNumber } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
@@ -68,5 +68,7 @@ class SetGenerator implements Generator {
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
   const elements: Json = value ?? [];
-  return extendObject(completion, { value: Array.isArray(elements) ? elements.map(integer) : elements });
+  return extendObject(completion, {
+    value: Array.isArray(elements) ? elements.map(parseIfInteger) : elements,
+  });
 }

@@ -22,7 +22,7 @@ interface NamedCase {
   readonly goals: Goals;
 }
 
-export interface File {
+export interface HistorySpec {
   readonly model: 'register' | 'kv' | 'queue' | 'set';
   readonly traffic: TrafficSettings;
   /** Position of an injected stale read, as a fraction of the history's length. */
@@ -32,7 +32,7 @@ export interface File {
 /** Checks one history repeatedly in one process. */
 export interface CheckCase extends NamedCase {
   readonly kind: 'check';
-  readonly file: File;
+  readonly file: HistorySpec;
   readonly algorithm?: 'general';
   /** Use the online checker, one event at a time. */
   readonly online?: boolean;
@@ -43,14 +43,14 @@ export interface CheckCase extends NamedCase {
 /** Counts how many of several histories are decided within the time limit. */
 export interface ShareCase extends NamedCase {
   readonly kind: 'share';
-  readonly files: readonly File[];
+  readonly files: readonly HistorySpec[];
   readonly seconds: number;
 }
 
 /** Times the `faultline check` command, including reading the file. */
 export interface CommandCase extends NamedCase {
   readonly kind: 'command';
-  readonly file: File;
+  readonly file: HistorySpec;
 }
 
 export type Case = CheckCase | ShareCase | CommandCase;
@@ -68,21 +68,21 @@ const SET_WEIGHTS = { add: 1999, read: 1 };
 
 type Store = Pick<TrafficSettings, 'operations' | 'clients' | 'unknown'> & Partial<TrafficSettings>;
 
-function register({ values = 5, ...rest }: Store): File {
+function registerHistory({ values = 5, ...rest }: Store): HistorySpec {
   return { model: 'register', traffic: { seed: 1, keys: 1, weights: REGISTER_WEIGHTS, values, ...rest } };
 }
 
-function kv({ keys = 10, weights = KV_WEIGHTS, ...rest }: Store): File {
+function kvHistory({ keys = 10, weights = KV_WEIGHTS, ...rest }: Store): HistorySpec {
   return { model: 'kv', traffic: { seed: 1, values: 'unique', ...rest, keys, weights } };
 }
 
-function collection(model: 'queue' | 'set', traffic: Store): File {
+function collectionHistory(model: 'queue' | 'set', traffic: Store): HistorySpec {
   const weights = model === 'queue' ? QUEUE_WEIGHTS : SET_WEIGHTS;
   return { model, traffic: { seed: 1, keys: 1, values: 'unique', ...traffic, weights } };
 }
 
 /** Returns a case name such as `register, 5 values, 10 clients, 5 % unknown, 100k ops`. */
-function nameOf({ model, traffic, stale }: File): string {
+function nameOf({ model, traffic, stale }: HistorySpec): string {
   const { keys, values, clients, unknown, operations, weights } = traffic;
   return [
     model,
@@ -100,33 +100,33 @@ function formatCount(count: number): string {
   return count >= MILLION ? `${count / MILLION}M` : count >= 1000 ? `${count / 1000}k` : String(count);
 }
 
-function check(file: File, goals: Goals = {}): CheckCase {
+function checkCase(file: HistorySpec, goals: Goals = {}): CheckCase {
   return { kind: 'check', name: nameOf(file), file, goals };
 }
 
-function general(file: File): CheckCase {
+function generalSearchCase(file: HistorySpec): CheckCase {
   return { kind: 'check', name: `general search: ${nameOf(file)}`, file, goals: {}, algorithm: 'general' };
 }
 
-function arrayCase(file: File): CheckCase {
+function arrayCase(file: HistorySpec): CheckCase {
   return { kind: 'check', name: `from an array: ${nameOf(file)}`, file, goals: {}, plain: true };
 }
 
-function online(file: File, goals: Goals = { eventsPerSecond: 200_000 }): CheckCase {
+function onlineCase(file: HistorySpec, goals: Goals = { eventsPerSecond: 200_000 }): CheckCase {
   return { kind: 'check', name: `online: ${nameOf(file)}`, file, goals, online: true };
 }
 
-function stale(file: File, part: number, goals: Goals): CheckCase {
-  return check({ ...file, stale: part }, goals);
+function staleReadCase(file: HistorySpec, part: number, goals: Goals): CheckCase {
+  return checkCase({ ...file, stale: part }, goals);
 }
 
-function command(file: File, goals: Goals): CommandCase {
+function commandCase(file: HistorySpec, goals: Goals): CommandCase {
   return { kind: 'command', name: `faultline check: ${nameOf(file)}`, file, goals };
 }
 
-function share(clients: number, operations: number): ShareCase {
+function decidedShareCase(clients: number, operations: number): ShareCase {
   const files = Array.from({ length: 10 }, (_, i) =>
-    register({ clients, operations, unknown: [0, 0.01, 0.05][i % 3]!, seed: i + 1 }),
+    registerHistory({ clients, operations, unknown: [0, 0.01, 0.05][i % 3]!, seed: i + 1 }),
   );
   return {
     kind: 'share',
@@ -137,7 +137,11 @@ function share(clients: number, operations: number): ShareCase {
   };
 }
 
-function product<A, B, C>(as: readonly A[], bs: readonly B[], cs: readonly C[]): (readonly [A, B, C])[] {
+function cartesianProduct<A, B, C>(
+  as: readonly A[],
+  bs: readonly B[],
+  cs: readonly C[],
+): (readonly [A, B, C])[] {
   return as.flatMap((a) => bs.flatMap((b) => cs.map((c) => [a, b, c] as const)));
 }
 
@@ -145,77 +149,95 @@ const FAST_REGISTER: Goals = { seconds: 0.5, megabytes: 300 };
 const STALE_READ_GOALS: Goals = { seconds: 0.5, explainedSeconds: 0.5, counterexample: 10 };
 
 export const cases: readonly Case[] = [
-  ...product([5, 10, 25, 50], [0, 0.01, 0.05], [1000, 10_000, 100_000]).map(
+  ...cartesianProduct([5, 10, 25, 50], [0, 0.01, 0.05], [1000, 10_000, 100_000]).map(
     ([clients, unknown, operations]) =>
-      check(register({ clients, unknown, operations }), clients <= 10 ? FAST_REGISTER : {}),
+      checkCase(registerHistory({ clients, unknown, operations }), clients <= 10 ? FAST_REGISTER : {}),
   ),
-  check(register({ clients: 50, unknown: 0, operations: 100 })),
-  ...product([5, 10, 25, 50], [0, 0.05], [100_000]).map(([clients, unknown, operations]) =>
-    check(register({ clients, unknown, operations, values: 'unique' }), FAST_REGISTER),
+  checkCase(registerHistory({ clients: 50, unknown: 0, operations: 100 })),
+  ...cartesianProduct([5, 10, 25, 50], [0, 0.05], [100_000]).map(([clients, unknown, operations]) =>
+    checkCase(registerHistory({ clients, unknown, operations, values: 'unique' }), FAST_REGISTER),
   ),
 
-  check(kv({ keys: 100, clients: 10, unknown: 0, operations: MILLION }), { seconds: 1 }),
+  checkCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: MILLION }), { seconds: 1 }),
   ...[100_000, MILLION].map((operations) =>
-    check(kv({ keys: 10, clients: 50, unknown: 0, operations }), { seconds: 1, megabytes: 1000 }),
+    checkCase(kvHistory({ keys: 10, clients: 50, unknown: 0, operations }), { seconds: 1, megabytes: 1000 }),
   ),
   ...[10, 100, 1000].map((keys) =>
-    check(kv({ keys, clients: 50, unknown: 0.05, operations: MILLION }), { seconds: 1, megabytes: 1000 }),
+    checkCase(kvHistory({ keys, clients: 50, unknown: 0.05, operations: MILLION }), {
+      seconds: 1,
+      megabytes: 1000,
+    }),
   ),
-  arrayCase(kv({ keys: 100, clients: 10, unknown: 0, operations: MILLION })),
-  arrayCase(kv({ keys: 1000, clients: 50, unknown: 0.05, operations: MILLION })),
-  arrayCase(register({ clients: 10, unknown: 0, operations: 100_000 })),
+  arrayCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: MILLION })),
+  arrayCase(kvHistory({ keys: 1000, clients: 50, unknown: 0.05, operations: MILLION })),
+  arrayCase(registerHistory({ clients: 10, unknown: 0, operations: 100_000 })),
   ...[APPEND_WEIGHTS, LONG_APPENDS].map((weights) =>
-    check(kv({ keys: 10, weights, clients: 50, unknown: 0.05, operations: 100_000 }), { seconds: 2 }),
+    checkCase(kvHistory({ keys: 10, weights, clients: 50, unknown: 0.05, operations: 100_000 }), {
+      seconds: 2,
+    }),
   ),
 
-  ...product([5, 10, 50], [0, 0.01, 0.05], [0.5, 0.97]).map(([clients, unknown, part]) =>
-    stale(register({ clients, unknown, operations: 100_000, values: 'unique' }), part, STALE_READ_GOALS),
+  ...cartesianProduct([5, 10, 50], [0, 0.01, 0.05], [0.5, 0.97]).map(([clients, unknown, part]) =>
+    staleReadCase(
+      registerHistory({ clients, unknown, operations: 100_000, values: 'unique' }),
+      part,
+      STALE_READ_GOALS,
+    ),
   ),
   ...[0, 0.05].map((unknown) =>
-    stale(kv({ keys: 10, clients: 50, unknown, operations: 100_000 }), 0.5, STALE_READ_GOALS),
+    staleReadCase(kvHistory({ keys: 10, clients: 50, unknown, operations: 100_000 }), 0.5, STALE_READ_GOALS),
   ),
-  ...product([5, 10], [0, 0.01], [0.5]).map(([clients, unknown, part]) =>
-    stale(register({ clients, unknown, operations: 10_000, values: 'unique' }), part, STALE_READ_GOALS),
+  ...cartesianProduct([5, 10], [0, 0.01], [0.5]).map(([clients, unknown, part]) =>
+    staleReadCase(
+      registerHistory({ clients, unknown, operations: 10_000, values: 'unique' }),
+      part,
+      STALE_READ_GOALS,
+    ),
   ),
 
-  ...product([5, 10], [0, 0.05], [1000, 10_000]).map(([clients, unknown, operations]) =>
-    general(register({ clients, unknown, operations })),
+  ...cartesianProduct([5, 10], [0, 0.05], [1000, 10_000]).map(([clients, unknown, operations]) =>
+    generalSearchCase(registerHistory({ clients, unknown, operations })),
   ),
-  general(register({ clients: 5, unknown: 0, operations: 10_000, values: 'unique' })),
-  general(kv({ keys: 100, clients: 10, unknown: 0, operations: 100_000 })),
-  general(kv({ keys: 100, clients: 10, unknown: 0.01, operations: 100_000 })),
-  general(kv({ keys: 10, clients: 10, unknown: 0, operations: 10_000 })),
-  general(stale(register({ clients: 5, unknown: 0, operations: 10_000, values: 'unique' }), 0.5, {}).file),
+  generalSearchCase(registerHistory({ clients: 5, unknown: 0, operations: 10_000, values: 'unique' })),
+  generalSearchCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: 100_000 })),
+  generalSearchCase(kvHistory({ keys: 100, clients: 10, unknown: 0.01, operations: 100_000 })),
+  generalSearchCase(kvHistory({ keys: 10, clients: 10, unknown: 0, operations: 10_000 })),
+  generalSearchCase(
+    staleReadCase(registerHistory({ clients: 5, unknown: 0, operations: 10_000, values: 'unique' }), 0.5, {})
+      .file,
+  ),
 
   ...(['queue', 'set'] as const).map((model) =>
-    check(collection(model, { clients: 20, unknown: 0, operations: 100_000 }), { seconds: 2 }),
+    checkCase(collectionHistory(model, { clients: 20, unknown: 0, operations: 100_000 }), { seconds: 2 }),
   ),
 
   // The second history is ten times as long, but the online check's memory must not grow with it.
-  online(kv({ keys: 10, clients: 10, unknown: 0.01, operations: 10_000 }), {}),
-  online(kv({ keys: 10, clients: 10, unknown: 0.01, operations: 100_000 })),
-  online(kv({ keys: 100, clients: 50, unknown: 0, operations: 100_000 })),
+  onlineCase(kvHistory({ keys: 10, clients: 10, unknown: 0.01, operations: 10_000 }), {}),
+  onlineCase(kvHistory({ keys: 10, clients: 10, unknown: 0.01, operations: 100_000 })),
+  onlineCase(kvHistory({ keys: 100, clients: 50, unknown: 0, operations: 100_000 })),
   // A million events.
-  online(kv({ keys: 100, clients: 10, unknown: 0, operations: 50_000 }), {}),
-  online(kv({ keys: 100, clients: 10, unknown: 0, operations: 500_000 })),
-  online(register({ clients: 10, unknown: 0, operations: 100_000, values: 'unique' })),
+  onlineCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: 50_000 }), {}),
+  onlineCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: 500_000 })),
+  onlineCase(registerHistory({ clients: 10, unknown: 0, operations: 100_000, values: 'unique' })),
 
-  ...product([25, 50], [1000, 10_000, 100_000], [0]).map(([clients, operations]) =>
-    share(clients, operations),
+  ...cartesianProduct([25, 50], [1000, 10_000, 100_000], [0]).map(([clients, operations]) =>
+    decidedShareCase(clients, operations),
   ),
 
-  command(kv({ keys: 1, clients: 10, unknown: 0, operations: 2 }), {}),
-  command(kv({ keys: 10_000, clients: 10, unknown: 0, operations: 100_000 }), {}),
-  command(kv({ keys: 100, clients: 10, unknown: 0, operations: 500_000 }), {}),
-  command(kv({ keys: 100, clients: 10, unknown: 0, operations: MILLION }), { seconds: 4 }),
+  commandCase(kvHistory({ keys: 1, clients: 10, unknown: 0, operations: 2 }), {}),
+  commandCase(kvHistory({ keys: 10_000, clients: 10, unknown: 0, operations: 100_000 }), {}),
+  commandCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: 500_000 }), {}),
+  commandCase(kvHistory({ keys: 100, clients: 10, unknown: 0, operations: MILLION }), { seconds: 4 }),
   // Time should scale linearly, with one key or with a key for every few operations.
-  command(register({ clients: 20, unknown: 0, operations: 10 * MILLION, values: 'unique' }), { seconds: 40 }),
+  commandCase(registerHistory({ clients: 20, unknown: 0, operations: 10 * MILLION, values: 'unique' }), {
+    seconds: 40,
+  }),
   ...[100, MILLION].map((keys) =>
-    command(kv({ keys, clients: 20, unknown: 0, operations: 10 * MILLION }), { seconds: 150 }),
+    commandCase(kvHistory({ keys, clients: 20, unknown: 0, operations: 10 * MILLION }), { seconds: 150 }),
   ),
   // A soak test. Its history takes 6 GB of disk.
-  command(
-    { ...kv({ keys: 5, clients: 10, unknown: 0.001, operations: 30 * MILLION }), stale: 0.99 },
+  commandCase(
+    { ...kvHistory({ keys: 5, clients: 10, unknown: 0.001, operations: 30 * MILLION }), stale: 0.99 },
     { megabytes: 1000 },
   ),
 ];

@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { memoryOf } from './proc.ts';
-import { line, type LoadedEvent, type Round } from './round.ts';
+import { eventSchema, type LoadedEvent, type Round } from './round.ts';
 
 export interface Limits {
   /** Time limit per check. */
@@ -13,7 +13,7 @@ export interface Limits {
   readonly bytes: number;
 }
 
-export type End =
+export type ContestEnd =
   | { readonly kind: 'finished' }
   | { readonly kind: 'timeout'; readonly seconds: number }
   | { readonly kind: 'memory'; readonly bytes: number }
@@ -24,7 +24,7 @@ export type End =
 export interface ContestResult {
   readonly loaded: LoadedEvent | undefined;
   readonly rounds: readonly Round[];
-  readonly end: End;
+  readonly end: ContestEnd;
   /** Highest sampled resident memory. */
   readonly peakBytes: number;
 }
@@ -43,10 +43,10 @@ export async function runContestant(
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const rounds: Round[] = [];
   let loaded: LoadedEvent | undefined;
-  let end: End = { kind: 'finished' };
+  let end: ContestEnd = { kind: 'finished' };
   let peakBytes = 0;
   let errors = '';
-  const stop = (why: End): void => {
+  const stop = (why: ContestEnd): void => {
     end = why;
     child.kill('SIGKILL');
   };
@@ -68,7 +68,7 @@ export async function runContestant(
   });
   for await (const text of createInterface({ input: child.stdout })) {
     deadline = performance.now() + (limits.seconds + GRACE_SECONDS) * 1000;
-    const said = line.parse(JSON.parse(text));
+    const said = eventSchema.parse(JSON.parse(text));
     if (said.event === 'loaded') loaded = said;
     else if (said.event === 'checked') rounds.push(said);
     else end = { kind: 'unavailable', needs: said.needs };
@@ -85,7 +85,7 @@ export async function runContestant(
 }
 
 /** An unknown verdict without a reason is a timeout. */
-function endOfUnknownVerdict({ reason }: Round, { seconds }: Limits): End {
+function endOfUnknownVerdict({ reason }: Round, { seconds }: Limits): ContestEnd {
   return reason === undefined ? { kind: 'timeout', seconds } : { kind: 'undecided', reason };
 }
 

@@ -1,7 +1,7 @@
 /** Writes each history to a file on demand, and deletes the file after use unless `keep` is set. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { File } from './cases.ts';
+import type { HistorySpec } from './cases.ts';
 import { simulate } from './simulate.ts';
 import { withStaleRead } from './stale-read.ts';
 import { writeHistory } from './write-history.ts';
@@ -16,7 +16,7 @@ export class Files {
   }
 
   /** Calls `use` with the path of the history. */
-  async with<T>(file: File, use: (path: string) => Promise<T>): Promise<T> {
+  async with<T>(file: HistorySpec, use: (path: string) => Promise<T>): Promise<T> {
     const path = join(this.#folder, `${slugOf(file)}.jsonl`);
     let spoilt = false;
     const history = simulate(file.traffic);
@@ -35,7 +35,7 @@ export class Files {
   }
 }
 
-function slugOf({ model, traffic, stale }: File): string {
+function slugOf({ model, traffic, stale }: HistorySpec): string {
   const { operations, clients, keys, values, unknown, weights, seed } = traffic;
   const mix = Object.entries(weights).map(([f, weight]) => `${f}${weight}`);
   const parts = [model, `${operations}ops`, `${clients}c`, `${keys}k`, values, `${unknown}u`, ...mix, seed];

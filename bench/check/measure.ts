@@ -4,12 +4,12 @@ import {
   type Case,
   type CheckCase,
   type CommandCase,
-  type File,
+  type HistorySpec,
   type Goals,
   type ShareCase,
 } from './cases.ts';
 import { runCheckCommand, runPeer } from './check-command.ts';
-import { runContestant, type End, type Limits, type ContestResult } from './contest.ts';
+import { runContestant, type ContestEnd, type Limits, type ContestResult } from './contest.ts';
 import type { Files } from './files.ts';
 import type { Round } from './round.ts';
 
@@ -18,8 +18,8 @@ export interface CaseMeasurement {
   readonly goals: Goals;
   /** The algorithm that the case forces, if any. */
   readonly algorithm?: CheckCase['algorithm'];
-  readonly ours: Figures;
-  readonly peer?: Figures;
+  readonly ours: MedianMeasurements;
+  readonly peer?: MedianMeasurements;
   /** The peer's wall time divided by Faultline's. */
   readonly times?: number;
   /** Number of histories decided, for cases with several histories. */
@@ -29,14 +29,14 @@ export interface CaseMeasurement {
 }
 
 /** Median measurements. A field is absent if it could not be measured. */
-export interface Figures {
-  readonly end: End;
+export interface MedianMeasurements {
+  readonly end: ContestEnd;
   readonly verdict?: Round['verdict'];
   readonly algorithms?: readonly string[];
-  readonly warm?: Figure;
-  readonly cold?: Figure;
+  readonly warm?: ResourceUse;
+  readonly cold?: ResourceUse;
   /** A warm check that also builds the counterexample. */
-  readonly explained?: Figure;
+  readonly explained?: ResourceUse;
   readonly counterexample?: number;
   /** The CPU time of all threads of a command. */
   readonly commandCpuMs?: number;
@@ -48,7 +48,7 @@ export interface Figures {
   readonly heldBytes?: number;
 }
 
-export interface Figure {
+export interface ResourceUse {
   /** Wall time and CPU time. See `timeOf`. */
   readonly ms: number;
   readonly cpuMs: number;
@@ -71,7 +71,7 @@ type Command = readonly [string, ...string[]];
 /** Checks that take longer than this are measured only once, which is accurate enough. */
 const REPEAT_BELOW_MS = 5000;
 /** Names under which the package may export each model. */
-const MODELS: Readonly<Record<File['model'], readonly string[]>> = {
+const MODEL_EXPORT_NAMES: Readonly<Record<HistorySpec['model'], readonly string[]>> = {
   register: ['register'],
   kv: ['kv'],
   queue: ['queue', 'fifoQueue', 'fifo'],
@@ -92,7 +92,10 @@ export async function measure(one: Case, means: MeasureOptions): Promise<CaseMea
 
 async function measureCheck(one: CheckCase, path: string, means: MeasureOptions): Promise<CaseMeasurement> {
   const { name, goals, algorithm, file } = one;
-  const ours = await figures((rounds) => ourCommandFor(one, path, rounds, means.limits.seconds), means);
+  const ours = await measureContestant(
+    (rounds) => ourCommandFor(one, path, rounds, means.limits.seconds),
+    means,
+  );
   return { name, goals, algorithm, ours, ...findWrongVerdict(file, [ours]) };
 }
 
@@ -104,15 +107,15 @@ function ourCommandFor(
 ): Command {
   const { model, stale } = file;
   const explain = stale !== undefined && rounds > 0;
-  const options = { models: MODELS[model], online, plain, rounds, seconds, explain, algorithm };
+  const options = { models: MODEL_EXPORT_NAMES[model], online, plain, rounds, seconds, explain, algorithm };
   return [process.execPath, '--expose-gc', OUR_CHECKER_PATH, path, JSON.stringify(options)];
 }
 
 /** Starts a fresh process for each cold measurement. The first process also takes the warm measurements. */
-async function figures(
+async function measureContestant(
   command: (rounds: number) => Command,
   { limits, times }: MeasureOptions,
-): Promise<Figures> {
+): Promise<MedianMeasurements> {
   const performances: ContestResult[] = [];
   for (let i = 1; i <= times; i++) {
     const performed = await runContestant(command(i === 1 ? times : 0), limits);
@@ -123,8 +126,8 @@ async function figures(
   const all = performances.flatMap(({ rounds }) => rounds).filter(({ verdict }) => verdict !== 'unknown');
   const [first] = performances;
   const explained = all.find(({ phase }) => phase === 'explained');
-  const figure = (phase: Round['phase']): Figure | undefined =>
-    medians(all.filter((round) => round.phase === phase));
+  const figure = (phase: Round['phase']): ResourceUse | undefined =>
+    medianResourceUse(all.filter((round) => round.phase === phase));
   return {
     // If any run did not finish, report that run instead of a finished one.
     end: performances.find(({ end }) => end.kind !== 'finished')?.end ?? { kind: 'finished' },
@@ -145,11 +148,11 @@ async function figures(
  * Returns an upper bound in ms for the time on an idle machine: the smaller of wall time, which includes other
  * processes' work, and CPU time, which includes helper threads.
  */
-export function timeOf({ ms, cpuMs }: Figure): number {
+export function timeOf({ ms, cpuMs }: ResourceUse): number {
   return Math.min(ms, cpuMs);
 }
 
-function medians(rounds: readonly Round[]): Figure | undefined {
+function medianResourceUse(rounds: readonly Round[]): ResourceUse | undefined {
   if (rounds.length === 0) return undefined;
   return {
     ms: median(rounds.map(({ ms }) => ms)),
@@ -169,11 +172,11 @@ async function measureShare(
 ): Promise<CaseMeasurement> {
   const limits = { ...means.limits, seconds };
   let count = 0;
-  let ours: Figures = { end: { kind: 'finished' } };
+  let ours: MedianMeasurements = { end: { kind: 'finished' } };
   for (const file of files) {
     const once = { ...means, limits, times: 1 };
     const command = (path: string): Command => ourCommandFor({ file }, path, 0, seconds);
-    ours = await means.files.with(file, (path) => figures(() => command(path), once));
+    ours = await means.files.with(file, (path) => measureContestant(() => command(path), once));
     if (ours.verdict !== undefined) count++;
     if (ours.verdict === 'invalid') return { name, goals, ours, ...findWrongVerdict(file, [ours]) };
   }
@@ -198,17 +201,20 @@ async function measureCommand(
   return { name, goals, ours, peer, ...(times && { times }), ...findWrongVerdict(file, [ours, peer]) };
 }
 
-function commandFigures(runs: readonly Round[]): Figures {
+function commandFigures(runs: readonly Round[]): MedianMeasurements {
   if (runs.some(({ verdict }) => verdict === 'unknown'))
     return { end: { kind: 'undecided', reason: 'no verdict' } };
   // Commands are compared by wall time alone.
-  const cold = medians(runs.map((run) => ({ ...run, cpuMs: run.ms })));
+  const cold = medianResourceUse(runs.map((run) => ({ ...run, cpuMs: run.ms })));
   const commandCpuMs = median(runs.map(({ cpuMs }) => cpuMs));
   return { end: { kind: 'finished' }, verdict: runs[0]!.verdict, cold, commandCpuMs };
 }
 
 /** Verifies the verdicts. The simulated store is correct, so a history is invalid exactly if it has a stale read. */
-function findWrongVerdict({ stale }: File, all: readonly Figures[]): Pick<CaseMeasurement, 'wrong'> {
+function findWrongVerdict(
+  { stale }: HistorySpec,
+  all: readonly MedianMeasurements[],
+): Pick<CaseMeasurement, 'wrong'> {
   const right = stale === undefined ? 'valid' : 'invalid';
   const other = all.find(({ verdict }) => verdict !== undefined && verdict !== right);
   const failed = all.find(({ end }) => end.kind === 'failed')?.end;

@@ -3,32 +3,32 @@
  */
 import { MISMATCH, type Json } from '../../history/op.ts';
 
-export interface Answer {
+export interface ObjectResponse {
   readonly type: 'ok' | 'fail';
   readonly value?: Json;
   readonly error?: string;
 }
 
-const OK_ANSWER: Answer = { type: 'ok' };
-const MISMATCH_ANSWER: Answer = { type: 'fail', error: MISMATCH };
+const OK_ANSWER: ObjectResponse = { type: 'ok' };
+const MISMATCH_ANSWER: ObjectResponse = { type: 'fail', error: MISMATCH };
 
 /** A stateful object. `value` is the operation's argument. */
 export interface SimulatedObject {
-  apply(f: string, value: Json | undefined): Answer;
+  apply(f: string, value: Json | undefined): ObjectResponse;
 }
 
 /** Returns an object that supports these operations. */
 export function objectWith(functions: readonly string[]): SimulatedObject {
   if (functions.includes('enqueue')) return new Queue();
-  return functions.includes('add') ? new GrowingSet() : new Cell();
+  return functions.includes('add') ? new GrowingSet() : new SimulatedRegister();
 }
 
 /** A register, or equivalently one key of a store. */
-class Cell implements SimulatedObject {
+class SimulatedRegister implements SimulatedObject {
   #value: Json = null;
 
   /** The argument of a cas is `[expected, next]`. */
-  apply(f: string, value: Json | undefined): Answer {
+  apply(f: string, value: Json | undefined): ObjectResponse {
     switch (f) {
       case 'read':
       case 'get':
@@ -56,7 +56,7 @@ class Cell implements SimulatedObject {
 class Queue implements SimulatedObject {
   readonly #elements: Json[] = [];
 
-  apply(f: string, value: Json | undefined): Answer {
+  apply(f: string, value: Json | undefined): ObjectResponse {
     if (f === 'dequeue') return { type: 'ok', value: this.#elements.shift() ?? null };
     this.#elements.push(value ?? null);
     return OK_ANSWER;
@@ -67,7 +67,7 @@ class Queue implements SimulatedObject {
 class GrowingSet implements SimulatedObject {
   readonly #elements = new Set<Json>();
 
-  apply(f: string, value: Json | undefined): Answer {
+  apply(f: string, value: Json | undefined): ObjectResponse {
     if (f === 'read') return { type: 'ok', value: [...this.#elements] };
     this.#elements.add(value ?? null);
     return OK_ANSWER;

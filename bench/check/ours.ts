@@ -18,7 +18,7 @@ import { OperationPairing } from '../../checkers/linearizable/operations.ts';
 import { readHistory } from '../../history/reader.ts';
 import { eventsOf, findOnlineChecker, pushAll } from './online.ts';
 import { resetPeakMemory, memoryOf } from './proc.ts';
-import type { Line, Round } from './round.ts';
+import type { ContestantEvent, Round } from './round.ts';
 
 const Options = z.object({
   /** Possible export names of the model. The first that exists is used. */
@@ -42,29 +42,32 @@ const REPEAT_BELOW_MS = 5000;
 
 const [file, json] = process.argv.slice(2);
 const options = Options.parse(JSON.parse(json!));
-const print = (line: Line): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
+const printEvent = (line: ContestantEvent): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
 
 function main(): void {
   const model = options.models.map(modelNamed).find((found) => found !== undefined);
-  if (!model) return print({ event: 'unavailable', needs: `a model ${options.models.join(' or ')}` });
+  if (!model) return printEvent({ event: 'unavailable', needs: `a model ${options.models.join(' or ')}` });
   if (options.algorithm !== undefined && !choosesAlgorithms()) {
-    return print({ event: 'unavailable', needs: `checkOperations with algorithm: '${options.algorithm}'` });
+    return printEvent({
+      event: 'unavailable',
+      needs: `checkOperations with algorithm: '${options.algorithm}'`,
+    });
   }
   const start = performance.now();
   const loaded = options.online ? loadOnlineCheck(model, file!) : loadOfflineCheck(model, file!);
-  if (loaded === undefined) return print({ event: 'unavailable', needs: 'online in porcupine-ts' });
+  if (loaded === undefined) return printEvent({ event: 'unavailable', needs: 'online in porcupine-ts' });
   const { subject, operations } = loaded;
-  print({ event: 'loaded', operations, ms: performance.now() - start });
-  const cold = round('cold', subject);
+  printEvent({ event: 'loaded', operations, ms: performance.now() - start });
+  const cold = measureRound('cold', subject);
   if (cold.verdict === 'unknown') return;
   if (options.rounds > 0 && Math.min(cold.ms, cold.cpuMs) < REPEAT_BELOW_MS) {
     const begin = performance.now();
     for (let i = 0; i < WARM_UP.rounds && performance.now() - begin < WARM_UP.ms; i++) {
-      round('warm-up', subject);
+      measureRound('warm-up', subject);
     }
-    for (let i = 0; i < options.rounds; i++) round('warm', subject);
+    for (let i = 0; i < options.rounds; i++) measureRound('warm', subject);
   }
-  if (options.explain) round('explained', subject);
+  if (options.explain) measureRound('explained', subject);
 }
 
 /** The function to time. */
@@ -112,7 +115,7 @@ function loadOnlineCheck(model: Model, file: string): LoadedCase | undefined {
   };
 }
 
-function round(phase: Round['phase'], subject: TimedFunction): Round {
+function measureRound(phase: Round['phase'], subject: TimedFunction): Round {
   // Collect garbage only before the cold round: a full collection discards compiled code, so no round would be warm.
   if (phase === 'cold') collectGarbage();
   resetPeakMemory();
@@ -132,7 +135,7 @@ function round(phase: Round['phase'], subject: TimedFunction): Round {
   }
   const cpuMs = (user + system) / 1000;
   const round: Round = { event: 'checked', phase, ...outcome, ms, cpuMs, baseBytes, peakBytes, heldBytes };
-  print(round);
+  printEvent(round);
   return round;
 }
 
@@ -181,11 +184,13 @@ function choosesAlgorithms(): boolean {
   return checkOperations(register(), [write]).partitions.some((partition) => 'algorithm' in partition);
 }
 
-const Chosen = z.object({ algorithm: z.object({ name: z.string() }) });
+const chosenAlgorithmSchema = z.object({ algorithm: z.object({ name: z.string() }) });
 
 /** Returns the names of the algorithms that decided the partitions, if the checker reports them. */
 function algorithmsOf({ partitions }: CheckedHistory): string[] {
-  const names = partitions.map((partition) => Chosen.safeParse(partition).data?.algorithm.name);
+  const names = partitions.map(
+    (partition) => chosenAlgorithmSchema.safeParse(partition).data?.algorithm.name,
+  );
   return [...new Set(names.filter((name) => name !== undefined))];
 }
 

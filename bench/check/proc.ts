@@ -1,10 +1,10 @@
 /** Reads process statistics from Linux's `/proc`. They are undefined without `/proc` or if the process has exited. */
 import { readFileSync, writeFileSync } from 'node:fs';
 
-type Field = 'VmRSS' | 'VmHWM';
+type MemoryField = 'VmRSS' | 'VmHWM';
 
 /** Returns the current (`VmRSS`) or peak (`VmHWM`) resident memory in bytes. */
-export function memoryOf(pid: number | 'self', field: Field): number | undefined {
+export function memoryOf(pid: number | 'self', field: MemoryField): number | undefined {
   try {
     const kilobytes = new RegExp(`${field}:\\s+(\\d+) kB`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
     return kilobytes ? Number(kilobytes[1]) * 1024 : undefined;

@@ -24,10 +24,14 @@ const checkedEventSchema = z.object({
   reason: z.string().optional(),
 });
 
-const unavailable = z.object({ event: z.literal('unavailable'), needs: z.string() });
+const unavailableEventSchema = z.object({ event: z.literal('unavailable'), needs: z.string() });
 
-export const line = z.discriminatedUnion('event', [loadedEventSchema, checkedEventSchema, unavailable]);
+export const eventSchema = z.discriminatedUnion('event', [
+  loadedEventSchema,
+  checkedEventSchema,
+  unavailableEventSchema,
+]);
 
 export type LoadedEvent = z.infer<typeof loadedEventSchema>;
 export type Round = z.infer<typeof checkedEventSchema>;
-export type Line = z.infer<typeof line>;
+export type ContestantEvent = z.infer<typeof eventSchema>;

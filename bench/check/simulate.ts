@@ -10,7 +10,7 @@ import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { opOf } from '../../history/formats/op-of.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { Agenda } from './agenda.ts';
-import { objectWith, type Answer } from './objects.ts';
+import { objectWith, type ObjectResponse } from './objects.ts';
 
 export interface TrafficSettings {
   readonly seed: number;
@@ -46,10 +46,10 @@ interface PendingOperation {
   readonly f: string;
   readonly key: number;
   readonly value: Json | undefined;
-  answer: Answer | undefined;
+  answer: ObjectResponse | undefined;
 }
 
-type Step =
+type SimulationStep =
   | { readonly kind: 'invoke'; readonly client: Client }
   | { readonly kind: 'apply' | 'complete' | 'give-up'; readonly open: PendingOperation };
 
@@ -60,7 +60,7 @@ export function* simulate(
 ): Generator<Op> {
   const { operations, clients, keys, unknown } = traffic;
   const draw = new RandomChoices(traffic);
-  const agenda = new Agenda<Step>();
+  const agenda = new Agenda<SimulationStep>();
   const objects = Array.from({ length: keys }, () => objectWith(Object.keys(traffic.weights)));
   const names = objects.map((_, key) => (keys === 1 ? undefined : `k${key + 1}`));
   let processes = 0;

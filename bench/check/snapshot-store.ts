@@ -1,14 +1,14 @@
 /** Simulates register transactions on a correct store with snapshot isolation, in which the first committer wins. */
 import type { Json, Op } from '../../history/op.ts';
 
-export interface Workload {
+export interface WorkloadSize {
   readonly transactions: number;
   readonly clients: number;
   readonly keys: number;
   readonly steps: number;
 }
 
-export type Entry = Pick<Op, 'process' | 'type' | 'f' | 'value'>;
+export type HistoryEntry = Pick<Op, 'process' | 'type' | 'f' | 'value'>;
 
 interface RunningTransaction {
   readonly asked: readonly (readonly [string, number, Json])[];
@@ -17,13 +17,18 @@ interface RunningTransaction {
   readonly began: number;
 }
 
-export function snapshotHistory({ transactions, clients, keys, steps }: Workload): readonly Entry[] {
+export function snapshotHistory({
+  transactions,
+  clients,
+  keys,
+  steps,
+}: WorkloadSize): readonly HistoryEntry[] {
   let random = 1;
   const below = (limit: number): number => (random = (random * 48_271) % 2_147_483_647) % limit;
   const values = new Array<Json>(keys).fill(null);
   const committedAt = new Array<number>(keys).fill(-1);
   const running = new Map<number, RunningTransaction>();
-  const entries: Entry[] = [];
+  const entries: HistoryEntry[] = [];
   let [begun, written] = [0, 0];
   while (begun < transactions || running.size > 0) {
     const process = below(clients);
@@ -58,7 +63,7 @@ export function snapshotHistory({ transactions, clients, keys, steps }: Workload
 }
 
 /** Returns a long fork anomaly to add to a history: two readers that see two writes in opposite orders. */
-export function longFork({ clients }: Workload): readonly Entry[] {
+export function longFork({ clients }: WorkloadSize): readonly HistoryEntry[] {
   const read = (x: Json, y: Json): Json => [
     ['r', 'x', x],
     ['r', 'y', y],

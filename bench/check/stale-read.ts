@@ -65,7 +65,7 @@ export function* withStaleRead(
     yield op;
     if (op.type !== 'ok') continue;
     if (isRead) known.seen = op.value ?? null;
-    const written = isRead ? undefined : writtenBy(invocation);
+    const written = isRead ? undefined : valueWrittenBy(invocation);
     if (written === undefined) continue;
     known.seen = written;
     if (before.seen !== undefined && before.seen !== null) known.replaced = before.seen;
@@ -73,7 +73,7 @@ export function* withStaleRead(
 }
 
 /** Returns the value written, or undefined if it depends on the previous value. */
-function writtenBy({ f, value }: Op): Json | undefined {
+function valueWrittenBy({ f, value }: Op): Json | undefined {
   if (f === 'cas') return Array.isArray(value) ? value[1] : undefined;
   return f === 'append' ? undefined : value;
 }

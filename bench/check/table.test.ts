@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import type { Figure, CaseMeasurement } from './measure.ts';
-import { byDistance, lineOf } from './table.ts';
+import type { ResourceUse, CaseMeasurement } from './measure.ts';
+import { byDistance, formatRow } from './table.ts';
 
-const took = (ms: number, cpuMs = ms): Figure => ({ ms, cpuMs, addedBytes: 50e6, peakBytes: 90e6 });
+const took = (ms: number, cpuMs = ms): ResourceUse => ({ ms, cpuMs, addedBytes: 50e6, peakBytes: 90e6 });
 
 const fast: CaseMeasurement = {
   name: 'fast',
@@ -31,18 +31,18 @@ const few: CaseMeasurement = {
 const squeezed = (line: string): string => line.replaceAll(/ {2,}/g, ' | ');
 
 test('a benchmark row shows the lower of two measured times, and the goals that were missed', () => {
-  expect(squeezed(lineOf(fast))).toBe(
+  expect(squeezed(formatRow(fast))).toBe(
     'fast | 40 ms | 120 ms | 50 MB | 200 ms | 50 MB | 5.00 × time 2.00 × off',
   );
-  expect(squeezed(lineOf(slow))).toBe(
+  expect(squeezed(formatRow(slow))).toBe(
     'slow | none in 20 s | > 3000 MB time not reached, counterexample not reached',
   );
-  expect(squeezed(lineOf(absent))).toBe('absent | needs a model queue');
-  expect(squeezed(lineOf(few))).toBe('few | 5 of 10 decided 2.00 × off');
+  expect(squeezed(formatRow(absent))).toBe('absent | needs a model queue');
+  expect(squeezed(formatRow(few))).toBe('few | 5 of 10 decided 2.00 × off');
 });
 
 test('the benchmark table highlights a wrong verdict', () => {
-  expect(lineOf({ ...fast, wrong: 'the history is valid' })).toContain('WRONG: the history is valid');
+  expect(formatRow({ ...fast, wrong: 'the history is valid' })).toContain('WRONG: the history is valid');
 });
 
 test('missed benchmark goals are listed farthest first, with unfinished cases on top and unmeasured ones omitted', () => {

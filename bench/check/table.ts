@@ -1,23 +1,34 @@
 /** Formats the benchmark results: the table, and the list of missed goals. */
-import { timeOf, type Figure, type Figures, type CaseMeasurement } from './measure.ts';
+import { timeOf, type ResourceUse, type MedianMeasurements, type CaseMeasurement } from './measure.ts';
 
 const COLUMNS = [74, 10, 10, 10, 18, 14, 10, 10] as const;
 
-export const HEADER_ROW = columns('case', 'warm', 'cold', 'memory', 'notes', 'peer', 'memory', 'peer/ours');
+export const HEADER_ROW = alignColumns(
+  'case',
+  'warm',
+  'cold',
+  'memory',
+  'notes',
+  'peer',
+  'memory',
+  'peer/ours',
+);
 
-export function lineOf(measured: CaseMeasurement): string {
+export function formatRow(measured: CaseMeasurement): string {
   const { name, ours, peer, times, decided, wrong } = measured;
-  const line = columns(
+  const line = alignColumns(
     name,
-    decided ? `${decided.count} of ${decided.of}` : (seconds(ours.warm) ?? (ours.cold ? '' : endOf(ours))),
+    decided
+      ? `${decided.count} of ${decided.of}`
+      : (seconds(ours.warm) ?? (ours.cold ? '' : describeEnd(ours))),
     seconds(ours.cold) ?? '',
-    memory(ours),
+    formatMemory(ours),
     ours.commandCpuMs === undefined ? noteOf(ours) : cpuOf(ours, peer),
-    peer ? (seconds(peer.warm) ?? seconds(peer.cold) ?? endOf(peer)) : '',
-    peer ? memory(peer) : '',
+    peer ? (seconds(peer.warm) ?? seconds(peer.cold) ?? describeEnd(peer)) : '',
+    peer ? formatMemory(peer) : '',
     times ? ratioText(times) : '',
   );
-  const missed = distances(measured).filter(({ distance }) => distance > 1);
+  const missed = goalDistances(measured).filter(({ distance }) => distance > 1);
   const notes = missed.map(({ what, distance }) => `${what} ${distanceText(distance)}`);
   return [line, ...(wrong === undefined ? [] : [`WRONG: ${wrong}`]), notes.join(', ')].join(' ').trimEnd();
 }
@@ -25,7 +36,7 @@ export function lineOf(measured: CaseMeasurement): string {
 /** Lists the cases that miss a goal, worst first. */
 export function byDistance(all: readonly CaseMeasurement[]): readonly string[] {
   const missed = all
-    .flatMap((measured) => distances(measured).map((distance) => ({ name: measured.name, ...distance })))
+    .flatMap((measured) => goalDistances(measured).map((distance) => ({ name: measured.name, ...distance })))
     .filter(({ distance }) => distance > 1)
     .sort((a, b) => b.distance - a.distance);
   const withGoals = all.filter(
@@ -39,7 +50,7 @@ export function byDistance(all: readonly CaseMeasurement[]): readonly string[] {
   ];
 }
 
-interface Distance {
+interface GoalDistance {
   readonly what: string;
   /**
    * Returns the factor by which the measurement misses the goal: above 1 for a miss, and infinite if there is no
@@ -48,7 +59,7 @@ interface Distance {
   readonly distance: number;
 }
 
-function distances({ goals, ours, decided }: CaseMeasurement): readonly Distance[] {
+function goalDistances({ goals, ours, decided }: CaseMeasurement): readonly GoalDistance[] {
   if (ours.end.kind === 'unavailable') return [];
   const figure = ours.warm ?? ours.cold;
   const all: (readonly [string, number | undefined, number | undefined])[] = [
@@ -70,7 +81,7 @@ function distances({ goals, ours, decided }: CaseMeasurement): readonly Distance
   ];
 }
 
-function columns(...cells: string[]): string {
+function alignColumns(...cells: string[]): string {
   return cells
     .map((cell, i) => (i === 0 ? cell.padEnd(COLUMNS[i]!) : cell.padStart(COLUMNS[i]!)))
     .join(' ')
@@ -78,13 +89,13 @@ function columns(...cells: string[]): string {
 }
 
 /** Formats the CPU time of a command, and after it that of the peer. */
-function cpuOf(...all: readonly (Figures | undefined)[]): string {
+function cpuOf(...all: readonly (MedianMeasurements | undefined)[]): string {
   const times = all.flatMap((figures) => figures?.commandCpuMs ?? []);
   return `CPU ${times.map((ms) => (ms / 1000).toFixed(2)).join(' / ')} s`;
 }
 
 /** Formats the counterexample's time and size, or an online check's throughput and retained memory. */
-function noteOf({ explained, counterexample, heldBytes, ...rest }: Figures): string {
+function noteOf({ explained, counterexample, heldBytes, ...rest }: MedianMeasurements): string {
   if (explained) return `${timeText(timeOf(explained))}, ${counterexample ?? 'no'} ops`;
   const rate = eventsPerSecond(rest);
   if (heldBytes === undefined || rate === undefined) return '';
@@ -92,12 +103,12 @@ function noteOf({ explained, counterexample, heldBytes, ...rest }: Figures): str
 }
 
 /** Counts calls and returns as separate events. */
-function eventsPerSecond({ warm, cold, operations }: Figures): number | undefined {
+function eventsPerSecond({ warm, cold, operations }: MedianMeasurements): number | undefined {
   const figure = warm ?? cold;
   return figure && operations !== undefined ? (2 * operations * 1000) / timeOf(figure) : undefined;
 }
 
-function seconds(figure: Figure | undefined): string | undefined {
+function seconds(figure: ResourceUse | undefined): string | undefined {
   return figure && timeText(timeOf(figure));
 }
 
@@ -107,7 +118,7 @@ function timeText(ms: number): string {
 }
 
 /** Formats the memory added by the check or, if the check did not finish, the peak of the whole process. */
-function memory({ cold, end, peakBytes }: Figures): string {
+function formatMemory({ cold, end, peakBytes }: MedianMeasurements): string {
   if (cold) return `${Math.round(cold.addedBytes / 1e6)} MB`;
   return end.kind === 'timeout' || end.kind === 'undecided'
     ? `> ${Math.round((peakBytes ?? 0) / 1e6)} MB`
@@ -122,7 +133,7 @@ function distanceText(distance: number): string {
   return distance === Infinity ? 'not reached' : `${ratioText(distance)} off`;
 }
 
-function endOf({ end }: Figures): string {
+function describeEnd({ end }: MedianMeasurements): string {
   switch (end.kind) {
     case 'finished':
       return '';

@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { interruption } from '../../harness/cli/interruption.ts';
 import type { ExplorationReport } from '../../harness/explore/report.ts';
 
-const PROGRAM = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
-export const PLAN = fileURLToPath(new URL('../../../plans/explore/raft-kv.yaml', import.meta.url));
+const CLI_PATH = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
+export const PLAN_PATH = fileURLToPath(new URL('../../../plans/explore/raft-kv.yaml', import.meta.url));
 const { signal: cancelSignal } = interruption(console.error);
 
 export interface Campaign {
@@ -15,10 +15,10 @@ export interface Campaign {
 }
 
 /** Starts the CLI. `cores` is a CPU list in `taskset` format. */
-export function faultline(args: readonly string[], cores?: string): ResultPromise {
+export function startCli(args: readonly string[], cores?: string): ResultPromise {
   const pinned = cores === undefined ? [] : ['taskset', '-c', cores];
   const run = execa({ cancelSignal, env: { FAULTLINE_QUEUE: '' } });
-  return run`${pinned} ${process.execPath} ${PROGRAM} ${args}`;
+  return run`${pinned} ${process.execPath} ${CLI_PATH} ${args}`;
 }
 
 /**

@@ -4,7 +4,7 @@ import { processorTimeOf } from '../check/proc.ts';
 
 /** Returns the process's total CPU time in ms, or undefined if it is unavailable. */
 export function processorTimeAt(directory: string): number | undefined {
-  for (const pid of processes()) {
+  for (const pid of processIds()) {
     try {
       if (readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(`${directory}"`)) return processorTimeOf(pid);
     } catch {
@@ -14,7 +14,7 @@ export function processorTimeAt(directory: string): number | undefined {
   return undefined;
 }
 
-function processes(): readonly number[] {
+function processIds(): readonly number[] {
   try {
     return readdirSync('/proc').map(Number).filter(Number.isInteger);
   } catch {

@@ -8,9 +8,9 @@ import { buildIn, seedsOf } from './build.ts';
 /** Number of process pairs, since JIT compilation varies between processes. */
 const PROCESS_PAIRS = 3;
 const WARM_UP_SEEDS = 60;
-const SEEDS = 10;
+const SEEDS_PER_ROUND = 10;
 const ROUNDS = 10;
-const SECONDS = 20;
+const MEASURED_SECONDS = 20;
 
 export interface BuildComparison {
   /** Virtual seconds per wall second. */
@@ -28,20 +28,20 @@ export async function compareWithBuild(
 ): Promise<BuildComparison> {
   const speeds = [];
   for (let pair = 0; pair < PROCESS_PAIRS; pair++) {
-    const ours = await server(program, options, []);
-    const theirs = await server(program, [], ['--beside', folder]);
-    const times = [ours, theirs].map(() => Array.from({ length: SEEDS }, () => Infinity));
+    const ours = await startSeedServer(program, options, []);
+    const theirs = await startSeedServer(program, [], ['--beside', folder]);
+    const times = [ours, theirs].map(() => Array.from({ length: SEEDS_PER_ROUND }, () => Infinity));
     for (let seed = 0; seed < WARM_UP_SEEDS; seed++)
-      for (const { run } of [ours, theirs]) await run(seed + SEEDS);
+      for (const { run } of [ours, theirs]) await run(seed + SEEDS_PER_ROUND);
     for (let round = 0; round < ROUNDS; round++) {
-      for (let seed = 0; seed < SEEDS; seed++) {
+      for (let seed = 0; seed < SEEDS_PER_ROUND; seed++) {
         for (const [at, { run }] of [ours, theirs].entries())
           times[at]![seed] = Math.min(times[at]![seed]!, await run(seed));
       }
     }
     for (const { end } of [ours, theirs]) end();
     const speedOf = (least: readonly number[]): number =>
-      (SEEDS * SECONDS * 1000) / least.reduce((sum, time) => sum + time, 0);
+      (SEEDS_PER_ROUND * MEASURED_SECONDS * 1000) / least.reduce((sum, time) => sum + time, 0);
     speeds.push({ ours: speedOf(times[0]!), theirs: speedOf(times[1]!) });
   }
   return {
@@ -57,7 +57,7 @@ interface Server {
   end(): void;
 }
 
-async function server(
+async function startSeedServer(
   program: string,
   nodeOptions: readonly string[],
   given: readonly string[],
@@ -84,8 +84,8 @@ async function server(
 }
 
 /** Runs in a child process. Simulates each seed received and replies with the elapsed time. */
-export async function serve(folder: string | undefined): Promise<void> {
-  const seeds = await seedsOf(SECONDS, folder === undefined ? undefined : await buildIn(folder));
+export async function serveSeeds(folder: string | undefined): Promise<void> {
+  const seeds = await seedsOf(MEASURED_SECONDS, folder === undefined ? undefined : await buildIn(folder));
   const messages = getEachMessage();
   await sendMessage(0);
   for await (const seed of messages) {

@@ -1,21 +1,21 @@
 /** A minimal node that sends one message to the next peer for each one received, so that only routing is measured. */
 import { createInterface } from 'node:readline';
 
-interface Init {
+interface InitMessage {
   readonly src: string;
   readonly body: { readonly msg_id: number; readonly node_id: string; readonly node_ids: readonly string[] };
 }
 
-const lines = createInterface({ input: process.stdin });
-lines.once('line', (line) => {
-  const { src, body } = JSON.parse(line) as Init;
+const inputLines = createInterface({ input: process.stdin });
+inputLines.once('line', (line) => {
+  const { src, body } = JSON.parse(line) as InitMessage;
   const { node_id: id, node_ids: all, msg_id } = body;
   const say = (dest: string, body: object): string => `${JSON.stringify({ src: id, dest, body })}\n`;
   const balls = all
     .filter((other) => other !== id)
     .map((dest) => say(dest, { type: 'ball', from: id, text: 'as long as many a message is' }));
   process.stdout.write(say(src, { type: 'init_ok', in_reply_to: msg_id }));
-  lines.close();
+  inputLines.close();
   let next = all.indexOf(id);
   const pass = (count: number): void => {
     let out = '';

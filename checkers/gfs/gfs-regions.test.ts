@@ -6,7 +6,7 @@ import type { ObjectsDetails } from '../objects/objects.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, transcript } from '../testing/simulate.ts';
+import { drawnCalls, simulate, formatHistory } from '../testing/simulate.ts';
 
 /** The staleness bound in ms: a read that begins this long after a write's acknowledgement must see the write. */
 const LATE = MAX_STALENESS_NS / 1e6;
@@ -322,7 +322,7 @@ describe('gfs-regions', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const { verdict, summary } = judge(gfsRegions(), history);
-        expect(verdict, `${summary}\n${transcript(history)}`).not.toBe('invalid');
+        expect(verdict, `${summary}\n${formatHistory(history)}`).not.toBe('invalid');
       }),
     );
   });
@@ -342,7 +342,7 @@ describe('gfs-regions', () => {
           const { verdict } = judge(gfsRegions(), mutated);
           verdicts[verdict]++;
           const expected = isValid(mutated) ? expect.stringMatching(/^(valid|unknown)$/) : 'invalid';
-          expect(verdict, transcript(mutated)).toEqual(expected);
+          expect(verdict, formatHistory(mutated)).toEqual(expected);
         },
       ),
       { numRuns: 2000 },

@@ -66,7 +66,7 @@ export function gfsRegions(): Objects {
   return new Objects({ name: 'gfs-regions', functions: REGION_FUNCTIONS, judge: () => new RegionJudge() });
 }
 
-interface Write {
+interface RegionWrite {
   readonly invoked: number;
   /** The index of the completion, or Infinity while the write may still take effect. */
   ended: number;
@@ -88,15 +88,15 @@ interface ObservedRead {
 /** An acknowledgement. `latest` is the last-invoked write among those acknowledged by `time`. */
 interface Acknowledgement {
   readonly time: number;
-  readonly latest: Write;
+  readonly latest: RegionWrite;
 }
 
 class RegionJudge implements ObjectJudge<RegionDetails> {
-  readonly #writes = new Map<number | string, Write>();
+  readonly #writes = new Map<number | string, RegionWrite>();
   /** The acknowledgements, in time order. */
   readonly #acknowledged: Acknowledgement[] = [];
   /** Keyed by the number of settled (long acknowledged) writes, then by the observed write. */
-  readonly #observedReads = new Map<number, Map<Write, ObservedRead>>();
+  readonly #observedReads = new Map<number, Map<RegionWrite, ObservedRead>>();
   readonly #badReads: BadRead[] = [];
   #reads = 0;
   #bounded = 0;
@@ -177,7 +177,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     else if (floor && write.ended < floor.invoked) this.#badReads.push({ ...seen, why: 'lost' });
     else {
       if (write.ended === Infinity) write.seen.push({ ...seen, why: 'failed', after: null });
-      const sights = this.#observedReads.get(settled) ?? new Map<Write, ObservedRead>();
+      const sights = this.#observedReads.get(settled) ?? new Map<RegionWrite, ObservedRead>();
       this.#observedReads.set(settled, sights);
       if (!sights.has(write)) sights.set(write, { seen, ended: completion.index });
     }

@@ -6,7 +6,7 @@ import { recordAppend, type RecordDetails } from './record-append.ts';
 import { MAX_STALENESS_NS } from './staleness.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, transcript } from '../testing/simulate.ts';
+import { drawnCalls, simulate, formatHistory } from '../testing/simulate.ts';
 
 /** The staleness bound in ms: a read that begins this long after an append's acknowledgement must see the record. */
 const LATE = MAX_STALENESS_NS / 1e6;
@@ -211,7 +211,7 @@ describe('record-append', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const { verdict, summary } = judge(recordAppend(), history);
-        expect(verdict, `${summary}\n${transcript(history)}`).not.toBe('invalid');
+        expect(verdict, `${summary}\n${formatHistory(history)}`).not.toBe('invalid');
       }),
     );
   });
@@ -233,7 +233,7 @@ describe('record-append', () => {
           const { verdict } = judge(recordAppend(), mutated);
           verdicts[verdict]++;
           const expected = isValid(mutated) ? expect.stringMatching(/^(valid|unknown)$/) : 'invalid';
-          expect(verdict, transcript(mutated)).toEqual(expected);
+          expect(verdict, formatHistory(mutated)).toEqual(expected);
         },
       ),
       { numRuns: 2000 },

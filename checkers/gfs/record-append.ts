@@ -60,7 +60,7 @@ export function recordAppend(): Objects {
   return new Objects({ name: 'record-append', functions: RECORD_FUNCTIONS, judge: () => new RecordJudge() });
 }
 
-interface Append {
+interface RecordAppend {
   readonly invoked: number;
   readonly record: Json;
   open: boolean;
@@ -70,17 +70,17 @@ interface Append {
 }
 
 interface AcknowledgedAppend {
-  readonly append: Append;
+  readonly append: RecordAppend;
   readonly name: number | string;
   readonly offset: number;
   readonly time: number;
 }
 
 class RecordJudge implements ObjectJudge<RecordDetails> {
-  readonly #appends = new Map<number | string, Append>();
+  readonly #appends = new Map<number | string, RecordAppend>();
   /** The acknowledged appends, in order of acknowledgement. */
   readonly #acknowledged: AcknowledgedAppend[] = [];
-  readonly #byOffset = new Map<number, Append>();
+  readonly #byOffset = new Map<number, RecordAppend>();
   readonly #badRecords: BadRecord[] = [];
   #reads = 0;
   #duplicates = 0;

@@ -14,7 +14,7 @@ import { sampleOf } from './samples.ts';
 export type MakeInvariant = () => Invariant;
 
 /** The first violation of an invariant. */
-export interface Breach extends Broken {
+export interface InvariantViolation extends Broken {
   readonly invariant: string;
   /** The time (ns since the start of the run) and op index of the violating sample. */
   readonly time: number;
@@ -23,7 +23,7 @@ export interface Breach extends Broken {
 
 export interface InvariantState {
   readonly invariant: Invariant;
-  readonly breach: Breach | undefined;
+  readonly breach: InvariantViolation | undefined;
   /** A one-line description of a bug in the invariant itself. */
   readonly bug: string | undefined;
 }
@@ -50,16 +50,16 @@ export class Breaches {
   }
 
   /** Takes the next op of the history and returns any new violations. */
-  push(op: Op): readonly Breach[] {
+  push(op: Op): readonly InvariantViolation[] {
     const sample = sampleOf(op);
     return sample === undefined ? [] : this.#observe(sample);
   }
 
-  #observe(sample: NodeSample): readonly Breach[] {
+  #observe(sample: NodeSample): readonly InvariantViolation[] {
     const { node, time, index, status } = sample;
     this.#answers.set(node, (this.#answers.get(node) ?? 0) + (status === undefined ? 0 : 1));
-    freeze(status?.facts);
-    const found: Breach[] = [];
+    deepFreeze(status?.facts);
+    const found: InvariantViolation[] = [];
     for (const watched of this.#invariantStates) {
       if (watched.breach !== undefined || watched.bug !== undefined) continue;
       const { invariant } = watched;
@@ -77,10 +77,10 @@ export class Breaches {
 }
 
 /** Deep-freezes shared facts, so that an invariant that sorts them in place cannot affect other invariants. */
-function freeze(json: Json | undefined): void {
+function deepFreeze(json: Json | undefined): void {
   if (typeof json !== 'object' || json === null || Object.isFrozen(json)) return;
   Object.freeze(json);
-  for (const member of Object.values(json)) freeze(member as Json);
+  for (const member of Object.values(json)) deepFreeze(member as Json);
 }
 
 /** Validates the return value, since invariants written in JavaScript are not type-checked. */

@@ -10,7 +10,7 @@
 import type { Json, Op } from '../../history/op.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { Breaches, type Breach, type MakeInvariant } from './breaches.ts';
+import { Breaches, type InvariantViolation, type MakeInvariant } from './breaches.ts';
 import { InGroups } from './status/in-groups.ts';
 
 export interface SystemInvariants {
@@ -148,11 +148,11 @@ function breachDetails({
   nodes,
   what,
   evidence,
-}: Breach): NonNullable<InvariantsDetails['invariants'][number]['broken']> {
+}: InvariantViolation): NonNullable<InvariantsDetails['invariants'][number]['broken']> {
   return { time, index, nodes, what, evidence };
 }
 
-function brokenText([first, ...others]: readonly Breach[]): string {
+function brokenText([first, ...others]: readonly InvariantViolation[]): string {
   const { invariant, time, what } = first!;
   const more = others.length === 0 ? '' : `; then ${others.map((breach) => breach.invariant).join(', ')}`;
   return `${invariant} was broken at ${(time / 1e9).toFixed(2)} s: ${what}${more}`;

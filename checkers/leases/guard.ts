@@ -2,14 +2,14 @@
  * Replays the use of a resource that a lock protects. A holder reads the resource when its `acquire` completes, and writes
  * it back when it invokes `release`. A resource with a token guard refuses tokens below the highest that it has seen.
  */
-import type { Breach } from '../breaches.ts';
+import type { RuleViolation } from '../breaches.ts';
 import type { Lease } from './leases.ts';
 
-export const GUARDS = ['none', 'token'] as const;
-export type Guard = (typeof GUARDS)[number];
+export const GUARD_KINDS = ['none', 'token'] as const;
+export type Guard = (typeof GUARD_KINDS)[number];
 
 export interface GuardResult {
-  readonly breaches: readonly Breach[];
+  readonly breaches: readonly RuleViolation[];
   /** The number of writes that the guard refused. */
   readonly refused: number;
 }
@@ -21,7 +21,7 @@ export function replayResource(leases: readonly Lease[], guard: Guard): GuardRes
     const writes = release !== undefined && release.index > granted.index;
     return writes ? [read, { lease, index: release.index, isWrite: true }] : [read];
   });
-  const breaches: Breach[] = [];
+  const breaches: RuleViolation[] = [];
   let [refused, highest] = [0, -Infinity];
   let writer: Lease | undefined;
   for (const { lease, isWrite } of accesses.sort((a, b) => a.index - b.index)) {
@@ -39,7 +39,7 @@ export function replayResource(leases: readonly Lease[], guard: Guard): GuardRes
   return { breaches, refused };
 }
 
-function lostUpdate(lost: Lease, { holder, acquire, release }: Lease): Breach {
+function lostUpdate(lost: Lease, { holder, acquire, release }: Lease): RuleViolation {
   return {
     kind: 'lost update',
     what: `${holder} read the resource after op ${acquire.index} and wrote it back at op ${release!.index}, which undid the write of ${lost.holder} at op ${lost.release!.index}`,

@@ -3,7 +3,7 @@ import type { Op } from '../../history/op.ts';
 import { randomOf } from '../../nemesis/random.ts';
 import { draws } from '../../testing/same-draws.ts';
 import type { BreachDetails } from '../breaches.ts';
-import { Leases, type LeaseOptions } from './lease.ts';
+import { LeaseChecker, type LeaseOptions } from './lease.ts';
 
 /** The time to live in seconds. Operations begin and end at whole seconds. */
 const TTL = 4;
@@ -25,7 +25,7 @@ function check(calls: readonly Call[], extra: readonly Partial<Op>[] = [], optio
       { ...op, type, time: until * 1e9 + 1, ...(f === 'acquire' && { value: token ?? null }) },
     ];
   });
-  const checker = new Leases(options);
+  const checker = new LeaseChecker(options);
   for (const [index, op] of [...extra, ...ops.sort((a, b) => a.time - b.time)].entries())
     checker.push({ time: 0, ...op, index } as Op);
   return checker.finish();

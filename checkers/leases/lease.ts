@@ -18,7 +18,7 @@ export interface LeaseOptions {
   readonly guard?: Guard | undefined;
 }
 
-export class Leases implements Checker {
+export class LeaseChecker implements Checker {
   readonly #guard: Guard | undefined;
   readonly #pairing = new Pairing();
   readonly #log = new LeaseLog();
@@ -42,7 +42,7 @@ export class Leases implements Checker {
   }
 
   finish(): CheckResult {
-    if (this.#problem !== undefined) return result('unknown', this.#problem);
+    if (this.#problem !== undefined) return checkResult('unknown', this.#problem);
     const locks = [...this.#log.locks.values()];
     const [guard, isTimed] = [this.#guard, !this.#hasClockFaults];
     const hasTokens = locks.flat().every(hasToken);
@@ -54,23 +54,26 @@ export class Leases implements Checker {
     ];
     if (breaches.length > 0) return resultForBreaches('lease', breaches);
     const handovers = locks.reduce((sum, leases) => sum + leases.length - 1, 0);
-    if (handovers === 0) return result('unknown', 'no lock was acquired twice');
+    if (handovers === 0) return checkResult('unknown', 'no lock was acquired twice');
     if (guard === 'token' && !hasTokens)
-      return result('unknown', '`guard: token` needs tokens, and acquire returned none');
+      return checkResult('unknown', '`guard: token` needs tokens, and acquire returned none');
     const refused = resources.reduce((sum, resource) => sum + resource.refused, 0);
     const guarded = guard === 'token' ? `; the guard refused ${counted(refused, 'late write')}` : '';
     const count = counted(handovers, 'handover');
     if (isTimed)
-      return result('valid', `${count}, none before the previous lease could have ended${guarded}`);
+      return checkResult('valid', `${count}, none before the previous lease could have ended${guarded}`);
     if (!hasTokens)
-      return result('unknown', 'with clock faults only tokens can be checked, and acquire returned none');
+      return checkResult(
+        'unknown',
+        'with clock faults only tokens can be checked, and acquire returned none',
+      );
     return {
-      ...result('valid', `${count} with rising tokens${guarded}`),
+      ...checkResult('valid', `${count} with rising tokens${guarded}`),
       warnings: ['the duration of leases was not checked, because the run had clock faults'],
     };
   }
 }
 
-function result(verdict: CheckResult['verdict'], summary: string): CheckResult {
+function checkResult(verdict: CheckResult['verdict'], summary: string): CheckResult {
   return { checker: 'lease', verdict, summary, details: null };
 }

@@ -13,7 +13,7 @@ export const LEASE_FUNCTIONS = ['acquire', 'renew', 'release', 'revoke'];
 const MAX_CLOCK_DRIFT = 0.01;
 
 /** What is known about a holder, whether or not its `acquire` has completed. */
-interface Holder {
+interface LeaseHolder {
   /** The invocation of the first `release`. */
   release?: Op;
   /** The invocations of `revoke` that have not failed, in order. */
@@ -22,7 +22,7 @@ interface Holder {
   revoked?: { readonly invocation: Op; readonly completion: Op };
 }
 
-export interface Lease extends Holder {
+export interface Lease extends LeaseHolder {
   readonly holder: string;
   readonly token: number | undefined;
   readonly acquire: Op;
@@ -33,7 +33,7 @@ export interface Lease extends Holder {
   renewed: Op;
 }
 
-const isGranted = (holder: Holder): holder is Lease => 'granted' in holder;
+const isGranted = (holder: LeaseHolder): holder is Lease => 'granted' in holder;
 
 export function guaranteedUntil({ renewed, ttl, release, revokes }: Lease): number {
   const [revoke] = revokes;
@@ -43,7 +43,7 @@ export function guaranteedUntil({ renewed, ttl, release, revokes }: Lease): numb
 export class LeaseLog {
   /** Each lock's leases, in the order in which they were acknowledged. */
   readonly locks = new Map<string, Lease[]>();
-  readonly #holders = new Map<string, Holder>();
+  readonly #holders = new Map<string, LeaseHolder>();
 
   /** `op` is either `invocation` itself or its completion. Throws `MalformedOpError`. */
   take(invocation: Op, op: Op): void {
@@ -54,7 +54,7 @@ export class LeaseLog {
     if (typeof holder !== 'string' || (f === 'acquire' && typeof ttl !== 'number'))
       throw new MalformedOpError(invocation, 'expected { holder, ttl }, with ttl in ms');
     const id = JSON.stringify([key, holder]);
-    const known: Holder = this.#holders.get(id) ?? { revokes: new Set() };
+    const known: LeaseHolder = this.#holders.get(id) ?? { revokes: new Set() };
     this.#holders.set(id, known);
     if (f === 'release' && op === invocation) known.release ??= op;
     if (f === 'revoke' && op === invocation) known.revokes.add(op);

@@ -1,5 +1,5 @@
 /** The rules that the leases of one lock must satisfy. `docs/reference/checks.md` lists them. */
-import type { Breach } from '../breaches.ts';
+import type { RuleViolation } from '../breaches.ts';
 import { seconds } from '../wording.ts';
 import { guaranteedUntil, type Lease } from './leases.ts';
 
@@ -9,8 +9,8 @@ export const hasToken = ({ token }: Lease): boolean => token !== undefined;
  * Tokens must be distinct. Once a token has been returned, no `acquire` or `renew` that is invoked later may succeed with
  * a lower one. These rules do not depend on clocks.
  */
-export function tokenBreaches(all: readonly Lease[]): readonly Breach[] {
-  const breaches: Breach[] = [];
+export function tokenBreaches(all: readonly Lease[]): readonly RuleViolation[] {
+  const breaches: RuleViolation[] = [];
   /** Among the leases with the same or a higher token, the lease that was acknowledged first. */
   let first: Lease | undefined;
   let previous: Lease | undefined;
@@ -34,9 +34,9 @@ export function tokenBreaches(all: readonly Lease[]): readonly Breach[] {
  * No lease may hold the lock while an earlier one is certain to last. Tokens give the order. Without tokens, only holders
  * that were sure of their lock for some time have a known order, which is that of their acknowledgements.
  */
-export function earlyGrants(all: readonly Lease[]): readonly Breach[] {
+export function earlyGrants(all: readonly Lease[]): readonly RuleViolation[] {
   const hasTokens = all.every(hasToken);
-  const breaches: Breach[] = [];
+  const breaches: RuleViolation[] = [];
   /** Among the earlier leases, the one that is certain to last longest. */
   let longest: Lease | undefined;
   for (const lease of hasTokens ? all.toSorted((a, b) => a.token! - b.token!) : all) {
@@ -51,7 +51,7 @@ export function earlyGrants(all: readonly Lease[]): readonly Breach[] {
   return breaches;
 }
 
-function earlyGrant(old: Lease, lease: Lease, hasTokens: boolean): Breach | undefined {
+function earlyGrant(old: Lease, lease: Lease, hasTokens: boolean): RuleViolation | undefined {
   const { holder, acquire, granted, revoked } = lease;
   if (hasTokens && old.token === lease.token) return undefined;
   // With tokens, `tokenBreaches` reports a lease that was acquired or renewed after its successor.
@@ -74,7 +74,7 @@ function earlyGrant(old: Lease, lease: Lease, hasTokens: boolean): Breach | unde
   };
 }
 
-function staleRenewal(old: Lease, lease: Lease): Breach {
+function staleRenewal(old: Lease, lease: Lease): RuleViolation {
   return {
     kind: 'stale renewal',
     what: `${describeGrant(lease)}, but ${old.holder} then renewed its earlier lease (op ${old.renewed.index})`,

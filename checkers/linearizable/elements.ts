@@ -8,7 +8,7 @@ import { Recording, type CheckedHistory, type CheckedPartition, type Partition }
 /** Models whose `partition` is finer than their keys. */
 const SPLIT_MODELS = ['set', 'unique-ids'];
 
-const SEVERITY = { invalid: 0, unknown: 1, valid: 2 } as const;
+const VERDICT_RANK = { invalid: 0, unknown: 1, valid: 2 } as const;
 
 /** Runs `check` on the elements of each key, or on the recording itself if its model has no elements. */
 export async function checkByElement<S, I, O>(
@@ -47,7 +47,7 @@ function mergeElementResults(
   const failedAt = ({ blocked }: CheckedPartition): number =>
     blocked === undefined ? Infinity : byId.get(blocked)!.return;
   const worst = elements.reduce((a, b) =>
-    (SEVERITY[b.verdict] - SEVERITY[a.verdict] || failedAt(b) - failedAt(a)) < 0 ? b : a,
+    (VERDICT_RANK[b.verdict] - VERDICT_RANK[a.verdict] || failedAt(b) - failedAt(a)) < 0 ? b : a,
   );
   const witnesses = elements.map(({ witness }) => witness ?? []);
   return {

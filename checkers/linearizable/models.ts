@@ -1,11 +1,11 @@
 /** Looks up models by name, so that worker threads can create their own: functions cannot be sent between threads. */
 import { ILLEGAL, models, type Model, type ModelOptions, type Value } from 'porcupine-ts';
 import { ETCD_MODEL } from '../../history/etcd.ts';
-import { etcd } from './etcd/model.ts';
+import { etcdModel } from './etcd/model.ts';
 
 /** Returns undefined if the name is unknown. */
 export function modelNamed(name: string, options: ModelOptions = {}): Model | undefined {
-  if (name === ETCD_MODEL) return etcd() as Model;
+  if (name === ETCD_MODEL) return etcdModel() as Model;
   if (!Object.hasOwn(models, name)) return undefined;
   const { initial = null } = options;
   return name === 'kv' && initial !== null ? startingWithPut(initial) : models[name]!.make(options);

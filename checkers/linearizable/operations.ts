@@ -35,8 +35,8 @@ export type Outcome =
 const NO_OUTPUT: Outcome = { kind: 'known', output: {} };
 const MATCHED: Outcome = { kind: 'known', output: { ok: true } };
 const MISMATCHED: Outcome = { kind: 'known', output: { ok: false } };
-const UNKNOWN: Outcome = { kind: 'unknown' };
-const NONE: Outcome = { kind: 'none' };
+const UNKNOWN_OUTCOME: Outcome = { kind: 'unknown' };
+const NO_EFFECT: Outcome = { kind: 'none' };
 
 /** Converts ops to a model's inputs and outputs. */
 export class OperationReader implements InputReader {
@@ -60,10 +60,11 @@ export class OperationReader implements InputReader {
   }
 
   outcomeOf(invocation: Op, { type, f, value, error }: Op): Outcome {
-    if (type === 'info') return UNKNOWN;
-    if (type === 'fail') return f === 'cas' && error === MISMATCH ? MISMATCHED : NONE;
+    if (type === 'info') return UNKNOWN_OUTCOME;
+    if (type === 'fail') return f === 'cas' && error === MISMATCH ? MISMATCHED : NO_EFFECT;
     if (f === 'cas') return MATCHED;
-    if (this.#nullReads === 'unknown' && (value ?? null) === null && this.#observes(invocation)) return NONE;
+    if (this.#nullReads === 'unknown' && (value ?? null) === null && this.#observes(invocation))
+      return NO_EFFECT;
     if (value === undefined) return NO_OUTPUT;
     // Keep a read's result even if its invocation has the same value.
     return value === invocation.value && !this.#observes(invocation)

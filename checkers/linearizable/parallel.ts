@@ -91,7 +91,7 @@ export async function checkInParallel<S, I, O>(
     ...(onProgress && { onProgress: ({ decided }) => onProgress(decided, keys) }),
   });
   const results = [...first.partitions];
-  const open = [...results.keys()].filter((key) => isOpen(results[key]!, options));
+  const open = [...results.keys()].filter((key) => needsMoreTime(results[key]!, options));
   if (threaded && open.length > 0 && firstTry < timeout) {
     const threads = Math.min(availableParallelism(), open.length, Math.floor(spare / THREAD_MEMORY));
     const memory = memoryFor(threads);
@@ -189,7 +189,7 @@ function withUsersLimit(
 }
 
 /** Whether a key timed out, or is invalid but still lacks the requested counterexample. */
-function isOpen(
+function needsMoreTime(
   { verdict, reason, counterexample }: CheckedPartition,
   { counterexample: wanted }: CheckOptions,
 ): boolean {

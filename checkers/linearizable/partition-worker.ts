@@ -3,7 +3,7 @@ import { checkPartitions, type CheckedPartition } from 'porcupine-ts';
 import { modelNamed } from './models.ts';
 import type { PartitionTask } from './parallel.ts';
 
-export default function check(task: PartitionTask): readonly CheckedPartition[] {
+export default function checkTask(task: PartitionTask): readonly CheckedPartition[] {
   const { model, modelOptions, partitions, options } = task;
   return checkPartitions(modelNamed(model, modelOptions)!, partitions, options).partitions;
 }

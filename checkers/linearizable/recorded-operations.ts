@@ -99,7 +99,7 @@ export interface InputReader {
 }
 
 /** Interns recurring strings as numbers. */
-class Names {
+class StringInterner {
   readonly texts: (string | undefined)[] = [];
   readonly #numbers = new Map<string | undefined, number>();
   #last: string | undefined;
@@ -123,7 +123,7 @@ export class RecordedOperations {
   #last = new Chunk(0);
   readonly #functionNames: string[] = [];
   readonly #functions = new ByFunction((f) => this.#functionNames.push(f) - 1);
-  readonly #nodes = new Names();
+  readonly #nodes = new StringInterner();
   #length = 0;
 
   /** `model` is the sequential specification of a single key. */

@@ -9,7 +9,7 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 import { counted } from '../listed.ts';
-import { difference, parseResult, type Result } from './mapreduce-result.ts';
+import { describeDifference, parseResult, type Result } from './mapreduce-result.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
 
 export const MAPREDUCE_FUNCTIONS = ['run', 'run-module', 'output', 'sequential'] as const;
@@ -136,7 +136,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     // Report outputs first, because they include the text and give a better message.
     const said = [...this.#responses].sort((a, b) => Number(a.by === 'run') - Number(b.by === 'run'));
     return said.flatMap(({ by, result, completed }) => {
-      const what = result === null ? undefined : difference(result, expected);
+      const what = result === null ? undefined : describeDifference(result, expected);
       return what === undefined ? [] : [{ what: `${by}: ${what}`, ops: [completed] }];
     });
   }

@@ -11,8 +11,8 @@ export interface OutputPartition {
 }
 
 /** The counters of a result: input lines read, pairs emitted, keys reduced and output lines. */
-const COUNTERS = ['lines', 'pairs', 'keys', 'out'] as const;
-type Counters = Readonly<Record<(typeof COUNTERS)[number], number>>;
+const COUNTER_NAMES = ['lines', 'pairs', 'keys', 'out'] as const;
+type Counters = Readonly<Record<(typeof COUNTER_NAMES)[number], number>>;
 
 export type Result =
   | { readonly kind: 'output'; readonly parts: readonly OutputPartition[]; readonly counters: Counters }
@@ -26,14 +26,14 @@ export function parseResult(json: Json | undefined): Result | undefined {
   if (typeof failed === 'string') return { kind: 'failed', why: failed };
   if (!Array.isArray(list) || !isObject(counters)) return undefined;
   const parts = list.map((part: Json) => parsePart(part));
-  const [lines, pairs, keys, out] = COUNTERS.map((name) => counters[name]);
+  const [lines, pairs, keys, out] = COUNTER_NAMES.map((name) => counters[name]);
   if (!parts.every((part) => part !== undefined)) return undefined;
   if (!isNumber(lines) || !isNumber(pairs) || !isNumber(keys) || !isNumber(out)) return undefined;
   return { kind: 'output', parts, counters: { lines, pairs, keys, out } };
 }
 
 /** Describes how `found` differs from the sequential result, or returns undefined if they match. */
-export function difference(found: Result, sequential: Result): string | undefined {
+export function describeDifference(found: Result, sequential: Result): string | undefined {
   if (sequential.kind === 'failed') {
     return found.kind === 'failed' ? undefined : `has an output, though the job fails: ${sequential.why}`;
   }
@@ -45,10 +45,10 @@ export function difference(found: Result, sequential: Result): string | undefine
   );
 }
 
-type Output = Extract<Result, { kind: 'output' }>;
+type OutputResult = Extract<Result, { kind: 'output' }>;
 
 /** Checks that each expected partition appears exactly once, and no other. */
-function partitionDifference({ parts }: Output, { parts: expected }: Output): string | undefined {
+function partitionDifference({ parts }: OutputResult, { parts: expected }: OutputResult): string | undefined {
   for (const { partition } of expected) {
     const times = parts.filter((part) => part.partition === partition).length;
     if (times === 0) return `lacks partition ${partition}`;
@@ -58,19 +58,22 @@ function partitionDifference({ parts }: Output, { parts: expected }: Output): st
   return foreign && `has partition ${foreign.partition}, but there are only ${expected.length} partitions`;
 }
 
-function textDifference({ parts }: Output, { parts: expected }: Output): string | undefined {
+function textDifference({ parts }: OutputResult, { parts: expected }: OutputResult): string | undefined {
   for (const part of parts) {
     const right = expected.find(({ partition }) => partition === part.partition)!;
     if (part.text !== undefined && right.text !== undefined && part.text !== right.text)
       return `partition ${part.partition}, ${firstLine(part.text, right.text)}`;
     if (part.length !== right.length || part.crc !== right.crc)
-      return `partition ${part.partition} has ${sumOf(part)}, the sequential run’s ${sumOf(right)}`;
+      return `partition ${part.partition} has ${describeChecksum(part)}, the sequential run’s ${describeChecksum(right)}`;
   }
   return undefined;
 }
 
-function counterDifference({ counters }: Output, { counters: expected }: Output): string | undefined {
-  const wrong = COUNTERS.find((name) => counters[name] !== expected[name]);
+function counterDifference(
+  { counters }: OutputResult,
+  { counters: expected }: OutputResult,
+): string | undefined {
+  const wrong = COUNTER_NAMES.find((name) => counters[name] !== expected[name]);
   return wrong && `counted ${counters[wrong]} ${wrong}, the sequential run ${expected[wrong]}`;
 }
 
@@ -89,7 +92,7 @@ function formatLine(line: string | undefined): string {
   return JSON.stringify(line.length > 80 ? `${line.slice(0, 80)}…` : line);
 }
 
-function sumOf({ length, crc }: OutputPartition): string {
+function describeChecksum({ length, crc }: OutputPartition): string {
   return `${length} bytes with checksum ${crc}`;
 }
 

@@ -148,10 +148,12 @@ function lostText(lost: readonly LostElement[], known: number): string {
 
 function convergedText(known: number, nodes: number, latency: Quantiles | null): string {
   const how =
-    latency === null ? '' : `; propagation took ${ms(latency.p50)} (median), at most ${ms(latency.max)}`;
+    latency === null
+      ? ''
+      : `; propagation took ${formatMs(latency.p50)} (median), at most ${formatMs(latency.max)}`;
   return `${counted(known, 'element')} reached ${nodes === 1 ? 'the only node' : `all ${nodes} nodes`}${how}`;
 }
 
-function ms(value: number): string {
+function formatMs(value: number): string {
   return `${Math.round(value)} ms`;
 }

@@ -5,7 +5,7 @@ import { counterBounds, type CounterDetails } from './counter-bounds.ts';
 import type { ObjectsDetails } from './objects.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, transcript, type Apply } from '../testing/simulate.ts';
+import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
 import { hasOrder, inRealTime, operationsOf, stepOf } from '../testing/some-order.ts';
 
 const DECREMENT_AFTER = `0 0 invoke add 5
@@ -160,7 +160,7 @@ describe('counter', () => {
   });
 });
 
-const counter: Apply<number> = (sum, f, value) =>
+const counter: ApplyOperation<number> = (sum, f, value) =>
   f === 'read' ? [sum, sum] : [sum + Number(value), undefined];
 
 /** Generates histories of a correct counter in which some reads return the given `answers` instead. */
@@ -172,7 +172,7 @@ function histories(answers: fc.Arbitrary<number | undefined>): fc.Arbitrary<Op[]
     )
     .map(([{ calls, schedule }, drawn]) => {
       let reads = 0;
-      const drawnCounter: Apply<number> = (sum, f, value) =>
+      const drawnCounter: ApplyOperation<number> = (sum, f, value) =>
         f === 'read' ? [sum, sum + (drawn[reads++] ?? 0)] : counter(sum, f, value);
       return simulate(0, drawnCounter, calls, schedule);
     });
@@ -195,7 +195,7 @@ describe('properties of counter', () => {
   test('the history of a correct counter is never invalid', () => {
     fc.assert(
       fc.property(histories(fc.constant(undefined)), (history) => {
-        expect(judge(counterBounds(), history).verdict, transcript(history)).not.toBe('invalid');
+        expect(judge(counterBounds(), history).verdict, formatHistory(history)).not.toBe('invalid');
       }),
       runs,
     );
@@ -208,7 +208,7 @@ describe('properties of counter', () => {
       fc.property(histories(answers), (history) => {
         if (judge(counterBounds(), history).verdict !== 'invalid') return;
         invalid++;
-        expect(isLinearizableCounter(history), transcript(history)).toBe(false);
+        expect(isLinearizableCounter(history), formatHistory(history)).toBe(false);
       }),
       runs,
     );
@@ -236,7 +236,7 @@ describe('properties of counter', () => {
           [Math.max(...explained) + 1, false],
         ] as const) {
           const { verdict } = judge(counterBounds(), answering(value));
-          expect(verdict, transcript(answering(value))).toBe(valid ? 'valid' : 'invalid');
+          expect(verdict, formatHistory(answering(value))).toBe(valid ? 'valid' : 'invalid');
         }
       }),
       { numRuns: 150 },

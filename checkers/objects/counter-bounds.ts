@@ -53,13 +53,13 @@ export function counterBounds(options: CounterOptions = {}): Objects {
   });
 }
 
-interface Add {
+interface AddEvent {
   readonly kind: 'add';
   readonly delta: number;
   outcome: 'open' | 'ok' | 'fail';
 }
 
-interface Read {
+interface ReadEvent {
   readonly kind: 'read';
   readonly invoked: number;
   /** The read's completion index and result, or undefined unless the read succeeded. */
@@ -69,12 +69,12 @@ interface Read {
 /** The start or end of an add or a read. */
 interface Event {
   readonly end: 'begins' | 'ends';
-  readonly of: Add | Read;
+  readonly of: AddEvent | ReadEvent;
 }
 
 class CounterJudge implements ObjectJudge<CounterDetails> {
   readonly #initial: number;
-  readonly #open = new Map<ProcessId, Add | Read>();
+  readonly #open = new Map<ProcessId, AddEvent | ReadEvent>();
   /** The events, in history order. Bounds are computed at the end, because an add's failure is known only later. */
   readonly #events: Event[] = [];
 
@@ -83,9 +83,9 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
   }
 
   invoked(invocation: Op): void {
-    const of: Add | Read =
+    const of: AddEvent | ReadEvent =
       invocation.f === 'add'
-        ? { kind: 'add', delta: integer(invocation), outcome: 'open' }
+        ? { kind: 'add', delta: integerValueOf(invocation), outcome: 'open' }
         : { kind: 'read', invoked: invocation.index, answer: undefined };
     this.#open.set(invocation.process, of);
     this.#events.push({ end: 'begins', of });
@@ -97,13 +97,13 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
     if (!of || completion.type === 'info') return;
     if (of.kind === 'add') of.outcome = completion.type === 'ok' ? 'ok' : 'fail';
     else if (completion.type === 'ok') {
-      of.answer = { completed: completion.index, value: integer(completion) };
+      of.answer = { completed: completion.index, value: integerValueOf(completion) };
     }
     if (completion.type === 'ok') this.#events.push({ end: 'ends', of });
   }
 
   finish(): Judgement<CounterDetails> {
-    const bounds = new Bounds(this.#initial);
+    const bounds = new CounterBounds(this.#initial);
     const errors: ReadBounds[] = [];
     let [adds, reads] = [0, 0];
     for (const { end, of } of this.#events) {
@@ -129,18 +129,18 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
       return { verdict: 'unknown', summary: 'the sums exceed the safe integer range', details };
     }
     const worst = errors[0];
-    if (worst) return { verdict: 'invalid', summary: describe(worst, errors.length), details };
+    if (worst) return { verdict: 'invalid', summary: describeBadRead(worst, errors.length), details };
     if (reads === 0) return { verdict: 'unknown', summary: 'the counter was never read', details };
     return { verdict: 'valid', summary: `${counted(reads, 'read')} within bounds`, details };
   }
 }
 
 /** The current bounds of the counter, and the widest bounds during each pending read. */
-class Bounds {
+class CounterBounds {
   lower: number;
   upper: number;
   exact = true;
-  readonly #readBounds = new Map<Read, { lower: number; upper: number }>();
+  readonly #readBounds = new Map<ReadEvent, { lower: number; upper: number }>();
 
   constructor(initial: number) {
     this.lower = initial;
@@ -158,23 +158,23 @@ class Bounds {
     }
   }
 
-  watch(read: Read): void {
+  watch(read: ReadEvent): void {
     this.#readBounds.set(read, { lower: this.lower, upper: this.upper });
   }
 
-  seenBy(read: Read): { readonly lower: number; readonly upper: number } {
+  seenBy(read: ReadEvent): { readonly lower: number; readonly upper: number } {
     const seen = this.#readBounds.get(read);
     this.#readBounds.delete(read);
     return seen ?? { lower: this.lower, upper: this.upper };
   }
 }
 
-function integer(op: Op): number {
+function integerValueOf(op: Op): number {
   if (typeof op.value === 'number' && Number.isSafeInteger(op.value)) return op.value;
   throw new MalformedOpError(op, 'expected an integer');
 }
 
-function describe({ completed, value, lower, upper }: ReadBounds, errors: number): string {
+function describeBadRead({ completed, value, lower, upper }: ReadBounds, errors: number): string {
   const more = errors > 1 ? `, and ${errors - 1} more such ${errors === 2 ? 'read' : 'reads'}` : '';
   return `op ${completed} read ${value}, but the counter was between ${lower} and ${upper}${more}`;
 }

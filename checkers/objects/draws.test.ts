@@ -5,7 +5,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { Draws } from './draws.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { simulate, transcript, type Call } from '../testing/simulate.ts';
+import { simulate, formatHistory, type PlannedCall } from '../testing/simulate.ts';
 
 describe('draws', () => {
   test.each<[name: string, history: string, verdict: string, summary: RegExp]>([
@@ -125,11 +125,11 @@ describe('draws', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  const calls: fc.Arbitrary<Call[]> = fc.array(
+  const calls: fc.Arbitrary<PlannedCall[]> = fc.array(
     fc.record({
       f: fc.constantFrom('read', 'read', 'draw'),
       process: fc.nat(2),
-      end: fc.constantFrom<Call['end'][]>('ok', 'ok', 'ok', 'info', 'info', 'fail'),
+      end: fc.constantFrom<PlannedCall['end'][]>('ok', 'ok', 'ok', 'info', 'info', 'fail'),
     }),
     { minLength: 1, maxLength: 7 },
   );
@@ -140,7 +140,7 @@ describe('draws', () => {
       fc.asyncProperty(calls, schedules, async (made, schedule) => {
         const history = drawn(made, schedule);
         const expected = history.some(({ type }) => type === 'ok') ? 'valid' : 'unknown';
-        expect((await judge(new Draws(), history)).verdict, transcript(history)).toBe(expected);
+        expect((await judge(new Draws(), history)).verdict, formatHistory(history)).toBe(expected);
       }),
       { numRuns: 200 },
     );
@@ -166,7 +166,7 @@ describe('draws', () => {
           if (!history.some(({ type }) => type === 'ok')) return;
           const expected = isExplained(history) ? 'valid' : 'invalid';
           verdicts[expected]++;
-          expect((await judge(new Draws(), history)).verdict, transcript(history)).toBe(expected);
+          expect((await judge(new Draws(), history)).verdict, formatHistory(history)).toBe(expected);
         },
       ),
       { numRuns: 1500, seed: 7 },
@@ -176,7 +176,7 @@ describe('draws', () => {
 });
 
 /** Simulates a correct system that generates the tokens `t1`, `t2` and so on. */
-function drawn(calls: readonly Call[], schedule: readonly number[]): Op[] {
+function drawn(calls: readonly PlannedCall[], schedule: readonly number[]): Op[] {
   const init: { readonly token: string | null; readonly count: number } = { token: null, count: 0 };
   return simulate(
     init,

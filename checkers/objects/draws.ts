@@ -69,11 +69,11 @@ export class Draws implements Checker {
   }
 
   async finish(): Promise<CheckResult> {
-    if (this.#unreadable !== undefined) return result('unknown', this.#unreadable);
-    if (this.#history.length === 0) return result('unknown', 'no operation to check');
+    if (this.#unreadable !== undefined) return checkResult('unknown', this.#unreadable);
+    if (this.#history.length === 0) return checkResult('unknown', 'no operation to check');
     for (const open of this.#pairing.open()) if (open.f === 'draw') this.#stateOfKey(open).unknown.push(open);
     for (const [name, key] of this.#keys) this.#attribute(name, key);
-    if (this.#violation !== undefined) return result('invalid', this.#violation);
+    if (this.#violation !== undefined) return checkResult('invalid', this.#violation);
     const registers = new Linearizable(register(), this.#options);
     for (const op of this.#history) {
       const written = this.#asRegister(op);
@@ -145,6 +145,6 @@ export class Draws implements Checker {
   }
 }
 
-function result(verdict: Verdict, summary: string): CheckResult {
+function checkResult(verdict: Verdict, summary: string): CheckResult {
   return { checker: 'draws', verdict, summary, details: null };
 }

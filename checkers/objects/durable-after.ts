@@ -17,7 +17,7 @@ import { hasUndone, lossesIn } from '../run/data-losses.ts';
 import { FaultLog, wasActive, type Fault } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { SetObservations, type Acknowledgement, type NodeName } from './set-observations.ts';
-import type { Loss, SetOptions } from './set.ts';
+import type { ElementLoss, SetOptions } from './set.ts';
 
 const STOP_FAULTS = ['crash', 'power-loss'];
 /** Faults during which a node cannot sync. */
@@ -38,7 +38,7 @@ export function withDurableAfter<Options extends SetOptions>(
 }
 
 /** A crashed node that explains a loss, if it held the element. */
-interface Suspect {
+interface CrashedHolder {
   readonly node: NodeName;
   readonly isHolder: boolean;
 }
@@ -52,7 +52,7 @@ class DurableAfter implements Checker {
   /** By add: a node that is not known to hold the set, if only the crash of such a node explains the loss. */
   readonly #unprovenHolders = new Map<number, NodeName>();
 
-  constructor(durableAfter: number, create: (mayBeLost: (loss: Loss) => boolean) => Checker) {
+  constructor(durableAfter: number, create: (mayBeLost: (loss: ElementLoss) => boolean) => Checker) {
     this.#limit = durableAfter * 1e6;
     this.#checker = create((loss) => this.#mayBeLost(loss));
   }
@@ -72,7 +72,7 @@ class DurableAfter implements Checker {
     return { ...result, verdict: 'unknown', summary };
   }
 
-  #mayBeLost(loss: Loss): boolean {
+  #mayBeLost(loss: ElementLoss): boolean {
     const missed = this.#observations.completionOf(loss.missed);
     const crashes = this.#log.faults.filter(
       (fault) =>
@@ -91,7 +91,7 @@ class DurableAfter implements Checker {
   }
 
   /** An add may reach the node until the kill completes, and the kill may take effect as soon as it is requested. */
-  #suspects(crash: Fault, add: Acknowledgement): readonly Suspect[] {
+  #suspects(crash: Fault, add: Acknowledgement): readonly CrashedHolder[] {
     const killed = crash.started?.index ?? Infinity;
     if (add.invoked > killed) return [];
     const nodes = nodesOf(crash);

@@ -27,7 +27,7 @@ export interface FoundReads {
 /** An unmarked read is final if it begins this long after the last update or fault, in ns. Maelstrom waits 10 s. */
 const SETTLING_TIME = 1e9;
 
-interface Read {
+interface ReadAttempt {
   readonly invocation: Op;
   completion?: Op;
 }
@@ -35,7 +35,7 @@ interface Read {
 export class FinalReads {
   readonly #afterMark: FinalRead[] = [];
   /** The last read of each process since the last update. */
-  readonly #last = new Map<ProcessId, Read>();
+  readonly #last = new Map<ProcessId, ReadAttempt>();
   /** Processes that have not ended with an unknown outcome. */
   readonly #live = new Set<ProcessId>();
   #isRun = false;
@@ -85,7 +85,7 @@ export class FinalReads {
     if (read !== undefined) read.completion = op;
   }
 
-  #lastReads(isFinal: (read: Read) => boolean | undefined): readonly FinalRead[] {
+  #lastReads(isFinal: (read: ReadAttempt) => boolean | undefined): readonly FinalRead[] {
     return [...this.#last.values()]
       .flatMap((read) => (read.completion !== undefined && isFinal(read) ? [read.completion] : []))
       .sort((a, b) => a.index - b.index)

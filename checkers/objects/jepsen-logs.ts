@@ -17,9 +17,9 @@ import type { Checker, CheckResult } from '../types.ts';
 /** The functions that Jepsen has in addition to those of `logs`. */
 export const JEPSEN_LOGS_FUNCTIONS = ['txn', 'subscribe', 'crash', 'debug-topic-partitions'] as const;
 
-type Step = readonly Json[];
+type MicroOp = readonly Json[];
 
-interface Consumer {
+interface ConsumerState {
   /** The broker may rebalance a subscribed consumer, so its position is unknown between polls. */
   readonly isSubscribed: boolean;
   /** For a consumer that reads every log from the start after the last send: its `assign`, and its latest poll. */
@@ -29,7 +29,7 @@ interface Consumer {
 
 export class JepsenLogs implements Checker {
   readonly #logs: Checker;
-  readonly #consumers = new Map<ProcessId, Consumer>();
+  readonly #consumers = new Map<ProcessId, ConsumerState>();
   readonly #invocations = new Map<ProcessId, Op>();
   /** The process numbers of a process's open sends. `logs` allows one send per process, so each step gets its own. */
   readonly #senders = new Map<ProcessId, readonly number[]>();
@@ -75,7 +75,7 @@ export class JepsenLogs implements Checker {
     this.#forgetPositions(op);
   }
 
-  #transaction(op: Op, invoked: readonly Step[]): void {
+  #transaction(op: Op, invoked: readonly MicroOp[]): void {
     const sends = invoked.filter(isSend);
     if (sends.length > 0) this.#lastSend = op.index;
     if (op.type === 'invoke') {
@@ -94,7 +94,7 @@ export class JepsenLogs implements Checker {
     for (const step of completed) if (!isSend(step)) this.#poll(op, step);
   }
 
-  #poll(op: Op, [, messages = null]: Step): void {
+  #poll(op: Op, [, messages = null]: MicroOp): void {
     // A poll that did not succeed may still have advanced the consumer.
     if (op.type !== 'ok') return this.#forgetPositions(op);
     if (messages === null) {
@@ -118,13 +118,13 @@ export class JepsenLogs implements Checker {
 }
 
 /** Returns undefined unless `value` is a list of send and poll steps. */
-function stepsIn(value: Json | undefined): readonly Step[] | undefined {
-  const isStep = (step: Json): step is Step =>
+function stepsIn(value: Json | undefined): readonly MicroOp[] | undefined {
+  const isStep = (step: Json): step is MicroOp =>
     isList(step) && ['send', 'poll'].includes(nameOf(step[0] ?? null));
   return isList(value) && value.length > 0 && value.every(isStep) ? value : undefined;
 }
 
-function isSend([f]: Step): boolean {
+function isSend([f]: MicroOp): boolean {
   return nameOf(f!) === 'send';
 }
 

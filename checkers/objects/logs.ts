@@ -40,7 +40,7 @@ export type LogsDetails = {
 } & { readonly [kind in Kind]: TruncatedList<string> };
 
 /** A client's position in one log. */
-interface Position {
+interface ConsumerPosition {
   /** The offset at which the client's next poll starts. */
   readonly from: bigint;
   /** The last offset that the client received since its `assign`. */
@@ -48,7 +48,7 @@ interface Position {
 }
 
 /** The part of a poll's response that concerns one key. */
-interface Poll extends Position {
+interface PolledKey extends ConsumerPosition {
   readonly key: string;
   readonly op: Op;
   readonly offsets: readonly bigint[];
@@ -56,8 +56,8 @@ interface Poll extends Position {
 
 export class Logs implements Checker {
   readonly #logs = new Map<string, KnownLog>();
-  readonly #polls: Poll[] = [];
-  readonly #positions = new Map<ProcessId, Map<string, Position>>();
+  readonly #polls: PolledKey[] = [];
+  readonly #positions = new Map<ProcessId, Map<string, ConsumerPosition>>();
   readonly #invocations = new Map<ProcessId, Op>();
   readonly #anomalies: { readonly [kind in Kind]: string[] } = {
     moved: [],
@@ -143,7 +143,8 @@ export class Logs implements Checker {
   }
 
   #poll(op: Op): void {
-    const positions = (op.f === 'poll' && this.#positions.get(op.process)) || new Map<string, Position>();
+    const positions =
+      (op.f === 'poll' && this.#positions.get(op.process)) || new Map<string, ConsumerPosition>();
     if (op.f === 'poll') this.#positions.set(op.process, positions);
     else this.#readToEnd(op);
     const response = op.value ?? {};
@@ -188,7 +189,7 @@ export class Logs implements Checker {
   }
 
   /** Runs at the end, when all offsets that a poll could have skipped are known. */
-  #checkOrder({ key, op, from, last: before, offsets }: Poll): void {
+  #checkOrder({ key, op, from, last: before, offsets }: PolledKey): void {
     const log = this.#log(key);
     const who = `${op.node ?? 'a node'} answered a poll of ${key}`;
     let last = before;

@@ -5,7 +5,7 @@ import { identity } from '../identity.ts';
 import { MalformedOpError } from './objects.ts';
 
 /** An add, with the indices of its ops. */
-interface Add {
+interface AddOperation {
   readonly invoked: number;
   /** Infinity while the add is pending or if its outcome is unknown. */
   completed: number;
@@ -21,9 +21,9 @@ interface Add {
  */
 export type Provenance = 'added' | 'recovered' | 'refused' | 'early' | 'phantom';
 
-export class Element {
+export class TrackedElement {
   readonly value: Json;
-  readonly #adds: Add[] = [];
+  readonly #adds: AddOperation[] = [];
 
   constructor(value: Json) {
     this.value = value;
@@ -71,7 +71,7 @@ export class Element {
 }
 
 /** Elements by value. `make` creates new elements. */
-export class Elements<E extends Element> {
+export class ElementTable<E extends TrackedElement> {
   readonly #elements = new Map<number | string, E>();
   readonly #make: (value: Json) => E;
 

@@ -5,7 +5,7 @@ import type { ObjectsDetails } from './objects.ts';
 import { setFull, type SetFullDetails, type SetFullOptions } from './set-full.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, transcript, type Apply } from '../testing/simulate.ts';
+import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
 import { hasOrder, inRealTime, operationsOf, stepOf } from '../testing/some-order.ts';
 
 function judged(history: readonly Op[], options: SetFullOptions = {}) {
@@ -212,7 +212,7 @@ describe('set-full', () => {
   });
 });
 
-const growingSet: Apply<readonly Json[]> = (state, f, value) =>
+const growingSet: ApplyOperation<readonly Json[]> = (state, f, value) =>
   f === 'read' ? [state, state] : [[...new Set([...state, value!])], undefined];
 
 const sameContent = (a: Json, b: Json): boolean =>
@@ -237,7 +237,7 @@ function histories(
     .map(([{ calls, schedule }, drawn]) => {
       let [adds, reads] = [0, 0];
       const asked = calls.map((call) => (call.f === 'add' && distinct ? { ...call, value: adds++ } : call));
-      const drawnSet: Apply<readonly Json[]> = (state, f, value) =>
+      const drawnSet: ApplyOperation<readonly Json[]> = (state, f, value) =>
         f === 'read' ? [state, drawn[reads++] ?? state] : growingSet(state, f, value);
       return simulate([], drawnSet, asked, schedule);
     });
@@ -250,7 +250,7 @@ describe('properties of set-full', () => {
     fc.assert(
       fc.property(histories(false, fc.constant(undefined)), (history) => {
         for (const linearizable of [false, true]) {
-          expect(verdictOf(history, linearizable), transcript(history)).not.toBe('invalid');
+          expect(verdictOf(history, linearizable), formatHistory(history)).not.toBe('invalid');
         }
       }),
       runs,
@@ -264,7 +264,7 @@ describe('properties of set-full', () => {
       fc.property(histories(true, answers), (history) => {
         const linearizable = isLinearizableSet(history);
         if (!linearizable) invalid++;
-        expect(verdictOf(history, true) !== 'invalid', transcript(history)).toBe(linearizable);
+        expect(verdictOf(history, true) !== 'invalid', formatHistory(history)).toBe(linearizable);
       }),
       runs,
     );
@@ -276,7 +276,7 @@ describe('properties of set-full', () => {
     fc.assert(
       fc.property(histories(false, answers), (history) => {
         if (verdictOf(history, true) === 'invalid') {
-          expect(isLinearizableSet(history), transcript(history)).toBe(false);
+          expect(isLinearizableSet(history), formatHistory(history)).toBe(false);
         }
       }),
       runs,

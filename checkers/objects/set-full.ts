@@ -27,7 +27,7 @@ import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../
 import { counted, listed, type TruncatedList } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
 import { quantiles, type Quantiles } from './quantiles.ts';
-import { contentOf, Element, Elements, type Provenance } from './set-elements.ts';
+import { contentOf, TrackedElement, ElementTable, type Provenance } from './set-elements.ts';
 import {
   describeOrder,
   SetOrder,
@@ -35,7 +35,7 @@ import {
   type HasLevel,
   type OrderViolation,
 } from './set-order.ts';
-import { outcomeOf, timeline, type OpPosition, type Outcome, type Timeline } from './set-timeline.ts';
+import { outcomeOf, timeline, type OpPosition, type Outcome, type ElementTimeline } from './set-timeline.ts';
 import { SET_FUNCTIONS, type SetOptions } from './set.ts';
 
 export interface SetFullOptions extends SetOptions {
@@ -90,7 +90,7 @@ export function setFull(options: SetFullOptions = {}): Objects {
 }
 
 /** Stores the state on the element itself, because every read lists all elements again. */
-class SeenElement extends Element implements HasLevel {
+class SeenElement extends TrackedElement implements HasLevel {
   readonly line = timeline();
   level = Infinity;
   /** The number of the last read that contained the element, and the occurrences in that read. */
@@ -100,7 +100,7 @@ class SeenElement extends Element implements HasLevel {
 
 class SetFullJudge implements ObjectJudge<SetFullDetails> {
   readonly #options: SetFullOptions;
-  readonly #elements = new Elements((value) => new SeenElement(value));
+  readonly #elements = new ElementTable((value) => new SeenElement(value));
   readonly #order: SetOrder | undefined;
   /** Maps an element to its highest number of occurrences in one read. */
   readonly #duplicates = new Map<SeenElement, number>();
@@ -123,7 +123,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     }
     const element = this.#elements.added(invocation);
     element.complete(invocation.index, completion);
-    if (completion.type === 'ok') element.line.known ??= moment(completion);
+    if (completion.type === 'ok') element.line.known ??= positionOf(completion);
   }
 
   finish(): Judgement<SetFullDetails> {
@@ -136,7 +136,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
 
   #read(invocation: Op, completion: Op): void {
     this.#reads++;
-    const read = moment(invocation);
+    const read = positionOf(invocation);
     const present: SeenElement[] = [];
     for (const value of contentOf(completion)) {
       const element = this.#elements.of(value);
@@ -224,13 +224,13 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   }
 }
 
-function sawPresent(line: Timeline, read: OpPosition, completion: Op): void {
-  line.known ??= moment(completion);
+function sawPresent(line: ElementTimeline, read: OpPosition, completion: Op): void {
+  line.known ??= positionOf(completion);
   line.firstSeen ??= completion.index;
   if (!line.lastPresent || line.lastPresent.index < read.index) line.lastPresent = read;
 }
 
-function sawAbsent(line: Timeline, read: OpPosition): void {
+function sawAbsent(line: ElementTimeline, read: OpPosition): void {
   if (!line.lastAbsent || line.lastAbsent.index < read.index) line.lastAbsent = read;
 }
 
@@ -297,6 +297,6 @@ export function stabilitySummary({
   return parts.join(', ');
 }
 
-function moment({ index, time }: Op): OpPosition {
+function positionOf({ index, time }: Op): OpPosition {
   return { index, time };
 }

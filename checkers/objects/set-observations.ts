@@ -2,7 +2,7 @@
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { identity } from '../identity.ts';
-import type { Loss } from './set.ts';
+import type { ElementLoss } from './set.ts';
 
 /** Undefined if the history does not name the node, which may then be any node. */
 export type NodeName = string | undefined;
@@ -19,7 +19,7 @@ export interface Acknowledgement {
 }
 
 /** A successful operation. */
-interface Success {
+interface SuccessfulOperation {
   readonly invoked: number;
   readonly completed: number;
   readonly time: number;
@@ -28,13 +28,13 @@ interface Success {
 
 interface ObservedSet {
   readonly elements: Map<number | string, ObservedElement>;
-  readonly reads: Success[];
+  readonly reads: SuccessfulOperation[];
   readonly servers: Set<NodeName>;
 }
 
 interface ObservedElement {
   readonly set: ObservedSet;
-  readonly adds: Success[];
+  readonly adds: SuccessfulOperation[];
   /** By node: the invocation of the last read that returned the element. */
   readonly lastReturned: Map<NodeName, number>;
 }
@@ -43,7 +43,7 @@ export class SetObservations {
   readonly #open = new Map<ProcessId, Op>();
   readonly #sets = new Map<string | undefined, ObservedSet>();
   /** By the index of the invocation and of the completion. */
-  readonly #successes = new Map<number, Success>();
+  readonly #successes = new Map<number, SuccessfulOperation>();
   /** By the invocation of each add. */
   readonly #elements = new Map<number, ObservedElement>();
 
@@ -75,7 +75,7 @@ export class SetObservations {
   }
 
   /** Returns the first acknowledgement of a lost element, and one for each later add that preceded the read. */
-  acknowledgementsOf({ added, known, missed }: Loss): readonly Acknowledgement[] {
+  acknowledgementsOf({ added, known, missed }: ElementLoss): readonly Acknowledgement[] {
     const { set, adds, lastReturned } = this.#elements.get(added)!;
     const read = this.#successes.get(missed)!;
     const later = adds.filter(({ invoked, completed }) => invoked > known && completed < read.invoked);

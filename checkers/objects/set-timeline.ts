@@ -3,7 +3,7 @@
 /** The index and time (ns) of an op in the history. */
 export type OpPosition = { readonly index: number; readonly time: number };
 
-export interface Timeline {
+export interface ElementTimeline {
   known: OpPosition | undefined;
   /** The completion index of the first read that contains the element. */
   firstSeen: number | undefined;
@@ -19,11 +19,11 @@ export type Outcome =
 
 const NS_PER_MS = 1e6;
 
-export function timeline(): Timeline {
+export function timeline(): ElementTimeline {
   return { known: undefined, firstSeen: undefined, lastPresent: undefined, lastAbsent: undefined };
 }
 
-export function outcomeOf({ known, lastPresent, lastAbsent }: Timeline): Outcome {
+export function outcomeOf({ known, lastPresent, lastAbsent }: ElementTimeline): Outcome {
   if (!known) return { kind: 'never-read' };
   const missed = lastAbsent !== undefined && lastAbsent.index > known.index;
   if (lastPresent && lastPresent.index > (lastAbsent?.index ?? -1)) {

@@ -5,7 +5,7 @@ import type { ObjectsDetails } from './objects.ts';
 import { set, type SetDetails } from './set.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, transcript } from '../testing/simulate.ts';
+import { drawnCalls, simulate, formatHistory } from '../testing/simulate.ts';
 
 function detailsOf(details: Json): SetDetails {
   return (details as ObjectsDetails<SetDetails>).objects[0]!.details!;
@@ -278,7 +278,7 @@ describe('properties of set', () => {
         const { acknowledged, maybe } = addedBy(history);
         const seen = [...new Set([...acknowledged, ...maybe.filter((_, at) => (mask >> at) & 1)])];
         const { verdict } = judge(set(), readAtTheEnd(history, seen));
-        expect(verdict, transcript(history)).toBe(acknowledged.length > 0 ? 'valid' : 'unknown');
+        expect(verdict, formatHistory(history)).toBe(acknowledged.length > 0 ? 'valid' : 'unknown');
       }),
     );
   });
@@ -292,7 +292,7 @@ describe('properties of set', () => {
         const less = [...new Set(acknowledged)].filter((value) => value !== dropped);
         const invalid = [less, [...new Set(acknowledged), 99]];
         for (const value of invalid) {
-          expect(judge(set(), readAtTheEnd(history, value)).verdict, transcript(history)).toBe('invalid');
+          expect(judge(set(), readAtTheEnd(history, value)).verdict, formatHistory(history)).toBe('invalid');
         }
       }),
     );

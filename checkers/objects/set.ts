@@ -21,7 +21,7 @@ import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../
 import { identity } from '../identity.ts';
 import { counted, listed, type TruncatedList } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
-import { contentOf, Element, Elements } from './set-elements.ts';
+import { contentOf, TrackedElement, ElementTable } from './set-elements.ts';
 
 export const SET_FUNCTIONS = ['add', 'read'] as const;
 
@@ -29,11 +29,11 @@ export interface SetOptions {
   /** How to treat a read element whose adds all failed. Defaults to `violation`. */
   readonly refused?: 'violation' | 'report';
   /** Returns whether the loss of an element is allowed. */
-  readonly mayBeLost?: (loss: Loss) => boolean;
+  readonly mayBeLost?: (loss: ElementLoss) => boolean;
 }
 
 /** Op indices: the add's invocation, the completion that first showed the element, and an op of the read that lacks it. */
-export interface Loss {
+export interface ElementLoss {
   readonly added: number;
   readonly known: number;
   readonly missed: number;
@@ -60,7 +60,7 @@ export function set(options: SetOptions = {}): Objects {
   return new Objects({ name: 'set', functions: SET_FUNCTIONS, judge: () => new SetJudge(options) });
 }
 
-interface Read {
+interface SetRead {
   readonly invoked: number;
   readonly completed: number;
   readonly content: readonly Json[];
@@ -68,8 +68,8 @@ interface Read {
 
 class SetJudge implements ObjectJudge<SetDetails> {
   readonly #options: SetOptions;
-  readonly #elements = new Elements((value) => new Element(value));
-  #last: Read | undefined;
+  readonly #elements = new ElementTable((value) => new TrackedElement(value));
+  #last: SetRead | undefined;
 
   constructor(options: SetOptions) {
     this.#options = options;

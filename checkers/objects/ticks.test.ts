@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { transcript } from '../testing/simulate.ts';
+import { formatHistory } from '../testing/simulate.ts';
 import { ticks } from './ticks.ts';
 
 describe('ticks', () => {
@@ -88,7 +88,7 @@ describe('ticks', () => {
           const { verdict } = judge(ticks(), history);
           const expected = hasOrder(history) ? 'valid' : 'invalid';
           verdicts[expected]++;
-          expect(verdict, transcript(history)).toBe(expected);
+          expect(verdict, formatHistory(history)).toBe(expected);
         },
       ),
       { numRuns: 1000, seed: 1 },

@@ -29,7 +29,7 @@ type TimeReversal = {
   readonly then: number;
 };
 
-interface Answer {
+interface TickResponse {
   readonly index: number;
   readonly time: number;
 }
@@ -40,8 +40,8 @@ export function ticks(): Objects {
 
 class TicksJudge implements ObjectJudge<TicksDetails> {
   /** The highest time returned so far. `#floors` holds its value at each pending invocation, by index. */
-  #latest: Answer | undefined;
-  readonly #floors = new Map<number, Answer | undefined>();
+  #latest: TickResponse | undefined;
+  readonly #floors = new Map<number, TickResponse | undefined>();
   readonly #backwards: TimeReversal[] = [];
   #attemptCount = 0;
   #acknowledged = 0;

@@ -5,8 +5,8 @@ import type { Json, Op } from '../../history/op.ts';
 import type { ObjectsDetails } from './objects.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, transcript, type Apply } from '../testing/simulate.ts';
-import { hasOrder, inRealTime, operationsOf, type Step } from '../testing/some-order.ts';
+import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
+import { hasOrder, inRealTime, operationsOf, type StepFunction } from '../testing/some-order.ts';
 import { totalQueue, type TotalQueueDetails } from './total-queue.ts';
 
 const PUT = `0 0 invoke enqueue 1
@@ -228,14 +228,14 @@ describe('total-queue', () => {
 });
 
 /** An unordered queue that always removes the newest element. */
-const bag: Apply<readonly Json[]> = (content, f, value) => {
+const bag: ApplyOperation<readonly Json[]> = (content, f, value) => {
   if (f === 'enqueue') return [[...content, value!], undefined];
   if (f === 'drain') return [[], content];
   return [content.slice(0, -1), content.at(-1) ?? null];
 };
 
 /** The model of an unordered queue. A dequeue of unknown outcome may account for one element that is missing later. */
-const bagStep: Step<{ readonly content: readonly Json[]; readonly mayTake: number }> = (
+const bagStep: StepFunction<{ readonly content: readonly Json[]; readonly mayTake: number }> = (
   { content, mayTake },
   { f, value },
   output,
@@ -291,9 +291,9 @@ describe('properties of total-queue', () => {
       fc.property(drawn, (calls) => {
         const history = historyOf(calls);
         const { verdict, details } = judge(totalQueue(strict), history);
-        expect(verdict, transcript(history)).not.toBe('invalid');
+        expect(verdict, formatHistory(history)).not.toBe('invalid');
         const { acknowledged, excused } = detailsOf(details);
-        if (acknowledged > 0 && excused === 0) expect(verdict, transcript(history)).toBe('valid');
+        if (acknowledged > 0 && excused === 0) expect(verdict, formatHistory(history)).toBe('valid');
       }),
       runs,
     );
@@ -310,7 +310,7 @@ describe('properties of total-queue', () => {
         fc.pre(content.length > 0 && excused === 0 && recovered.count === 0);
         const without = content.filter((_, at) => at !== pick % content.length);
         const forgetful = [...history.slice(0, -1), { ...drained, value: without }];
-        expect(judge(totalQueue(), forgetful).verdict, transcript(forgetful)).toBe('invalid');
+        expect(judge(totalQueue(), forgetful).verdict, formatHistory(forgetful)).toBe('invalid');
       }),
       runs,
     );
@@ -329,7 +329,7 @@ describe('properties of total-queue', () => {
         const answering = history.map((op) => (op === changed ? { ...op, value } : op));
         if (judge(totalQueue(strict), answering).verdict !== 'invalid') return;
         invalid++;
-        expect(explained(answering), transcript(answering)).toBe(false);
+        expect(explained(answering), formatHistory(answering)).toBe(false);
       }),
       runs,
     );

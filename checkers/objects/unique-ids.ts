@@ -43,7 +43,7 @@ export function uniqueIds(): Objects {
   });
 }
 
-interface Duplicate {
+interface DuplicateId {
   readonly id: Json;
   times: number;
   readonly to: IdResponse[];
@@ -52,7 +52,7 @@ interface Duplicate {
 class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
   /** Maps each id to its first recipient. */
   readonly #first = new Map<number | string, IdResponse>();
-  readonly #duplicates = new Map<number | string, Duplicate>();
+  readonly #duplicates = new Map<number | string, DuplicateId>();
   readonly #range = new Range();
   #attemptCount = 0;
   #acknowledged = 0;

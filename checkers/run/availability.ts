@@ -20,13 +20,13 @@ export type AvailabilityDetails = {
   readonly outside: PeriodOutcomes;
 };
 
-export type PeriodOutcomes = Outcomes & {
+export type PeriodOutcomes = OutcomeCounts & {
   readonly seconds: number;
   /** The outcomes by function, for functions with a completion. */
-  readonly functions: { readonly [f: string]: Outcomes };
+  readonly functions: { readonly [f: string]: OutcomeCounts };
 };
 
-export type Outcomes = { readonly ok: number; readonly fail: number; readonly info: number };
+export type OutcomeCounts = { readonly ok: number; readonly fail: number; readonly info: number };
 
 export type WindowDetails = PeriodOutcomes & {
   readonly fault: string;

@@ -19,7 +19,7 @@ export interface CrashReport {
   readonly isDisconnect: boolean;
 }
 
-interface Format {
+interface CrashFormat {
   readonly heading: RegExp;
   /** Returns the cause, given the heading and the lines after it. Undefined means that the error was handled. */
   cause(heading: string, following: readonly string[]): string | undefined;
@@ -33,7 +33,7 @@ const MAX_HEADING = 1000;
 const DISCONNECT_PATTERN =
   /BrokenPipe|Broken pipe|ConnectionReset|Connection reset|ConnectionAborted|\bECONNRESET\b|\bEPIPE\b/;
 
-const FORMATS: readonly Format[] = [
+const FORMATS: readonly CrashFormat[] = [
   // Go
   { heading: /^panic: /, cause: (line, following) => (isRecovered(line, following) ? undefined : line) },
   {

@@ -5,7 +5,7 @@ import { joinWithAnd } from '../wording.ts';
 import { NODE_LOG, shownLine, type LogLines } from './log-lines.ts';
 import { templateOf } from './log-template.ts';
 
-const PROBLEM =
+const PROBLEM_PATTERN =
   /error|fail|refus|denied|reject|mismatch|unknown|invalid|unable|cannot|timed? ?out|exception|warn/i;
 const MAX_LINES = 50_000;
 const MAX_LINE_LENGTH = 200;
@@ -80,7 +80,7 @@ function logSentence(logs: Iterable<LogLines>): readonly string[] {
     }
   }
   const sorted = [...kinds.values()].sort((a, b) => b.count - a.count);
-  const problem = sorted.find(({ line }) => PROBLEM.test(line));
+  const problem = sorted.find(({ line }) => PROBLEM_PATTERN.test(line));
   const quoted = problem ?? sorted[0];
   if (quoted === undefined) return hasOutputFile ? ['the nodes printed nothing'] : [];
   const { node, line, count } = quoted;

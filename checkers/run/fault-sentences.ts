@@ -55,7 +55,7 @@ const NETWORK_FAULT_PHRASES: { readonly [fault: string]: string } = {
 /** Returns one sentence per fault, in the order in which the faults started. */
 export function faultSentences(faults: readonly Fault[], span: ProofSpan): readonly string[] {
   const started = faults.filter(hasStarted);
-  const during = started.filter((fault) => overlaps(fault, span));
+  const during = started.filter((fault) => overlapsProof(fault, span));
   const direct = during.filter((fault) => targetsOf(fault).some((node) => span.nodes.includes(node)));
   const showsAll = span.nodes.length === 0 || (span.isLoss === true && direct.length === 0);
   const relevant = during.filter(
@@ -68,7 +68,7 @@ export function faultSentences(faults: readonly Fault[], span: ProofSpan): reado
     .sort((a, b) => a.started.index - b.started.index);
   const omitted = relevant.length - chosen.length;
   return [
-    ...chosen.map((fault) => describe(fault, started, span)),
+    ...chosen.map((fault) => describeFault(fault, started, span)),
     ...(omitted === 0 ? [] : [`The same period had ${counted(omitted, 'more fault')}.`]),
   ];
 }
@@ -102,7 +102,7 @@ function hasStarted(fault: Fault): fault is StartedFault {
   return wasActive(fault) && fault.started !== undefined && !fault.idle && !failedAction;
 }
 
-function overlaps(fault: StartedFault, { from, completed, answeredBy }: ProofSpan): boolean {
+function overlapsProof(fault: StartedFault, { from, completed, answeredBy }: ProofSpan): boolean {
   const stopping = fault.stopping?.index ?? Infinity;
   if (fault.started.index > completed) return false;
   if (stopping < from && !PERMANENT_FAULTS.includes(fault.name)) return false;
@@ -113,7 +113,7 @@ function overlaps(fault: StartedFault, { from, completed, answeredBy }: ProofSpa
   return !(silences && hitsAnswer && stopping > completed);
 }
 
-function describe(fault: StartedFault, all: readonly StartedFault[], span: ProofSpan): string {
+function describeFault(fault: StartedFault, all: readonly StartedFault[], span: ProofSpan): string {
   const { name, started, about } = fault;
   const targets = targetsOf(fault);
   const detail = about === undefined || about === targets.join(' ') ? '' : ` (${about})`;
@@ -130,7 +130,7 @@ function describe(fault: StartedFault, all: readonly StartedFault[], span: Proof
     const how = { shutdown: 'had been shut down', crash: 'had been killed', 'power-loss': 'had lost power' }[
       stopKindOf(fault)!
     ];
-    return `${who} ${how} by ${formatTime(started)}${detail}${restart(fault, all, isOne)}.`;
+    return `${who} ${how} by ${formatTime(started)}${detail}${describeRestart(fault, all, isOne)}.`;
   }
   if (name === 'flip') return `${who} had a bit flipped on disk by ${formatTime(started)}.`;
   if (name === 'do') {
@@ -146,7 +146,7 @@ function describe(fault: StartedFault, all: readonly StartedFault[], span: Proof
 /**
  * Describes the restart after a crash. Omits the restart if it failed, or if another fault kept one of the nodes down.
  */
-function restart(fault: StartedFault, all: readonly StartedFault[], isOne: boolean): string {
+function describeRestart(fault: StartedFault, all: readonly StartedFault[], isOne: boolean): string {
   const { stopping } = fault;
   if (stopping === undefined || (fault.outcome === 'stopped' && !fault.undone)) return '';
   const targets = targetsOf(fault);

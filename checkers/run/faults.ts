@@ -109,14 +109,14 @@ export class FaultLog {
   }
 
   #onStarted(fault: Fault, op: Op): void {
-    const skipped = field(op.value, 'skipped');
-    fault.targets = field(op.value, 'targets') ?? null;
-    const [index, time] = ['index', 'time'].map((name) => field(field(op.value, 'since'), name));
+    const skipped = memberNamed(op.value, 'skipped');
+    fault.targets = memberNamed(op.value, 'targets') ?? null;
+    const [index, time] = ['index', 'time'].map((name) => memberNamed(memberNamed(op.value, 'since'), name));
     const isBackdated = typeof index === 'number' && typeof time === 'number';
     fault.started = isBackdated ? { index, time } : { index: op.index, time: op.time };
-    const about = field(op.value, 'about');
+    const about = memberNamed(op.value, 'about');
     if (typeof about === 'string') fault.about = about;
-    const mayHalt = field(op.value, 'mayHalt');
+    const mayHalt = memberNamed(op.value, 'mayHalt');
     if (Array.isArray(mayHalt)) fault.mayHalt = mayHalt;
     fault.problem = op.error ?? (typeof skipped === 'string' ? skipped : undefined);
     if (op.type !== 'ok') fault.outcome = 'failed';
@@ -129,16 +129,16 @@ export class FaultLog {
     fault.until = op.time;
     fault.undone = op.type === 'ok';
     fault.problem = op.error;
-    fault.targets = field(op.value, 'targets') ?? fault.targets;
+    fault.targets = memberNamed(op.value, 'targets') ?? fault.targets;
     this.#observe(fault, op);
     this.#current.delete(fault.lane);
   }
 
   #observe(fault: Fault, op: Op): void {
-    const observed = field(op.value, 'observed');
+    const observed = memberNamed(op.value, 'observed');
     if (observed !== undefined) fault.observed = observed === true;
-    fault.evidence = field(op.value, 'evidence') ?? fault.evidence;
-    if (field(op.value, 'idle') === true) fault.idle = true;
+    fault.evidence = memberNamed(op.value, 'evidence') ?? fault.evidence;
+    if (memberNamed(op.value, 'idle') === true) fault.idle = true;
   }
 }
 
@@ -167,7 +167,7 @@ export function wasActive({ outcome }: Fault): boolean {
   return outcome === 'on' || outcome === 'stopped';
 }
 
-function field(value: Json | undefined, name: string): Json | undefined {
+function memberNamed(value: Json | undefined, name: string): Json | undefined {
   if (typeof value !== 'object' || value === null || !(name in value)) return undefined;
   return (value as { readonly [key: string]: Json })[name];
 }

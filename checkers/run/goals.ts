@@ -88,7 +88,7 @@ export class GoalsMet implements Checker {
   }
 }
 
-interface Line {
+interface GoalResult {
   readonly goal: string;
   readonly text: string;
   readonly isMet: boolean;
@@ -101,7 +101,7 @@ function atMost(
   found: number | null | undefined,
   goal: number | undefined,
   unit: string,
-): Line | undefined {
+): GoalResult | undefined {
   const isKnown = found !== null && found !== undefined;
   if (!isKnown && goal === undefined) return undefined;
   const isMet = goal === undefined || (isKnown && found <= goal);
@@ -116,7 +116,7 @@ function atMost(
   return { goal: what, text, isMet, isKnown };
 }
 
-function atLeast(found: number | null, goal: number | undefined): Line | undefined {
+function atLeast(found: number | null, goal: number | undefined): GoalResult | undefined {
   if (goal === undefined) return undefined;
   const percent = (share: number): string => `${Math.round(share * 1000) / 10}%`;
   const isKnown = found !== null;

@@ -4,15 +4,15 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 
-const PROCESS = 'nemesis';
+const NEMESIS_PROCESS = 'nemesis';
 
-type Step = readonly [fault: string, step: 'start' | 'stop'];
+type FaultPhase = readonly [fault: string, step: 'start' | 'stop'];
 
 /** The name for a fault in older Jepsen tests, whose single nemesis records only `start` and `stop`. */
-const UNNAMED = 'nemesis';
+const UNNAMED_FAULT = 'nemesis';
 
 /** Each fault with the names that start it and that stop it, in lower case with hyphens. The first match applies. */
-const NAMES: readonly (readonly [fault: string, start: RegExp, stop: RegExp])[] = [
+const ACTION_NAMES: readonly (readonly [fault: string, start: RegExp, stop: RegExp])[] = [
   [
     'clock',
     /^(?:bump|strobe|skew|scramble)-clocks?$|^clock-(?:skew|bump|jump|drift)$/,
@@ -50,14 +50,14 @@ export class JepsenNemesis {
   readonly #activeCounts = new Map<string, number>();
   #hasKills = false;
   /** The action in progress. `isRecorded` is false if it neither starts nor stops a fault. */
-  #currentAction: { readonly f: string; readonly step: Step; readonly isRecorded: boolean } | undefined;
+  #currentAction: { readonly f: string; readonly step: FaultPhase; readonly isRecorded: boolean } | undefined;
 
   /**
    * Converts an op of Jepsen's nemesis to Faultline's format, with one nemesis process per kind of fault. Returns
    * undefined for any other op.
    */
   read(op: Op): Op | undefined {
-    if (op.process !== PROCESS) return undefined;
+    if (op.process !== NEMESIS_PROCESS) return undefined;
     if (this.#currentAction?.f === op.f && op.type !== 'invoke') {
       const { step, isRecorded } = this.#currentAction;
       this.#currentAction = undefined;
@@ -77,27 +77,27 @@ export class JepsenNemesis {
     return isRecorded ? toFaultOp(op, step, 'invoke') : undefined;
   }
 
-  #count([fault, way]: Step): void {
+  #count([fault, way]: FaultPhase): void {
     const before = fault === 'membership' ? (this.#activeCounts.get(fault) ?? 0) : 0;
     this.#activeCounts.set(fault, way === 'start' ? before + 1 : Math.max(0, before - 1));
   }
 
-  #stepOf(name: string): Step | undefined {
+  #stepOf(name: string): FaultPhase | undefined {
     const f = name
       .replaceAll(/(?<=[a-z])(?=[A-Z])|[_\s.]+/g, '-')
       .replace(/!$/, '')
       .toLowerCase();
     // `start` restarts killed nodes or, in older tests, starts an unnamed fault.
-    if (f === 'start') return this.#hasKills ? ['crash', 'stop'] : [UNNAMED, 'start'];
+    if (f === 'start') return this.#hasKills ? ['crash', 'stop'] : [UNNAMED_FAULT, 'start'];
     const active = [...this.#activeCounts].filter(([, count]) => count > 0);
     if (STOP_ANY.test(f) && active.length === 1) return [active[0]![0], 'stop'];
-    if (f === 'stop') return [UNNAMED, 'stop'];
+    if (f === 'stop') return [UNNAMED_FAULT, 'stop'];
     const isNode = /^(?:start|stop)-(?:node|server|process|db)(?:e?s)?$/.test(f);
     const paired = isNode
       ? undefined
       : (/^(?<way>start|stop)-(?<fault>.+)$/.exec(f) ?? /^(?<fault>.+)-(?<way>start|stop)$/.exec(f))?.groups;
-    if (paired !== undefined) return [paired['fault']!, paired['way'] as Step[1]];
-    const [fault, start] = NAMES.find(([, starts, stops]) => starts.test(f) || stops.test(f)) ?? [];
+    if (paired !== undefined) return [paired['fault']!, paired['way'] as FaultPhase[1]];
+    const [fault, start] = ACTION_NAMES.find(([, starts, stops]) => starts.test(f) || stops.test(f)) ?? [];
     if (fault === undefined) return undefined;
     const way = start!.test(f) ? 'start' : 'stop';
     this.#hasKills ||= fault === 'crash' && way === 'start';
@@ -106,10 +106,10 @@ export class JepsenNemesis {
   }
 }
 
-function toFaultOp(op: Op, [fault, way]: Step, type: Op['type']): Op {
+function toFaultOp(op: Op, [fault, way]: FaultPhase, type: Op['type']): Op {
   const targets = way === 'start' && type === 'ok' ? targetsOf(fault, op.value ?? null) : [];
   const value: Json = targets.length === 0 ? {} : { targets };
-  return { ...op, process: `${PROCESS}-${fault}`, f: `${fault}.${way}`, type, value };
+  return { ...op, process: `${NEMESIS_PROCESS}-${fault}`, f: `${fault}.${way}`, type, value };
 }
 
 /** Reads `{"n1" :killed}` or, for a partition, a map from each node to the nodes it cannot reach. */

@@ -4,7 +4,7 @@
  */
 
 /** Buckets per power of two. Values below twice this number are exact. */
-const STEPS = 1024;
+const BUCKETS_PER_POWER = 1024;
 const PRECISION_BITS = 10;
 const POWERS_OF_TWO = Array.from({ length: 54 }, (_, power) => 2 ** power);
 
@@ -61,15 +61,15 @@ export class Latencies {
 
 /** Returns the bucket index of a latency. The index increases with the latency. */
 function bucketOf(time: number): number {
-  if (time < 2 * STEPS) return time;
+  if (time < 2 * BUCKETS_PER_POWER) return time;
   const high = Math.floor(time / 2 ** 31);
   const power = (high === 0 ? 31 - Math.clz32(time) : 62 - Math.clz32(high)) - PRECISION_BITS;
-  return power * STEPS + Math.floor(time / POWERS_OF_TWO[power]!);
+  return power * BUCKETS_PER_POWER + Math.floor(time / POWERS_OF_TWO[power]!);
 }
 
 function bucketMaximum(place: number): number {
-  if (place < 2 * STEPS) return place;
-  const power = Math.floor(place / STEPS) - 1;
-  const step = place - power * STEPS;
+  if (place < 2 * BUCKETS_PER_POWER) return place;
+  const power = Math.floor(place / BUCKETS_PER_POWER) - 1;
+  const step = place - power * BUCKETS_PER_POWER;
   return (step + 1) * 2 ** power - 1;
 }

@@ -21,7 +21,7 @@ import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-o
 import type { LogLines } from './log-lines.ts';
 import { NodeUse } from './node-use.ts';
 import { killedByShutdown, whyNeverActive, otherMomentsText, withoutEffectText } from './vacuity-advice.ts';
-import { machineIn, neverSucceededText, trafficText, type Machine } from './traffic-text.ts';
+import { machineIn, neverSucceededText, trafficText, type MachineLoad } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
 /** A compare-and-set that always mismatches is reported only if it was invoked at least this often. */
@@ -90,7 +90,7 @@ export class NonVacuity implements Checker {
   #endTime = 0;
   #isFinal = false;
   #hasLostNode = false;
-  #machine: Machine | undefined;
+  #machine: MachineLoad | undefined;
   /** Why the host lost control of a node. */
   #lostControl: string | undefined;
   /** Connections from other programs that were closed. */

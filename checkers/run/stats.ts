@@ -31,10 +31,10 @@ export type FunctionStats = {
   readonly open: number;
   readonly okPerSecond: number;
   /** The latency of successful operations in ms, to three significant digits. Null if none succeeded. */
-  readonly latency: Latency | null;
+  readonly latency: LatencyPercentiles | null;
 };
 
-export type Latency = {
+export type LatencyPercentiles = {
   readonly p50: number;
   readonly p95: number;
   readonly p99: number;
@@ -116,7 +116,7 @@ class Tally {
     return { ok, fail, info, open, okPerSecond: seconds > 0 ? ok / seconds : 0, latency: this.#latency() };
   }
 
-  #latency(): Latency | null {
+  #latency(): LatencyPercentiles | null {
     if (this.#ended.ok === 0) return null;
     const [p50, p95, p99] = this.#latencies.percentiles([50, 95, 99]).map((ns) => ns / NS_PER_MS);
     return { p50: p50!, p95: p95!, p99: p99!, max: this.#latencies.max / NS_PER_MS };

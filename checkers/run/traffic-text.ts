@@ -6,14 +6,14 @@ import type { ErrorCounts, FailedFunction } from './function-outcomes.ts';
 const MIN_IDLE_SHARE = 0.1;
 
 /** The machine's load during the run, from the history entry `machine` of process `host`. */
-export interface Machine {
+export interface MachineLoad {
   /** Share of CPU time that was idle. */
   readonly idle: number;
   readonly load: number;
   readonly processors: number;
 }
 
-export function machineIn({ value }: Op): Machine | undefined {
+export function machineIn({ value }: Op): MachineLoad | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const { idle, load, processors } = value as { readonly [key: string]: Json };
   if (typeof idle !== 'number' || typeof load !== 'number' || typeof processors !== 'number')
@@ -45,7 +45,7 @@ export function neverSucceededText({ name, invoked, error }: FailedFunction): st
 }
 
 /** Names the machine's load as the cause only if neither errors nor the plan's settings explain the shortfall. */
-export function trafficText(traffic: TrafficCounts, machine: Machine | undefined): string {
+export function trafficText(traffic: TrafficCounts, machine: MachineLoad | undefined): string {
   const { ok, finalReads, needed, nanoseconds, planned, errors, isStopped } = traffic;
   const counts = `${ok} ok ops, ${needed} required${ok + finalReads >= needed ? ' before the final reads' : ''}`;
   const common = errors.mostCommon();
@@ -69,7 +69,7 @@ export function trafficText(traffic: TrafficCounts, machine: Machine | undefined
   return `${advice}${busyText(machine)}`;
 }
 
-function busyText(machine: Machine | undefined): string {
+function busyText(machine: MachineLoad | undefined): string {
   if (machine === undefined || machine.idle >= MIN_IDLE_SHARE) return '';
   const { load, processors } = machine;
   return `; the machine was too busy (load ${load.toFixed(1)} on ${processors} processor${processors === 1 ? '' : 's'}): run it again under less load`;

@@ -15,7 +15,7 @@
  * An operation of unknown outcome is the last of its process and may be omitted.
  */
 import { ILLEGAL, type Effect, type Model, type Operation } from 'porcupine-ts';
-import { States } from './sequential-states.ts';
+import { StateInterner } from './sequential-states.ts';
 
 export interface ObjectOperation extends Operation {
   /** The 0-based index of the object. */
@@ -46,7 +46,7 @@ export interface FurthestPoint {
   readonly states: readonly unknown[];
 }
 
-interface Step {
+interface SearchOperation {
   readonly operation: ObjectOperation;
   readonly process: number;
   readonly isKnown: boolean;
@@ -65,11 +65,11 @@ interface Configuration {
   readonly states: readonly number[];
   /** Length of the order that led here. */
   readonly taken: number;
-  readonly next: readonly Step[];
+  readonly next: readonly SearchOperation[];
   tried: number;
 }
 
-const NONE = -1;
+const NO_INDEX = -1;
 const ANY_STATE = -2;
 const STEPS_PER_CLOCK_READ = 256;
 
@@ -85,14 +85,14 @@ export function findOrder(
 class Search {
   readonly #model: Model;
   readonly #limits: SearchLimits;
-  readonly #states: States;
+  readonly #states: StateInterner;
   readonly #initial: number;
-  readonly #processes: readonly (readonly Step[])[];
+  readonly #processes: readonly (readonly SearchOperation[])[];
   readonly #objects: readonly StateDemand[];
   readonly #visited = new Set<string>();
-  readonly #order: Step[] = [];
+  readonly #order: SearchOperation[] = [];
   #known: number;
-  #longest: readonly Step[] = [];
+  #longest: readonly SearchOperation[] = [];
   #current: Pick<Configuration, 'positions' | 'states'>;
 
   constructor(
@@ -103,7 +103,7 @@ class Search {
   ) {
     this.#model = model;
     this.#limits = limits;
-    this.#states = new States(model);
+    this.#states = new StateInterner(model);
     this.#initial = this.#states.number(model.init());
     this.#processes = processes.map((operations, process) =>
       operations.map((operation) => this.#step(operation, process)),
@@ -152,11 +152,11 @@ class Search {
     return steps.find(({ operation, needs }) => this.#objects[operation.object]!.misses(needs))?.operation;
   }
 
-  #tryStep(from: Configuration, step: Step): Configuration | undefined {
+  #tryStep(from: Configuration, step: SearchOperation): Configuration | undefined {
     const { object } = step.operation;
     const before = from.states[object]!;
     const after = this.#stateAfter(before, step);
-    if (after === NONE || (after === before && !step.isKnown)) return undefined;
+    if (after === NO_INDEX || (after === before && !step.isKnown)) return undefined;
     this.#applyStep(step);
     if (after !== before && this.#objects[object]!.misses(before)) return undefined;
     const positions = from.positions.with(step.process, from.positions[step.process]! + 1);
@@ -181,7 +181,7 @@ class Search {
       }
     }
     const heads = this.#processes.map((steps, process) => steps[positions[process]!]);
-    const next = heads.filter((step): step is Step => step !== undefined && !step.isPure);
+    const next = heads.filter((step): step is SearchOperation => step !== undefined && !step.isPure);
     const name = `${positions.join()};${states.join()}`;
     if (this.#visited.has(name)) return undefined;
     this.#visited.add(name);
@@ -189,12 +189,12 @@ class Search {
       this.#longest = [...this.#order];
       this.#current = { positions, states };
     }
-    next.sort((a, b) => completion(a) - completion(b) || a.operation.call - b.operation.call);
+    next.sort((a, b) => returnTimeOf(a) - returnTimeOf(b) || a.operation.call - b.operation.call);
     return { positions, states, taken: this.#order.length, next, tried: 0 };
   }
 
-  #canRunNow(step: Step, state: number): boolean {
-    if (step.isPure) return this.#stateAfter(state, step) !== NONE;
+  #canRunNow(step: SearchOperation, state: number): boolean {
+    if (step.isPure) return this.#stateAfter(state, step) !== NO_INDEX;
     return (
       step.kind === 'write' &&
       step.isKnown &&
@@ -202,7 +202,7 @@ class Search {
     );
   }
 
-  #applyStep(step: Step): void {
+  #applyStep(step: SearchOperation): void {
     this.#order.push(step);
     this.#objects[step.operation.object]!.remove(step);
     if (step.isKnown) this.#known--;
@@ -216,12 +216,12 @@ class Search {
     }
   }
 
-  #stateAfter(state: number, { operation }: Step): number {
+  #stateAfter(state: number, { operation }: SearchOperation): number {
     const after = this.#model.step(this.#states.state(state), operation.input, operation.output);
-    return after === ILLEGAL ? NONE : this.#states.number(after);
+    return after === ILLEGAL ? NO_INDEX : this.#states.number(after);
   }
 
-  #step(operation: ObjectOperation, process: number): Step {
+  #step(operation: ObjectOperation, process: number): SearchOperation {
     const { input, output } = operation;
     const effect = this.#model.effect?.(input, output);
     const isPure = changesNothing(this.#model, operation);
@@ -231,14 +231,14 @@ class Search {
       isKnown: operation.return !== Infinity,
       isPure,
       needs: this.#requiredState(effect),
-      makes: isPure ? NONE : this.#producedState(effect),
+      makes: isPure ? NO_INDEX : this.#producedState(effect),
       kind: effect?.kind,
     };
   }
 
   #requiredState(effect: Effect<unknown> | undefined): number {
     if (effect?.kind === 'read') return this.#states.number(effect.state);
-    return effect?.kind === 'cas' ? this.#states.number(effect.from) : NONE;
+    return effect?.kind === 'cas' ? this.#states.number(effect.from) : NO_INDEX;
   }
 
   #producedState(effect: Effect<unknown> | undefined): number {
@@ -276,11 +276,11 @@ class StateDemand {
   /** The number of operations that depend on more than one state. */
   #multiStateCount = 0;
 
-  add(step: Step): void {
+  add(step: SearchOperation): void {
     this.#count(step, 1);
   }
 
-  remove(step: Step): void {
+  remove(step: SearchOperation): void {
     this.#count(step, -1);
   }
 
@@ -295,15 +295,16 @@ class StateDemand {
     return this.#multiStateCount === 0 && !this.#neededCounts.get(a) && !this.#neededCounts.get(b);
   }
 
-  #count({ isKnown, needs, makes, kind }: Step, by: 1 | -1): void {
-    if (!isPlain(kind)) this.#multiStateCount += by;
-    if (needs !== NONE && isKnown) this.#neededCounts.set(needs, (this.#neededCounts.get(needs) ?? 0) + by);
-    if (makes !== NONE) this.#producerCounts.set(makes, (this.#producerCounts.get(makes) ?? 0) + by);
+  #count({ isKnown, needs, makes, kind }: SearchOperation, by: 1 | -1): void {
+    if (!hasSingleTransition(kind)) this.#multiStateCount += by;
+    if (needs !== NO_INDEX && isKnown)
+      this.#neededCounts.set(needs, (this.#neededCounts.get(needs) ?? 0) + by);
+    if (makes !== NO_INDEX) this.#producerCounts.set(makes, (this.#producerCounts.get(makes) ?? 0) + by);
   }
 }
 
 /** Whether an operation needs at most one state and produces at most one. */
-function isPlain(kind: Step['kind']): boolean {
+function hasSingleTransition(kind: SearchOperation['kind']): boolean {
   return kind === 'noop' || kind === 'read' || kind === 'write' || kind === 'cas';
 }
 
@@ -316,6 +317,6 @@ export function changesNothing(
   return kind === 'noop' || kind === 'read' || kind === 'reject' || model.pure?.(input, output) === true;
 }
 
-function completion({ operation }: Step): number {
+function returnTimeOf({ operation }: SearchOperation): number {
   return operation.return;
 }

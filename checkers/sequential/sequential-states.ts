@@ -1,7 +1,7 @@
 /** Numbers the states of a model. Two states share a number exactly if the model considers them equal. */
 import type { Model } from 'porcupine-ts';
 
-export class States {
+export class StateInterner {
   readonly #states: unknown[] = [];
   readonly #numbers = new Map<unknown, number[]>();
   readonly #model: Model;

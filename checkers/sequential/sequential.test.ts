@@ -6,8 +6,8 @@ import { type Json, type Op } from '../../history/op.ts';
 import { Sequential, type SequentialDetails } from './sequential.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
-import { drawnCalls, simulate, transcript, type Apply } from '../testing/simulate.ts';
-import { hasOrder, inProcess, operationsOf, type Step } from '../testing/some-order.ts';
+import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
+import { hasOrder, inProcess, operationsOf, type StepFunction } from '../testing/some-order.ts';
 import { draws } from '../../testing/same-draws.ts';
 
 const STALE = `0 0 invoke write x 1
@@ -164,7 +164,7 @@ describe('sequential', () => {
 
 type Registers = { readonly [key: string]: Json };
 
-const registers: Apply<Registers> = (state, f, value, key = '') => {
+const registers: ApplyOperation<Registers> = (state, f, value, key = '') => {
   const there = state[key] ?? null;
   if (f === 'read') return [state, there];
   if (f === 'write') return [{ ...state, [key]: value! }, undefined];
@@ -173,7 +173,7 @@ const registers: Apply<Registers> = (state, f, value, key = '') => {
 };
 
 /** A reference implementation of registers, independent of the models and their hints. */
-const step: Step<Registers> = (state, { f, key, value }, output) => {
+const step: StepFunction<Registers> = (state, { f, key, value }, output) => {
   const [after, answer] = registers(state, f, value, key);
   if (output === undefined || answer === undefined) return after;
   return answer === (f === 'cas' ? output.ok : output.value) ? after : ILLEGAL;
@@ -195,7 +195,7 @@ function histories(answers: fc.Arbitrary<Json | undefined>): fc.Arbitrary<Op[]> 
     .tuple(drawn, fc.array(answers, { minLength: 9, maxLength: 9 }))
     .map(([{ calls, schedule }, read]) => {
       let reads = 0;
-      const apply: Apply<Registers> = (state, f, value, key) => {
+      const apply: ApplyOperation<Registers> = (state, f, value, key) => {
         const [after, answer] = registers(state, f, value, key);
         return f === 'read' ? [after, read[reads++] ?? answer] : [after, answer];
       };
@@ -251,7 +251,7 @@ describe('properties of sequential', () => {
   function agrees(history: readonly Op[], count: Map<string, number>): void {
     fc.pre(operationsOf(history, ['read']).length > 0);
     const { verdict, details } = judge(new Sequential(register()), history);
-    expect(verdict, transcript(history)).toBe(isSequential(history) ? 'valid' : 'invalid');
+    expect(verdict, formatHistory(history)).toBe(isSequential(history) ? 'valid' : 'invalid');
     const { by } = details as SequentialDetails;
     const decided = `${verdict} by ${typeof by === 'string' ? by : 'one key'}`;
     count.set(decided, (count.get(decided) ?? 0) + 1);
@@ -291,7 +291,7 @@ describe('properties of sequential', () => {
         expect(missing.every((operation) => operation.return === Infinity)).toBe(true);
         expect(
           hasOrder<Registers>({}, step, inOrder, (a, b) => order!.indexOf(a.id) < order!.indexOf(b.id)),
-          transcript(history),
+          formatHistory(history),
         ).toBe(true);
         for (const [at, operation] of inOrder.entries()) {
           expect(inOrder.slice(at + 1).some((later) => inProcess(later, operation))).toBe(false);
@@ -318,12 +318,12 @@ describe('properties of sequential', () => {
           );
           return hasOrder<Registers>({}, step, left, inProcess);
         };
-        expect(hasOrderWith(named), transcript(history)).toBe(false);
+        expect(hasOrderWith(named), formatHistory(history)).toBe(false);
         // Skip the minimality check if the updates alone are contradictory: the reported set is then just one of
         // several contradictions.
         if (!hasOrderWith([])) return;
         for (const one of named) {
-          expect(hasOrderWith(named.filter((other) => other !== one)), transcript(history)).toBe(true);
+          expect(hasOrderWith(named.filter((other) => other !== one)), formatHistory(history)).toBe(true);
         }
       }),
       { numRuns: draws(500) },

@@ -116,11 +116,11 @@ export class Sequential implements Checker {
   }
 
   finish(): CheckResult {
-    if (this.#malformed) return result('unknown', `malformed history: ${this.#malformed.message}`, null);
+    if (this.#malformed) return checkResult('unknown', `malformed history: ${this.#malformed.message}`, null);
     const { recording } = this.#pairing.finish();
-    if (recording.length === 0) return result('unknown', 'no operation to check', null);
+    if (recording.length === 0) return checkResult('unknown', 'no operation to check', null);
     const { timeout, deadline, configurations, memory = Infinity } = this.#limits;
-    return new Judgement(recording, {
+    return new SequentialCheck(recording, {
       ...this.#limits,
       timeout: timeLeft(timeout, deadline),
       configurations: Math.min(configurations, Math.ceil(memory / 100)),
@@ -135,7 +135,7 @@ interface Key {
 
 type History = RecordedOperations['recording'];
 
-class Judgement {
+class SequentialCheck {
   readonly #recording: History;
   readonly #model: Model;
   readonly #limits: Required<SequentialOptions>;
@@ -169,7 +169,7 @@ class Judgement {
       if (found.kind === 'inexplicable') return this.#invalid(found, [key]);
     }
     const found = this.#search(this.#keys, this.#deadline(3 / 4));
-    if (found.kind === 'explained') return this.#valid('search', ids(found.order));
+    if (found.kind === 'explained') return this.#valid('search', operationIds(found.order));
     return found.kind === 'undecided' ? this.#unknown(found) : this.#invalid(found, this.#keys);
   }
 
@@ -191,14 +191,14 @@ class Judgement {
     const details = { ...this.#commonDetails(by), order, blocked: [], conflict: null };
     const { operations, processes } = details;
     const many = `${counted(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
-    return result('valid', `${many} are sequentially consistent`, details);
+    return checkResult('valid', `${many} are sequentially consistent`, details);
   }
 
   #unknown(found: SearchResult & { kind: 'undecided' }): CheckResult {
     const most = `the longest order found has ${counted(found.longest.length, 'operation')}`;
-    return result('unknown', `no verdict: ${found.why}; ${most}`, {
+    return checkResult('unknown', `no verdict: ${found.why}; ${most}`, {
       ...this.#commonDetails('search'),
-      order: ids(found.longest),
+      order: operationIds(found.longest),
       blocked: found.blocked.map((operation) => this.#toBlockedOperation(operation, found, this.#keys)),
       conflict: null,
     });
@@ -209,7 +209,7 @@ class Judgement {
     const conflict = found.impossible ? [found.impossible] : this.#conflict(keys);
     const details: SequentialDetails = {
       ...this.#commonDetails(key === undefined ? 'search' : { key }),
-      order: ids(found.longest),
+      order: operationIds(found.longest),
       blocked: found.blocked.map((operation) => this.#toBlockedOperation(operation, found, keys)),
       conflict: conflict?.map((operation) => this.#toExplainedOperation(operation, keys)) ?? null,
     };
@@ -219,7 +219,7 @@ class Judgement {
       : details.conflict === null || details.conflict.length === 0
         ? `${describeOperations(details.blocked)} would be next, but no order can continue from there`
         : `no order of the updates fits ${describeOperations(details.conflict)}`;
-    return result('invalid', `not sequentially consistent${on}: ${reason}`, details);
+    return checkResult('invalid', `not sequentially consistent${on}: ${reason}`, details);
   }
 
   #conflict(keys: readonly Key[]): readonly ObjectOperation[] | undefined {
@@ -269,7 +269,7 @@ class Judgement {
   }
 }
 
-function result(verdict: Verdict, summary: string, details: SequentialDetails | null): CheckResult {
+function checkResult(verdict: Verdict, summary: string, details: SequentialDetails | null): CheckResult {
   return { checker: 'sequential', verdict, summary, details };
 }
 
@@ -291,6 +291,6 @@ function byProcess(keys: readonly Key[]): readonly (readonly ObjectOperation[])[
   return [...processes.values()].map((own) => own.sort((a, b) => a.call - b.call));
 }
 
-function ids(operations: readonly ObjectOperation[]): Json & readonly number[] {
+function operationIds(operations: readonly ObjectOperation[]): Json & readonly number[] {
   return operations.map(({ id }) => id);
 }

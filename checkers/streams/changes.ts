@@ -6,13 +6,13 @@
 import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
-import type { Breach } from '../breaches.ts';
+import type { RuleViolation } from '../breaches.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { positionOf, type ChangeEvent } from './items.ts';
 
 type Change = Omit<ChangeEvent, 'position'>;
 
-interface Write {
+interface WriteOperation {
   readonly op: number;
   readonly changes: readonly Change[];
   outcome: 'ok' | 'fail' | 'unknown';
@@ -25,7 +25,7 @@ export interface KnownPosition {
   readonly changes: readonly Change[];
   /** The acknowledged write, or else the first poll that returned the change. */
   readonly op: number;
-  readonly write: Write;
+  readonly write: WriteOperation;
 }
 
 const idOf = ({ key, value }: Change): string => JSON.stringify([key, value]);
@@ -37,19 +37,26 @@ export class Changes {
   readonly known = new Map<number, KnownPosition>();
   /** The acknowledged write with the highest position so far. */
   highest: KnownPosition | undefined;
-  readonly #onBreach: (breach: Breach) => void;
-  readonly #puts = new Map<string, Write>();
+  readonly #onBreach: (breach: RuleViolation) => void;
+  readonly #puts = new Map<string, WriteOperation>();
   /** The deletions of each key that are pending or have an unknown outcome, oldest first. */
-  readonly #unsettledDeletes = new Map<string, Set<Write>>();
-  readonly #pending = new Map<number, { readonly write: Write; readonly floor: KnownPosition | undefined }>();
+  readonly #unsettledDeletes = new Map<string, Set<WriteOperation>>();
+  readonly #pending = new Map<
+    number,
+    { readonly write: WriteOperation; readonly floor: KnownPosition | undefined }
+  >();
 
-  constructor(onBreach: (breach: Breach) => void) {
+  constructor(onBreach: (breach: RuleViolation) => void) {
     this.#onBreach = onBreach;
   }
 
   /** Records the invocation of a `put`, `delete` or `batch`. */
   invoked(invocation: Op): void {
-    const write: Write = { op: invocation.index, changes: changesOf(invocation), outcome: 'unknown' };
+    const write: WriteOperation = {
+      op: invocation.index,
+      changes: changesOf(invocation),
+      outcome: 'unknown',
+    };
     for (const change of write.changes) {
       if (change.value === null) {
         const deletes = this.#unsettledDeletes.get(change.key) ?? new Set();
@@ -135,7 +142,7 @@ export class Changes {
       .reverse();
   }
 
-  #learn(position: number, op: number, write: Write): KnownPosition {
+  #learn(position: number, op: number, write: WriteOperation): KnownPosition {
     write.placed = { position, op };
     const known = { position, changes: write.changes, op, write };
     if (!this.known.has(position)) this.known.set(position, known);

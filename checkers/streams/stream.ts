@@ -1,11 +1,11 @@
 /** Checks what one change stream delivered against the known changes: order, gaps, progress and whole batches. */
-import type { Breach } from '../breaches.ts';
+import type { RuleViolation } from '../breaches.ts';
 import { changeText, type KnownPosition } from './changes.ts';
 import { positionAfter, type ChangeEvent, type StreamItem } from './items.ts';
 
 /** `at-least-once` allows repeated events. `latest` allows a stream to skip a change that was overwritten. */
-export const DELIVERIES = ['exactly-once', 'at-least-once', 'latest'] as const;
-export type Delivery = (typeof DELIVERIES)[number];
+export const DELIVERY_GUARANTEES = ['exactly-once', 'at-least-once', 'latest'] as const;
+export type Delivery = (typeof DELIVERY_GUARANTEES)[number];
 
 /** The facts about the store against which a stream is checked. */
 export interface Store {
@@ -14,7 +14,7 @@ export interface Store {
   readonly known: readonly KnownPosition[];
   /** Returns whether a trim up to `position` was invoked before op `index` and did not fail. */
   wasTrimmed(position: number, index: number): boolean;
-  onBreach(breach: Breach): void;
+  onBreach(breach: RuleViolation): void;
 }
 
 export class Stream {

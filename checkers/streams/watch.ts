@@ -6,7 +6,7 @@
  */
 import { memberOf } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
-import { resultForBreaches, type Breach } from '../breaches.ts';
+import { resultForBreaches, type RuleViolation } from '../breaches.ts';
 import { counted } from '../listed.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
@@ -16,14 +16,14 @@ import { Changes } from './changes.ts';
 import { itemsOf, positionOf, type StreamItem } from './items.ts';
 import { Stream, type Delivery, type Store } from './stream.ts';
 
-const WRITES = ['put', 'delete', 'batch'];
-export const WATCH_FUNCTIONS = [...WRITES, 'trim', 'open', 'poll', 'close'];
+const WRITE_FUNCTIONS = ['put', 'delete', 'batch'];
+export const WATCH_FUNCTIONS = [...WRITE_FUNCTIONS, 'trim', 'open', 'poll', 'close'];
 
 /**
  * An operation on a stream. `op` and `end` are the op indices of its invocation and completion. A poll without `items`
  * has an unknown outcome.
  */
-type Step = { readonly stream: string; readonly op: number; readonly end: number } & (
+type StreamOperation = { readonly stream: string; readonly op: number; readonly end: number } & (
   | { readonly f: 'open'; readonly from: number }
   | { readonly f: 'poll'; readonly items: readonly StreamItem[] | undefined }
   | { readonly f: 'close' }
@@ -46,9 +46,9 @@ export class Watch implements Checker {
   readonly #delivery: Delivery;
   readonly #faults = new FaultLog();
   readonly #pairing = new Pairing();
-  readonly #breaches: Breach[] = [];
+  readonly #breaches: RuleViolation[] = [];
   readonly #changes = new Changes((breach) => this.#breaches.push(breach));
-  readonly #steps: Step[] = [];
+  readonly #steps: StreamOperation[] = [];
   /** The position of each trim that has not failed, by invocation. */
   readonly #trims = new Map<number, number>();
   #finalReads = Infinity;
@@ -73,23 +73,26 @@ export class Watch implements Checker {
   }
 
   finish(): CheckResult {
-    if (this.#problem !== undefined) return result('unknown', this.#problem);
+    if (this.#problem !== undefined) return checkResult('unknown', this.#problem);
     const events = this.#learnEvents();
     const { streams, final, spans } = this.#followStreams();
     if (this.#breaches.length > 0) return resultForBreaches('watch', this.#breaches);
-    if (events === 0) return result('unknown', 'no stream delivered an event');
+    if (events === 0) return checkResult('unknown', 'no stream delivered an event');
     const last = this.#changes.highest?.position ?? -Infinity;
     const behind = [...final].find(([, { isOpen, next }]) => isOpen && next <= last);
     if (behind !== undefined)
-      return result('unknown', `stream ${behind[0]} had not received position ${last} by the end of the run`);
+      return checkResult(
+        'unknown',
+        `stream ${behind[0]} had not received position ${last} by the end of the run`,
+      );
     if (this.#finalReads < Infinity && ![...final.values()].some(({ next }) => next > last))
-      return result('unknown', `no stream had received position ${last} by the end of the run`);
+      return checkResult('unknown', `no stream had received position ${last} by the end of the run`);
     const faults = this.#faults.faults.filter(wasActive);
     if (
       faults.length > 0 &&
       !faults.some(({ index }) => spans.some(([from, until]) => from < index && index < until))
     )
-      return result('unknown', 'no stream was open when a fault began');
+      return checkResult('unknown', 'no stream was open when a fault began');
     const changes = counted(this.#changes.known.size, 'change');
     const repeats = streams.reduce((sum, stream) => sum + stream.repeats, 0);
     const gaps = streams.reduce((sum, stream) => sum + stream.excusedGaps, 0);
@@ -99,7 +102,7 @@ export class Watch implements Checker {
       'at-least-once': `${excused || 'without gaps'} and with ${counted(repeats, 'repeat')}`,
       latest: `in order and ${excused || 'with the last change of each key'}`,
     }[this.#delivery];
-    return result(
+    return checkResult(
       'valid',
       `${counted(streams.length, 'stream')} delivered ${counted(events, 'event')} of ${changes}, ${how}`,
     );
@@ -109,7 +112,7 @@ export class Watch implements Checker {
     const { f, index, value } = invocation;
     if (!WATCH_FUNCTIONS.includes(f))
       throw new MalformedOpError(invocation, `expected ${WATCH_FUNCTIONS.join(', ')}`);
-    if (WRITES.includes(f)) this.#changes.invoked(invocation);
+    if (WRITE_FUNCTIONS.includes(f)) this.#changes.invoked(invocation);
     else if (f === 'trim')
       this.#trims.set(index, positionOf(value) ?? throwMalformed(invocation, 'a position'));
   }
@@ -118,7 +121,7 @@ export class Watch implements Checker {
     const { f, key = '', index, value } = invocation;
     const isOk = completion.type === 'ok';
     const step = { stream: key, op: index, end: completion.index };
-    if (WRITES.includes(f)) this.#changes.completed(invocation, completion);
+    if (WRITE_FUNCTIONS.includes(f)) this.#changes.completed(invocation, completion);
     // Any other operation that failed had no effect.
     else if (completion.type === 'fail') this.#trims.delete(index);
     else if (f === 'close') this.#steps.push({ ...step, f });
@@ -160,7 +163,7 @@ export class Watch implements Checker {
     const [open, final] = [new Map<string, Stream>(), new Map<string, Stream>()];
     const spans = new Map<Stream, readonly [number, number]>();
     // A poll may return before the `open` that it overlaps, so an `open` counts from its invocation.
-    const startOf = (step: Step): number => (step.f === 'open' ? step.op : step.end);
+    const startOf = (step: StreamOperation): number => (step.f === 'open' ? step.op : step.end);
     for (const step of this.#steps.toSorted((a, b) => startOf(a) - startOf(b))) {
       const stream = open.get(step.stream);
       if (step.f === 'open') {
@@ -183,6 +186,6 @@ function throwMalformed(op: Op, expected: string): never {
   throw new MalformedOpError(op, `expected ${expected}`);
 }
 
-function result(verdict: CheckResult['verdict'], summary: string): CheckResult {
+function checkResult(verdict: CheckResult['verdict'], summary: string): CheckResult {
   return { checker: 'watch', verdict, summary, details: null };
 }

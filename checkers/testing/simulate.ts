@@ -6,7 +6,7 @@
 import fc from 'fast-check';
 import type { Json, Op, OpType } from '../../history/op.ts';
 
-export interface Call {
+export interface PlannedCall {
   readonly f: string;
   readonly key?: string;
   readonly value?: Json;
@@ -16,22 +16,22 @@ export interface Call {
 }
 
 /** Returns the new state and the response. */
-export type Apply<S> = (
+export type ApplyOperation<S> = (
   state: S,
   f: string,
   value: Json | undefined,
   key?: string,
 ) => readonly [S, Json | undefined];
 
-interface PendingCall extends Call {
+interface PendingCall extends PlannedCall {
   /** Undefined until the call takes effect. */
   answer: { readonly value: Json | undefined } | undefined;
 }
 
 export function simulate<S>(
   init: S,
-  apply: Apply<S>,
-  calls: readonly Call[],
+  apply: ApplyOperation<S>,
+  calls: readonly PlannedCall[],
   schedule: readonly number[],
 ): Op[] {
   const history: Op[] = [];
@@ -40,7 +40,7 @@ export function simulate<S>(
   const names = new Map<number, number>();
   let state = init;
   let left = [...calls];
-  const record = ({ process, f, key }: Call, type: OpType, value: Json | undefined): void => {
+  const record = ({ process, f, key }: PlannedCall, type: OpType, value: Json | undefined): void => {
     const index = history.length;
     const name = names.get(process) ?? process;
     const words = { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
@@ -81,7 +81,7 @@ export function drawnCalls(
   functions: { readonly [f: string]: fc.Arbitrary<Json | undefined> },
   most: number,
   keys: readonly (string | undefined)[] = [undefined],
-): fc.Arbitrary<{ readonly calls: Call[]; readonly schedule: number[] }> {
+): fc.Arbitrary<{ readonly calls: PlannedCall[]; readonly schedule: number[] }> {
   const call = fc.oneof(
     ...Object.entries(functions).map(([f, value]) =>
       fc.record({
@@ -89,7 +89,7 @@ export function drawnCalls(
         key: fc.constantFrom(...keys),
         value,
         process: fc.integer({ min: 0, max: 2 }),
-        end: fc.constantFrom<Call['end'][]>('ok', 'ok', 'ok', 'fail', 'info'),
+        end: fc.constantFrom<PlannedCall['end'][]>('ok', 'ok', 'ok', 'fail', 'info'),
       }),
     ),
   );
@@ -100,7 +100,7 @@ export function drawnCalls(
 }
 
 /** Formats a history for messages, one op per line. */
-export function transcript(history: readonly Op[]): string {
+export function formatHistory(history: readonly Op[]): string {
   return history
     .map(
       ({ index, process, type, f, key, value }) =>

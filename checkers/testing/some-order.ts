@@ -2,23 +2,23 @@
 import { ILLEGAL, type Operation } from 'porcupine-ts';
 import type { Json, Op } from '../../history/op.ts';
 import { OperationPairing, type Input, type Output } from '../linearizable/operations.ts';
-import type { Apply } from './simulate.ts';
+import type { ApplyOperation } from './simulate.ts';
 
 export type KnownOperation = Operation<Input, Output>;
 
-export type Step<S> = (state: S, input: Input, output: Output | undefined) => S | typeof ILLEGAL;
+export type StepFunction<S> = (state: S, input: Input, output: Output | undefined) => S | typeof ILLEGAL;
 
 /** Returns whether `a` must come before `b`. */
-export type Precedes = (a: KnownOperation, b: KnownOperation) => boolean;
+export type OrderRelation = (a: KnownOperation, b: KnownOperation) => boolean;
 
-export const inRealTime: Precedes = (a, b) => a.return < b.call;
-export const inProcess: Precedes = (a, b) => a.process === b.process && a.call < b.call;
+export const inRealTime: OrderRelation = (a, b) => a.return < b.call;
+export const inProcess: OrderRelation = (a, b) => a.process === b.process && a.call < b.call;
 
 export function hasOrder<S>(
   init: S,
-  step: Step<S>,
+  step: StepFunction<S>,
   operations: readonly KnownOperation[],
-  precedes: Precedes,
+  precedes: OrderRelation,
 ): boolean {
   // Operations of unknown outcome need not take effect.
   if (operations.every((operation) => operation.return === Infinity)) return true;
@@ -42,8 +42,8 @@ export function operationsOf(history: readonly Op[], reads: readonly string[]): 
   return pairing.finish().recording.partitions.flatMap(({ operations }) => operations);
 }
 
-/** Converts an `Apply` function to a model's step function. */
-export function stepOf<S>(apply: Apply<S>, same: (a: Json, b: Json) => boolean): Step<S> {
+/** Converts an `ApplyOperation` function to a model's step function. */
+export function stepOf<S>(apply: ApplyOperation<S>, same: (a: Json, b: Json) => boolean): StepFunction<S> {
   return (state, { f, value }, output) => {
     const [after, answer] = apply(state, f, value);
     if (answer === undefined || output === undefined) return after;

@@ -1,9 +1,9 @@
 /** Chooses which proofs a verdict shows, and in which order. */
 import { type Anomaly, anomalyOf, titleOf } from './explain.ts';
 import { type Proof, LEVEL_RULED_OUT } from './judge.ts';
-import { implies, type Level, type RequestedLevel, weakest } from './levels.ts';
+import { implies, type Level, type RequestedLevel, weakestLevels } from './levels.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
-import { ProofLabels, type Evidence } from './proofs/labels.ts';
+import { ProofLabels, type ProofEvidence } from './proofs/labels.ts';
 import { ownAccount } from './proofs/own.ts';
 import { cycleCensus } from './census.ts';
 import type { LevelCheckResult } from './limits.ts';
@@ -27,7 +27,7 @@ const ORDER_DEPENDENT_ANOMALIES: readonly ReadAnomaly['name'][] = [
 ];
 
 export function anomaliesOf(
-  evidence: Evidence,
+  evidence: ProofEvidence,
   { judged: { broken, misreads = [] }, dependencies }: LevelCheckResult,
   requested: Level,
 ): { readonly broken: readonly LevelAnomaly[]; readonly others: readonly LevelAnomaly[] } {
@@ -46,9 +46,9 @@ export function anomaliesOf(
   const described = (level: Level): LevelAnomaly => {
     const proof = broken.get(level)!;
     const alike = proof.kind === 'misread' ? kinds.get(kindOf(proof.misread)) : undefined;
-    return { level, ...anomalyOf(evidence, alike ? firstOf(alike) : proof) };
+    return { level, ...anomalyOf(evidence, alike ? firstReadProof(alike) : proof) };
   };
-  const levels = weakest([...broken.keys()]);
+  const levels = weakestLevels([...broken.keys()]);
   const first = levels.toSorted((a, b) => Number(violates(b)) - Number(violates(a))).map(described);
 
   // The weakest level that each further proof violates.
@@ -73,7 +73,7 @@ export function anomaliesOf(
       .filter(([misread]) => violates(LEVEL_RULED_OUT[misread!.name]))
       .map((alike) => ({
         level: LEVEL_RULED_OUT[alike[0]!.name],
-        ...anomalyOf(evidence, firstOf(alike)),
+        ...anomalyOf(evidence, firstReadProof(alike)),
       })),
     ...further.map(described),
     ...cycles,
@@ -99,7 +99,7 @@ function membersOf({ transactions }: Anomaly): string {
  * Returns a proof for the first anomalous read, with a count of the others. A transaction that repeats a wrong read
  * counts once.
  */
-function firstOf(misreads: readonly ReadAnomaly[]): Proof {
+function firstReadProof(misreads: readonly ReadAnomaly[]): Proof {
   const distinct = new Set(
     misreads.map(({ reader, key, element }) => `${key} ${reader < 0 ? `e${element}` : reader}`),
   );

@@ -3,10 +3,10 @@
  * a write of another transaction, its later reads include all writes of that transaction. A transaction also sees its
  * own writes. As in Adya's model, a read of a list reads the version that the last append created.
  */
-import { components, Graph, WRITE_READ, WRITE_WRITE } from './graph.ts';
+import { stronglyConnectedComponents, Graph, WRITE_READ, WRITE_WRITE } from './graph.ts';
 import type { Proof } from './judge.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
-import type { Access, ProofLabels } from './proofs/labels.ts';
+import type { KeyAccess, ProofLabels } from './proofs/labels.ts';
 import { OK } from './recording.ts';
 
 /**
@@ -53,7 +53,7 @@ function violationIn(cast: ProofLabels, graph: Graph, later: readonly LaterRead[
   // must be newer than that transaction's write.
   const sourceOf = ({ returned }: LaterRead): number => writers.at(returned[0]!);
   for (const read of later) graph.add(read.other, sourceOf(read), WRITE_WRITE);
-  const [members] = components(graph, { kinds: WRITE_READ | WRITE_WRITE }).cyclic;
+  const [members] = stronglyConnectedComponents(graph, { kinds: WRITE_READ | WRITE_WRITE }).cyclic;
   if (members === undefined) return undefined;
   const inside = new Set(members);
   const causes = later.filter(
@@ -67,7 +67,7 @@ function violationIn(cast: ProofLabels, graph: Graph, later: readonly LaterRead[
   };
 }
 
-interface Reads {
+interface ClassifiedReads {
   /** The reads that a transaction made after seeing another writer of the same key, and that lack that writer's element. */
   readonly later: readonly LaterRead[];
   /** The reads that lack a write of their own transaction. */
@@ -76,7 +76,7 @@ interface Reads {
 }
 
 /** Also adds the write-read edges to `graph`. */
-function laterReads(cast: ProofLabels, graph: Graph): Reads {
+function laterReads(cast: ProofLabels, graph: Graph): ClassifiedReads {
   const { recording } = cast;
   const { writers, outcomes, length, isOfRegisters, repeats, keys } = recording;
   const [found, unseen]: [LaterRead[], ReadAnomaly[]] = [[], []];
@@ -121,7 +121,7 @@ function laterReads(cast: ProofLabels, graph: Graph): Reads {
   return { later: found, unseen, hasAmbiguous };
 }
 
-function lastWrites(accesses: readonly Access[]): ReadonlyMap<number, number> {
+function lastWrites(accesses: readonly KeyAccess[]): ReadonlyMap<number, number> {
   return new Map(
     accesses.flatMap((access) => (access.isRead ? [] : [[access.key, access.element] as const])),
   );

@@ -4,11 +4,11 @@
  * anti-dependency.
  */
 import type { Dependencies } from './dependencies.ts';
-import { components, READ_WRITE, WRITE_READ, WRITE_WRITE } from './graph.ts';
+import { stronglyConnectedComponents, READ_WRITE, WRITE_READ, WRITE_WRITE } from './graph.ts';
 import type { Proof } from './judge.ts';
 import type { Level } from './levels.ts';
 import { cycleName } from './proofs/cycle-names.ts';
-import { mergeSteps, stepsOf, type Step } from './proofs/cycle-steps.ts';
+import { mergeSteps, stepsOf, type CycleStep } from './proofs/cycle-steps.ts';
 import type { Recording } from './recording.ts';
 
 /** The most edges that all searches together, and one search, may examine. Counts are lower bounds beyond that. */
@@ -33,7 +33,7 @@ export function cycleCensus(
   const kinds = new Map<string, { proof: Proof; length: number; readonly members: Set<string> }>();
   for (const edges of shortCycles(dependencies)) {
     const steps = mergeSteps(recording, dependencies, stepsOf(recording, dependencies, edges));
-    const [miss, back] = steps as [Step, Step];
+    const [miss, back] = steps as [CycleStep, CycleStep];
     const isFractured = steps.length === 2 && back.kind === WRITE_READ;
     // Skip this cycle: two different reads of one key are already reported as a non-repeatable read.
     if (isFractured && miss.key === back.key) continue;
@@ -56,7 +56,7 @@ export function cycleCensus(
 
 /** Yields cycles that start with an anti-dependency. Prefers a cycle without a second one, which is more severe. */
 function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
-  const { of, cyclic } = components(graph, { kinds: DEPENDENCY_EDGES | READ_WRITE });
+  const { of, cyclic } = stronglyConnectedComponents(graph, { kinds: DEPENDENCY_EDGES | READ_WRITE });
   const rows = graph.rows();
   let work = 0;
   const pathBetween = (start: number, goal: number, kinds: number): readonly number[] | undefined => {

@@ -2,7 +2,7 @@
  * Derives the dependencies between transactions on lists. The result is exact, because a read shows the order of all
  * earlier appends. Also collects reads that no order of transactions can explain.
  */
-import { addLines, addMisses, addTime, edgesOf, type Line, type OutsideRead } from './edges.ts';
+import { addLines, addMisses, addTime, edgesOf, type VersionOrder, type OutsideRead } from './edges.ts';
 import { Graph, WRITE_READ } from './graph.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
 import { FAILED, OK, type Recording, UNKNOWN } from './recording.ts';
@@ -11,7 +11,7 @@ export interface Dependencies {
   /** Excludes session edges, which are added on demand. */
   readonly graph: Graph;
   readonly misreads: readonly ReadAnomaly[];
-  readonly lines: readonly Line[];
+  readonly lines: readonly VersionOrder[];
   readonly outside: readonly OutsideRead[];
   /** By element: its position in its key's append order, or -1. */
   readonly places: Int32Array;
@@ -21,12 +21,12 @@ export interface Dependencies {
 
 export function dependenciesOf(recording: Recording): Dependencies {
   const misreads: ReadAnomaly[] = [];
-  const live = liveOf(recording);
-  const lines = linesOf(recording, live, misreads);
+  const live = effectiveTransactions(recording);
+  const lines = versionOrdersOf(recording, live, misreads);
   const places = new Int32Array(recording.values.length).fill(-1);
   for (const { elements } of lines) elements.forEach((element, place) => (places[element] = place));
   const graph = new Graph(recording.length, edgesOf(recording));
-  const { outside } = new Reads(recording, lines, places, live, graph, misreads);
+  const { outside } = new ReadAnalyzer(recording, lines, places, live, graph, misreads);
   addLines(recording, lines, graph);
   addMisses(recording, lines, outside, graph, misreads);
   addTime(recording, live, graph);
@@ -34,7 +34,7 @@ export function dependenciesOf(recording: Recording): Dependencies {
 }
 
 /** Marks committed transactions, and those of unknown outcome with an append that a committed read returned. */
-function liveOf(recording: Recording): Uint8Array {
+function effectiveTransactions(recording: Recording): Uint8Array {
   const { writers, keys, odd, outcomes } = recording;
   const live = new Uint8Array(recording.length);
   for (let one = 0; one < live.length; one++) if (outcomes.at(one) === OK) live[one] = 1;
@@ -49,7 +49,7 @@ function liveOf(recording: Recording): Uint8Array {
   return live;
 }
 
-function linesOf(recording: Recording, live: Uint8Array, misreads: ReadAnomaly[]): Line[] {
+function versionOrdersOf(recording: Recording, live: Uint8Array, misreads: ReadAnomaly[]): VersionOrder[] {
   const { keys, writers, outcomes, elementKeys } = recording;
   const hasFailed = (element: number): boolean =>
     writers.at(element) >= 0 && outcomes.at(writers.at(element)) === FAILED;
@@ -90,10 +90,10 @@ function linesOf(recording: Recording, live: Uint8Array, misreads: ReadAnomaly[]
 const MAX_PAIRWISE_STEPS = 8;
 
 /** Examines the reads of committed transactions: adds write-read edges and records impossible reads. */
-class Reads {
+class ReadAnalyzer {
   readonly outside: OutsideRead[] = [];
   readonly #recording: Recording;
-  readonly #lines: readonly Line[];
+  readonly #lines: readonly VersionOrder[];
   readonly #graph: Graph;
   readonly #misreads: ReadAnomaly[];
   /** By element: 1 where the same transaction appended more to the same key later. */
@@ -101,7 +101,7 @@ class Reads {
 
   constructor(
     recording: Recording,
-    lines: readonly Line[],
+    lines: readonly VersionOrder[],
     places: Int32Array,
     live: Uint8Array,
     graph: Graph,
@@ -198,7 +198,8 @@ class Reads {
         continue;
       }
       const before = seen.get(key);
-      if (before !== undefined && !isSame(before, list)) this.#misreads.push({ ...about, name: 'internal' });
+      if (before !== undefined && !areListsEqual(before, list))
+        this.#misreads.push({ ...about, name: 'internal' });
       seen.set(key, list);
       const kept = this.#compatible(one, key, list);
       if (kept === undefined) continue;
@@ -244,6 +245,6 @@ class Reads {
   }
 }
 
-function isSame(one: readonly number[], other: readonly number[]): boolean {
+function areListsEqual(one: readonly number[], other: readonly number[]): boolean {
   return one.length === other.length && one.every((element, at) => element === other[at]);
 }

@@ -10,7 +10,7 @@ export interface OutsideRead {
   readonly length: number;
 }
 
-export interface Line {
+export interface VersionOrder {
   /** The key's append order as committed reads show it, without failed appends. */
   readonly elements: readonly number[];
   /** The transactions that took effect and appended an element to this key that no read returned. */
@@ -23,7 +23,7 @@ export function edgesOf({ stepKeys, length }: Recording): number {
 }
 
 /** Adds write-write edges between consecutive appends. Unread appends follow all appends that were read. */
-export function addLines({ writers }: Recording, lines: readonly Line[], graph: Graph): void {
+export function addLines({ writers }: Recording, lines: readonly VersionOrder[], graph: Graph): void {
   for (const { elements, unread } of lines) {
     for (let place = 1; place < elements.length; place++) {
       const [before, after] = [writers.at(elements[place - 1]!), writers.at(elements[place]!)];
@@ -41,7 +41,7 @@ export function addLines({ writers }: Recording, lines: readonly Line[], graph: 
  */
 export function addMisses(
   recording: Recording,
-  lines: readonly Line[],
+  lines: readonly VersionOrder[],
   outside: readonly OutsideRead[],
   graph: Graph,
   misreads: ReadAnomaly[],
@@ -59,7 +59,7 @@ export function addMisses(
     }
     if (unread.length === 0) continue;
     let join = gates.get(key);
-    if (join === undefined) gates.set(key, (join = gatesTo(unread, graph)));
+    if (join === undefined) gates.set(key, (join = createGates(unread, graph)));
     if (!join(reader)) continue;
     const other = updaters.get(key);
     updaters.set(key, reader);
@@ -68,7 +68,7 @@ export function addMisses(
 }
 
 /** Creates the gates. The returned function connects a reader and returns whether it is one of the appenders. */
-function gatesTo(appenders: readonly number[], graph: Graph): (reader: number) => boolean {
+function createGates(appenders: readonly number[], graph: Graph): (reader: number) => boolean {
   const count = appenders.length;
   const before = graph.nodes; // gate i has a path to the appenders 0 to i
   const after = before + count; // gate i has a path to the appenders from i on
@@ -93,11 +93,11 @@ function gatesTo(appenders: readonly number[], graph: Graph): (reader: number) =
 }
 
 /** Maps a transaction to the nodes for its outgoing and incoming edges. Defaults to the transaction itself. */
-interface Ends {
+interface EdgeEndpoints {
   from(transaction: number): number;
   to(transaction: number): number;
 }
-const IDENTITY_ENDS: Ends = { from: (one) => one, to: (one) => one };
+const IDENTITY_ENDS: EdgeEndpoints = { from: (one) => one, to: (one) => one };
 
 /**
  * Adds real-time order to the graph as a chain of auxiliary nodes, one for each transaction start that follows a new
@@ -107,7 +107,7 @@ export function addTime(
   { begins, ends, finished, length }: Recording,
   live: Uint8Array,
   graph: Graph,
-  { from, to }: Ends = IDENTITY_ENDS,
+  { from, to }: EdgeEndpoints = IDENTITY_ENDS,
 ): void {
   let moment = -1;
   let next = 0;
@@ -132,7 +132,7 @@ export function addSessions(
   { outcomes, processes, length }: Recording,
   live: Uint8Array,
   graph: Graph,
-  { from, to }: Ends = IDENTITY_ENDS,
+  { from, to }: EdgeEndpoints = IDENTITY_ENDS,
 ): void {
   const sessions = new Map<number, number>();
   for (let one = 0; one < length; one++) {

@@ -3,7 +3,7 @@ import { faultSentences } from '../run/fault-sentences.ts';
 import { seconds } from '../wording.ts';
 import type { Proof } from './judge.ts';
 import { LOST_APPEND, type AnomalyText } from './proofs/anomaly-text.ts';
-import { ProofLabels, type Evidence, type ProofTransaction } from './proofs/labels.ts';
+import { ProofLabels, type ProofEvidence, type ProofTransaction } from './proofs/labels.ts';
 import { cycleAccount } from './proofs/cycles.ts';
 import { misreadAccount } from './proofs/misreads.ts';
 import { explainRegisterProof } from './registers/explanation.ts';
@@ -16,9 +16,9 @@ export type Anomaly = { readonly [member in keyof AnomalyText]: AnomalyText[memb
   readonly more?: number;
 };
 
-export function anomalyOf(evidence: Evidence, proof: Proof): Anomaly {
+export function anomalyOf(evidence: ProofEvidence, proof: Proof): Anomaly {
   const cast = new ProofLabels(evidence);
-  const account = accountOf(cast, proof);
+  const account = describeProof(cast, proof);
   const transactions = cast.table();
   const isLoss = account.title === LOST_APPEND;
   // Omit the count of similar anomalies for a lost append: it counts reads or cycles, but would be mistaken for a count
@@ -49,7 +49,7 @@ export function explanationOf(anomaly: Anomaly): { pattern: string; sentences: r
   return { pattern: titleOf(anomaly), sentences: [...anomaly.sentences, ...legend] };
 }
 
-function accountOf(cast: ProofLabels, proof: Proof): AnomalyText {
+function describeProof(cast: ProofLabels, proof: Proof): AnomalyText {
   if (cast.evidence.predicates !== undefined) return predicateAccount(cast, proof);
   switch (proof.kind) {
     case 'misread':
@@ -65,7 +65,7 @@ function accountOf(cast: ProofLabels, proof: Proof): AnomalyText {
 }
 
 function faultsAround(
-  { faults }: Evidence,
+  { faults }: ProofEvidence,
   rows: readonly ProofTransaction[],
   isLoss: boolean,
 ): readonly string[] {

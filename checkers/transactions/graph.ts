@@ -124,13 +124,13 @@ export function sourceOf(rows: Int32Array, place: number): number {
  * reached by READ_WRITE, and an even state, and READ_WRITE edges leave only the even state. Snapshot isolation forbids
  * cycles of such paths.
  */
-export interface Rule {
+export interface PathRule {
   readonly kinds: number;
   readonly apart?: boolean;
 }
 
 /** Returns the state that the edge leads to from `state`, or -1 if the rule forbids the edge. */
-export function follow(graph: Graph, { kinds, apart }: Rule, state: number, place: number): number {
+export function followEdge(graph: Graph, { kinds, apart }: PathRule, state: number, place: number): number {
   const kind = graph.kind(place);
   if ((kind & kinds) === 0) return -1;
   if (apart !== true) return graph.to(place);
@@ -138,7 +138,7 @@ export function follow(graph: Graph, { kinds, apart }: Rule, state: number, plac
   return 2 * graph.to(place) + (kind === GATE_EDGE ? 1 : 0);
 }
 
-export interface Components {
+export interface StronglyConnected {
   /** By state: its component. Components are numbered in reverse topological order. */
   readonly of: Int32Array;
   /** The states of each component with more than one state, smallest component first. */
@@ -146,7 +146,7 @@ export interface Components {
 }
 
 /** Tarjan's strongly connected components algorithm, with an explicit stack. */
-export function components(graph: Graph, rule: Rule): Components {
+export function stronglyConnectedComponents(graph: Graph, rule: PathRule): StronglyConnected {
   const first = graph.rows();
   const scale = rule.apart === true ? 2 : 1;
   const states = graph.nodes * scale;
@@ -171,7 +171,7 @@ export function components(graph: Graph, rule: Rule): Components {
       const state = path[depth]!;
       const node = scale === 2 ? state >> 1 : state;
       if (next[state]! < first[node + 1]!) {
-        const target = follow(graph, rule, state, next[state]!++);
+        const target = followEdge(graph, rule, state, next[state]!++);
         if (target < 0) continue;
         if (index[target] === 0) {
           index[target] = low[target] = ++count;
@@ -206,8 +206,8 @@ const CYCLE_START_NODES = 64;
  */
 export function shortCycle(
   graph: Graph,
-  rule: Rule,
-  { of, cyclic }: Components,
+  rule: PathRule,
+  { of, cyclic }: StronglyConnected,
   transactions: number,
   keyOf: (place: number) => number = () => -1,
 ): readonly number[] {
@@ -247,7 +247,7 @@ export function shortCycle(
     function expand(state: number, after: number, reached: number[]): void {
       const node = scale === 2 ? state >> 1 : state;
       for (let place = first[node]!; place < first[node + 1]!; place++) {
-        const target = follow(graph, rule, state, place);
+        const target = followEdge(graph, rule, state, place);
         if (target < 0 || of[target] !== component || reachedFrom[target] === start) continue;
         if (after >= 0 && node < transactions && !isSameStep(after, place)) continue;
         reachedFrom[target] = start;

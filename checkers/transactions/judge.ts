@@ -10,16 +10,16 @@
  * Only the order of unread appends is unknown. Serializability does not need that order. For snapshot isolation, one
  * schedule is attempted: if it succeeds the level holds, and otherwise the level is undecided.
  */
-import type { Resource } from '../budget.ts';
+import type { LimitedResource } from '../budget.ts';
 import { dependenciesOf, type Dependencies } from './dependencies.ts';
 import { addSessions } from './edges.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
 import {
-  components,
-  type Components,
+  stronglyConnectedComponents,
+  type StronglyConnected,
   GATE_EDGE,
   READ_WRITE,
-  type Rule,
+  type PathRule,
   SESSION_EDGE,
   shortCycle,
   TIME_EDGE,
@@ -27,7 +27,7 @@ import {
   WRITE_WRITE,
 } from './graph.ts';
 import { findMissedAppend, type MissedAppend } from './missed-appends.ts';
-import { replayed } from './replay.ts';
+import { levelByReplay } from './replay.ts';
 import { hasSchedule } from './schedule.ts';
 import { implies, LEVELS, type Level } from './levels.ts';
 import type { Recording } from './recording.ts';
@@ -87,7 +87,7 @@ export interface JudgedTransactions {
    */
   readonly dependencies?: Dependencies;
   /** The resource that ran out, if that is why the requested level is undecided. */
-  readonly exhausted?: Resource | undefined;
+  readonly exhausted?: LimitedResource | undefined;
 }
 
 const DEPENDENCY_EDGES = WRITE_WRITE | WRITE_READ;
@@ -109,7 +109,7 @@ export const LEVEL_RULED_OUT: { readonly [name in ReadAnomaly['name']]: Level } 
 };
 
 /** Levels that cycles alone decide. */
-const CYCLE_RULES: { readonly [level in Level]?: Rule } = {
+const CYCLE_RULES: { readonly [level in Level]?: PathRule } = {
   'read-uncommitted': { kinds: WRITE_WRITE },
   'read-committed': { kinds: DEPENDENCY_EDGES },
   'snapshot-isolation': { kinds: ALL_EDGES, apart: true },
@@ -132,7 +132,7 @@ const MISSED_APPEND_RULES: readonly (readonly [Level, stronger: Level, kinds: nu
 
 export function judgeLists(recording: Recording): JudgedTransactions {
   // The common case: a strictly serializable history satisfies every level.
-  const level = replayed(recording);
+  const level = levelByReplay(recording);
   if (level === 'strict-serializable') return { broken: new Map(), undecided: new Set() };
   return judge(recording, dependenciesOf(recording), level ?? 'strong-snapshot-isolation');
 }
@@ -154,7 +154,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
   const breaks = (level: Level, proof: Proof): void => {
     for (const other of LEVELS) if (implies(other, level) && !broken.has(other)) broken.set(other, proof);
   };
-  const circleIn = (of: Dependencies, rule: Rule, found: Components, more?: number): Proof => {
+  const circleIn = (of: Dependencies, rule: PathRule, found: StronglyConnected, more?: number): Proof => {
     const keyOf = (place: number): number =>
       of.graph.element(place) < 0 ? -1 : recording.elementKeys.at(of.graph.element(place));
     const edges = shortCycle(of.graph, rule, found, recording.length, keyOf);
@@ -166,7 +166,9 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
   const rule = CYCLE_RULES[likely]!;
   const isLikely = misreads.length === 0 && !(isOpen && rule.apart === true);
   const held =
-    isLikely && components(forKinds(rule.kinds).graph, rule).cyclic.length === 0 ? likely : undefined;
+    isLikely && stronglyConnectedComponents(forKinds(rule.kinds).graph, rule).cyclic.length === 0
+      ? likely
+      : undefined;
   // Weakest level first, so that each level gets the proof of the most severe anomaly.
   for (const level of LEVELS) {
     const misread = misreads.find(({ name }) => LEVEL_RULED_OUT[name] === level);
@@ -175,7 +177,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
     const rule = CYCLE_RULES[level];
     if (rule === undefined || broken.has(level) || (held !== undefined && implies(held, level))) continue;
     const of = forKinds(rule.kinds);
-    const found = components(of.graph, rule);
+    const found = stronglyConnectedComponents(of.graph, rule);
     if (found.cyclic.length > 0) {
       breaks(level, circleIn(of, rule, found, found.cyclic.length - 1));
     } else if (rule.apart === true && isOpen && !hasSchedule(of.graph, rule, ranksOf(recording), lines)) {
@@ -186,7 +188,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
     if (broken.has(level) || holds(stronger)) continue;
     const rule = { kinds: kinds | WRITE_WRITE };
     const of = forKinds(kinds);
-    const ordered = components(of.graph, rule);
+    const ordered = stronglyConnectedComponents(of.graph, rule);
     if (ordered.cyclic.length > 0) {
       breaks(level, circleIn(of, rule, ordered));
       continue;
@@ -234,13 +236,13 @@ function ranksOf({ ends, length }: Recording): Int32Array {
  */
 function missesNoAppend(recording: Recording, dependencies: Dependencies, kinds: number): boolean {
   const graph = dependencies.graph.copy();
-  const { of } = components(graph, { kinds });
+  const { of } = stronglyConnectedComponents(graph, { kinds });
   for (const { unread } of dependencies.lines) {
     // Components are numbered in reverse topological order.
     const order = [...unread].sort((a, b) => of[b]! - of[a]!);
     for (let at = 1; at < order.length; at++) graph.add(order[at - 1]!, order[at]!, WRITE_WRITE);
   }
-  if (components(graph, { kinds }).cyclic.length > 0) return false;
+  if (stronglyConnectedComponents(graph, { kinds }).cyclic.length > 0) return false;
   return findMissedAppend(recording, { ...dependencies, graph }, kinds) === undefined;
 }
 

@@ -40,12 +40,12 @@ export function implies(strong: Level, weak: Level): boolean {
 }
 
 /** Returns the levels that no other level in the list implies. */
-export function strongest(levels: readonly Level[]): readonly Level[] {
+export function strongestLevels(levels: readonly Level[]): readonly Level[] {
   return levels.filter((level) => !levels.some((other) => other !== level && implies(other, level)));
 }
 
 /** Returns the levels that imply no other level in the list. */
-export function weakest(levels: readonly Level[]): readonly Level[] {
+export function weakestLevels(levels: readonly Level[]): readonly Level[] {
   return levels.filter((level) => !levels.some((other) => other !== level && implies(level, other)));
 }
 

@@ -2,7 +2,7 @@
  * Selects the list or register algorithm for the recorded transactions, and runs it within the time and memory limits.
  */
 import type { Json } from '../../history/op.ts';
-import { Budget, type Resource, WORK_PER_MS } from '../budget.ts';
+import { Budget, type LimitedResource, WORK_PER_MS } from '../budget.ts';
 import type { CheckResult } from '../types.ts';
 import { initialValueHint } from './initial-value-hint.ts';
 import { type JudgedTransactions, judgeLists, type Proof } from './judge.ts';
@@ -39,7 +39,7 @@ export interface LevelCheckResult {
   readonly notes: readonly string[];
 }
 
-export const LIMIT_MESSAGES: { readonly [resource in Resource]: string } = {
+export const LIMIT_MESSAGES: { readonly [resource in LimitedResource]: string } = {
   time: 'the time limit was reached; allow more with faultline check --timeout',
   work: 'the search reached its limit; allow more time with faultline check --timeout',
   memory: 'the memory limit was reached; allow more with faultline check --memory',

@@ -5,7 +5,7 @@
  */
 import type { Dependencies } from './dependencies.ts';
 import type { OutsideRead } from './edges.ts';
-import { components, GATE_EDGE, type Graph, READ_WRITE, WRITE_WRITE } from './graph.ts';
+import { stronglyConnectedComponents, GATE_EDGE, type Graph, READ_WRITE, WRITE_WRITE } from './graph.ts';
 import type { Recording } from './recording.ts';
 
 export interface MissedAppend {
@@ -27,9 +27,11 @@ export function findMissedAppend(
 ): MissedAppend | undefined {
   const { graph, outside } = dependencies;
   // A missed append is a READ_WRITE edge that closes a cycle, so only cyclic components matter.
-  const { of, cyclic } = components(graph, { kinds: kinds | WRITE_WRITE | READ_WRITE | GATE_EDGE });
+  const { of, cyclic } = stronglyConnectedComponents(graph, {
+    kinds: kinds | WRITE_WRITE | READ_WRITE | GATE_EDGE,
+  });
   if (cyclic.length === 0) return undefined;
-  const order = components(graph, { kinds }).of;
+  const order = stronglyConnectedComponents(graph, { kinds }).of;
   const readsOf = new Map<number, OutsideRead[]>();
   for (const read of outside) {
     const reads = readsOf.get(read.reader);
@@ -103,7 +105,10 @@ function shortestPathToReader(
   const { graph } = dependencies;
   const { reader } = reads[0]!;
   const first = graph.rows();
-  const by = new Map<number, { readonly from: number; readonly place: number; readonly origin: Origin }>();
+  const by = new Map<
+    number,
+    { readonly from: number; readonly place: number; readonly origin: AppendOrigin }
+  >();
   let frontier: number[] = [];
   for (const read of reads) {
     for (const [writer, element] of missedWriters(recording, dependencies, read)) {
@@ -134,7 +139,7 @@ function shortestPathToReader(
   throw new Error('found no dependency path from the missed write to its reader');
 }
 
-interface Origin {
+interface AppendOrigin {
   readonly key: number;
   readonly element: number;
 }

@@ -102,7 +102,7 @@ export class PredicateHistory {
     this.#commits.set(invocation.index, completion);
   }
 
-  #expand({ isInsert, group, low, high, value }: Step, isCommitted: boolean): readonly Json[] {
+  #expand({ isInsert, group, low, high, value }: PredicateStep, isCommitted: boolean): readonly Json[] {
     if (isInsert) return [['append', JSON.stringify([group, value]), value]];
     if (!isCommitted) return [];
     const matches = (row: number): boolean => row >= low && row <= high;
@@ -118,7 +118,7 @@ export class PredicateHistory {
   }
 }
 
-interface Step {
+interface PredicateStep {
   readonly isInsert: boolean;
   readonly group: string;
   readonly low: number;
@@ -134,7 +134,7 @@ function rowsIn(value: Json): readonly number[] {
   return (value ?? []) as readonly number[];
 }
 
-function parseSteps({ index, value }: Op): readonly Step[] {
+function parseSteps({ index, value }: Op): readonly PredicateStep[] {
   return stepsOf(index, value).map((step) => {
     const name = isList(step) && step.length > 1 ? nameOf(step) : undefined;
     const target = name === undefined ? null : step[1]!;

@@ -297,7 +297,7 @@ export class Recording {
 
   #element(key: number, value: Json): number {
     const { counted, elements } = this.keys[key]!;
-    if (isNear(value, counted)) {
+    if (fitsDenseArray(value, counted)) {
       const element = counted[value];
       if (element !== undefined) return element;
     }
@@ -305,7 +305,7 @@ export class Recording {
     const known = elements.size === 0 ? undefined : elements.get(same);
     if (known !== undefined) return known;
     const element = this.values.length;
-    if (isNear(value, counted)) {
+    if (fitsDenseArray(value, counted)) {
       while (counted.length <= value) counted.push(undefined);
       counted[value] = element;
     } else elements.set(same, element);
@@ -329,7 +329,7 @@ export class Recording {
 }
 
 /** Whether the value is small enough to index the array. */
-function isNear(value: Json, { length }: readonly unknown[]): value is number {
+function fitsDenseArray(value: Json, { length }: readonly unknown[]): value is number {
   return Number.isInteger(value) && (value as number) >= 0 && (value as number) < length + MAX_GAP;
 }
 const MAX_GAP = 64;

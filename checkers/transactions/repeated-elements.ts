@@ -28,7 +28,7 @@ interface RepeatedElement {
 }
 
 /** By repeated value: the append that each occurrence in a list stands for. Null removes the value. */
-type Assignment = ReadonlyMap<number, readonly number[] | null>;
+type AppendAssignment = ReadonlyMap<number, readonly number[] | null>;
 
 export interface JudgedLists {
   readonly judged: JudgedTransactions;
@@ -47,13 +47,13 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
     ({ element, possible, failed }) => [element, [...possible, ...failed]] as const,
   );
   const judge = (
-    changes: Assignment,
+    changes: AppendAssignment,
     within: Budget,
   ): { recording: Recording; judged: JudgedTransactions } => {
-    const recording = rewritten(original, new Map([...likely, ...changes]), within);
+    const recording = withUniqueElements(original, new Map([...likely, ...changes]), within);
     return { recording, judged: judgeLists(recording) };
   };
-  const without = (values: readonly RepeatedElement[]): Assignment =>
+  const without = (values: readonly RepeatedElement[]): AppendAssignment =>
     new Map(values.map(({ element }) => [element, null]));
 
   const { recording, judged } = judge(without(ambiguous), budget);
@@ -147,7 +147,7 @@ function exhaustedProof({ elementKeys, writers }: Recording, ambiguous: readonly
 }
 
 /** Returns a copy with unique elements. Transactions and keys keep their numbers. */
-function rewritten(original: Recording, assignment: Assignment, budget: Budget): Recording {
+function withUniqueElements(original: Recording, assignment: AppendAssignment, budget: Budget): Recording {
   const { length, keys, processes, begins, ends, outcomes, firsts, stepKeys, stepValues, reads, odd } =
     original;
   budget.spend(10_000 + 100 * stepKeys.length);

@@ -19,7 +19,7 @@ const APPEND_TO_READ = 3;
  * Returns `strict-serializable` if a serial order respects real time, or `serializable` for any serial order. Returns
  * undefined if there is no order or a read is irregular, in which case the full check is needed.
  */
-export function replayed(recording: Recording): 'strict-serializable' | 'serializable' | undefined {
+export function levelByReplay(recording: Recording): 'strict-serializable' | 'serializable' | undefined {
   if (recording.odd.length > 0) return undefined;
   const replay = new Replay(recording);
   if (!replay.isRead || !replay.run()) return undefined;

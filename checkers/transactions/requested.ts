@@ -4,9 +4,9 @@ import { atomicViewOf } from './atomic-view.ts';
 import { anomalyOf } from './explain.ts';
 import type { Level, RequestedLevel } from './levels.ts';
 import type { LevelCheckResult } from './limits.ts';
-import { ProofLabels, type Evidence } from './proofs/labels.ts';
+import { ProofLabels, type ProofEvidence } from './proofs/labels.ts';
 
-export interface Decision {
+export interface RequestedLevelResult {
   readonly outcome: 'holds' | 'broken' | 'undecided';
   readonly broken: readonly LevelAnomaly[];
   readonly others: readonly LevelAnomaly[];
@@ -16,30 +16,30 @@ export interface Decision {
  * Without predicates, repeatable read is serializability. With them, every anti-dependency is a phantom, which repeatable
  * read allows; it still forbids that a row vanishes after it was selected.
  */
-function meaningOf(level: RequestedLevel, hasPredicates: boolean): Level | 'monotonic-atomic-view' {
+function effectiveLevel(level: RequestedLevel, hasPredicates: boolean): Level | 'monotonic-atomic-view' {
   if (level !== 'repeatable-read') return level;
   return hasPredicates ? 'monotonic-atomic-view' : 'serializable';
 }
 
 /** Returns the isolation level that must be checked first in order to decide the requested `level`. */
 export function levelToJudge(level: RequestedLevel, hasPredicates: boolean): Level {
-  const meaning = meaningOf(level, hasPredicates);
+  const meaning = effectiveLevel(level, hasPredicates);
   return meaning === 'monotonic-atomic-view' ? 'read-committed' : meaning;
 }
 
-export function decide(
-  evidence: Evidence,
+export function decideRequestedLevel(
+  evidence: ProofEvidence,
   checked: LevelCheckResult,
   level: RequestedLevel,
   hasRepeats: boolean,
-): Decision {
+): RequestedLevelResult {
   const { broken, undecided } = checked.judged;
-  const outcomeOf = (one: Level): Decision['outcome'] =>
+  const outcomeOf = (one: Level): RequestedLevelResult['outcome'] =>
     broken.has(one) ? 'broken' : undecided.has(one) ? 'undecided' : 'holds';
   const hasPredicates = evidence.predicates !== undefined;
   const judged = levelToJudge(level, hasPredicates);
   const decision = { outcome: outcomeOf(judged), ...anomaliesOf(evidence, checked, judged) };
-  if (meaningOf(level, hasPredicates) !== 'monotonic-atomic-view') {
+  if (effectiveLevel(level, hasPredicates) !== 'monotonic-atomic-view') {
     const relabeled = (anomaly: LevelAnomaly): LevelAnomaly =>
       anomaly.level === judged ? { ...anomaly, level } : anomaly;
     return { ...decision, broken: decision.broken.map(relabeled), others: decision.others.map(relabeled) };

@@ -4,11 +4,16 @@
  * the writers that it misses commit afterwards. Writers of unread appends to one key must not overlap either, but their
  * order is unknown, so the first one that can begin locks the key until it commits.
  */
-import type { Line } from './edges.ts';
-import { follow, type Graph, type Rule } from './graph.ts';
+import type { VersionOrder } from './edges.ts';
+import { followEdge, type Graph, type PathRule } from './graph.ts';
 
 /** `ranks` gives the order in which transactions are tried. False is inconclusive: another schedule may exist. */
-export function hasSchedule(graph: Graph, rule: Rule, ranks: Int32Array, lines: readonly Line[]): boolean {
+export function hasSchedule(
+  graph: Graph,
+  rule: PathRule,
+  ranks: Int32Array,
+  lines: readonly VersionOrder[],
+): boolean {
   const transactions = ranks.length;
   const first = graph.rows();
   const states = graph.nodes * 2;
@@ -16,7 +21,7 @@ export function hasSchedule(graph: Graph, rule: Rule, ranks: Int32Array, lines: 
   const targets = function* (state: number): Generator<number> {
     const node = state >> 1;
     for (let place = first[node]!; place < first[node + 1]!; place++) {
-      const target = follow(graph, rule, state, place);
+      const target = followEdge(graph, rule, state, place);
       if (target >= 0) yield target;
     }
     // A commit follows its own begin.
@@ -34,7 +39,7 @@ export function hasSchedule(graph: Graph, rule: Rule, ranks: Int32Array, lines: 
   // Schedule commits first and begins that need a lock last, to hold locks as briefly as possible.
   const commits: number[] = [];
   const others: number[] = [];
-  const holding = new First(ranks);
+  const holding = new ReadyQueue(ranks);
   const ready = (state: number): void => {
     if (state & 1) commits.push(state);
     else if (keysOf.has(state >> 1)) holding.add(state >> 1);
@@ -67,7 +72,7 @@ export function hasSchedule(graph: Graph, rule: Rule, ranks: Int32Array, lines: 
 }
 
 /** A priority queue of ready transactions, lowest rank first. */
-class First {
+class ReadyQueue {
   readonly #ranks: Int32Array;
   readonly #byRank: Int32Array;
   readonly #isReady: Uint8Array;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Json, Op, OpType } from '../../history/op.ts';
 import { draws } from '../../testing/same-draws.ts';
-import { type Level, LEVELS, strongest, weakest } from './levels.ts';
+import { type Level, LEVELS, strongestLevels, weakestLevels } from './levels.ts';
 import { Transactions, type TransactionsDetails } from './transactions.ts';
 import { compareWithBruteForce, differenceIn } from './testing/compare.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
@@ -221,8 +221,8 @@ test.each([
 });
 
 test('each isolation level implies the weaker ones', () => {
-  expect(strongest(LEVELS)).toEqual(['strict-serializable']);
-  expect(weakest(LEVELS)).toEqual(['read-uncommitted']);
+  expect(strongestLevels(LEVELS)).toEqual(['strict-serializable']);
+  expect(weakestLevels(LEVELS)).toEqual(['read-uncommitted']);
 });
 
 /** The number of small random histories, enough for each level to be both satisfied and violated. */

@@ -15,13 +15,13 @@ import { FaultLog } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import type { LevelAnomaly } from './anomalies.ts';
 import { titleOf } from './explain.ts';
-import { implies, type Level, LEVELS, type RequestedLevel, strongest } from './levels.ts';
+import { implies, type Level, LEVELS, type RequestedLevel, strongestLevels } from './levels.ts';
 import { type LevelCheckResult, checkLevels, LIMIT_MESSAGES, type TransactionOptions } from './limits.ts';
 import { FAILED, Recording, UNKNOWN } from './recording.ts';
 import { MalformedTransactionError } from './steps.ts';
 import { Timings } from './timings.ts';
 import { hasPredicates, PredicateHistory } from './predicates.ts';
-import { decide, levelToJudge, type Decision } from './requested.ts';
+import { decideRequestedLevel, levelToJudge, type RequestedLevelResult } from './requested.ts';
 
 export type TransactionsDetails = {
   /** The requested level. */
@@ -105,7 +105,7 @@ export class Transactions implements Checker {
       finalReads: this.#finalReads,
       predicates: this.#predicates,
     };
-    const decision = decide(evidence, checked, this.#level, this.#recording.repeats.size > 0);
+    const decision = decideRequestedLevel(evidence, checked, this.#level, this.#recording.repeats.size > 0);
     const details = this.#details(checked, decision);
     const { committed, transactions } = details;
     const held = `${counted(committed, 'transaction')} on ${counted(details.keys, this.#predicates ? 'row' : 'key')}`;
@@ -180,7 +180,7 @@ export class Transactions implements Checker {
     else this.#recording.miss(transaction, completion.index, completion.type === 'fail' ? FAILED : UNKNOWN);
   }
 
-  #details({ judged, notes }: LevelCheckResult, anomalies: Decision): TransactionsDetails {
+  #details({ judged, notes }: LevelCheckResult, anomalies: RequestedLevelResult): TransactionsDetails {
     const { broken, undecided } = judged;
     const holds = LEVELS.filter((level) => !broken.has(level) && !undecided.has(level));
     return {
@@ -188,7 +188,7 @@ export class Transactions implements Checker {
       transactions: this.#recording.length,
       committed: this.#recording.finished.length,
       keys: this.#recording.keys.length,
-      holds: strongest(holds),
+      holds: strongestLevels(holds),
       broken: anomalies.broken.map((anomaly, at) =>
         at === 0 ? { ...anomaly, sentences: [...anomaly.sentences, ...notes] } : anomaly,
       ),

@@ -4,6 +4,6 @@ import type { Json } from '../../history/op.ts';
 
 export const CYCLE_SENTENCE = 'No order of these transactions satisfies all of these constraints.';
 
-export function shown(value: Json): string {
+export function displayValue(value: Json): string {
   return formatValue(value);
 }

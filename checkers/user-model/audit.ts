@@ -15,7 +15,7 @@ import { describeOperation, isUserModel, ModelError, type UserModel } from './us
 /** Operations sampled for each function. */
 const SAMPLE_SIZE = 50;
 
-interface Sample {
+interface SampledOperation {
   readonly input: Input;
   readonly output: Output;
 }
@@ -31,7 +31,7 @@ class Audit implements Checker {
   readonly #checker: Checker;
   readonly #reader: OperationReader;
   readonly #pairing = new Pairing();
-  readonly #samples: Sample[] = [];
+  readonly #samples: SampledOperation[] = [];
   readonly #sampleCounts = new Map<string, number>();
   readonly #missingRejections: MissingRejections | undefined;
   #error: ModelError | undefined;
@@ -81,7 +81,7 @@ class Audit implements Checker {
       return this.#unknown(error!.message);
     if (result.verdict === 'unknown') return result;
     const subject = `step() of your model "${this.#model.source.name}"`;
-    const { mutated, hasRejected, hasForged, substitute } = probe(this.#model, this.#samples);
+    const { mutated, hasRejected, hasForged, substitute } = probeModel(this.#model, this.#samples);
     if (mutated !== undefined)
       return this.#unknown(`${subject} modified its state for ${mutated}; return a new state instead`);
     if (result.verdict === 'invalid') return result;
@@ -116,7 +116,7 @@ class Audit implements Checker {
   }
 }
 
-interface Findings {
+interface AuditFindings {
   /** An operation for which `step` modified its state. */
   mutated?: string;
   hasRejected: boolean;
@@ -125,17 +125,17 @@ interface Findings {
   substitute?: string;
 }
 
-function probe(model: UserModel, samples: readonly Sample[]): Findings {
-  const findings: Findings = { hasRejected: false, hasForged: false };
+function probeModel(model: UserModel, samples: readonly SampledOperation[]): AuditFindings {
+  const findings: AuditFindings = { hasRejected: false, hasForged: false };
   const attempt = (state: unknown, input: Input, output: Output | undefined): unknown => {
-    const before = snapshot(state);
+    const before = serializeState(state);
     let next: unknown;
     try {
       next = model.step(state, input, output);
     } catch {
       return state; // The model may not expect a forged result or this order of operations.
     }
-    if (snapshot(state) !== before) findings.mutated ??= describeOperation(input, output);
+    if (serializeState(state) !== before) findings.mutated ??= describeOperation(input, output);
     if (next instanceof Promise) next.catch(() => {});
     if (next !== ILLEGAL) return next;
     findings.hasRejected = true;
@@ -144,11 +144,11 @@ function probe(model: UserModel, samples: readonly Sample[]): Findings {
   let state = model.init();
   for (const { input, output } of samples) {
     const next = attempt(state, input, output);
-    const accepted = [next, attempt(state, input, undefined)].map(snapshot);
-    for (const forged of forgeries(output, samples)) {
+    const accepted = [next, attempt(state, input, undefined)].map(serializeState);
+    for (const forged of forgedOutputs(output, samples)) {
       findings.hasForged = true;
       const other = attempt(state, input, forged);
-      if (accepted.some((text) => text !== snapshot(other)))
+      if (accepted.some((text) => text !== serializeState(other)))
         findings.substitute ??= `${describeState(other)} for the made-up ${describeOperation(input, forged)}`;
     }
     // Apply the operation twice: a model without results, such as a mutex, can only reject a repeated operation.
@@ -163,7 +163,7 @@ function probe(model: UserModel, samples: readonly Sample[]): Findings {
 }
 
 /** Wrong results for an operation: a value that the history does not contain, and other operations' results. */
-function forgeries({ value, ok }: Output, samples: readonly Sample[]): readonly Output[] {
+function forgedOutputs({ value, ok }: Output, samples: readonly SampledOperation[]): readonly Output[] {
   if (ok !== undefined) return [{ ok: !ok }];
   if (value === undefined) return [];
   const others = samples.filter(({ output }) => output.value !== undefined && output.value !== value);
@@ -179,7 +179,7 @@ function alterValue(value: Json): Json {
   return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, alterValue(member)]));
 }
 
-function snapshot(state: unknown): string {
+function serializeState(state: unknown): string {
   return inspect(state, { depth: 6, maxArrayLength: 1000 });
 }
 

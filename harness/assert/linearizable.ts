@@ -35,9 +35,9 @@ import { HistoryMistake, opsOf, type GivenOp, givenValue, keyedBy } from './give
 import {
   ANY_VALUE_RULE,
   checkOptions,
-  choice,
+  oneOfRule,
   isPlainObject,
-  positive,
+  positiveNumberRule,
   STRING_RULE,
   type OptionRules,
 } from './options.ts';
@@ -72,13 +72,16 @@ export interface Judged {
   readonly message: string;
 }
 
-export const LIMIT_RULES = { timeout: positive('milliseconds'), memory: positive('bytes') };
-const RULES: OptionRules<LinearizableOptions> = {
+export const LIMIT_RULES = {
+  timeout: positiveNumberRule('milliseconds'),
+  memory: positiveNumberRule('bytes'),
+};
+const OPTION_RULES: OptionRules<LinearizableOptions> = {
   ...LIMIT_RULES,
   key: STRING_RULE,
   init: ANY_VALUE_RULE,
-  nilReads: choice(['initial', 'unknown'] satisfies NilReads[]),
-  failedCas: choice(['mismatch', 'observed', 'dropped'] satisfies FailedCas[]),
+  nilReads: oneOfRule(['initial', 'unknown'] satisfies NilReads[]),
+  failedCas: oneOfRule(['mismatch', 'observed', 'dropped'] satisfies FailedCas[]),
   map: {
     expected: `an object such as { add: 'publish' }`,
     accepts: (value) => isPlainObject(value) && Object.values(value).every(STRING_RULE.accepts),
@@ -111,7 +114,7 @@ export async function judgeHistory(
   model?: GivenModel,
   options: LinearizableOptions = {},
 ): Promise<Judged> {
-  checkOptions(options, RULES, HistoryMistake);
+  checkOptions(options, OPTION_RULES, HistoryMistake);
   if (typeof model === 'object' && [model.init, model.step].some((method) => typeof method !== 'function'))
     throw new HistoryMistake('a model needs the functions `init` and `step`; options come after the model');
   if (typeof model === 'object' && options.nilReads === 'unknown')

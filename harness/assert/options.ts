@@ -15,14 +15,14 @@ export const STRING_RULE: OptionRule = {
   accepts: (value) => typeof value === 'string',
 };
 
-export function positive(unit: string): OptionRule {
+export function positiveNumberRule(unit: string): OptionRule {
   return {
     expected: `a positive number of ${unit}`,
     accepts: (value) => typeof value === 'number' && value > 0,
   };
 }
 
-export function choice(values: readonly string[]): OptionRule {
+export function oneOfRule(values: readonly string[]): OptionRule {
   return { expected: `one of ${values.join(', ')}`, accepts: (value) => values.includes(value as string) };
 }
 

@@ -28,7 +28,7 @@ const SCALAR_RULE: OptionRule = {
   expected: 'a string or a number',
   accepts: (value) => ['string', 'number'].includes(typeof value),
 };
-const RULES: OptionRules<RunPlanOptions> = {
+const OPTION_RULES: OptionRules<RunPlanOptions> = {
   set: {
     expected: `a list such as ['system.nodes=1'], or an object such as { 'system.nodes': 1 }`,
     accepts: (value) => (Array.isArray(value) ? value.every(STRING_RULE.accepts) : isPlainObject(value)),
@@ -55,7 +55,7 @@ export class PlanMistake extends Error {
  * `PlanMistake` for an invalid plan or option, and with the underlying error if the run fails.
  */
 export async function runPlan(plan: string | PlanFields, options: RunPlanOptions = {}): Promise<RunOutcome> {
-  checkOptions(options, RULES, PlanMistake);
+  checkOptions(options, OPTION_RULES, PlanMistake);
   const {
     out = 'results',
     signal = new AbortController().signal,

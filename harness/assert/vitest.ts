@@ -16,7 +16,7 @@ import {
 
 export { runPlan } from './run.ts';
 
-interface Linearizability<R> {
+interface CustomMatchers<R> {
   /** Must be awaited. If the check is inconclusive, the assertion fails both with and without `.not`. */
   toBeLinearizable(model?: GivenModel, options?: LinearizableOptions): Promise<R>;
   /** Asserts that the transactions (`f: 'txn'`) are serializable. Real-time order is not required. */
@@ -26,9 +26,9 @@ interface Linearizability<R> {
 
 declare module 'vitest' {
   // eslint-disable-next-line @typescript-eslint/no-explicit-any, @typescript-eslint/no-empty-object-type -- as vitest declares it
-  interface Assertion<T = any> extends Linearizability<T> {}
+  interface Assertion<T = any> extends CustomMatchers<T> {}
   // eslint-disable-next-line @typescript-eslint/no-empty-object-type
-  interface AsymmetricMatchersContaining extends Linearizability<unknown> {}
+  interface AsymmetricMatchersContaining extends CustomMatchers<unknown> {}
 }
 
 expect.extend({

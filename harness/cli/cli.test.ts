@@ -17,7 +17,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
-import { faultlineIn, type Answer } from './testing/in-process.ts';
+import { faultlineIn, type CommandResult } from './testing/in-process.ts';
 
 const program = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
 
@@ -27,7 +27,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const faultline = (...args: string[]): Promise<Answer> => faultlineIn(folder, ...args);
+const faultline = (...args: string[]): Promise<CommandResult> => faultlineIn(folder, ...args);
 /** Runs the CLI in a separate process. */
 const start = (...args: string[]) =>
   execa(process.execPath, [program, ...args], { cwd: folder, reject: false, env: { NO_COLOR: '1' } });

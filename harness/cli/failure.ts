@@ -6,7 +6,7 @@ import { relative } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import type { RunEvent } from '../runner/events.ts';
 import { userErrorText } from '../user-error.ts';
-import { placeOf } from './place.ts';
+import { sourceLocationOf } from './place.ts';
 import { printableLine } from '../words/printable.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { EXIT, type ExitCode } from './exit-codes.ts';
@@ -35,14 +35,14 @@ const LOW_FILE_LIMIT = 256;
 const NO_PROCESS = ['EAGAIN', 'ENOMEM'];
 const MAX_STACK_FRAMES = 4;
 
-let folder: string | undefined;
+let currentRunFolder: string | undefined;
 
 /**
  * Wraps an event listener to remember the run folder, so that a later error message can point to the partial results.
  */
 export function rememberingFolder(onEvent: (event: RunEvent) => void): (event: RunEvent) => void {
   return (event) => {
-    if (event.kind === 'started') folder = relative(process.cwd(), event.folder) || '.';
+    if (event.kind === 'started') currentRunFolder = relative(process.cwd(), event.folder) || '.';
     onEvent(event);
   };
 }
@@ -52,7 +52,9 @@ export function failureOf(error: unknown): Failure {
   const usersError = userErrorText(error);
   if (usersError !== undefined) return { line: `faultline: ${inOneLine(usersError)}`, exit: EXIT.usage };
   const kept =
-    folder === undefined ? '' : `; to check what was recorded: faultline check ${shellWord(folder)}`;
+    currentRunFolder === undefined
+      ? ''
+      : `; to check what was recorded: faultline check ${shellWord(currentRunFolder)}`;
   return { line: `faultline: ${explainError(error)}${kept}`, exit: EXIT.harness };
 }
 
@@ -126,7 +128,7 @@ function placesOf(stack: string): readonly string[] {
   ];
   return places
     .slice(0, MAX_STACK_FRAMES)
-    .map(([, file, line, column]) => printableLine(placeOf(file!, Number(line), Number(column))));
+    .map(([, file, line, column]) => printableLine(sourceLocationOf(file!, Number(line), Number(column))));
 }
 
 /** Returns the first error in the `cause` chain that has a `code`. */

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { faultlineIn, type Answer } from './testing/in-process.ts';
+import { faultlineIn, type CommandResult } from './testing/in-process.ts';
 
 const PLAN = `
 system: { name: raft-kv, nodes: 3 }
@@ -27,7 +27,7 @@ seed: 1
 describe.skipIf(process.platform === 'win32')('an untrusted run folder', () => {
   let root: string;
   const at = (path: string): string => join(root, path);
-  const faultline = (...args: string[]): Promise<Answer> => faultlineIn(root, ...args);
+  const faultline = (...args: string[]): Promise<CommandResult> => faultlineIn(root, ...args);
   const replace = (path: string, make: (path: string) => void): void => {
     rmSync(at(path), { recursive: true, force: true });
     make(at(path));

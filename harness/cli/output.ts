@@ -57,9 +57,11 @@ export function printError(problem: string): void {
 const displayLine = (line: string): string => typeable(styledLine(line));
 
 /** The parts of a process stream that `outputTo` uses. */
-type Stream = Pick<NodeJS.WriteStream, 'write' | 'isTTY' | 'columns'> & { readonly destroyed?: boolean };
+type WritableLike = Pick<NodeJS.WriteStream, 'write' | 'isTTY' | 'columns'> & {
+  readonly destroyed?: boolean;
+};
 
-export function outputTo(stream: Stream): Output {
+export function outputTo(stream: WritableLike): Output {
   const write = (lines: readonly string[]): void => {
     if (lines.length > 0) stream.write(`${lines.join('\n')}\n`);
   };

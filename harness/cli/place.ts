@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 const MODULE_COMMENT = /^\/\/ ?(?:#region )?dist\/(\S+\.js)$/;
 
 /** Returns a location such as `harness/runner/load.js:12:5`. For a bundle, also names the original module. */
-export function placeOf(file: string, line: number, column: number): string {
+export function sourceLocationOf(file: string, line: number, column: number): string {
   const short = `${file.replace(/^.*\/dist\//, '')}:${line}:${column}`;
   if (!short.startsWith('bundled/')) return short;
   const module = moduleAt(file, line);

@@ -36,13 +36,13 @@ Exit codes: 0 the verdict is as expected, 1 a violation (or an expected one was 
 130 interrupted, 254 invalid arguments or plan, 255 internal error.`,
     );
 
-type Names = () => Promise<InterpretationNames>;
+type LoadNames = () => Promise<InterpretationNames>;
 
 /**
  * The subcommands, in help order. Each `command.ts` declares only arguments and options and imports its
  * implementation lazily, which keeps `--help` and tab completion fast.
  */
-const COMMANDS: { readonly [name: string]: (names: Names) => Promise<Command> } = {
+const COMMANDS: { readonly [name: string]: (names: LoadNames) => Promise<Command> } = {
   run: async () => (await import('./run/command.ts')).runCommand(),
   maelstrom: async () => (await import('./maelstrom/command.ts')).maelstromCommand(),
   'go-test': async () => (await import('./go-test/command.ts')).goTestCommand(),
@@ -70,8 +70,9 @@ const COMMANDS: { readonly [name: string]: (names: Names) => Promise<Command> } 
   complete: async () => (await import('./complete/command.ts')).completeCommand(commandsNamed),
 };
 
-const allNames: Names = async () => (await import('./options/interpretation-names.ts')).interpretationNames;
-const noNames: Names = () => Promise.resolve({ models: [], workloads: [], checkers: [], levels: [] });
+const allNames: LoadNames = async () =>
+  (await import('./options/interpretation-names.ts')).interpretationNames;
+const noNames: LoadNames = () => Promise.resolve({ models: [], workloads: [], checkers: [], levels: [] });
 
 /** Builds commands for help and completion only, without loading the choices of their options. */
 async function commandStubs(names = Object.keys(COMMANDS)): Promise<readonly Command[]> {

@@ -17,7 +17,7 @@ export interface ComposeConfig {
   readonly warnings: readonly string[];
 }
 
-export interface Selection {
+export interface ServiceSelection {
   /** Selects these services and their dependencies. */
   readonly services?: readonly string[];
   readonly profiles?: readonly string[];
@@ -41,7 +41,7 @@ export async function withCompose<T>(
 /** Later files override earlier ones. Throws `SetupError`. */
 export function readConfig(
   files: readonly string[],
-  { services = [], profiles = [] }: Selection,
+  { services = [], profiles = [] }: ServiceSelection,
 ): ComposeConfig {
   const options = [...repeatOption('--file', files), ...repeatOption('--profile', profiles)];
   const { stdout, warnings } = config(files, [...options, 'config', '--format', 'json', '--', ...services]);
@@ -76,7 +76,7 @@ function config(files: readonly string[], args: readonly string[], input?: strin
   if (missing !== undefined) throw new SetupError(`there is no compose file ${shownSystem(missing)}`);
   const program = composeProgram();
   const envFile = envFileBeside(files[0]!);
-  const { status, stdout, stderr, error } = run([...program, ...envFile.options, ...args], input);
+  const { status, stdout, stderr, error } = runProgram([...program, ...envFile.options, ...args], input);
   envFile.remove();
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
   const warnings = [...new Set(lines.filter((line) => WARNING_LINE.test(line)).flatMap(warningIn))];
@@ -102,7 +102,7 @@ function modelIn(json: string): unknown {
 /** Returns the command that runs Compose. Throws `SetupError` if it is not installed. */
 export function composeProgram(): readonly string[] {
   composeCommand ??= COMPOSE_COMMANDS.find((command) => {
-    const { status, stdout } = run([...command, 'version', '--short']);
+    const { status, stdout } = runProgram([...command, 'version', '--short']);
     // Some distributions report the version `dev`.
     return status === 0 && !stdout.startsWith('1.');
   });
@@ -117,7 +117,7 @@ function repeatOption(option: string, values: readonly string[]): readonly strin
   return values.flatMap((value) => [option, value]);
 }
 
-function run([program = '', ...args]: readonly string[], input = '') {
+function runProgram([program = '', ...args]: readonly string[], input = '') {
   const result = spawnSync(program, args, {
     encoding: 'utf8',
     timeout: TIMEOUT,

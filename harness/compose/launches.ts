@@ -14,10 +14,10 @@ import { addressesOf, kindOf, type Project, type Service } from './project.ts';
 const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 /** Docker's default timeout of a health check, in ms. */
 const HEALTH_TIMEOUT = 30_000;
-const UNITS: { readonly [unit: string]: number } = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
+const MS_PER_UNIT: { readonly [unit: string]: number } = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
 /** How the nodes of one kind, or a job, are started. */
-export interface Launch {
+export interface LaunchSpec {
   readonly container: Container;
   readonly entrypoint: readonly string[];
   /** The arguments of the entrypoint. */
@@ -33,8 +33,8 @@ export interface Launch {
 /** Contains the values of variables, which may be secrets, so it is never written to the run folder. */
 export interface Launches {
   /** By kind for a compose file, and by image for `system.image`. */
-  readonly nodes: { readonly [name: string]: Launch };
-  readonly jobs: { readonly [name: string]: Launch };
+  readonly nodes: { readonly [name: string]: LaunchSpec };
+  readonly jobs: { readonly [name: string]: LaunchSpec };
   readonly identities: NodeIdentities;
 }
 
@@ -48,7 +48,7 @@ export function pathsOf(launches: Launches | undefined): readonly string[] {
   );
 }
 
-export function launchOfImage({ name, id, root, config }: Image): Launch {
+export function launchOfImage({ name, id, root, config }: Image): LaunchSpec {
   const variables = (config.Env ?? []).map((entry) => entry.split(/=(.*)/s, 2) as [string, string]);
   const { Test = [], Timeout = 0 } = config.Healthcheck ?? {};
   return {
@@ -74,7 +74,7 @@ export function launchOfImage({ name, id, root, config }: Image): Launch {
 }
 
 /** `kinds` has the nodes of every service that is not a job. */
-export function launchOfService(service: Service, image: Image, kinds: NodesByKind): Launch {
+export function launchOfService(service: Service, image: Image, kinds: NodesByKind): LaunchSpec {
   const { model, mounts } = service;
   const base = launchOfImage(image);
   const { container } = base;
@@ -174,7 +174,7 @@ function healthOf([type, ...words]: readonly string[], timeout: number): Command
 /** Parses a duration as Go prints it, such as `1m30s`. */
 function millisecondsOf(duration: string): number {
   const parts = [...duration.matchAll(/([\d.]+)(ms|h|m|s)/g)];
-  return parts.reduce((sum, [, amount, unit]) => sum + Number(amount) * UNITS[unit!]!, 0);
+  return parts.reduce((sum, [, amount, unit]) => sum + Number(amount) * MS_PER_UNIT[unit!]!, 0);
 }
 
 /** Accepts `SIGTERM`, `TERM` and `15`. */

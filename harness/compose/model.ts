@@ -2,21 +2,21 @@
 import { z } from 'zod';
 
 const stringList = z.array(z.string());
-const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
+const scalarSchema = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 const recordOf = <T extends z.ZodType>(value: T) => z.record(z.string(), value);
 
-const volume = z.object({
+const volumeSchema = z.object({
   type: z.string(),
   source: z.string().optional(),
   target: z.string(),
   read_only: z.boolean().optional(),
   volume: z.object({ nocopy: z.boolean().optional(), subpath: z.string().optional() }).optional(),
-  tmpfs: z.object({ size: scalar.optional(), mode: z.number().optional() }).optional(),
+  tmpfs: z.object({ size: scalarSchema.optional(), mode: z.number().optional() }).optional(),
 });
 
-const reference = z.object({ source: z.string(), target: z.string().optional() });
+const referenceSchema = z.object({ source: z.string(), target: z.string().optional() });
 
-const service = z.looseObject({
+const serviceSchema = z.looseObject({
   image: z.string().optional(),
   build: z
     .looseObject({
@@ -29,9 +29,9 @@ const service = z.looseObject({
   profiles: stringList.default([]),
   command: stringList.nullish(),
   entrypoint: stringList.nullish(),
-  environment: recordOf(scalar.nullable()).default({}),
+  environment: recordOf(scalarSchema.nullable()).default({}),
   user: z.string().optional(),
-  group_add: z.array(scalar).default([]),
+  group_add: z.array(scalarSchema).default([]),
   working_dir: z.string().optional(),
   hostname: z.string().optional(),
   domainname: z.string().optional(),
@@ -42,11 +42,11 @@ const service = z.looseObject({
     z.looseObject({ aliases: stringList.optional(), ipv4_address: z.string().optional() }).nullable(),
   ).default({}),
   network_mode: z.string().optional(),
-  sysctls: recordOf(scalar).default({}),
-  volumes: z.array(volume).default([]),
+  sysctls: recordOf(scalarSchema).default({}),
+  volumes: z.array(volumeSchema).default([]),
   tmpfs: stringList.default([]),
-  configs: z.array(reference).default([]),
-  secrets: z.array(reference).default([]),
+  configs: z.array(referenceSchema).default([]),
+  secrets: z.array(referenceSchema).default([]),
   depends_on: recordOf(z.object({ condition: z.string() })).default({}),
   healthcheck: z
     .object({ test: stringList.optional(), timeout: z.string().optional(), disable: z.boolean().optional() })
@@ -56,10 +56,10 @@ const service = z.looseObject({
   stop_signal: z.string().optional(),
   restart: z.string().optional(),
   ports: z.array(z.object({ target: z.number() })).default([]),
-  expose: z.array(scalar).default([]),
+  expose: z.array(scalarSchema).default([]),
 });
 
-const file = z.object({
+const fileSourceSchema = z.object({
   file: z.string().optional(),
   content: z.string().optional(),
   environment: z.string().optional(),
@@ -67,19 +67,19 @@ const file = z.object({
 
 export const modelSchema = z.object({
   name: z.string(),
-  services: recordOf(service).default({}),
+  services: recordOf(serviceSchema).default({}),
   networks: recordOf(z.object({ name: z.string().optional() })).default({}),
   volumes: recordOf(
     z.object({
       name: z.string().optional(),
       external: z.unknown().optional(),
       driver: z.string().optional(),
-      driver_opts: recordOf(scalar).default({}),
+      driver_opts: recordOf(scalarSchema).default({}),
     }),
   ).default({}),
-  configs: recordOf(file).default({}),
-  secrets: recordOf(file).default({}),
+  configs: recordOf(fileSourceSchema).default({}),
+  secrets: recordOf(fileSourceSchema).default({}),
 });
 
 export type Model = z.output<typeof modelSchema>;
-export type ServiceModel = z.output<typeof service>;
+export type ServiceModel = z.output<typeof serviceSchema>;

@@ -11,12 +11,12 @@ const HOST_CONTROL_PATH = /^\/$|^\/(proc|sys|dev)(\/|$)|\/(docker|podman|contain
 type MountOrProblem = Mount | string;
 
 /** The values of the variables from which configs and secrets come. */
-export type Variables = { readonly [name: string]: string | undefined };
+export type VariableValues = { readonly [name: string]: string | undefined };
 
 export function mountsOf(
   service: ServiceModel,
   model: Model,
-  variables: Variables,
+  variables: VariableValues,
 ): readonly MountOrProblem[] {
   return [
     ...service.volumes.filter((volume) => !isProvided(volume)).map((volume) => volumeOf(volume, model)),
@@ -74,7 +74,7 @@ function fileOf(
   name: string,
   target: string,
   model: Model,
-  variables: Variables,
+  variables: VariableValues,
 ): MountOrProblem {
   const { file, content, environment } = model[section][name] ?? {};
   const what = `\`${section}: ${name}\``;

@@ -3,11 +3,11 @@ import type { NodesByKind } from '../../systems/program.ts';
 import type { Image, ImageSource } from '../hosts/containers/images.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { withCompose } from './config.ts';
-import { identitiesOf, launchOfImage, launchOfService, type Launch, type Launches } from './launches.ts';
+import { identitiesOf, launchOfImage, launchOfService, type LaunchSpec, type Launches } from './launches.ts';
 import { kindOf, readProject, type ProjectChoice, type Service } from './project.ts';
 
 export async function launchesOfImages(names: readonly string[], source: ImageSource): Promise<Launches> {
-  const nodes: Record<string, Launch> = {};
+  const nodes: Record<string, LaunchSpec> = {};
   for (const name of new Set(names)) nodes[name] = launchOfImage(await source.image(name));
   return { nodes, jobs: {}, identities: {} };
 }
@@ -26,7 +26,7 @@ export async function launchesOfProject(
     imagesOf(project.services, compose, source),
   );
   const active = project.services.map(({ kind }) => kind);
-  const launches = new Map<Service, Launch>();
+  const launches = new Map<Service, LaunchSpec>();
   for (const service of project.services) {
     const launch = launchOfService(service, images.get(service)!, kinds);
     const [after = [], afterStart = []] = [launch.after, launch.afterStart].map((names) =>

@@ -5,11 +5,11 @@ import { NAMED_TARGETS } from '../../nemesis/entry.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import type { Mount } from '../../systems/container.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { readConfig, variablesOf, type Selection } from './config.ts';
+import { readConfig, variablesOf, type ServiceSelection } from './config.ts';
 import { overrideOf } from './files.ts';
 import { sortKeys } from './keys.ts';
 import { modelSchema, type Model, type ServiceModel } from './model.ts';
-import { mountsOf, type Variables } from './mounts.ts';
+import { mountsOf, type VariableValues } from './mounts.ts';
 
 /** Names that have another meaning in a plan or in a history. */
 const RESERVED_NAME = new RegExp(
@@ -57,7 +57,7 @@ export function readProject({ compose, services = [] }: ProjectChoice): Project 
 }
 
 /** Like `readProject`, but the project may have no services, or services with refused keys. */
-export function surveyProject(files: readonly string[], selection: Selection): Project {
+export function surveyProject(files: readonly string[], selection: ServiceSelection): Project {
   const { model: config, warnings } = readConfig(files, selection);
   const model = parseModel(config);
   const names = [...Object.values(model.configs), ...Object.values(model.secrets)].flatMap(
@@ -67,18 +67,18 @@ export function surveyProject(files: readonly string[], selection: Selection): P
   return { ...project, notes: [...project.notes, ...warnings] };
 }
 
-const projects = new Map<string, Project>();
+const projectCache = new Map<string, Project>();
 
 /** Like `readProject`, but reads unchanged files only once, because an exploration validates a plan for every seed. */
 export function cachedProject(choice: ProjectChoice): Project {
   const times = [choice.compose].flat().map((file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs);
   const key = JSON.stringify([choice.compose, choice.services, times]);
-  if (!projects.has(key)) projects.set(key, readProject(choice));
-  return projects.get(key)!;
+  if (!projectCache.has(key)) projectCache.set(key, readProject(choice));
+  return projectCache.get(key)!;
 }
 
 /** `config` is the output of `docker compose config`. */
-export function projectOf(config: unknown, variables: Variables = {}): Project {
+export function projectOf(config: unknown, variables: VariableValues = {}): Project {
   return validateProject(translateModel(parseModel(config), variables));
 }
 
@@ -116,7 +116,7 @@ function parseModel(config: unknown): Model {
   throw new SetupError(`unexpected output of \`docker compose config\` at ${path.join('.')}: ${message}`);
 }
 
-function translateModel(model: Model, variables: Variables): Project {
+function translateModel(model: Model, variables: VariableValues): Project {
   const services = Object.entries(model.services)
     .filter(([, service]) => replicasOf(service) > 0)
     .map(([name, service]) => serviceOf(name, service, model, variables));
@@ -136,7 +136,7 @@ function translateModel(model: Model, variables: Variables): Project {
   };
 }
 
-function serviceOf(name: string, given: ServiceModel, model: Model, variables: Variables): Service {
+function serviceOf(name: string, given: ServiceModel, model: Model, variables: VariableValues): Service {
   const mounts = mountsOf(given, model, variables);
   return {
     name,

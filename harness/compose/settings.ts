@@ -20,7 +20,7 @@ export function settingOf(service: Service, name: string): string | undefined {
   const { environment } = service.model;
   if (name === name.toUpperCase()) {
     const file = environment[`${name}_FILE`];
-    const assigned = wordsOf(service)
+    const assigned = commandWordsOf(service)
       .findLast((word) => word.startsWith(`${name}=`))
       ?.slice(name.length + 1);
     const value = file ? mountedText(service, file)?.replace(/\n+$/, '') : undefined;
@@ -28,7 +28,7 @@ export function settingOf(service: Service, name: string): string | undefined {
   }
   // MySQL and others treat `-` and `_` in names alike.
   const pattern = name.replaceAll(/[^\w -]/g, '\\$&').replaceAll(/[-_]/g, '[-_]');
-  const words = wordsOf(service);
+  const words = commandWordsOf(service);
   const option = new RegExp(`^(?:--?${pattern}(?:[= ](.*))?|${pattern}=(.*))$`, 's');
   const index = words.findLastIndex((word) => option.test(word));
   if (index >= 0) {
@@ -52,7 +52,7 @@ function valueAt(text: string, path: string): string | undefined {
  * Returns the words of the entrypoint and the command. Shell scripts, inline or mounted, are split, with the service's
  * variables expanded. So are variables that hold options, such as `REDIS_ARGS`.
  */
-export function wordsOf(service: Service): readonly string[] {
+export function commandWordsOf(service: Service): readonly string[] {
   const { entrypoint, command, environment } = service.model;
   const argv = [...(entrypoint ?? []), ...(command ?? [])];
   const hasShell = argv.some((word) => SHELL_NAME.test(posix.basename(word)));
@@ -71,17 +71,21 @@ export function wordsOf(service: Service): readonly string[] {
 
 /** Returns the command, the variables' values, and the mounted scripts and configuration files that the service uses. */
 export function textOf(service: Service): string {
-  const named = wordsOf(service).flatMap((word) => mountedText(service, word) ?? []);
+  const named = commandWordsOf(service).flatMap((word) => mountedText(service, word) ?? []);
   const scripts = filesIn(service, (target) => target.startsWith('/docker-entrypoint-initdb.d'));
   const values = Object.values(service.model.environment);
-  return [wordsOf(service).join(' '), ...values, ...named, ...scripts, ...configurationOf(service)].join(
-    '\n',
-  );
+  return [
+    commandWordsOf(service).join(' '),
+    ...values,
+    ...named,
+    ...scripts,
+    ...configurationOf(service),
+  ].join('\n');
 }
 
 /** Returns the configuration files that the command names or, if it names none, those that are mounted. */
 function configurationOf(service: Service): readonly string[] {
-  const paths = wordsOf(service).map((word) => word.replace(/^--?[\w.-]+=/, ''));
+  const paths = commandWordsOf(service).map((word) => word.replace(/^--?[\w.-]+=/, ''));
   const named = [...new Set(paths.filter((path) => CONFIG_FILE_NAME.test(path)))];
   const texts = named.flatMap((path) => mountedText(service, path) ?? []);
   if (texts.length > 0) return texts;

@@ -11,10 +11,10 @@ export async function containers(): Promise<readonly Diagnostic[]> {
   if ('why' in engine)
     return [{ name, state: 'note', found: `${engine.why}; compose files and images need an engine` }];
   const found = `${engine.client} responds, on Linux ${engine.kernel}`;
-  return [{ name, state: 'ok', found }, compose(), await sandbox()];
+  return [{ name, state: 'ok', found }, diagnoseCompose(), await diagnoseSandbox()];
 }
 
-function compose(): Diagnostic {
+function diagnoseCompose(): Diagnostic {
   const name = 'compose';
   try {
     return { name, state: 'ok', found: `\`${composeProgram().join(' ')}\` reads compose files` };
@@ -24,7 +24,7 @@ function compose(): Diagnostic {
   }
 }
 
-async function sandbox(): Promise<Diagnostic> {
+async function diagnoseSandbox(): Promise<Diagnostic> {
   const name = 'sandbox';
   const place = await sandboxPlace({ hasImages: true });
   if (place.kind === 'namespaces')

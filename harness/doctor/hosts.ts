@@ -23,7 +23,7 @@ seed: 1
 `;
 
 /** Trial plan for an external program, with only a client partition and a pause. */
-const PROGRAM = `
+const PROGRAM_PLAN = `
 name: doctor
 system:
   nodes: 1
@@ -57,19 +57,19 @@ const MAELSTROM_PLAN = TRIAL_PLAN.replace(
   })}`,
 ).replace(/workload: .*/, 'workload: { name: echo, clients: 3, rate: 50/s }');
 
-const PLANS: Partial<Record<SystemKind, string>> = {
+const PLAN_BY_SYSTEM_KIND: Partial<Record<SystemKind, string>> = {
   modules: TRIAL_PLAN,
-  programs: PROGRAM,
+  programs: PROGRAM_PLAN,
   maelstrom: MAELSTROM_PLAN,
 };
 
 export async function hosts(): Promise<readonly Diagnostic[]> {
   const findings: Diagnostic[] = [];
-  for (const name of HOSTS) findings.push({ name: `host ${name}`, ...(await examine(name)) });
+  for (const name of HOSTS) findings.push({ name: `host ${name}`, ...(await diagnoseHost(name)) });
   return findings;
 }
 
-async function examine(name: HostName): Promise<Omit<Diagnostic, 'name'>> {
+async function diagnoseHost(name: HostName): Promise<Omit<Diagnostic, 'name'>> {
   const { diagnose, available, faults } = definitions[name];
   if (diagnose !== undefined) return diagnose();
   const availability = await available?.();
@@ -81,7 +81,7 @@ async function tryHost(host: HostName, faults: readonly string[]): Promise<Omit<
   const out = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
   const hint = `run a plan with --host ${host} to see the failure, and check its run folder`;
   const isForPrograms = runsPrograms(host);
-  const trial = PLANS[definitions[host].runs] ?? '';
+  const trial = PLAN_BY_SYSTEM_KIND[definitions[host].runs] ?? '';
   const ran = isForPrograms
     ? 'a test run of one program, with partitions and pauses,'
     : 'a test run of three nodes, with pauses and crashes,';

@@ -16,10 +16,17 @@ const MIN_OPEN_FILES = 1024;
 const FAST_CLOCKS = ['tsc', 'kvm-clock', 'arch_sys_counter', 'hyperv_clocksource_tsc_page'];
 
 export async function machine(): Promise<readonly Diagnostic[]> {
-  return [node(), processors(), memory(), clock(), await openFiles(), proc()];
+  return [
+    diagnoseNodeVersion(),
+    diagnoseProcessors(),
+    diagnoseMemory(),
+    diagnoseClock(),
+    await openFiles(),
+    diagnoseProc(),
+  ];
 }
 
-function node(): Diagnostic {
+function diagnoseNodeVersion(): Diagnostic {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const since = ([a, b]: readonly [number, number]): boolean => major > a || (major === a && minor >= b);
   if (!since(MIN_NODE_VERSION)) {
@@ -38,7 +45,7 @@ function node(): Diagnostic {
   return { name: 'Node', state: 'ok', found: `${process.versions.node}; ${types}` };
 }
 
-function processors(): Diagnostic {
+function diagnoseProcessors(): Diagnostic {
   const quota = cpuQuota();
   const [minute = 0] = loadavg();
   const usable = Math.min(availableParallelism(), quota ?? Infinity);
@@ -61,35 +68,36 @@ function processors(): Diagnostic {
 
 /** Returns the CPU quota of the cgroup (v2 or v1) in processors, or undefined if there is no limit. */
 function cpuQuota(): number | undefined {
-  const [quota, period] = read('/sys/fs/cgroup/cpu.max')?.split(/\s+/) ?? [
-    read('/sys/fs/cgroup/cpu/cpu.cfs_quota_us')?.trim(),
-    read('/sys/fs/cgroup/cpu/cpu.cfs_period_us')?.trim(),
+  const [quota, period] = readIfPresent('/sys/fs/cgroup/cpu.max')?.split(/\s+/) ?? [
+    readIfPresent('/sys/fs/cgroup/cpu/cpu.cfs_quota_us')?.trim(),
+    readIfPresent('/sys/fs/cgroup/cpu/cpu.cfs_period_us')?.trim(),
   ];
   const share = Number(quota) / Number(period);
   return Number.isFinite(share) && share > 0 ? share : undefined;
 }
 
-function memory(): Diagnostic {
+function diagnoseMemory(): Diagnostic {
   const limit = Number(
-    read('/sys/fs/cgroup/memory.max') ?? read('/sys/fs/cgroup/memory/memory.limit_in_bytes'),
+    readIfPresent('/sys/fs/cgroup/memory.max') ??
+      readIfPresent('/sys/fs/cgroup/memory/memory.limit_in_bytes'),
   );
   const isLimited = Number.isFinite(limit) && limit > 0 && limit < totalmem();
-  const limited = isLimited ? `, of which a cgroup allows ${gib(limit)}` : '';
-  const found = `${gib(totalmem())}, ${gib(freemem())} free${limited}`;
+  const limited = isLimited ? `, of which a cgroup allows ${formatGib(limit)}` : '';
+  const found = `${formatGib(totalmem())}, ${formatGib(freemem())} free${limited}`;
   const usable = isLimited ? limit : totalmem();
   if (usable >= MIN_MEMORY) return { name: 'memory', state: 'ok', found };
   return { name: 'memory', state: 'poor', found, hint: 'run few nodes, and explore with --jobs 1' };
 }
 
-function gib(bytes: number): string {
+function formatGib(bytes: number): string {
   return `${(bytes / GIB).toFixed(1)} GiB`;
 }
 
-function clock(): Diagnostic {
+function diagnoseClock(): Diagnostic {
   const times = Array.from({ length: 2000 }, () => process.hrtime.bigint());
   const steps = times.slice(1).map((time, at) => Number(time - times[at]!));
   const step = Math.min(...steps.filter((one) => one > 0), Infinity);
-  const source = read('/sys/devices/system/clocksource/clocksource0/current_clocksource')?.trim();
+  const source = readIfPresent('/sys/devices/system/clocksource/clocksource0/current_clocksource')?.trim();
   const found = `${source ?? process.platform}, steps of ${Number.isFinite(step) ? `${step} ns` : 'less than the measurable resolution'}`;
   if (steps.some((one) => one < 0)) {
     return {
@@ -112,7 +120,8 @@ function clock(): Diagnostic {
 
 async function openFiles(): Promise<Diagnostic> {
   const name = 'open files';
-  const limit = read('/proc/self/limits')?.match(/^Max open files\s+(\w+)/m)?.[1] ?? (await shellLimit());
+  const limit =
+    readIfPresent('/proc/self/limits')?.match(/^Max open files\s+(\w+)/m)?.[1] ?? (await shellLimit());
   if (limit === undefined) return { name, state: 'note', found: 'the limit is not known' };
   const few = Number(limit) < MIN_OPEN_FILES;
   return {
@@ -128,7 +137,7 @@ async function shellLimit(): Promise<string | undefined> {
   return typeof stdout === 'string' && stdout !== '' ? stdout.trim() : undefined;
 }
 
-function proc(): Diagnostic {
+function diagnoseProc(): Diagnostic {
   const name = '/proc';
   if (existsSync('/proc/self/stat'))
     return { name, state: 'ok', found: 'available, used to confirm that a paused process is stopped' };
@@ -137,7 +146,7 @@ function proc(): Diagnostic {
 }
 
 /** Returns a file's contents, or undefined if the file is missing or unreadable. */
-function read(file: string): string | undefined {
+function readIfPresent(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8');
   } catch {

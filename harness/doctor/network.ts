@@ -10,11 +10,11 @@ const NETWORK_TOOLS = ['ip', 'nft', 'tc'];
 const MIN_PORTS = 5000;
 
 export async function network(): Promise<readonly Diagnostic[]> {
-  return [await loopback(), ports(), await namespaces()];
+  return [await diagnoseLoopback(), diagnosePorts(), await diagnoseNamespaces()];
 }
 
 /** Checks that every node can get its own loopback address, even with several harnesses on the machine. */
-async function loopback(): Promise<Diagnostic> {
+async function diagnoseLoopback(): Promise<Diagnostic> {
   const name = 'loopback addresses';
   const refused = await listen('127.0.0.1');
   if (refused !== undefined) {
@@ -37,7 +37,7 @@ function listen(host: string): Promise<string | undefined> {
   });
 }
 
-function ports(): Diagnostic {
+function diagnosePorts(): Diagnostic {
   const name = 'ports';
   try {
     const [low = 0, high = 0] = readFileSync('/proc/sys/net/ipv4/ip_local_port_range', 'utf8')
@@ -57,7 +57,7 @@ function ports(): Diagnostic {
 }
 
 /** Checks the prerequisites of the `netns` host. The host itself is tested in `hosts.ts`. */
-async function namespaces(): Promise<Diagnostic> {
+async function diagnoseNamespaces(): Promise<Diagnostic> {
   const name = 'network namespaces';
   if (process.platform !== 'linux')
     return { name, state: 'note', found: 'only on Linux; host netns needs them' };

@@ -33,7 +33,7 @@ export async function results(out: string): Promise<readonly Diagnostic[]> {
     ];
   }
   try {
-    return [space(folder), checkSyncLatency(scratch)];
+    return [diagnoseFreeSpace(folder), checkSyncLatency(scratch)];
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
@@ -43,7 +43,7 @@ function nearestExistingFolder(folder: string): string {
   return existsSync(folder) || dirname(folder) === folder ? folder : nearestExistingFolder(dirname(folder));
 }
 
-function space(folder: string): Diagnostic {
+function diagnoseFreeSpace(folder: string): Diagnostic {
   const { bavail, bsize } = statfsSync(folder);
   const free = bavail * bsize;
   const found = `writable; ${(free / 2 ** 30).toFixed(1)} GiB free`;

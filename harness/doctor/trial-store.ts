@@ -2,19 +2,19 @@
 import { createServer } from 'node:http';
 
 const [host, port] = process.argv.slice(2);
-const values = new Map<string, string>();
+const storedValues = new Map<string, string>();
 
 createServer((request, response) => {
   const { method, url = '' } = request;
   if (method === 'GET') {
-    const value = values.get(url);
+    const value = storedValues.get(url);
     response.writeHead(value === undefined ? 404 : 200).end(value);
     return;
   }
   let body = '';
   request.setEncoding('utf8').on('data', (piece: string) => (body += piece));
   request.on('end', () => {
-    values.set(url, body);
+    storedValues.set(url, body);
     response.writeHead(204).end();
   });
 }).listen(Number(port), host);

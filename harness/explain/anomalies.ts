@@ -13,10 +13,12 @@ import { impossibleReads } from './impossible-reads.ts';
 /** Passes every op of the history to `onOp`, in order. */
 export type HistoryReader = (onOp: (op: Op) => void) => unknown;
 
-type Check = Pick<CheckResult, 'checker' | 'verdict' | 'anomalies'> & { readonly details: unknown };
+type CheckWithDetails = Pick<CheckResult, 'checker' | 'verdict' | 'anomalies'> & {
+  readonly details: unknown;
+};
 
 /** Adds `anomalies` to an invalid `linearizable` check. Reads the history only if there is one. */
-export async function withLinearizableAnomalies<T extends Check>(
+export async function withLinearizableAnomalies<T extends CheckWithDetails>(
   checks: readonly T[],
   read: HistoryReader,
 ): Promise<T[]> {

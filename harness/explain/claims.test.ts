@@ -5,7 +5,7 @@
 import { models } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import { randomOps } from './testing/broken.ts';
-import { explain } from './testing/explained.ts';
+import { explainHistory } from './testing/explained.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { draws } from '../../testing/same-draws.ts';
 import { FAULT_CLAIMS, withFaults } from './claims/faults.ts';
@@ -352,7 +352,7 @@ describe.each(Object.keys(models))('%s', (model) => {
     const patterns = new Map<string, number>();
     for (let seed = 0; seed < HISTORIES; seed++) {
       const ops = withFaults(randomOps(model, seed), seed);
-      const found = await explain(model, ops);
+      const found = await explainHistory(model, ops);
       if (found === undefined) continue;
       patterns.set(found.pattern, (patterns.get(found.pattern) ?? 0) + 1);
       const records = recordsOf(ops);

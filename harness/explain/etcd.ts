@@ -39,7 +39,7 @@ function outdatedEntry(
   const response = responseOf(read)!;
   const revision = (read.value as { readonly revision?: number }).revision ?? response.revision;
   for (const entry of response.results[0]?.entries ?? []) {
-    const write = acts.find((act) => replaces(act, entry, revision));
+    const write = acts.find((act) => replacesEntry(act, entry, revision));
     if (write === undefined) continue;
     const sentence = `The result has ${entry.key} as of revision ${entry.revision}, but ${describeProcess(write)} changed that key at revision ${createdBy(write)}, and the read is of revision ${revision}.`;
     return { pattern: 'stale read', sentences: [sentence] };
@@ -85,7 +85,7 @@ function mayDelete(act: ObservedOperation, key: string, from: number, until: num
   );
 }
 
-function replaces(act: ObservedOperation, { key, revision }: EtcdEntry, until: number): boolean {
+function replacesEntry(act: ObservedOperation, { key, revision }: EtcdEntry, until: number): boolean {
   const created = createdBy(act);
   return created !== undefined && created > revision && created <= until && changedKeys(act).includes(key);
 }

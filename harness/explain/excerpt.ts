@@ -66,7 +66,7 @@ export class Excerpt {
       kept.completion = op;
       this.#open.delete(op.process);
     } else if ((op.key ?? '') === this.#key) this.#onInvocation(op);
-    else if (this.#elsewhere < EARLIER_OPERATIONS && this.#values.includes(writtenBy(op) ?? NaN)) {
+    else if (this.#elsewhere < EARLIER_OPERATIONS && this.#values.includes(valueWrittenBy(op) ?? NaN)) {
       this.#elsewhere++;
       this.#otherOps.push(op);
     }
@@ -109,7 +109,7 @@ export class Excerpt {
 
   /** Matches substrings too, because a string built by appends contains the argument of each append. */
   #mayHaveWritten(invocation: Op): boolean {
-    const written = invocation.f === 'delete' ? null : writtenBy(invocation);
+    const written = invocation.f === 'delete' ? null : valueWrittenBy(invocation);
     if (written === undefined) return false;
     return this.#values.some((value) =>
       typeof value === 'string' && typeof written === 'string'
@@ -120,7 +120,7 @@ export class Excerpt {
   }
 }
 
-function writtenBy({ f, value }: Op): Json | undefined {
+function valueWrittenBy({ f, value }: Op): Json | undefined {
   if (f === 'read' || f === 'get') return undefined;
   return f === 'cas' && isList(value) ? value[1] : value;
 }

@@ -2,7 +2,7 @@
 import { reasonLine, type NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { moment } from '../words/text.ts';
-import type { Period } from './power-losses.ts';
+import type { ProofPeriod } from './power-losses.ts';
 import type { ViolationText } from './phrases.ts';
 
 const STOP_CAUSES: Readonly<Record<string, string>> = {
@@ -14,7 +14,7 @@ const STOP_CAUSES: Readonly<Record<string, string>> = {
 
 export function explainFailedRestart(
   checks: readonly CheckResult[],
-): (ViolationText & { readonly period: Period }) | undefined {
+): (ViolationText & { readonly period: ProofPeriod }) | undefined {
   const check = checks.find(({ checker, verdict }) => checker === 'nodes' && verdict === 'invalid');
   const end = (check?.details as NodesDetails | undefined)?.ended.find(({ failedRestart }) => failedRestart);
   if (end?.failedRestart === undefined) return undefined;

@@ -8,27 +8,27 @@ import { explainEtcd, etcdResult } from './etcd.ts';
 import { explainDuplicateId } from './ids.ts';
 import { explainFencedMutex, explainMutex, explainOwnedMutex, explainSemaphore } from './locks.ts';
 import { explainLog } from './logs.ts';
-import { explainQueue, type Order } from './queues.ts';
+import { explainQueue, type RemovalOrder } from './queues.ts';
 import { explainMismatch, explainObservation } from './registers.ts';
 import { completedAt, type ViolationText } from './phrases.ts';
 import { explainSet } from './sets.ts';
 import { explainText } from './texts.ts';
 import { explainTransaction } from './transactions.ts';
 import { displayValue } from './value.ts';
-import { seenBy, versionsOf } from './versions.ts';
+import { valueObservedBy, versionsOf } from './versions.ts';
 
-interface Family {
+interface ModelFamily {
   /** Describes the result, such as `read 7 from n2`. `at` is the phrase that gives the node and time. */
   did(last: ObservedOperation, at: string): string | undefined;
   /** Returns the first explanation that applies, or undefined. */
   find(subject: ViolationInput): ViolationText | undefined;
 }
 
-const register: Family = {
+const registerFamily: ModelFamily = {
   did(last, at) {
     if (last.outcome === 'mismatch')
       return `the compare-and-set of process ${last.process} failed${at}, so it did not find ${displayValue(expectedBy(last))}`;
-    const saw = seenBy(last);
+    const saw = valueObservedBy(last);
     if (saw === undefined) return undefined;
     if (last.f !== 'cas') return `process ${last.process} read ${displayValue(saw)}${at}`;
     return `the compare-and-set of process ${last.process} succeeded${at}, so it found ${displayValue(saw)}`;
@@ -37,7 +37,7 @@ const register: Family = {
     const { last, acts, about } = subject;
     const versions = versionsOf(acts, about.initial);
     if (last.outcome === 'mismatch') return explainMismatch(last, expectedBy(last), versions);
-    const saw = seenBy(last);
+    const saw = valueObservedBy(last);
     if (saw === undefined) return undefined;
     const isText = acts.some(({ f }) => f === 'append');
     if (isText && typeof saw === 'string') return explainText(saw, subject);
@@ -45,12 +45,12 @@ const register: Family = {
   },
 };
 
-const text: Family = {
+const textFamily: ModelFamily = {
   did: ({ process, result }, at) => `process ${process} read ${displayValue(result ?? '')}${at}`,
   find: (subject) => explainText(typeof subject.last.result === 'string' ? subject.last.result : '', subject),
 };
 
-const transactions: Family = {
+const transactionFamily: ModelFamily = {
   did: ({ process, f, result }, at) =>
     f === 'txn'
       ? `process ${process}'s transaction returned ${displayValue(result)}${at}`
@@ -58,7 +58,7 @@ const transactions: Family = {
   find: (subject) => explainTransaction(subject, (register) => memberOf(subject.about.initial, register)),
 };
 
-const set: Family = {
+const setFamily: ModelFamily = {
   did({ process, f, value, result }, at) {
     if (f === 'contains')
       return `process ${process} was told${at} that the set ${result === true ? 'has' : 'lacks'} ${displayValue(value)}`;
@@ -67,7 +67,7 @@ const set: Family = {
   find: explainSet,
 };
 
-const log: Family = {
+const logFamily: ModelFamily = {
   did({ process, f, value, result }, at) {
     if (f === 'append')
       return `process ${process} appended ${displayValue(value)} and got offset ${displayValue(result)}${at}`;
@@ -77,17 +77,17 @@ const log: Family = {
   find: explainLog,
 };
 
-const counter: Family = {
+const counterFamily: ModelFamily = {
   did: ({ process, result }, at) => `process ${process} read ${displayValue(result)}${at}`,
   find: explainCounter,
 };
 
-const ids: Family = {
+const idFamily: ModelFamily = {
   did: ({ process, result }, at) => `process ${process} was given the id ${displayValue(result)}${at}`,
   find: explainDuplicateId,
 };
 
-function queue(name: string, order: Order): Family {
+function queueFamily(name: string, order: RemovalOrder): ModelFamily {
   return {
     did: ({ process, f, result }, at) =>
       result === null
@@ -97,7 +97,7 @@ function queue(name: string, order: Order): Family {
   };
 }
 
-function lock(find: Family['find']): Family {
+function lockFamily(find: ModelFamily['find']): ModelFamily {
   return {
     did({ process, f, result }, at) {
       const token = f === 'acquire' && typeof result === 'number' ? ` with token ${result}` : '';
@@ -107,7 +107,7 @@ function lock(find: Family['find']): Family {
   };
 }
 
-const permits: Family = {
+const semaphoreFamily: ModelFamily = {
   did({ process, f, value }, at) {
     const count = typeof value === 'number' ? value : 1;
     return `process ${process} ${f}d ${count} ${count === 1 ? 'permit' : 'permits'}${at}`;
@@ -116,34 +116,34 @@ const permits: Family = {
     explainSemaphore(subject, typeof subject.about.initial === 'number' ? subject.about.initial : 1),
 };
 
-const FAMILIES: { readonly [model: string]: Family } = {
-  register,
-  'cas-register': register,
-  kv: register,
-  'string-append': text,
-  'multi-register': transactions,
+const FAMILIES: { readonly [model: string]: ModelFamily } = {
+  register: registerFamily,
+  'cas-register': registerFamily,
+  kv: registerFamily,
+  'string-append': textFamily,
+  'multi-register': transactionFamily,
   etcd: { did: etcdResult, find: explainEtcd },
-  log,
-  set,
-  counter,
+  log: logFamily,
+  set: setFamily,
+  counter: counterFamily,
   'atomic-counter': {
-    ...counter,
-    did: (last, at) => (last.f === 'read' ? counter.did(last, at) : undefined),
+    ...counterFamily,
+    did: (last, at) => (last.f === 'read' ? counterFamily.did(last, at) : undefined),
   },
-  'unique-ids': ids,
-  'fifo-queue': queue('queue', 'fifo'),
-  'unordered-queue': queue('queue', 'any'),
-  'priority-queue': queue('queue', 'least'),
-  stack: queue('stack', 'lifo'),
-  mutex: lock(explainMutex),
-  'owned-mutex': lock((subject) => explainOwnedMutex(subject, false)),
-  'reentrant-mutex': lock((subject) => explainOwnedMutex(subject, true)),
-  'fenced-mutex': lock(explainFencedMutex),
-  semaphore: permits,
+  'unique-ids': idFamily,
+  'fifo-queue': queueFamily('queue', 'fifo'),
+  'unordered-queue': queueFamily('queue', 'any'),
+  'priority-queue': queueFamily('queue', 'least'),
+  stack: queueFamily('stack', 'lifo'),
+  mutex: lockFamily(explainMutex),
+  'owned-mutex': lockFamily((subject) => explainOwnedMutex(subject, false)),
+  'reentrant-mutex': lockFamily((subject) => explainOwnedMutex(subject, true)),
+  'fenced-mutex': lockFamily(explainFencedMutex),
+  semaphore: semaphoreFamily,
 };
 
 /** Returns undefined for a user-defined model, which gets the generic explanation. */
-export function familyOf(model: string): Family | undefined {
+export function familyOf(model: string): ModelFamily | undefined {
   return Object.hasOwn(FAMILIES, model) ? FAMILIES[model] : undefined;
 }
 

@@ -1,7 +1,7 @@
 /** Explains a duplicate id from an id generator. */
 import type { ViolationInput } from './object-context.ts';
 import { describeProcess, type ViolationText } from './phrases.ts';
-import { isSame, displayValue } from './value.ts';
+import { isSameValue, displayValue } from './value.ts';
 
 export function explainDuplicateId({ last, acts }: ViolationInput): ViolationText | undefined {
   const other = acts.find(
@@ -10,7 +10,7 @@ export function explainDuplicateId({ last, acts }: ViolationInput): ViolationTex
       act.f === last.f &&
       act.outcome === 'ok' &&
       act.result !== null &&
-      isSame(act.result, last.result),
+      isSameValue(act.result, last.result),
   );
   if (other === undefined) return undefined;
   return {

@@ -5,8 +5,8 @@ import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { displayValue } from './value.ts';
 
-const MODELS = ['register', 'cas-register', 'kv', 'string-append'];
-const READS = ['get', 'read'];
+const SUPPORTED_MODELS = ['register', 'cas-register', 'kv', 'string-append'];
+const READ_FUNCTIONS = ['get', 'read'];
 
 /** `ops` are the client ops of one key. */
 export function impossibleReads(
@@ -16,14 +16,14 @@ export function impossibleReads(
   const appends = ops.filter(({ f, type }) => f === 'append' && type === 'invoke');
   // Appended text can be traced to its writer only if each piece is a word of its own.
   const isTraceable = appends.every(({ value }) => typeof value === 'string' && value.startsWith(' '));
-  if (!MODELS.includes(model) || !isTraceable) return [];
+  if (!SUPPORTED_MODELS.includes(model) || !isTraceable) return [];
   /** How many writes of each word were invoked, and how many of them did not fail. */
   const writes = new Map<string, { invoked: number; possible: number }>();
   const open = new Map<Op['process'], readonly string[]>();
   for (const op of ops) {
-    if (READS.includes(op.f)) continue;
+    if (READ_FUNCTIONS.includes(op.f)) continue;
     if (op.type === 'invoke')
-      open.set(op.process, wordsOf(op.f === 'cas' && isList(op.value) ? op.value[1] : op.value));
+      open.set(op.process, tokensOf(op.f === 'cas' && isList(op.value) ? op.value[1] : op.value));
     for (const word of open.get(op.process) ?? []) {
       const counts = writes.get(word) ?? { invoked: 0, possible: 0 };
       if (op.type === 'invoke')
@@ -33,9 +33,9 @@ export function impossibleReads(
   }
   const found = new Map<string, Anomaly>();
   for (const { f, type, key = '', value, index } of ops) {
-    if (type !== 'ok' || !READS.includes(f)) continue;
+    if (type !== 'ok' || !READ_FUNCTIONS.includes(f)) continue;
     const times = new Map<string, number>();
-    for (const word of wordsOf(value)) {
+    for (const word of tokensOf(value)) {
       times.set(word, (times.get(word) ?? 0) + 1);
       if (initial.includes(word)) continue;
       const [kind, why] = verdictOn(writes.get(word), times.get(word)!, appends.length > 0) ?? [];
@@ -59,8 +59,8 @@ function verdictOn(
     : undefined;
 }
 
-function wordsOf(value: Json | undefined): readonly string[] {
+function tokensOf(value: Json | undefined): readonly string[] {
   if (value === null || value === undefined) return [];
   if (typeof value === 'string') return value.split(' ').filter((word) => word !== '');
-  return typeof value === 'object' ? Object.values(value).flatMap(wordsOf) : [String(value)];
+  return typeof value === 'object' ? Object.values(value).flatMap(tokensOf) : [String(value)];
 }

@@ -18,7 +18,7 @@ import { explainFailedRestart } from './failed-restart.ts';
 import { LostExplainer } from './lost/index.ts';
 import { LostUpdates } from './lost/updates.ts';
 import { familyOf, formatNodeAndTime } from './families.ts';
-import { periodOf, powerLossSentences, WHOLE_RUN, type Period } from './power-losses.ts';
+import { periodOf, powerLossSentences, WHOLE_RUN, type ProofPeriod } from './power-losses.ts';
 import type { ViolationText } from './phrases.ts';
 import { ViolationContext } from './violation-context.ts';
 import { faultContextOf } from './surroundings.ts';
@@ -76,7 +76,7 @@ export class Explainer {
     return key?.counterexample == null ? undefined : new Explainer(details!, key, options);
   }
 
-  get period(): Period {
+  get period(): ProofPeriod {
     return periodOf(this.#key.counterexample!.operations);
   }
 
@@ -150,7 +150,7 @@ export async function explainFile(
   return { pattern, sentences: [...sentences, ...powerLossSentences(checks, period)] };
 }
 
-type TimedExplanation = Explanation & { readonly period?: Period };
+type TimedExplanation = Explanation & { readonly period?: ProofPeriod };
 
 /** Rereads the history with the options that the judge used, and explains the violation. */
 async function explainViolation(

@@ -7,7 +7,7 @@
 import type { Json } from '../../history/op.ts';
 import { mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { describeOperation, type ViolationText } from './phrases.ts';
-import { isSame, displayValue, textOf } from './value.ts';
+import { isSameValue, displayValue, textOf } from './value.ts';
 import { possibleWriters, type ValueObservation, type Versions } from './versions.ts';
 
 /** The operations that bound the interval in which a value was present. */
@@ -43,7 +43,7 @@ function findOverlap(lives: readonly Lifetime[], last: ObservedOperation): Viola
   for (const all of whole) {
     const [from, until] = [all.firstOver.end, all.lastBegun.op];
     const other = lives.find(({ value, firstOver, lastBegun }) => {
-      if (isSame(value, all.value)) return false;
+      if (isSameValue(value, all.value)) return false;
       const [one, two] = [firstOver.end, lastBegun.op];
       return one < two ? one < until && from < two : from < two && one < until;
     });
@@ -86,7 +86,7 @@ function lifetimes(
   for (const { act, to } of changes) if (mayTakeEffect(act)) add(to, act);
   for (const { act, saw } of sights) add(saw, act);
   return [...by.values()].flatMap(({ value, acts }) => {
-    if (initial === undefined || isSame(value, initial)) return [];
+    if (initial === undefined || isSameValue(value, initial)) return [];
     if (writersOf(value, versions, last) !== 1) return [];
     const firstOver = acts.reduce((a, b) => (b.end < a.end ? b : a));
     const lastBegun = acts.reduce((a, b) => (b.op > a.op ? b : a));
@@ -96,6 +96,8 @@ function lifetimes(
 
 /** Counts the possible writers of `value`, including `last`, which `possibleWriters` omits but may be a compare-and-set. */
 function writersOf(value: Json, versions: Versions, last: ObservedOperation): number {
-  const own = versions.changes.some(({ act, to }) => act === last && mayTakeEffect(act) && isSame(to, value));
+  const own = versions.changes.some(
+    ({ act, to }) => act === last && mayTakeEffect(act) && isSameValue(to, value),
+  );
   return possibleWriters(value, versions, last).length + (own ? 1 : 0);
 }

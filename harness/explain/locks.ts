@@ -1,6 +1,12 @@
 /** Explains why a lock or permit cannot have been acquired or released. */
 import type { ViolationInput } from './object-context.ts';
-import { endOf, isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import {
+  latestCompletionIndex,
+  isBefore,
+  latest,
+  mayTakeEffect,
+  type ObservedOperation,
+} from './operation.ts';
 import {
   describeAcknowledgement,
   formatTimes,
@@ -11,22 +17,29 @@ import {
 
 /** A lock that any process may release. */
 export function explainMutex({ last, acts }: ViolationInput): ViolationText | undefined {
-  const { gains, drops } = movesOf(acts, last);
-  const [gained, dropped] = [endOf(gains), endOf(drops)];
+  const { gains, drops } = possibleLockChanges(acts, last);
+  const [gained, dropped] = [latestCompletionIndex(gains), latestCompletionIndex(drops)];
   if (last.f === 'acquire') {
-    const holder = latest(gains.filter((act) => isSure(act, last) && dropped < Math.min(act.op, last.op)));
+    const holder = latest(
+      gains.filter((act) => hasCertainlyTakenEffect(act, last) && dropped < Math.min(act.op, last.op)),
+    );
     if (holder !== undefined) return describeHeldLock(holder, last, 'no release was in progress after that');
-    const [given, back] = [gains.filter((act) => isSure(act, last)).length + 1, drops.length];
+    const [given, back] = [
+      gains.filter((act) => hasCertainlyTakenEffect(act, last)).length + 1,
+      drops.length,
+    ];
     if (given <= back + 1) return undefined;
     const sentence = `Including this operation, the lock had been acquired ${formatTimes(given)}, and ${back === 0 ? 'never released' : `released at most ${formatTimes(back)}`}.`;
     return { pattern: 'lock given twice', sentences: [sentence] };
   }
-  const freed = latest(drops.filter((act) => isSure(act, last) && gained < Math.min(act.op, last.op)));
+  const freed = latest(
+    drops.filter((act) => hasCertainlyTakenEffect(act, last) && gained < Math.min(act.op, last.op)),
+  );
   if (freed !== undefined) {
     const sentence = `The lock was free: ${describeOperation(freed)} was ${describeAcknowledgement(freed, last)}, and no acquire was in progress after that.`;
     return { pattern: 'release of a free lock', sentences: [sentence] };
   }
-  const [back, given] = [drops.filter((act) => isSure(act, last)).length + 1, gains.length];
+  const [back, given] = [drops.filter((act) => hasCertainlyTakenEffect(act, last)).length + 1, gains.length];
   if (back <= given) return undefined;
   const sentence = `Including this operation, the lock had been released ${formatTimes(back)}, and ${given === 0 ? 'no operation had acquired it' : `acquired at most ${formatTimes(given)}`}.`;
   return { pattern: 'release of a free lock', sentences: [sentence] };
@@ -37,20 +50,23 @@ export function explainOwnedMutex(
   { last, acts }: ViolationInput,
   isReentrant: boolean,
 ): ViolationText | undefined {
-  const { gains, drops } = movesOf(acts, last);
+  const { gains, drops } = possibleLockChanges(acts, last);
   const counts = new Map<ObservedOperation['process'], number>();
   const count = (acts: readonly ObservedOperation[], by: number): void => {
     for (const { process } of acts) counts.set(process, (counts.get(process) ?? 0) + by);
   };
   count(
-    gains.filter((act) => isSure(act, last)),
+    gains.filter((act) => hasCertainlyTakenEffect(act, last)),
     1,
   );
   count(drops, -1);
   const holds = (process: ObservedOperation['process']): number => counts.get(process) ?? 0;
   if (last.f === 'acquire') {
     const holders = gains.filter(
-      (act) => isSure(act, last) && holds(act.process) > 0 && (act.process !== last.process || !isReentrant),
+      (act) =>
+        hasCertainlyTakenEffect(act, last) &&
+        holds(act.process) > 0 &&
+        (act.process !== last.process || !isReentrant),
     );
     const holder = latest(holders);
     return (
@@ -66,7 +82,9 @@ export function explainOwnedMutex(
   const back = drops.filter((act) => act.process === last.process && act.outcome === 'ok').length;
   if (mine > back) return undefined;
   const holder = latest(
-    gains.filter((act) => isSure(act, last) && act.process !== last.process && holds(act.process) > 0),
+    gains.filter(
+      (act) => hasCertainlyTakenEffect(act, last) && act.process !== last.process && holds(act.process) > 0,
+    ),
   );
   const why =
     mine === 0
@@ -92,7 +110,7 @@ export function explainFencedMutex(subject: ViolationInput): ViolationText | und
       (act) =>
         act.f === 'acquire' &&
         act !== last &&
-        isSure(act, last) &&
+        hasCertainlyTakenEffect(act, last) &&
         isBefore(act, last) &&
         typeof act.result === 'number' &&
         act.result >= token,
@@ -105,12 +123,12 @@ export function explainFencedMutex(subject: ViolationInput): ViolationText | und
 
 /** A semaphore with `permits` permits in total. */
 export function explainSemaphore({ last, acts }: ViolationInput, permits: number): ViolationText | undefined {
-  const { gains, drops } = movesOf(acts, last);
-  const [sureOut, mayBack] = [sum(gains.filter((act) => isSure(act, last))), sum(drops)];
+  const { gains, drops } = possibleLockChanges(acts, last);
+  const [sureOut, mayBack] = [sum(gains.filter((act) => hasCertainlyTakenEffect(act, last))), sum(drops)];
   if (last.f === 'acquire') {
     const out = sureOut - mayBack + amountOf(last);
     if (out <= permits) return undefined;
-    const holder = latest(gains.filter((act) => isSure(act, last)));
+    const holder = latest(gains.filter((act) => hasCertainlyTakenEffect(act, last)));
     return {
       pattern: 'too many permits',
       sentences: [
@@ -119,7 +137,10 @@ export function explainSemaphore({ last, acts }: ViolationInput, permits: number
       ],
     };
   }
-  const [sureBack, mayOut] = [sum(drops.filter((act) => isSure(act, last))) + amountOf(last), sum(gains)];
+  const [sureBack, mayOut] = [
+    sum(drops.filter((act) => hasCertainlyTakenEffect(act, last))) + amountOf(last),
+    sum(gains),
+  ];
   if (sureBack <= mayOut) return undefined;
   const sentence = `Including this operation, the number of permits released was ${sureBack}, but the number acquired was at most ${mayOut}.`;
   return { pattern: 'too many permits back', sentences: [sentence] };
@@ -135,7 +156,7 @@ function describeHeldLock(holder: ObservedOperation, last: ObservedOperation, st
 }
 
 /** Returns the other acquires and releases that may have taken effect by the time `last` ended. */
-function movesOf(
+function possibleLockChanges(
   acts: readonly ObservedOperation[],
   last: ObservedOperation,
 ): { readonly gains: readonly ObservedOperation[]; readonly drops: readonly ObservedOperation[] } {
@@ -147,7 +168,7 @@ function movesOf(
 }
 
 /** Returns whether `act` had certainly taken effect by the time `last` ended. */
-function isSure(act: ObservedOperation, last: ObservedOperation): boolean {
+function hasCertainlyTakenEffect(act: ObservedOperation, last: ObservedOperation): boolean {
   return act.outcome === 'ok' && act.end < last.end;
 }
 

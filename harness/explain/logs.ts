@@ -4,7 +4,7 @@ import type { ViolationInput } from './object-context.ts';
 import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { describeProcess, type ViolationText } from './phrases.ts';
 import { explainSequence } from './sequences.ts';
-import { isSame } from './value.ts';
+import { isSameValue } from './value.ts';
 
 export function explainLog({ last, acts }: ViolationInput): ViolationText | undefined {
   const adders = acts.filter(({ f }) => f === 'append');
@@ -25,7 +25,7 @@ export function explainLog({ last, acts }: ViolationInput): ViolationText | unde
 
 /** Returns the offset that an append returned. A result that equals the appended value is not treated as an offset. */
 function offsetOf({ outcome, value, result }: ObservedOperation): number | undefined {
-  return outcome === 'ok' && typeof result === 'number' && !isSame(value, result) ? result : undefined;
+  return outcome === 'ok' && typeof result === 'number' && !isSameValue(value, result) ? result : undefined;
 }
 
 function explainOffset(
@@ -51,8 +51,8 @@ function explainOffset(
   if (offset >= over.length && offset <= others.length) return undefined;
   const sentence =
     offset > others.length
-      ? `At most ${entries(others.length)} can precede it, so offset ${offset} leaves a gap.`
-      : `At least ${entries(over.length)} came before it, so its offset cannot be ${offset}.`;
+      ? `At most ${formatEntryCount(others.length)} can precede it, so offset ${offset} leaves a gap.`
+      : `At least ${formatEntryCount(over.length)} came before it, so its offset cannot be ${offset}.`;
   return { pattern: 'wrong offset', sentences: [sentence] };
 }
 
@@ -82,4 +82,4 @@ function explainOffsetAlreadyRead(
   };
 }
 
-const entries = (count: number): string => (count === 1 ? '1 entry' : `${count} entries`);
+const formatEntryCount = (count: number): string => (count === 1 ? '1 entry' : `${count} entries`);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { models } from 'porcupine-ts';
-import { explain, historyOf } from './testing/explained.ts';
+import { explainHistory, historyOf } from './testing/explained.ts';
 
 /** For each model and kind of violation, the smallest history that shows the violation. */
 const HISTORIES: { readonly [model: string]: { readonly [pattern: string]: string } } = {
@@ -107,7 +107,7 @@ test.each(
     Object.entries(histories).map(([pattern, history]) => [model, pattern, history] as const),
   ),
 )('a violation of the model %s is explained: %s', async (model, _, history) => {
-  const found = await explain(model, historyOf(history.split('; ')));
+  const found = await explainHistory(model, historyOf(history.split('; ')));
   expect(found?.pattern).not.toBe('no order explains it');
   expect([found!.pattern, ...found!.sentences].join('\n')).toMatchSnapshot();
 });

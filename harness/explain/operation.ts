@@ -61,7 +61,7 @@ export function mayTakeEffect({ outcome }: ObservedOperation): boolean {
 }
 
 /** Returns the highest completion index: Infinity if an operation may still take effect, -1 if `acts` is empty. */
-export function endOf(acts: readonly ObservedOperation[]): number {
+export function latestCompletionIndex(acts: readonly ObservedOperation[]): number {
   return acts.reduce((last, { end }) => Math.max(last, end), -1);
 }
 

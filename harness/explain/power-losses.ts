@@ -7,18 +7,18 @@ import { moment, plural } from '../words/text.ts';
 const MAX_LISTED = 3;
 
 /** From the first invocation that a proof cites to the response that revealed the violation, in ns. */
-export interface Period {
+export interface ProofPeriod {
   readonly from: number;
   readonly until: number;
 }
 
 /** For violations that only the end of a run reveals. */
-export const WHOLE_RUN: Period = { from: 0, until: Infinity };
+export const WHOLE_RUN: ProofPeriod = { from: 0, until: Infinity };
 
 /** Returns the period of some operations. An operation that never completed counts until its invocation. */
 export function periodOf(
   operations: readonly { readonly invoked?: number; readonly completed?: number | null | undefined }[],
-): Period {
+): ProofPeriod {
   if (operations.length === 0) return WHOLE_RUN;
   return {
     from: operations.reduce((first, { invoked = 0 }) => Math.min(first, invoked), Infinity),
@@ -29,7 +29,7 @@ export function periodOf(
 /** Describes the first power losses of the period or, if the period has none, the last ones before it. */
 export function powerLossSentences(
   checks: readonly CheckResult[],
-  { from, until }: Period,
+  { from, until }: ProofPeriod,
 ): readonly string[] {
   const details = checks.find(({ checker }) => checker === 'nodes')?.details as
     | NodesDetails

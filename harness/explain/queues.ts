@@ -11,9 +11,9 @@ import {
   describeOperation,
   type ViolationText,
 } from './phrases.ts';
-import { isSame, listed, displayValue, textOf } from './value.ts';
+import { isSameValue, formatValueList, displayValue, textOf } from './value.ts';
 
-export type Order = 'fifo' | 'lifo' | 'least' | 'any';
+export type RemovalOrder = 'fifo' | 'lifo' | 'least' | 'any';
 
 interface QueueOperations {
   readonly last: ObservedOperation;
@@ -24,7 +24,7 @@ interface QueueOperations {
   readonly blind: readonly ObservedOperation[];
 }
 
-export function explainQueue({ last, acts }: ViolationInput, order: Order): ViolationText | undefined {
+export function explainQueue({ last, acts }: ViolationInput, order: RemovalOrder): ViolationText | undefined {
   if (last.f !== 'dequeue' && last.f !== 'pop') return undefined;
   const takers = acts.filter((act) => act.f === last.f && act !== last && act.op < last.end);
   const moves: QueueOperations = {
@@ -46,7 +46,7 @@ const putVerb = ({ f }: ObservedOperation): string => (f === 'pop' ? 'pushed' : 
 
 function explainImpossibleElement(element: Json, { last, puts }: QueueOperations): ViolationText | undefined {
   const verb = putVerb(last);
-  const attempts = puts.filter(({ value }) => isSame(value, element));
+  const attempts = puts.filter(({ value }) => isSameValue(value, element));
   const values = puts.filter(mayTakeEffect).map(({ value }) => value);
   return impossibleOrigin(attempts, last, {
     verb,
@@ -63,8 +63,10 @@ function explainDuplicateRemoval(
   { last, puts, takes }: QueueOperations,
 ): ViolationText | undefined {
   // Count only removals that ended before `last`: a later removal may have taken a copy that was added later.
-  const before = takes.filter((act) => isSame(act.result, element) && act.end < last.end);
-  const own = puts.filter((act) => isSame(act.value, element) && mayTakeEffect(act) && act.op < last.end);
+  const before = takes.filter((act) => isSameValue(act.result, element) && act.end < last.end);
+  const own = puts.filter(
+    (act) => isSameValue(act.value, element) && mayTakeEffect(act) && act.op < last.end,
+  );
   if (before.length < own.length) return undefined;
   const often = before.length === 1 ? '' : ` ${formatTimes(before.length)}, including`;
   const bound = own.every((act) => act.end < last.end) ? '' : 'at most ';
@@ -122,7 +124,7 @@ function explainFalselyEmpty(moves: QueueOperations): ViolationText | undefined 
     pattern: 'wrongly empty',
     sentences: [
       `The collection was not empty: ${describeOperation(act)} was ${describeAcknowledgement(act, last)}, and ${displayValue(value)} ${left}.`,
-      ...(inside.length > 1 ? [`It held at least ${listed(inside.map((one) => one.value))}.`] : []),
+      ...(inside.length > 1 ? [`It held at least ${formatValueList(inside.map((one) => one.value))}.`] : []),
     ],
   };
 }
@@ -131,14 +133,14 @@ function explainFalselyEmpty(moves: QueueOperations): ViolationText | undefined 
 function explainOvertaken(
   element: Json,
   moves: QueueOperations,
-  order: Exclude<Order, 'any'>,
+  order: Exclude<RemovalOrder, 'any'>,
 ): ViolationText | undefined {
   const { last } = moves;
   const own = moves.puts.filter(
-    (act) => isSame(act.value, element) && mayTakeEffect(act) && act.op < last.end,
+    (act) => isSameValue(act.value, element) && mayTakeEffect(act) && act.op < last.end,
   );
   const isAhead = (act: ObservedOperation): boolean => {
-    if (isSame(act.value, element)) return false;
+    if (isSameValue(act.value, element)) return false;
     if (order === 'least')
       return typeof act.value === 'number' && typeof element === 'number' && act.value < element;
     return own.every((one) => (order === 'fifo' ? isBefore(act, one) : isBefore(one, act)));

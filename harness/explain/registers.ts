@@ -7,7 +7,14 @@
 import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
 import type { ObjectContext } from './object-context.ts';
-import { endOf, isBefore, isInProgress, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import {
+  latestCompletionIndex,
+  isBefore,
+  isInProgress,
+  latest,
+  mayTakeEffect,
+  type ObservedOperation,
+} from './operation.ts';
 import { explainOverlappingValues } from './lifetimes.ts';
 import { lostWriteSentence } from './lost-write.ts';
 import {
@@ -19,8 +26,14 @@ import {
   describeOperation,
   type ViolationText,
 } from './phrases.ts';
-import { isSame, displayValue, textOf } from './value.ts';
-import { possibleWriters, seenBy, type Change, type ValueObservation, type Versions } from './versions.ts';
+import { isSameValue, displayValue, textOf } from './value.ts';
+import {
+  possibleWriters,
+  valueObservedBy,
+  type ValueChange,
+  type ValueObservation,
+  type Versions,
+} from './versions.ts';
 import { shellWord } from '../words/shell-words.ts';
 
 export function explainObservation(
@@ -43,8 +56,10 @@ function explainImpossibleValue(
   { changes, initial }: Versions,
   about: ObjectContext,
 ): ViolationText | undefined {
-  if (initial === undefined || isSame(saw, initial)) return undefined;
-  const attempts = changes.filter(({ to, act }) => isSame(to, saw) && act !== last).map(({ act }) => act);
+  if (initial === undefined || isSameValue(saw, initial)) return undefined;
+  const attempts = changes
+    .filter(({ to, act }) => isSameValue(to, saw) && act !== last)
+    .map(({ act }) => act);
   // Ignore failed writes that began after `last` completed, because they cannot have written the value.
   const writers = attempts.filter((act) => act.op < last.end || mayTakeEffect(act));
   const inTime = writers.filter(({ op }) => op < last.end);
@@ -96,16 +111,18 @@ function explainOverwrittenValue(
 ): ViolationText | undefined {
   const { act, saw } = last;
   const makers = possibleWriters(saw, versions, act).map((maker) => maker.act);
-  const made = endOf(makers);
+  const made = latestCompletionIndex(makers);
   const later = versions.changes.filter(
     (change) =>
       change.act.outcome === 'ok' &&
-      !isSame(change.to, saw) &&
+      !isSameValue(change.to, saw) &&
       isBefore(change.act, act) &&
       made < change.act.op,
   );
   // A compare-and-set that expected a different value cannot have overwritten the observed value.
-  const replacing = later.filter((change) => change.act.f !== 'cas' || isSame(seenBy(change.act)!, saw));
+  const replacing = later.filter(
+    (change) => change.act.f !== 'cas' || isSameValue(valueObservedBy(change.act)!, saw),
+  );
   const over = latest((replacing.length > 0 ? replacing : later).map((change) => change.act));
   if (over === undefined) return undefined;
   const writer = latest(makers);
@@ -113,7 +130,7 @@ function explainOverwrittenValue(
     ({ act: other, to }) =>
       other === over ||
       !mayTakeEffect(other) ||
-      isSame(to, saw) ||
+      isSameValue(to, saw) ||
       other.op > over.end ||
       other.end < (writer?.op ?? -1),
   );
@@ -142,7 +159,7 @@ function explainOverwrittenValue(
  */
 function lostWriteText(
   over: ObservedOperation,
-  later: readonly Change[],
+  later: readonly ValueChange[],
   last: ValueObservation,
   { sights }: Versions,
   about: ObjectContext,
@@ -151,7 +168,7 @@ function lostWriteText(
   const appended = later.flatMap(({ act }) => (act.f === 'append' ? [String(act.value)] : []));
   const hasWrite = (saw: Json): boolean =>
     written.has(textOf(saw)) || (typeof saw === 'string' && appended.some((piece) => saw.includes(piece)));
-  const lacksWrite = (saw: Json): boolean => isSame(saw, last.saw);
+  const lacksWrite = (saw: Json): boolean => isSameValue(saw, last.saw);
   return lostWriteSentence({ write: over, last: last.act, sights, hasWrite, lacksWrite }, about);
 }
 
@@ -161,12 +178,12 @@ function explainReappearingValue(
   versions: Versions,
 ): ViolationText | undefined {
   const makers = possibleWriters(saw, versions, last).map(({ act }) => act);
-  const made = endOf(makers);
+  const made = latestCompletionIndex(makers);
   const begun = firstWriteIndices(versions, last);
   let first: ValueObservation | undefined;
   for (const sight of versions.sights) {
     const { act } = sight;
-    if (act === last || !isBefore(act, last) || isSame(sight.saw, saw)) continue;
+    if (act === last || !isBefore(act, last) || isSameValue(sight.saw, saw)) continue;
     // The other value was observed, or first written, after all writes of `saw` had ended.
     const isLater = made < act.op || made < (begun.get(textOf(sight.saw)) ?? -1);
     if (isLater && (first === undefined || act.end > first.act.end)) first = sight;
@@ -234,9 +251,9 @@ function explainDoubleReplacement(
       act !== last &&
       act.end < last.end &&
       act.f === 'cas' &&
-      isSame(found, saw) &&
-      !isSame(valueWrittenBy(act, versions), saw) &&
-      (isBefore(act, last) || (last.f === 'cas' && !isSame(valueWrittenBy(last, versions), saw))),
+      isSameValue(found, saw) &&
+      !isSameValue(valueWrittenBy(act, versions), saw) &&
+      (isBefore(act, last) || (last.f === 'cas' && !isSameValue(valueWrittenBy(last, versions), saw))),
   );
   if (other === undefined) return undefined;
   if (last.f !== 'cas') {
@@ -262,7 +279,7 @@ function valueWrittenBy(act: ObservedOperation, { changes }: Versions): Json {
 /** Returns whether `value` has exactly one origin: a single write, or the initial state. */
 function hasSingleOrigin(value: Json, versions: Versions, last: ObservedOperation): boolean {
   if (versions.initial === undefined) return false;
-  return possibleWriters(value, versions, last).length === (isSame(value, versions.initial) ? 0 : 1);
+  return possibleWriters(value, versions, last).length === (isSameValue(value, versions.initial) ? 0 : 1);
 }
 
 /** Detects two values that were observed in both orders. */
@@ -274,8 +291,8 @@ function explainDisagreement({ act: last }: ValueObservation, versions: Versions
     .filter(({ saw }) => hasSingleOrigin(saw, versions, last));
   for (const first of some) {
     for (const second of some) {
-      if (isSame(first.saw, second.saw) || !isBefore(first.act, second.act)) continue;
-      for (const [a, b] of pairs(some, second.saw, first.saw)) {
+      if (isSameValue(first.saw, second.saw) || !isBefore(first.act, second.act)) continue;
+      for (const [a, b] of observationPairs(some, second.saw, first.saw)) {
         return { pattern: 'disagreement', sentences: [ordersText([first, second], [a, b])] };
       }
     }
@@ -285,14 +302,14 @@ function explainDisagreement({ act: last }: ValueObservation, versions: Versions
 
 const MAX_OBSERVATIONS = 60;
 
-function* pairs(
+function* observationPairs(
   sights: readonly ValueObservation[],
   first: Json,
   second: Json,
 ): Iterable<readonly [ValueObservation, ValueObservation]> {
-  const later = sights.filter(({ saw }) => isSame(saw, second));
+  const later = sights.filter(({ saw }) => isSameValue(saw, second));
   for (const a of sights) {
-    if (!isSame(a.saw, first)) continue;
+    if (!isSameValue(a.saw, first)) continue;
     const b = later.find(({ act }) => isBefore(a.act, act));
     if (b !== undefined) yield [a, b];
   }
@@ -314,12 +331,12 @@ export function explainMismatch(
   versions: Versions,
 ): ViolationText | undefined {
   const others = versions.changes.filter(
-    ({ to, act }) => !isSame(to, expected) && mayTakeEffect(act) && act !== last,
+    ({ to, act }) => !isSameValue(to, expected) && mayTakeEffect(act) && act !== last,
   );
   const isThere = (from: number): boolean => others.every(({ act }) => act.end < from || act.op > last.end);
   const writers = versions.changes.filter(
-    (change): change is Change =>
-      isSame(change.to, expected) &&
+    (change): change is ValueChange =>
+      isSameValue(change.to, expected) &&
       change.act.outcome === 'ok' &&
       isBefore(change.act, last) &&
       isThere(change.act.op),
@@ -333,7 +350,8 @@ export function explainMismatch(
       ],
     };
   }
-  if (versions.initial === undefined || !isSame(versions.initial, expected) || !isThere(0)) return undefined;
+  if (versions.initial === undefined || !isSameValue(versions.initial, expected) || !isThere(0))
+    return undefined;
   return {
     pattern: 'wrong mismatch',
     sentences: [

@@ -10,7 +10,7 @@ import {
   describeOperation,
   type ViolationText,
 } from './phrases.ts';
-import { isSame, displayValue, textOf } from './value.ts';
+import { isSameValue, displayValue, textOf } from './value.ts';
 
 export interface Sequence {
   /** The elements that a read returned. */
@@ -109,7 +109,7 @@ function explainMissingAppend({ pieces, from }: Sequence, growth: AppendHistory)
   const loss = growth.lossOf?.(lost);
   // If the same value was appended more than once, a later read may show another copy instead of the missing one.
   const isUnique = adders.every(
-    (act) => act === lost || !mayTakeEffect(act) || !isSame(act.value, lost.value),
+    (act) => act === lost || !mayTakeEffect(act) || !isSameValue(act.value, lost.value),
   );
   const isLate =
     isUnique && growth.acts.some((act) => isBefore(last, act) && containsPiece(growth.seen(act), lost.value));
@@ -134,7 +134,7 @@ export function missedAppend(
 }
 
 function containsPiece(seen: Sequence | undefined, piece: Json): boolean {
-  return seen?.pieces.some((held) => isSame(held, piece)) === true;
+  return seen?.pieces.some((held) => isSameValue(held, piece)) === true;
 }
 
 /** Returns whether no operation can have replaced the sequence between `act` and the end of the last read. */
@@ -178,7 +178,7 @@ function explainDivergentReads(seen: Sequence, growth: AppendHistory): Violation
     const end = Math.min(seen.from + seen.pieces.length, other.from + other.pieces.length);
     for (let at = start; at < end; at++) {
       const [here, there] = [seen.pieces[at - seen.from]!, other.pieces[at - other.from]!];
-      if (isSame(here, there)) continue;
+      if (isSameValue(here, there)) continue;
       const sentence = `At the position where this read has ${displayValue(here)}, ${describeProcess(act)} read ${displayValue(there)}. Appends never change earlier content, so both reads cannot be right.`;
       return { pattern: 'disagreement', sentences: [sentence] };
     }

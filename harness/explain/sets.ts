@@ -12,7 +12,7 @@ import {
   describeOperation,
   type ViolationText,
 } from './phrases.ts';
-import { isSame, listed, displayValue, textOf } from './value.ts';
+import { isSameValue, formatValueList, displayValue, textOf } from './value.ts';
 
 export function explainSet({ last, acts }: ViolationInput): ViolationText | undefined {
   if (last.f === 'contains') {
@@ -89,7 +89,7 @@ function explainMissingElement(
   const missing: ObservedOperation[] = [];
   for (const { adds, removes } of changesOf(acts).values()) {
     const { value } = (adds[0] ?? removes[0])!;
-    if (held.has(textOf(value)) || (asked !== undefined && !asked.some((one) => isSame(one, value))))
+    if (held.has(textOf(value)) || (asked !== undefined && !asked.some((one) => isSameValue(one, value))))
       continue;
     const sure = latest(
       adds.filter(
@@ -104,7 +104,9 @@ function explainMissingElement(
   const act = latest(missing);
   if (act !== undefined) {
     const others =
-      missing.length > 1 ? [`In total, the result lacks ${listed(missing.map(({ value }) => value))}.`] : [];
+      missing.length > 1
+        ? [`In total, the result lacks ${formatValueList(missing.map(({ value }) => value))}.`]
+        : [];
     const again = acts.find((one) => isBefore(last, one) && sawElement(one, act.value));
     // If the element was added again, the later read may have seen the second add instead.
     const isAddedAgain = acts.some(
@@ -112,7 +114,7 @@ function explainMissingElement(
         one !== act &&
         one.f === 'add' &&
         mayTakeEffect(one) &&
-        isSame(one.value, act.value) &&
+        isSameValue(one.value, act.value) &&
         one.op < (again?.end ?? -1),
     );
     return {
@@ -142,7 +144,7 @@ function explainVanishedElement(
     const seen = elementsSeenBy(act).find(
       (element) =>
         !held.has(textOf(element)) &&
-        (asked === undefined || asked.some((one) => isSame(one, element))) &&
+        (asked === undefined || asked.some((one) => isSameValue(one, element))) &&
         (byElement.get(textOf(element))?.removes ?? []).every(
           (remove) => !mayTakeEffect(remove) || isBefore(remove, act) || remove.op > last.end,
         ),
@@ -189,16 +191,16 @@ function elementsSeenBy({ f, outcome, value, result }: ObservedOperation): reado
 }
 
 function sawElement(act: ObservedOperation, element: Json): boolean {
-  return elementsSeenBy(act).some((one) => isSame(one, element));
+  return elementsSeenBy(act).some((one) => isSameValue(one, element));
 }
 
-interface Changes {
+interface ElementChanges {
   readonly adds: ObservedOperation[];
   readonly removes: ObservedOperation[];
 }
 
-function changesOf(acts: readonly ObservedOperation[]): ReadonlyMap<string, Changes> {
-  const changes = new Map<string, Changes>();
+function changesOf(acts: readonly ObservedOperation[]): ReadonlyMap<string, ElementChanges> {
+  const changes = new Map<string, ElementChanges>();
   for (const act of acts) {
     if (act.f !== 'add' && act.f !== 'remove') continue;
     const text = textOf(act.value);

@@ -8,8 +8,8 @@ import {
   describeOperation,
   type ViolationText,
 } from './phrases.ts';
-import { isSame, displayValue } from './value.ts';
-import { seenBy } from './versions.ts';
+import { isSameValue, displayValue } from './value.ts';
+import { valueObservedBy } from './versions.ts';
 
 /** `changes` are all operations that may have changed the string. `resets` are those that replace the whole string. */
 export function explainSettledValue(
@@ -44,15 +44,15 @@ function explainByEarlierRead(
   changes: readonly ObservedOperation[],
 ): ViolationText | undefined {
   const other = acts.findLast((act) => {
-    const seen = isBefore(act, last) && act.f !== 'cas' ? seenBy(act) : undefined;
+    const seen = isBefore(act, last) && act.f !== 'cas' ? valueObservedBy(act) : undefined;
     return (
       seen !== undefined &&
-      !isSame(seen, saw) &&
+      !isSameValue(seen, saw) &&
       changes.every((one) => !mayTakeEffect(one) || isBefore(one, act) || one.op > last.end)
     );
   });
   if (other === undefined) return undefined;
-  const sentence = `${displayValue(seenBy(other)!)} had been read by ${describeProcess(other)}, and no operation that could change it was in progress after that.`;
+  const sentence = `${displayValue(valueObservedBy(other)!)} had been read by ${describeProcess(other)}, and no operation that could change it was in progress after that.`;
   return { pattern: 'stale read', sentences: [sentence] };
 }
 
@@ -66,7 +66,7 @@ function explainByLastChange(
   const isLeft =
     f === 'append' && typeof value === 'string'
       ? typeof saw === 'string' && saw.endsWith(value)
-      : isSame(saw, f === 'delete' ? null : value);
+      : isSameValue(saw, f === 'delete' ? null : value);
   if (isLeft) return undefined;
   const left =
     f === 'append'

@@ -7,7 +7,7 @@ import { missedAppend, explainSequence, type Sequence } from './sequences.ts';
 import { explainSettledValue } from './settled.ts';
 import type { ViolationInput } from './object-context.ts';
 import { displayValue } from './value.ts';
-import { seenBy } from './versions.ts';
+import { valueObservedBy } from './versions.ts';
 
 /** Explains why the operation `last` cannot have read the string `saw`. */
 export function explainText(saw: string, subject: ViolationInput): ViolationText | undefined {
@@ -23,7 +23,7 @@ export function explainText(saw: string, subject: ViolationInput): ViolationText
     const hasWrite = (text: Json): boolean =>
       typeof text === 'string' && text.includes(write.value as string);
     const sights = acts.flatMap((act) => {
-      const text = act === last ? saw : seenBy(act);
+      const text = act === last ? saw : valueObservedBy(act);
       return text === undefined ? [] : [{ act, saw: text }];
     });
     return lostWriteSentence({ write, last, sights, hasWrite, lacksWrite: (text) => !hasWrite(text) }, about);
@@ -31,11 +31,11 @@ export function explainText(saw: string, subject: ViolationInput): ViolationText
   // Split the string only if all its text came from known writes: a compare-and-set or an initial value adds other
   // text.
   if (!resets.some(({ f }) => f === 'cas') && (about.initial ?? '') === '') {
-    const parts = partsOf(saw, pieces);
+    const parts = decomposeText(saw, pieces);
     if ('rest' in parts) return explainUnwrittenText(saw, parts.rest);
     const seen = (act: ObservedOperation): Sequence | undefined => {
-      const text = act === last ? saw : seenBy(act);
-      const found = typeof text === 'string' ? partsOf(text, pieces) : undefined;
+      const text = act === last ? saw : valueObservedBy(act);
+      const found = typeof text === 'string' ? decomposeText(text, pieces) : undefined;
       return found !== undefined && 'only' in found ? { pieces: found.only, from: 0 } : undefined;
     };
     const finding = explainSequence({ last, adders, resets, acts, seen, lossOf });
@@ -75,7 +75,7 @@ function explainUnwrittenText(saw: string, from: number): ViolationText {
   return { pattern: 'phantom value', sentences: [where] };
 }
 
-type Parts =
+type TextDecomposition =
   | { readonly only: readonly Json[] }
   /** The string can be split in several ways. */
   | { readonly several: true }
@@ -83,7 +83,7 @@ type Parts =
   | { readonly rest: number };
 
 /** Splits `text` into consecutive members of `pieces`. */
-function partsOf(text: string, pieces: ReadonlySet<string>): Parts {
+function decomposeText(text: string, pieces: ReadonlySet<string>): TextDecomposition {
   const lengths = [...new Set([...pieces].map(({ length }) => length))];
   /** For each position: the number of ways to split the prefix, capped at 2, and the length of a last piece. */
   const ways = new Uint8Array(text.length + 1);

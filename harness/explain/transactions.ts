@@ -4,14 +4,14 @@ import { isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { stepsOf, type Step } from '../../history/steps.ts';
 import type { ViolationInput } from './object-context.ts';
-import { endOf, type ObservedOperation } from './operation.ts';
+import { latestCompletionIndex, type ObservedOperation } from './operation.ts';
 import { explainObservation } from './registers.ts';
 import { describeOperation, type ViolationText } from './phrases.ts';
-import { isSame, displayValue } from './value.ts';
+import { isSameValue, displayValue } from './value.ts';
 import { possibleWriters, type Versions } from './versions.ts';
 
 /** A transaction's accesses, by register. */
-interface Accesses {
+interface AccessesByRegister {
   /** External reads: the first value read from each register that the transaction had not yet written. */
   readonly reads: ReadonlyMap<string, Json>;
   /** The last value written to each register. */
@@ -57,18 +57,18 @@ function explainFracturedRead(
   last: ObservedOperation,
   seen: readonly (readonly [string, Json])[],
   versionsOf: (register: string) => Versions,
-  all: ReadonlyMap<ObservedOperation, Accesses>,
+  all: ReadonlyMap<ObservedOperation, AccessesByRegister>,
 ): ViolationText | undefined {
   for (const [register, saw] of seen) {
     const versions = versionsOf(register);
     const makers = possibleWriters(saw, versions, last);
     const [maker] = makers;
-    if (makers.length !== 1 || versions.initial === undefined || isSame(saw, versions.initial)) continue;
+    if (makers.length !== 1 || versions.initial === undefined || isSameValue(saw, versions.initial)) continue;
     for (const [other, found] of seen) {
       const [wrote] = valueIn(all.get(maker!.act)!.writes, other);
-      if (other === register || wrote === undefined || isSame(wrote, found)) continue;
+      if (other === register || wrote === undefined || isSameValue(wrote, found)) continue;
       const older = possibleWriters(found, versionsOf(other), last).map(({ act }) => act);
-      if (endOf(older) >= maker!.act.op) continue;
+      if (latestCompletionIndex(older) >= maker!.act.op) continue;
       return {
         pattern: 'fractured read',
         sentences: [
@@ -85,15 +85,15 @@ function valueIn(values: ReadonlyMap<string, Json>, register: string): readonly 
   return value === undefined ? [] : [value];
 }
 
-function accessesOf({ f, key, value, result, outcome }: ObservedOperation): Accesses {
+function accessesOf({ f, key, value, result, outcome }: ObservedOperation): AccessesByRegister {
   const reads = new Map<string, Json>();
   const writes = new Map<string, Json>();
-  let broken: Accesses['broken'];
+  let broken: AccessesByRegister['broken'];
   const read = (register: string, saw: Json): void => {
     const wrote = writes.get(register);
     if (wrote === undefined) {
       if (!reads.has(register)) reads.set(register, saw);
-    } else if (!isSame(wrote, saw)) broken ??= { register, wrote, saw };
+    } else if (!isSameValue(wrote, saw)) broken ??= { register, wrote, saw };
   };
   const isAnswered = outcome === 'ok';
   const steps = (isAnswered ? accessesIn(result) : undefined) ?? accessesIn(value);

@@ -15,13 +15,13 @@ export function textOf(value: Json): string {
   return `{${names.map(([name, held]) => `${JSON.stringify(name)}:${textOf(held)}`).join(',')}}`;
 }
 
-export function isSame(a: Json, b: Json): boolean {
+export function isSameValue(a: Json, b: Json): boolean {
   return a === b || (typeof a === 'object' && typeof b === 'object' && textOf(a) === textOf(b));
 }
 
 /** Returns whether two values differ only in type: `5` and `"5"`, `:a` and `"a"`. */
 export function isAlike(a: Json, b: Json): boolean {
-  return !isSame(a, b) && a !== null && b !== null && untypedText(a) === untypedText(b);
+  return !isSameValue(a, b) && a !== null && b !== null && untypedText(a) === untypedText(b);
 }
 
 function untypedText(value: Json): string {
@@ -38,7 +38,7 @@ export function displayValue(value: Json): string {
 }
 
 /** Formats a list as `2, 3 and 4`. Beyond three values, only the number of the others is given. */
-export function listed(values: readonly Json[]): string {
+export function formatValueList(values: readonly Json[]): string {
   const texts = values.slice(0, 3).map(displayValue);
   if (values.length > 3) return `${texts.join(', ')} and ${values.length - 3} more`;
   return texts.length < 2 ? texts.join('') : `${texts.slice(0, -1).join(', ')} and ${texts.at(-1)}`;

@@ -2,10 +2,10 @@
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { mayTakeEffect, type ObservedOperation } from './operation.ts';
-import { isSame } from './value.ts';
+import { isSameValue } from './value.ts';
 
 /** An operation that set, or tried to set, the object to `to`. */
-export interface Change {
+export interface ValueChange {
   readonly act: ObservedOperation;
   readonly to: Json;
 }
@@ -17,7 +17,7 @@ export interface ValueObservation {
 }
 
 export interface Versions {
-  readonly changes: readonly Change[];
+  readonly changes: readonly ValueChange[];
   readonly sights: readonly ValueObservation[];
   readonly initial: Json | undefined;
 }
@@ -29,7 +29,7 @@ export function versionsOf(acts: readonly ObservedOperation[], initial: Json | u
       return to === undefined ? [] : [{ act, to }];
     }),
     sights: acts.flatMap((act) => {
-      const saw = seenBy(act);
+      const saw = valueObservedBy(act);
       return saw === undefined ? [] : [{ act, saw }];
     }),
     initial,
@@ -37,7 +37,7 @@ export function versionsOf(acts: readonly ObservedOperation[], initial: Json | u
 }
 
 /** Returns the value that an operation observed, or undefined if there is none. */
-export function seenBy({ f, value, result, outcome }: ObservedOperation): Json | undefined {
+export function valueObservedBy({ f, value, result, outcome }: ObservedOperation): Json | undefined {
   if (outcome !== 'ok') return undefined;
   if (f === 'read' || f === 'get') return result;
   return f === 'cas' && isList(value) ? value[0] : undefined;
@@ -54,8 +54,8 @@ export function possibleWriters(
   value: Json,
   { changes }: Versions,
   last: ObservedOperation,
-): readonly Change[] {
+): readonly ValueChange[] {
   return changes.filter(
-    ({ act, to }) => isSame(to, value) && mayTakeEffect(act) && act.op < last.end && act !== last,
+    ({ act, to }) => isSameValue(to, value) && mayTakeEffect(act) && act.op < last.end && act !== last,
   );
 }

@@ -3,17 +3,17 @@ import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { parseDuration, parseShare, type ParseResult } from '../fields/units.ts';
 import type { ValidationContext } from './definition.ts';
 
-type Parse = (value: unknown) => ParseResult;
-export const asDuration: Parse = (value) =>
+type ParseAmount = (value: unknown) => ParseResult;
+export const asDuration: ParseAmount = (value) =>
   parseDuration(value, { min: -Infinity, max: Infinity, negative: true });
-export const asShare: Parse = (value) => parseShare(value, { min: -Infinity, max: Infinity, such: '' });
+export const asShare: ParseAmount = (value) => parseShare(value, { min: -Infinity, max: Infinity, such: '' });
 
 /** Reports an amount or range that is zero, or a range whose minimum exceeds its maximum. */
 export function checkDrawn(
   entry: object,
   { path }: ValidationContext,
   field: string,
-  { parse, nothing }: { readonly parse: Parse; readonly nothing: string },
+  { parse, nothing }: { readonly parse: ParseAmount; readonly nothing: string },
 ): Diagnostic[] {
   const value = ownProperty(entry, field);
   const [min, max] = [ownProperty(value, 'min') ?? value, ownProperty(value, 'max') ?? value].map(parse);
@@ -23,7 +23,7 @@ export function checkDrawn(
   return min.value === 0 && max.value === 0 ? wrong(nothing) : [];
 }
 
-export function isZero(value: unknown, parse: Parse): boolean {
+export function isZero(value: unknown, parse: ParseAmount): boolean {
   const parsed = value === undefined ? undefined : parse(value);
   return parsed !== undefined && 'value' in parsed && parsed.value === 0;
 }

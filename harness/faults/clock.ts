@@ -7,25 +7,33 @@ import { chance, magnitude, pick, threeDigits } from './draw.ts';
 import { MAX_OFFSET, duration, fields, offset, share } from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
-import { collapseSpan, formatDuration, formatShare, spanOf } from '../fields/units.ts';
+import { collapseSpan, formatDuration, formatShare, toSpan } from '../fields/units.ts';
 import { milliseconds } from '../words/text.ts';
 import { asDuration, asShare, checkDrawn, isZero } from './amounts.ts';
 import { MANUAL_TIMING, forTargets } from './manual.ts';
 import { drawTarget, duration as drawnDuration, type DrawnFields } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { belongsTo, amountOrRange, faultField, target, timingFields, when, TARGET_HELP } from './fields.ts';
+import {
+  belongsTo,
+  amountOrRange,
+  faultField,
+  targetSchema,
+  timingFields,
+  when,
+  TARGET_HELP,
+} from './fields.ts';
 import { spanWords, targetWords } from './words.ts';
 
 const { defaults } = faults.clock;
 /** The range of `drift` keeps a clock advancing, at no more than twice the real speed. */
-const drift = share({ min: -0.5, max: 1, such: 'a drift such as 2% or -0.5%' });
+const driftSchema = share({ min: -0.5, max: 1, such: 'a drift such as 2% or -0.5%' });
 /** The largest jump in ms if the plan has not asked for clock faults. Systems that rely on clocks tolerate this much. */
 const MILD_JUMP = 200;
 const RATE_EXPECTATION = 'a positive number: clock ms per real ms';
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('clock'),
-  target: target.prefault(defaults.target).describe(TARGET_HELP),
+  target: targetSchema.prefault(defaults.target).describe(TARGET_HELP),
   mode: z
     .enum(CLOCK_MODES)
     .prefault(defaults.mode)
@@ -37,7 +45,7 @@ const written = fields({
     .describe(
       `Clock offset, such as 500ms, -2s or { min: -1s, max: 1s }, chosen per node. Defaults to ${formatDuration(CLOCK_DEFAULTS.offset.min)}.`,
     ),
-  drift: amountOrRange(drift)
+  drift: amountOrRange(driftSchema)
     .optional()
     .describe(
       `Change in clock speed, such as 2%, -0.5% or { min: -1%, max: 1% }, chosen per node. Defaults to ${formatShare(CLOCK_DEFAULTS.drift.min)}.`,
@@ -48,7 +56,7 @@ const written = fields({
   ...timingFields('clock'),
 });
 
-const scheduled = fields({
+const scheduleEntrySchema = fields({
   ...when('clock'),
   skews: z
     .record(
@@ -69,19 +77,23 @@ const scheduled = fields({
   period: duration().prefault('0s').describe('Time between the jumps of a strobe, or 0 for no strobe.'),
 });
 
-export const clock: FaultDefinition<'clock', z.output<typeof written>, z.output<typeof scheduled>> = {
-  written,
+export const clock: FaultDefinition<
+  'clock',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
+  written: planEntrySchema,
   toEntry(written, timing) {
     const { fault, target, mode } = written;
     const { offset, drift, period } = { ...CLOCK_DEFAULTS, ...written };
     const common = { fault, target, timing };
     switch (mode) {
       case 'bump':
-        return { ...common, mode, offset: spanOf(offset) };
+        return { ...common, mode, offset: toSpan(offset) };
       case 'drift':
-        return { ...common, mode, drift: spanOf(drift) };
+        return { ...common, mode, drift: toSpan(drift) };
       case 'strobe':
-        return { ...common, mode, offset: spanOf(offset), period };
+        return { ...common, mode, offset: toSpan(offset), period };
     }
   },
   toWritten(entry) {
@@ -102,7 +114,7 @@ export const clock: FaultDefinition<'clock', z.output<typeof written>, z.output<
     }),
   ],
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   scheduledMistakes: checkSkews,
   toEffect({ fault, skews, period }) {
     const wrong = Object.entries(skews).map(([node, skew]) => `${node} ${skewText(skew)}`);

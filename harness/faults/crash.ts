@@ -3,33 +3,37 @@ import { describeUndone, lossesIn } from '../../checkers/run/data-losses.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import { MANUAL_TIMING, forTargets } from './manual.ts';
-import type { Evidence, FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
+import type { FaultEvidence, FaultDefinition } from './definition.ts';
+import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { targetWords } from './words.ts';
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('crash'),
-  target: target.prefault(faults.crash.defaults.target).describe(TARGET_HELP),
+  target: targetSchema.prefault(faults.crash.defaults.target).describe(TARGET_HELP),
   ...timingFields('crash', {}),
 });
 
-const scheduled = fields({ ...when('crash', false), nodes });
+const scheduleEntrySchema = fields({ ...when('crash', false), nodes });
 
 /** Describes the kind of crash and the data that was lost, on hosts that record this. */
-export function crashEvidence(evidence: Evidence): string {
+export function crashEvidence(evidence: FaultEvidence): string {
   const losses = lossesIn(evidence);
   if (losses.length === 0) return '';
   if (losses.every(({ loses }) => loses === 'nothing')) return ' (process kill: unsynced data was kept)';
   return ` (power loss: undid ${losses.map((loss) => `${describeUndone(loss)} on ${loss.node}`).join('; ')})`;
 }
 
-export const crash: FaultDefinition<'crash', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const crash: FaultDefinition<
+  'crash',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
   ...nodeFaultEffect,
-  written,
+  written: planEntrySchema,
   toWritten: ({ timing: _, ...entry }) => entry,
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
 
   describe: ({ target }) => `crash ${targetWords(target)}`,
   evidence: crashEvidence,

@@ -14,7 +14,7 @@ import type { DrawnFields, FaultDrawContext } from './drawing.ts';
 /** `Written` is a parsed entry of a plan's `nemesis`, and `Scheduled` a parsed entry of its `schedule`. */
 export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
   /** Schema of an entry in `nemesis`. */
-  readonly written: Fields<Written>;
+  readonly written: FieldsSchema<Written>;
   /** Converts a parsed entry to a nemesis entry with all defaults filled in. */
   toEntry(written: Written, timing: Timing): EntryOf<N>;
   /** The inverse of `toEntry`, without the timing fields. */
@@ -23,7 +23,7 @@ export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
   mistakes(entry: object, around: ValidationContext): readonly Diagnostic[];
 
   /** Schema of an entry in `schedule`, which has no random values. */
-  readonly scheduled: Fields<Scheduled>;
+  readonly scheduled: FieldsSchema<Scheduled>;
   /** Like `mistakes`, for an entry of `schedule`. */
   scheduledMistakes?(entry: object, around: ValidationContext): readonly Diagnostic[];
   toEffect(scheduled: Omit<Scheduled, 'at' | 'for'>): EffectOf<N>;
@@ -32,16 +32,16 @@ export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
   /** Describes an entry without its timing: `pause the leader`. */
   describe(entry: EntryOf<N>): string;
   /** Formats the evidence that the fault took effect, in parentheses after a space. Empty if there is none. */
-  evidence(shown: Evidence): string;
+  evidence(shown: FaultEvidence): string;
 
-  readonly exploration: Exploration;
+  readonly exploration: FaultExploration;
   /** Returns the manual faults that the dashboard offers. */
   byHand(offer: ManualFaultContext): readonly ManualFaultKind[];
 }
 
-type Fields<Parsed> = z.core.$ZodTypeDiscriminable & z.ZodType<Parsed>;
+type FieldsSchema<Parsed> = z.core.$ZodTypeDiscriminable & z.ZodType<Parsed>;
 
-export type Evidence = { readonly [name: string]: Json };
+export type FaultEvidence = { readonly [name: string]: Json };
 
 /** Context for validating a plan entry. */
 export interface ValidationContext {
@@ -53,7 +53,7 @@ export interface ValidationContext {
   readonly actions: readonly string[];
 }
 
-interface Exploration {
+interface FaultExploration {
   /** Generates random parameters in plan syntax. Omitted fields take their defaults. */
   draw(drawing: FaultDrawContext): DrawnFields;
   /** The fault takes effect as soon as it starts. Other faults need traffic to be observed. */

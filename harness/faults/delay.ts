@@ -17,7 +17,7 @@ import { faultField, timingFields, when } from './fields.ts';
 const { defaults } = faults.delay;
 const JITTER_HELP = 'Maximum random delay added on top of `delay`, chosen per message.';
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('delay'),
   links: z.enum(LINK_SETS).prefault(defaults.links).describe('The links to affect.'),
   delay: duration().prefault(formatDuration(defaults.delay)).describe('Delay added to every message.'),
@@ -25,20 +25,24 @@ const written = fields({
   ...timingFields('delay'),
 });
 
-const scheduled = fields({
+const scheduleEntrySchema = fields({
   ...when('delay'),
   links: linksField.describe('The links to delay.'),
   delay: duration().describe('Delay added to every message.'),
   jitter: duration().prefault('0s').describe(JITTER_HELP),
 });
 
-export const delay: FaultDefinition<'delay', z.output<typeof written>, z.output<typeof scheduled>> = {
-  written,
+export const delay: FaultDefinition<
+  'delay',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
+  written: planEntrySchema,
   toEntry: ({ fault, links, delay, jitter }, timing) => ({ fault, links, delay, jitter, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes: checkAmounts,
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   scheduledMistakes: checkAmounts,
   toEffect({ fault, delay, jitter, ...written }) {
     const links = pairedLinks(written.links).flat();

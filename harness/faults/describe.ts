@@ -47,7 +47,7 @@ export function describeFault(op: Op): string | undefined {
     const moment = typeof value['moment'] === 'string' ? ` (${value['moment']})` : '';
     const since = recordOf(value['since'])['time'];
     const isLate = typeof since === 'number' && op.time - since >= NOTICEABLE_LAG;
-    return `▼ ${fault} ${text(value['about'])}${moment}${isLate ? ` (since ${(since / 1e9).toFixed(2)} s)` : ''}`;
+    return `▼ ${fault} ${stringOrEmpty(value['about'])}${moment}${isLate ? ` (since ${(since / 1e9).toFixed(2)} s)` : ''}`;
   }
   if (step === 'stop') {
     const seen =
@@ -65,6 +65,6 @@ function recordOf(value: Json | undefined): { readonly [name: string]: Json } {
   return isObject(value) ? value : {};
 }
 
-function text(value: Json | undefined): string {
+function stringOrEmpty(value: Json | undefined): string {
   return typeof value === 'string' ? value : '';
 }

@@ -12,36 +12,40 @@ import { count, milliseconds } from '../words/text.ts';
 import { MANUAL_TIMING, forTargets } from './manual.ts';
 import { drawTarget, duration as drawnDuration } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { belongsTo, faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
+import { belongsTo, faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const { defaults } = faults.disk;
 const KINDS = '`slow` delays every sync, `fail` makes every sync fail, and `full` leaves no free space.';
 const DELAY_HELP = `Latency added to each sync on a slow disk. Defaults to ${formatDuration(SLOW_DISK)}.`;
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('disk'),
-  target: target.prefault(defaults.target).describe(TARGET_HELP),
+  target: targetSchema.prefault(defaults.target).describe(TARGET_HELP),
   trouble: z.enum(DISK_FAULT_KINDS).prefault(defaults.trouble).describe(KINDS),
   delay: duration({ positive: true }).optional().describe(DELAY_HELP),
   ...timingFields('disk'),
 });
 
-const scheduled = fields({
+const scheduleEntrySchema = fields({
   ...when('disk'),
   nodes,
   trouble: z.enum(DISK_FAULT_KINDS).describe(KINDS),
   delay: duration({ positive: true }).optional().describe(DELAY_HELP),
 });
 
-export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<typeof scheduled>> = {
-  written,
+export const disk: FaultDefinition<
+  'disk',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
+  written: planEntrySchema,
   toEntry: ({ fault, target, trouble, delay = SLOW_DISK }, timing) =>
     trouble === 'slow' ? { fault, target, trouble, delay, timing } : { fault, target, trouble, timing },
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes: checkDelay,
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   scheduledMistakes: checkDelay,
   toEffect({ fault, nodes, trouble, delay = SLOW_DISK }) {
     const isSlow = trouble === 'slow';
@@ -62,7 +66,7 @@ export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<ty
   },
   evidence({ disks }) {
     if (!isObject(disks)) return '';
-    const sum = (name: string): string => count(total(disks, name));
+    const sum = (name: string): string => count(sumDiskCounter(disks, name));
     return ` (of ${sum('syncs')} syncs ${sum('slowed')} slowed, ${sum('failed')} failed)`;
   },
 
@@ -103,7 +107,7 @@ export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<ty
   ],
 };
 
-function total(disks: { readonly [node: string]: Json }, name: string): number {
+function sumDiskCounter(disks: { readonly [node: string]: Json }, name: string): number {
   return Object.values(disks).reduce<number>((sum, counters) => {
     const value = memberOf(counters, name);
     return sum + (typeof value === 'number' ? value : 0);

@@ -3,31 +3,35 @@ import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
 import { ownProperty, unknownWord, type Diagnostic } from '../fields/diagnostic.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('do'),
   run: text('the name of an action').describe(
     "The action to run: one from the system's README or from `system.actions`.",
   ),
-  target: target.prefault(faults.do.defaults.target).describe(TARGET_HELP),
+  target: targetSchema.prefault(faults.do.defaults.target).describe(TARGET_HELP),
   ...timingFields('do', {}),
 });
 
-const scheduled = fields({
+const scheduleEntrySchema = fields({
   ...when('do', false),
   nodes,
   run: text('the name of an action').describe('The action to run.'),
 });
 
-export const doFault: FaultDefinition<'do', z.output<typeof written>, z.output<typeof scheduled>> = {
-  written,
+export const doFault: FaultDefinition<
+  'do',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
+  written: planEntrySchema,
   toEntry: ({ fault, run, target }, timing) => ({ fault, run, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes: checkAction,
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   scheduledMistakes: checkAction,
   toEffect: ({ fault, nodes, run }) => ({ fault, about: `${run} on ${nodes.join(' ')}`, nodes, run }),
   toScheduled: ({ fault, nodes, run }) => ({ fault, nodes: [...nodes], run }),

@@ -22,7 +22,7 @@ function durationOrRange(limits: DurationLimits) {
 export const TARGET_HELP =
   'The nodes to affect: a named set that is chosen each time, a node such as n1, or one node with a given role, kind or process. `trigger` is the node that reached the mark or moment of `on`, and the default with a moment.';
 
-export const target = z.codec(
+export const targetSchema = z.codec(
   z.unknown().meta({
     anyOf: [
       { type: 'string', enum: [...NAMED_TARGETS] },

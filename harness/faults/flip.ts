@@ -6,22 +6,22 @@ import { minorityOf } from '../../nemesis/grudge.ts';
 import { fields } from '../fields/fields.ts';
 import { plural } from '../words/text.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const POSITION_EXPECTATION = 'a number from 0 (inclusive) to 1 (exclusive)';
 /** A node with corrupt data may be lost permanently, so the cluster must tolerate losing one. */
 const MIN_NODES = 3;
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('flip'),
-  target: target
+  target: targetSchema
     .prefault(faults.flip.defaults.target)
     .describe(`${TARGET_HELP} At most a minority of nodes is affected in one run.`),
   ...timingFields('flip', {}),
 });
 
-const scheduled = fields({
+const scheduleEntrySchema = fields({
   ...when('flip', false),
   nodes,
   where: z
@@ -31,8 +31,12 @@ const scheduled = fields({
     .describe("Position of the bit, as a fraction of the node's stored data."),
 });
 
-export const flip: FaultDefinition<'flip', z.output<typeof written>, z.output<typeof scheduled>> = {
-  written,
+export const flip: FaultDefinition<
+  'flip',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
+  written: planEntrySchema,
   toEntry: ({ fault, target }, timing) => ({ fault, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes(_, { path, nodes }) {
@@ -42,7 +46,7 @@ export const flip: FaultDefinition<'flip', z.output<typeof written>, z.output<ty
     return [{ path: [...path, 'fault'], at: 'value', message, expected }];
   },
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   toEffect: ({ fault, nodes, where }) => ({ fault, about: nodes.join(' '), nodes, where }),
   toScheduled: ({ fault, nodes, where }) => ({ fault, nodes: [...nodes], where }),
 
@@ -52,7 +56,7 @@ export const flip: FaultDefinition<'flip', z.output<typeof written>, z.output<ty
     const told = Object.entries(places).map(([node, place]) =>
       place === null
         ? `${node}: nothing stored`
-        : `${node} ${text(memberOf(place, 'file'))}:${Number(memberOf(place, 'offset'))}, now ${text(memberOf(after, node))}`,
+        : `${node} ${stringOrEmpty(memberOf(place, 'file'))}:${Number(memberOf(place, 'offset'))}, now ${stringOrEmpty(memberOf(after, node))}`,
     );
     return ` (${told.join('; ')})`;
   },
@@ -62,6 +66,6 @@ export const flip: FaultDefinition<'flip', z.output<typeof written>, z.output<ty
   byHand: () => [],
 };
 
-function text(value: Json | undefined): string {
+function stringOrEmpty(value: Json | undefined): string {
   return typeof value === 'string' ? value : '';
 }

@@ -7,13 +7,13 @@ import { faultField, nodes, timingFields, when } from './fields.ts';
 import { operationIn } from './moment-fields.ts';
 import { nodeFaultEffect } from './node-fault.ts';
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('hold'),
   target: z.literal('trigger').prefault('trigger').describe('The node that reached the moment of `on`.'),
   ...timingFields('hold'),
 });
 
-const scheduled = fields({ ...when('hold'), nodes });
+const scheduleEntrySchema = fields({ ...when('hold'), nodes });
 
 function checkHoldEntry(entry: object, { path }: ValidationContext): readonly Diagnostic[] {
   const on = ownProperty(entry, 'on');
@@ -28,13 +28,17 @@ function checkHoldEntry(entry: object, { path }: ValidationContext): readonly Di
   return [{ path: [...path, 'after'], at: 'name', message, hint: 'choose a later occurrence with `nth`' }];
 }
 
-export const hold: FaultDefinition<'hold', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const hold: FaultDefinition<
+  'hold',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
   ...nodeFaultEffect,
-  written,
+  written: planEntrySchema,
   toWritten: ({ fault }) => ({ fault, target: 'trigger' }),
   mistakes: checkHoldEntry,
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   scheduledMistakes: checkHoldEntry,
 
   describe: () => 'hold a thread',

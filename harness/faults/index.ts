@@ -37,34 +37,36 @@ const catalogue = {
 };
 
 type WrittenFault<N extends FaultName> = z.output<(typeof catalogue)[N]['written']>;
-type Scheduled<N extends FaultName> = z.output<(typeof catalogue)[N]['scheduled']>;
+type ScheduledFields<N extends FaultName> = z.output<(typeof catalogue)[N]['scheduled']>;
 export type WrittenEntry = WrittenFault<FaultName>;
-export type ScheduledEntry = Scheduled<FaultName>;
+export type ScheduledEntry = ScheduledFields<FaultName>;
 
-type FaultDefinitions = { readonly [N in FaultName]: FaultDefinition<N, WrittenFault<N>, Scheduled<N>> };
+type FaultDefinitions = {
+  readonly [N in FaultName]: FaultDefinition<N, WrittenFault<N>, ScheduledFields<N>>;
+};
 export const faultDefinitions: FaultDefinitions = catalogue;
 
 export function definitionOf<N extends FaultName>(
   fault: N,
-): FaultDefinition<N, WrittenFault<N>, Scheduled<N>> {
+): FaultDefinition<N, WrittenFault<N>, ScheduledFields<N>> {
   return faultDefinitions[fault];
 }
 
 const allDefinitions = Object.values(catalogue);
 
 /** An entry of a plan's `nemesis`. */
-export const writtenSchema: z.ZodType<WrittenEntry> = union(
+export const writtenSchema: z.ZodType<WrittenEntry> = faultUnion(
   allDefinitions.map(({ written }) => written),
   'a mapping such as { fault: pause, target: one, every: 5s, for: 1s }',
 );
 
 /** An entry of a plan's `schedule`. */
-export const scheduledSchema: z.ZodType<ScheduledEntry> = union(
+export const scheduledSchema: z.ZodType<ScheduledEntry> = faultUnion(
   allDefinitions.map(({ scheduled }) => scheduled),
   'a mapping such as { at: 1s, for: 300ms, fault: pause, nodes: [n1] }',
 );
 
-function union<Schema extends z.core.$ZodTypeDiscriminable>(
+function faultUnion<Schema extends z.core.$ZodTypeDiscriminable>(
   [first, ...others]: readonly Schema[],
   error: string,
 ) {

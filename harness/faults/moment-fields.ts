@@ -9,7 +9,7 @@ const PATTERN = "a file pattern such as '*.wal'";
 const OPERATION_EXPECTATION = "an operation other than write, such as 'sync *.wal' or 'rename db.tmp to db'";
 const MAX_NTH = 1_000_000_000;
 
-const step = z
+const operationSchema = z
   .string({ error: OPERATION_EXPECTATION })
   .refine((given) => (parseOperation(given)?.operation ?? 'write') !== 'write', {
     error: OPERATION_EXPECTATION,
@@ -48,7 +48,7 @@ export const momentFields = fields({
       'The destination of a rename. Without `to`, `file` matches either name. For `role-change`, the new role.',
     ),
   following: z
-    .array(step, { error: 'a list of operations' })
+    .array(operationSchema, { error: 'a list of operations' })
     .optional()
     .describe("The node's immediately preceding operations other than writes, oldest first."),
   nth: count(1, MAX_NTH).optional().describe('Which occurrence, counted on each node. Defaults to 1.'),

@@ -19,7 +19,7 @@ const { defaults } = faults.packet;
 const PROBABILITY_FIELDS = ['loss', 'duplicate', 'reorder'] as const;
 
 const perMessage = share({ min: 0, max: 1, such: 'a probability such as 5% or 0.05' });
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('packet'),
   links: z.enum(LINK_SETS).prefault(defaults.links).describe('The links to affect.'),
   loss: perMessage
@@ -39,7 +39,7 @@ const written = fields({
 });
 
 const chanceOf = share({ min: 0, max: 1, such: 'a probability such as 5%' }).prefault('0%');
-const scheduled = fields({
+const scheduleEntrySchema = fields({
   ...when('packet'),
   links: linksField.describe('The links to affect.'),
   loss: chanceOf.describe('Probability that a message is lost.'),
@@ -47,8 +47,12 @@ const scheduled = fields({
   reorder: chanceOf.describe('Probability that a message is overtaken by later ones.'),
 });
 
-export const packet: FaultDefinition<'packet', z.output<typeof written>, z.output<typeof scheduled>> = {
-  written,
+export const packet: FaultDefinition<
+  'packet',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
+  written: planEntrySchema,
   toEntry({ fault, links, loss, duplicate = 0, reorder = 0 }, timing) {
     const isLossMeant = duplicate === 0 && reorder === 0;
     return {
@@ -68,7 +72,7 @@ export const packet: FaultDefinition<'packet', z.output<typeof written>, z.outpu
     return [noEffect([...path, 'loss'])];
   },
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   scheduledMistakes: (entry, { path }) =>
     PROBABILITY_FIELDS.every((field) => isZero(ownProperty(entry, field) ?? 0, asShare))
       ? [noEffect([...path, 'fault'])]

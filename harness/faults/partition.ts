@@ -10,13 +10,13 @@ import { lookup, oneOf, ownProperty, inBackticks, type Diagnostic } from '../fie
 import { count } from '../words/text.ts';
 import { MANUAL_TIMING, type ManualFaultChoice } from './manual.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { faultField, target, timingFields, when } from './fields.ts';
+import { faultField, targetSchema, timingFields, when } from './fields.ts';
 
 const { defaults } = faults.partition;
 const MODE_HELP =
   '`stall` holds data until the partition heals, `reset` resets connections, and `discard` drops messages.';
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('partition'),
   shape: z
     .enum(SHAPES)
@@ -27,13 +27,13 @@ const written = fields({
     .prefault(defaults.direction)
     .describe('The direction to block, as seen from the isolated side.'),
   mode: z.enum(CUT_MODES).prefault(defaults.mode).describe(MODE_HELP),
-  target: target
+  target: targetSchema
     .optional()
     .describe('The nodes to isolate, for the shapes `one` and `clients`. Random by default.'),
   ...timingFields('partition'),
 });
 
-const scheduled = fields({
+const scheduleEntrySchema = fields({
   ...when('partition'),
   links: linksField.describe('The links to cut.'),
   mode: z.enum(CUT_MODES).prefault(defaults.mode).describe(MODE_HELP),
@@ -42,8 +42,12 @@ const scheduled = fields({
 /** Shapes that are generated twice as often, because they separate nodes that must agree. */
 const PREFERRED_SHAPES: readonly PartitionShape[] = ['isolate-leader', 'majority-minority', 'one'];
 
-export const partition: FaultDefinition<'partition', z.output<typeof written>, z.output<typeof scheduled>> = {
-  written,
+export const partition: FaultDefinition<
+  'partition',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
+  written: planEntrySchema,
   toEntry: ({ fault, shape, direction, mode, target }, timing) => ({
     fault,
     shape,
@@ -55,7 +59,7 @@ export const partition: FaultDefinition<'partition', z.output<typeof written>, z
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes: checkShape,
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   toEffect({ fault, links, mode }) {
     const cut = pairedLinks(links).flat();
     return { fault, ...describeCut(cut), links: cut, mode };

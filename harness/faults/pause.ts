@@ -3,24 +3,28 @@ import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import { MANUAL_TIMING, forTargets } from './manual.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { targetWords } from './words.ts';
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('pause'),
-  target: target.prefault(faults.pause.defaults.target).describe(TARGET_HELP),
+  target: targetSchema.prefault(faults.pause.defaults.target).describe(TARGET_HELP),
   ...timingFields('pause'),
 });
 
-const scheduled = fields({ ...when('pause'), nodes });
+const scheduleEntrySchema = fields({ ...when('pause'), nodes });
 
-export const pause: FaultDefinition<'pause', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const pause: FaultDefinition<
+  'pause',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
   ...nodeFaultEffect,
-  written,
+  written: planEntrySchema,
   toWritten: ({ timing: _, ...entry }) => entry,
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
 
   describe: ({ target }) => `pause ${targetWords(target)}`,
   evidence: () => '',

@@ -7,30 +7,30 @@ import { crashEvidence } from './crash.ts';
 import { pick } from './draw.ts';
 import { drawTarget } from './drawing.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const { defaults } = faults['power-loss'];
 const SEED_EXPECTATION = `an integer from 0 to ${MAX_SEED}`;
 
-const loses = z
+const lossesSchema = z
   .enum(LOSSES)
   .prefault(defaults.loses)
   .describe(
     'What is lost: all unsynced data (`unsynced`), all but its first pages (`torn`), that and the latest creations, removals and renames (`names`), or random unsynced pages (`pages`). `folders` is like `names`, but a name is durable only after a sync of its folder.',
   );
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('power-loss'),
-  target: target.prefault(defaults.target).describe(TARGET_HELP),
-  loses,
+  target: targetSchema.prefault(defaults.target).describe(TARGET_HELP),
+  loses: lossesSchema,
   ...timingFields('power-loss', {}),
 });
 
-const scheduled = fields({
+const scheduleEntrySchema = fields({
   ...when('power-loss', false),
   nodes,
-  loses,
+  loses: lossesSchema,
   seed: z
     .int({ error: SEED_EXPECTATION })
     .min(0, { error: SEED_EXPECTATION })
@@ -41,15 +41,15 @@ const scheduled = fields({
 
 export const powerLoss: FaultDefinition<
   'power-loss',
-  z.output<typeof written>,
-  z.output<typeof scheduled>
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
 > = {
-  written,
+  written: planEntrySchema,
   toEntry: ({ fault, target, loses }, timing) => ({ fault, target, loses, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes: () => [],
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   toEffect: ({ fault, nodes, loses, seed }) => ({ fault, about: nodes.join(' '), nodes, loses, seed }),
   toScheduled: ({ fault, nodes, loses, seed }) => ({ fault, nodes: [...nodes], loses, seed }),
 

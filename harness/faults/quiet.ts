@@ -5,11 +5,15 @@ import { ownProperty } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
 import { faultField, timingFields, when } from './fields.ts';
 
-const written = fields({ fault: faultField('quiet'), ...timingFields('quiet') });
-const scheduled = fields(when('quiet'));
+const planEntrySchema = fields({ fault: faultField('quiet'), ...timingFields('quiet') });
+const scheduleEntrySchema = fields(when('quiet'));
 
-export const quiet: FaultDefinition<'quiet', z.output<typeof written>, z.output<typeof scheduled>> = {
-  written,
+export const quiet: FaultDefinition<
+  'quiet',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
+  written: planEntrySchema,
   toEntry: ({ fault }, timing) => ({ fault, timing }),
   toWritten: ({ fault }) => ({ fault }),
   mistakes: (entry, { path }) =>
@@ -17,7 +21,7 @@ export const quiet: FaultDefinition<'quiet', z.output<typeof written>, z.output<
       ? [{ path: [...path, 'always'], at: 'name', message: 'a run that is always quiet has no operations' }]
       : [],
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   toEffect: () => QUIET_EFFECT,
   toScheduled: ({ fault }) => ({ fault }),
 

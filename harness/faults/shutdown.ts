@@ -2,24 +2,28 @@ import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { targetWords } from './words.ts';
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('shutdown'),
-  target: target.prefault(faults.shutdown.defaults.target).describe(TARGET_HELP),
+  target: targetSchema.prefault(faults.shutdown.defaults.target).describe(TARGET_HELP),
   ...timingFields('shutdown', {}),
 });
 
-const scheduled = fields({ ...when('shutdown', false), nodes });
+const scheduleEntrySchema = fields({ ...when('shutdown', false), nodes });
 
-export const shutdown: FaultDefinition<'shutdown', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const shutdown: FaultDefinition<
+  'shutdown',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
   ...nodeFaultEffect,
-  written,
+  written: planEntrySchema,
   toWritten: ({ timing: _, ...entry }) => entry,
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
 
   describe: ({ target }) => `shut down ${targetWords(target)}`,
   evidence: ({ killed }) =>

@@ -5,7 +5,7 @@ import { pick } from './draw.ts';
 import type { FaultDefinition } from './definition.ts';
 import { faultField, timingFields, when } from './fields.ts';
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('stall'),
   target: z
     .enum(['clients', 'all', 'one', 'random'])
@@ -14,7 +14,7 @@ const written = fields({
   ...timingFields('stall'),
 });
 
-const scheduled = fields({
+const scheduleEntrySchema = fields({
   ...when('stall'),
   clients: z
     .array(count(0, MAX_CLIENTS - 1), { error: 'a list of client numbers' })
@@ -24,13 +24,17 @@ const scheduled = fields({
 
 const CLIENT_LABELS = { all: 'all clients', one: 'a client', random: 'some clients' };
 
-export const stall: FaultDefinition<'stall', z.output<typeof written>, z.output<typeof scheduled>> = {
-  written,
+export const stall: FaultDefinition<
+  'stall',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
+  written: planEntrySchema,
   toEntry: ({ fault, target }, timing) => ({ fault, clients: target === 'clients' ? 'all' : target, timing }),
   toWritten: ({ fault, clients }) => ({ fault, target: clients }),
   mistakes: () => [],
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   toEffect: ({ clients }) => stallOf(clients),
   toScheduled: ({ fault, clients }) => ({ fault, clients: [...clients] }),
 

@@ -4,24 +4,28 @@ import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
-const to = text('a folder').describe(
+const releaseFolderSchema = text('a folder').describe(
   'Folder that holds the executables of the other release, as in `system.bin`. Relative to the plan.',
 );
 
-const written = fields({
+const planEntrySchema = fields({
   fault: faultField('upgrade'),
-  to,
-  target: target.prefault(faults.upgrade.defaults.target).describe(TARGET_HELP),
+  to: releaseFolderSchema,
+  target: targetSchema.prefault(faults.upgrade.defaults.target).describe(TARGET_HELP),
   ...timingFields('upgrade', {}),
 });
 
-const scheduled = fields({ ...when('upgrade', false), nodes, to });
+const scheduleEntrySchema = fields({ ...when('upgrade', false), nodes, to: releaseFolderSchema });
 
-export const upgrade: FaultDefinition<'upgrade', z.output<typeof written>, z.output<typeof scheduled>> = {
-  written,
+export const upgrade: FaultDefinition<
+  'upgrade',
+  z.output<typeof planEntrySchema>,
+  z.output<typeof scheduleEntrySchema>
+> = {
+  written: planEntrySchema,
   toEntry: ({ fault, to, target }, timing) => ({ fault, to, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes(entry, { path }): Diagnostic[] {
@@ -36,7 +40,7 @@ export const upgrade: FaultDefinition<'upgrade', z.output<typeof written>, z.out
     ];
   },
 
-  scheduled,
+  scheduled: scheduleEntrySchema,
   toEffect: ({ fault, nodes, to }) => ({ fault, about: nodes.join(' '), nodes, to }),
   toScheduled: ({ fault, nodes, to }) => ({ fault, nodes: [...nodes], to }),
 

@@ -48,7 +48,7 @@ export function fields<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
 }
 
 /** A schema for a value with a unit, such as `150ms`, that parses to a number. */
-function quantity(
+function quantitySchema(
   jsonSchema: object,
   parse: (input: unknown) => ParseResult,
   format: (value: number) => string | number,
@@ -69,19 +69,19 @@ function quantity(
 }
 
 export const duration = (limits: DurationLimits = {}) =>
-  quantity(DURATION_SCHEMA, (input) => parseDuration(input, limits), formatDuration);
+  quantitySchema(DURATION_SCHEMA, (input) => parseDuration(input, limits), formatDuration);
 /** A duration that may be negative. */
 export const offset = (limit: number) => {
   const limits = { min: -limit, max: limit, negative: true };
-  return quantity(OFFSET_SCHEMA, (input) => parseDuration(input, limits), formatDuration);
+  return quantitySchema(OFFSET_SCHEMA, (input) => parseDuration(input, limits), formatDuration);
 };
 /** A fraction, written as a percentage or a number. */
 export const share = (limits: ShareLimits) => {
   const percent = { type: 'string', pattern: `^\\s*${limits.min < 0 ? '-?' : ''}\\d+(\\.\\d+)?\\s*%\\s*$` };
   const number = { type: 'number', minimum: limits.min, maximum: limits.max };
-  return quantity({ anyOf: [percent, number] }, (input) => parseShare(input, limits), formatShare);
+  return quantitySchema({ anyOf: [percent, number] }, (input) => parseShare(input, limits), formatShare);
 };
-export const rate = quantity(RATE_SCHEMA, parseRate, formatRate);
+export const rate = quantitySchema(RATE_SCHEMA, parseRate, formatRate);
 
 export function count(min: number, max: number) {
   const error = `an integer from ${min} to ${max}`;
@@ -95,9 +95,9 @@ export const optionValue = z.union([z.string(), z.number(), z.boolean()], {
   error: 'a duration, number, string or boolean',
 });
 
-const PATTERN = 'a regular expression such as "panic|fatal"';
+const PATTERN_EXPECTATION = 'a regular expression such as "panic|fatal"';
 
-export const regularExpression = text(PATTERN).refine(
+export const regularExpression = text(PATTERN_EXPECTATION).refine(
   (source) => {
     try {
       return new RegExp(source) instanceof RegExp;
@@ -105,5 +105,5 @@ export const regularExpression = text(PATTERN).refine(
       return false;
     }
   },
-  { error: PATTERN },
+  { error: PATTERN_EXPECTATION },
 );

@@ -10,13 +10,13 @@ const ENDPOINT_PATTERN = '[A-Za-z0-9][\\w-]*';
 const LINK_PATTERN = new RegExp(`^(?:(${ENDPOINT_PATTERN})(>|<>)(${ENDPOINT_PATTERN})|(\\w+)(-)(\\w+))$`);
 const LINK_EXPECTATION = 'a link such as n1>n2, or n1-n2 for both ways';
 
-function partsOf(text: string): readonly string[] {
+function splitLink(text: string): readonly string[] {
   return (LINK_PATTERN.exec(text) ?? []).slice(1).filter((part) => part !== undefined);
 }
 
 /** Returns the two ends of a written link, or undefined if the text is not a link. */
 export function endsOf(text: string): readonly string[] | undefined {
-  const [from, , to] = partsOf(text);
+  const [from, , to] = splitLink(text);
   return from === undefined || to === undefined ? undefined : [from, to];
 }
 
@@ -25,7 +25,7 @@ const link = z.codec(
   z.custom<readonly Link[]>(),
   {
     decode: (input, { issues }): readonly Link[] => {
-      const [from, way, to] = typeof input === 'string' ? partsOf(input) : [];
+      const [from, way, to] = typeof input === 'string' ? splitLink(input) : [];
       if (from === undefined || to === undefined || from === to) {
         issues.push({ code: 'custom', input, message: LINK_EXPECTATION });
         return [];

@@ -13,7 +13,7 @@ export function nearest(word: string, candidates: readonly string[]): string | u
   let best: string | undefined;
   let fewest = Infinity;
   for (const candidate of candidates) {
-    const slips = distance(lower, candidate.toLowerCase());
+    const slips = editDistance(lower, candidate.toLowerCase());
     const longer = Math.max(word.length, candidate.length);
     if (slips < fewest && slips < longer && slips <= Math.max(1, Math.floor(longer / 3))) {
       best = candidate;
@@ -26,7 +26,7 @@ export function nearest(word: string, candidates: readonly string[]): string | u
 }
 
 /** Optimal string alignment distance: no substring is edited twice. */
-function distance(a: string, b: string): number {
+function editDistance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {

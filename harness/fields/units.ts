@@ -60,7 +60,7 @@ export interface ShareLimits {
 /** Parses a duration (`1s`, `1.5s`, `150ms`, `1m30s`, `0`) to ms, rounded to nanoseconds. */
 export function parseDuration(input: unknown, limits: DurationLimits = {}): ParseResult {
   const { min = 0, max = MAX_DURATION, positive = false, negative = false } = limits;
-  const wrong = (expected: string, hint?: string): ParseResult => refusal(input, expected, hint);
+  const wrong = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
   const such = negative ? 'a duration such as 500ms or -2s' : 'a duration such as 1s or 150ms';
   if (typeof input === 'number') {
     if (input !== 0) return wrong(such, unitHint(input, negative));
@@ -119,7 +119,7 @@ export function formatDuration(ms: number): string {
 /** Parses a rate (`500/s`, `10/m`, `max`) to operations per second. `max` becomes Infinity. */
 export function parseRate(input: unknown): ParseResult {
   const such = 'a rate such as 500/s, or max';
-  const wrong = (expected: string, hint?: string): ParseResult => refusal(input, expected, hint);
+  const wrong = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
   if (typeof input === 'number') {
     if (input === Infinity) return wrong(such, 'did you mean `max`?');
     return wrong(such, input > 0 ? `did you mean \`${input}/s\`?` : undefined);
@@ -153,7 +153,7 @@ export function formatRate(perSecond: number): string {
 
 /** Parses a fraction (`5%`, `0.05`, `-0.5%`). `5%` becomes 0.05. */
 export function parseShare(input: unknown, { min, max, such }: ShareLimits): ParseResult {
-  const wrong = (expected: string, hint?: string): ParseResult => refusal(input, expected, hint);
+  const wrong = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
   let value: number;
   if (typeof input === 'number') value = input;
   else {
@@ -178,7 +178,7 @@ export function formatShare(share: number): string | number {
   return percent / 100 === share && !String(percent).includes('e') ? `${percent}%` : share;
 }
 
-function refusal(input: unknown, expected: string, hint: string | undefined): ParseResult {
+function parseFailure(input: unknown, expected: string, hint: string | undefined): ParseResult {
   const problem = `expected ${expected}, found ${describeFoundValue(input)}`;
   return { problem, expected, ...(hint !== undefined && { hint }) };
 }
@@ -194,7 +194,7 @@ function unitHint(bare: number, negative: boolean): string {
   return `did you mean \`${bare}${Math.abs(bare) >= 500 ? 'ms' : 's'}\`?`;
 }
 
-export function spanOf(length: number | Span): Span {
+export function toSpan(length: number | Span): Span {
   return typeof length === 'number' ? { min: length, max: length } : length;
 }
 

@@ -10,11 +10,14 @@ import { quotedSignature, signatureOf, type Finding } from './finding.ts';
 
 export type KnownSignatures = ReadonlySet<string>;
 
-const signature = z
+const signatureSchema = z
   .string()
   .trim()
   .regex(/^[^:]+: ./s);
-const entrySchema = z.union([signature, z.object({ signature }).transform((entry) => entry.signature)]);
+const entrySchema = z.union([
+  signatureSchema,
+  z.object({ signature: signatureSchema }).transform((entry) => entry.signature),
+]);
 
 /** Matches an entry whose signature has no quotes, which YAML would reject or read as a mapping. */
 const UNQUOTED_ENTRY = /^(\s*(?:-\s+)?signature:\s+|\s*-\s+)(?!signature:|note:)([\w-]+): (.*?)\s*$/gm;

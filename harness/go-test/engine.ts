@@ -8,7 +8,7 @@ export interface GoFinding extends SeedFinding {
   readonly test: string;
 }
 
-export interface Skip {
+export interface SkippedTest {
   /** The test or subtest. */
   readonly test: string;
   readonly reason: string;
@@ -16,7 +16,7 @@ export interface Skip {
 
 export interface TestRun extends SeedRun {
   readonly findings: readonly GoFinding[];
-  readonly skips: readonly Skip[];
+  readonly skips: readonly SkippedTest[];
   /** Interleaved stdout and stderr. */
   readonly output: string;
   /** A fingerprint of the run's goroutine schedule. Undefined if the engine cannot compute one. */

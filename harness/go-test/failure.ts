@@ -22,7 +22,7 @@ const STANDARD_FUNCTION =
   /^(panic$|(runtime|testing|sync|time|reflect|log|fmt|os|internal|encoding|math|sort|slices)[./])/;
 
 export function failureOf({ status, output }: Pick<TestRun, 'status' | 'output'>): Failure {
-  const { message, place } = status === 'hung' ? hang(output) : reportedFailure(output);
+  const { message, place } = status === 'hung' ? describeHang(output) : reportedFailure(output);
   return { message: elided(message.trim(), MAX_MESSAGE_LENGTH), ...(place !== undefined && { place }) };
 }
 
@@ -36,7 +36,7 @@ interface FailureMessage {
   readonly place?: string | undefined;
 }
 
-function hang(output: string): FailureMessage {
+function describeHang(output: string): FailureMessage {
   // Under the tracer, the stuck goroutine is unknown, so use the tracer's own message about the stuck thread.
   if (!output.includes('\nfaultline: ')) return reportedFailure(output);
   return {

@@ -11,7 +11,7 @@ import {
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { shellWord } from '../words/shell-words.ts';
 import { withoutRequirements } from './go-mod.ts';
-import { GoTestError, go, toolchainOf, type GoContext, type Toolchain } from './toolchain.ts';
+import { GoTestError, runGo, toolchainOf, type GoContext, type Toolchain } from './toolchain.ts';
 
 export interface GoPackage {
   readonly folder: string;
@@ -26,7 +26,7 @@ export interface GoPackage {
 /** `scratch` is a temporary directory that must outlive the builds. */
 export async function openPackage(path: string, scratch: string, signal?: AbortSignal): Promise<GoPackage> {
   const folder = testFolder(path);
-  const moduleRoot = ancestors(folder).find((parent) => existsSync(join(parent, 'go.mod')));
+  const moduleRoot = ancestorFolders(folder).find((parent) => existsSync(join(parent, 'go.mod')));
   const context = {
     cwd: folder,
     env: moduleRoot === undefined ? gopathEnv(folder) : {},
@@ -42,7 +42,7 @@ export async function openPackage(path: string, scratch: string, signal?: AbortS
 /** Returns a sentence if the tests can start processes or load plugins, which WebAssembly does not support. */
 export async function processUse({ root, context, buildFlags }: GoPackage): Promise<string | undefined> {
   const format = '{{if not .Standard}}{{.Dir}}{{range .Imports}}\t{{.}}{{end}}{{end}}';
-  const listed = await go(['list', ...buildFlags, '-e', '-deps', '-test', '-f', format, '.'], context);
+  const listed = await runGo(['list', ...buildFlags, '-e', '-deps', '-test', '-f', format, '.'], context);
   for (const line of listed.split(/\r?\n/)) {
     const [folder = '', ...imports] = line.split('\t');
     const used = imports.find((name) => name === 'os/exec' || name === 'plugin');
@@ -57,7 +57,7 @@ function testFolder(path: string): string {
   if (path.endsWith('...'))
     throw new GoTestError(`${path}: expected the directory of one package, such as src/raft`);
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new GoTestError(`${path}: no such directory${suggestion('.')}`);
+  if (stats === undefined) throw new GoTestError(`${path}: no such directory${suggestPackages('.')}`);
   if (!stats.isDirectory()) throw new GoTestError(`${path}: expected a directory, such as ${dirname(path)}`);
   if (hasTests(path)) return realpathSync(path);
   const script = join(path, '..', 'main', 'test-mr.sh');
@@ -67,12 +67,12 @@ function testFolder(path: string): string {
         `  cd ${shellWord(dirname(script))} && faultline exec --seed 1 -- bash test-mr.sh`,
     );
   }
-  throw new GoTestError(`${path} has no _test.go files${suggestion(path)}`);
+  throw new GoTestError(`${path} has no _test.go files${suggestPackages(path)}`);
 }
 
 const hasTests = (folder: string): boolean => readdirSync(folder).some((name) => name.endsWith('_test.go'));
 
-function suggestion(folder: string): string {
+function suggestPackages(folder: string): string {
   const below = (parent: string, depth: number): string[] =>
     readdirSync(parent, { withFileTypes: true })
       .filter(
@@ -91,8 +91,8 @@ function suggestion(folder: string): string {
   }
 }
 
-function ancestors(folder: string): readonly string[] {
-  return dirname(folder) === folder ? [folder] : [folder, ...ancestors(dirname(folder))];
+function ancestorFolders(folder: string): readonly string[] {
+  return dirname(folder) === folder ? [folder] : [folder, ...ancestorFolders(dirname(folder))];
 }
 
 /** Labs before 2021 have no `go.mod`. They import `../labrpc` (2020), or `labrpc` from a GOPATH (earlier). */
@@ -102,7 +102,7 @@ function gopathEnv(folder: string): { readonly [name: string]: string } {
     .some((name) =>
       /^\s*(import\s+)?(\w+\s+)?"\.\.\/[\w/]+"/m.test(readFileSync(join(folder, name), 'utf8')),
     );
-  const source = ancestors(folder).find((parent) => parent.endsWith(`${sep}src`));
+  const source = ancestorFolders(folder).find((parent) => parent.endsWith(`${sep}src`));
   return {
     GO111MODULE: 'off',
     ...(source !== undefined && !importsRelatively && { GOPATH: dirname(source) }),
@@ -124,7 +124,7 @@ async function privateModFlags(
   // Keep the requirements only if the tests need another module.
   writeFileSync(file, withoutRequirements(whole));
   const offline = { ...context, env: { ...context.env, GOPROXY: 'off' } };
-  await go(['list', '-mod=readonly', `-modfile=${file}`, '-deps', '-test', '.'], offline).catch(() =>
+  await runGo(['list', '-mod=readonly', `-modfile=${file}`, '-deps', '-test', '.'], offline).catch(() =>
     writeFileSync(file, whole),
   );
   return flags;

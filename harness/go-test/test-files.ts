@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GoPackage } from './go-package.ts';
-import { go } from './toolchain.ts';
+import { runGo } from './toolchain.ts';
 
 export interface TestFiles {
   readonly isAnyBuilt: boolean;
@@ -18,7 +18,7 @@ export async function testFilesOf(
   env: Readonly<Record<string, string>> = {},
 ): Promise<TestFiles> {
   const format = '{{range .TestGoFiles}}{{println .}}{{end}}{{range .XTestGoFiles}}{{println .}}{{end}}';
-  const listed = await go(['list', ...buildFlags, '-e', '-f', format, '.'], {
+  const listed = await runGo(['list', ...buildFlags, '-e', '-f', format, '.'], {
     ...context,
     env: { ...context.env, ...env },
   });

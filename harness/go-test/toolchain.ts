@@ -15,7 +15,7 @@ export interface GoContext {
 }
 
 /** Returns the command's stdout. */
-export async function go(args: readonly string[], context: GoContext): Promise<string> {
+export async function runGo(args: readonly string[], context: GoContext): Promise<string> {
   const { cwd, env = {}, executable = 'go', signal } = context;
   const result = await execa(executable, args, {
     cwd,
@@ -49,7 +49,7 @@ const OLDEST_MINOR = 22;
 
 /** Returns the toolchain that `go` selects in `context.cwd`. */
 export async function toolchainOf(context: GoContext): Promise<Toolchain> {
-  const printed = await go(['env', 'GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOWORK'], context);
+  const printed = await runGo(['env', 'GOVERSION', 'GOROOT', 'GOMODCACHE', 'GOWORK'], context);
   const [version = '', root = '', moduleCache = '', workspace = ''] = printed.split(/\r?\n/);
   if (Number(/go1\.(\d+)/.exec(version)?.[1] ?? 0) < OLDEST_MINOR) {
     throw new GoTestError(

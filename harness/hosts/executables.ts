@@ -5,9 +5,9 @@ import type { Executable } from '../../systems/program.ts';
 import { SetupError } from './prepare.ts';
 
 /** Returns each executable's path by name. Throws `SetupError` with installation advice if any is missing. */
-export function locate(needs: readonly Executable[], path: string): ReadonlyMap<string, string> {
+export function locateExecutables(needs: readonly Executable[], path: string): ReadonlyMap<string, string> {
   const inPath = path.split(':').filter((folder) => folder !== '');
-  const { found, missing } = search(needs, (need) => [
+  const { found, missing } = searchFolders(needs, (need) => [
     ...(need.first ?? []),
     ...inPath,
     ...(need.paths ?? []),
@@ -23,12 +23,12 @@ export function locate(needs: readonly Executable[], path: string): ReadonlyMap<
   );
 }
 
-/** Like `locate`, but searches only the folders of one release, so that a run never mixes releases. */
+/** Like `locateExecutables`, but searches only the folders of one release, so that a run never mixes releases. */
 export function locateIn(
   needs: readonly Executable[],
   folders: readonly string[],
 ): ReadonlyMap<string, string> {
-  const { found, missing } = search(needs, () => folders);
+  const { found, missing } = searchFolders(needs, () => folders);
   if (missing.length === 0) return found;
   const names = missing.map(({ name, aliases = [] }) => [name, ...aliases].join(' or ')).join(', ');
   throw new SetupError(
@@ -36,7 +36,7 @@ export function locateIn(
   );
 }
 
-function search(
+function searchFolders(
   needs: readonly Executable[],
   foldersOf: (need: Executable) => readonly string[],
 ): { readonly found: ReadonlyMap<string, string>; readonly missing: readonly Executable[] } {

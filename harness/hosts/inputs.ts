@@ -16,7 +16,7 @@ export interface Input {
 
 const CHUNK_BYTES = 1 << 20;
 /** By the identity and the version of the file, so that the runs of a campaign read it only once. */
-const hashes = new Map<string, string>();
+const hashCache = new Map<string, string>();
 
 /** Returns undefined for anything but a readable regular file. */
 export function hashOfFile(path: string): string | undefined {
@@ -26,8 +26,8 @@ export function hashOfFile(path: string): string | undefined {
     fd = openSync(path, 'r');
     const { dev, ino, size, ctimeNs } = fstatSync(fd, { bigint: true });
     const key = `${dev} ${ino} ${size} ${ctimeNs}`;
-    if (!hashes.has(key)) hashes.set(key, hashOfContents(fd));
-    return hashes.get(key);
+    if (!hashCache.has(key)) hashCache.set(key, hashOfContents(fd));
+    return hashCache.get(key);
   } catch {
     return undefined;
   } finally {

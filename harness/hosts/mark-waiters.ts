@@ -11,11 +11,11 @@ export interface MarkWait {
 }
 
 /** Receives the node that reached the mark, or undefined if the wait was aborted. */
-type Callback = (node: NodeId | undefined) => void;
+type MarkCallback = (node: NodeId | undefined) => void;
 type OnChange = (change: 'watch' | 'unwatch', watch: MarkWait) => void;
 
 export class MarkWaiters {
-  readonly #waiters = new Map<number, { readonly watch: MarkWait; readonly callback: Callback }>();
+  readonly #waiters = new Map<number, { readonly watch: MarkWait; readonly callback: MarkCallback }>();
   readonly #onChange: OnChange | undefined;
   #lastId = 0;
 
@@ -33,7 +33,7 @@ export class MarkWaiters {
   }
 
   /** Calls `callback` once: with the next node to reach `mark`, or with undefined if `signal` aborts first. */
-  wait(mark: string, signal: AbortSignal, callback: Callback): void {
+  wait(mark: string, signal: AbortSignal, callback: MarkCallback): void {
     if (signal.aborted) return callback(undefined);
     const watch = { id: ++this.#lastId, mark };
     const abort = (): void => this.settle(watch.id, undefined);

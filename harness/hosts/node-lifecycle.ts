@@ -21,7 +21,7 @@ export interface NodeEnd {
 }
 
 /** Starts a process. `ended` must be called once, with undefined if the host ended the process. */
-export type Spawn<P> = (incarnation: number, ended: (end: NodeEnd | undefined) => void) => P;
+export type SpawnProcess<P> = (incarnation: number, ended: (end: NodeEnd | undefined) => void) => P;
 
 export interface LifecycleOptions {
   /** Called when the node ends by itself, unless the host was stopped. */
@@ -109,7 +109,7 @@ export class NodeLifecycle<P extends Incarnation> {
     return this.#process;
   }
 
-  start(spawn: Spawn<P>): P {
+  start(spawn: SpawnProcess<P>): P {
     this.checkStartable();
     this.#reason = undefined;
     this.#process = spawn(this.#starts++, (end) => {

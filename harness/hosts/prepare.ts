@@ -16,14 +16,14 @@ export class SetupError extends Error {
 /** Runs the system's `prepare` hook. Rejects with `SetupError`. */
 export async function prepareSystem(system: SystemTraits, config: SystemConfig): Promise<void> {
   try {
-    await system.prepare?.(config, load);
+    await system.prepare?.(config, importModule);
   } catch (error) {
     if (error instanceof SetupError) throw error;
     throw new SetupError(`system ${system.name}: ${thrownText(error)}`);
   }
 }
 
-async function load(path: string): Promise<unknown> {
+async function importModule(path: string): Promise<unknown> {
   try {
     return (await import(pathToFileURL(resolve(path)).href)) as unknown;
   } catch (error) {

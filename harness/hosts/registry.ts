@@ -3,7 +3,7 @@ import { attached } from './attached/definition.ts';
 import type { HostDefinition } from './definition.ts';
 import { lockstep } from './lockstep/definition.ts';
 import { netns } from './netns/definition.ts';
-import { processes } from './process/definition.ts';
+import { processHost } from './process/definition.ts';
 import { proxies } from './proxies/definition.ts';
 import { sim } from './sim/definition.ts';
 import { ssh } from './ssh/definition.ts';
@@ -11,7 +11,7 @@ import { stdio } from './stdio/definition.ts';
 
 /** A plan without `host` gets the first host that is available and can run its system. */
 const registry = {
-  process: processes,
+  process: processHost,
   sim,
   netns,
   proxies,

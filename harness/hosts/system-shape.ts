@@ -12,13 +12,25 @@ const functionSchema = z.custom<unknown>((value) => typeof value === 'function',
   error: 'expected a function',
 });
 const aboutField = { about: z.string({ error: 'expected a string' }) };
-const number = z.number({ error: 'expected a number' });
+const numberSchema = z.number({ error: 'expected a number' });
 
 const optionShape = z.discriminatedUnion(
   'kind',
   [
-    z.object({ ...aboutField, kind: z.literal('duration'), default: number, min: number, max: number }),
-    z.object({ ...aboutField, kind: z.literal('count'), default: number, min: number, max: number }),
+    z.object({
+      ...aboutField,
+      kind: z.literal('duration'),
+      default: numberSchema,
+      min: numberSchema,
+      max: numberSchema,
+    }),
+    z.object({
+      ...aboutField,
+      kind: z.literal('count'),
+      default: numberSchema,
+      min: numberSchema,
+      max: numberSchema,
+    }),
     z.object({
       ...aboutField,
       kind: z.literal('flag'),

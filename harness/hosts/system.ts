@@ -132,12 +132,12 @@ function reasonOf(error: unknown, file: string): string {
   if ('code' in error && error.code === 'ERR_UNKNOWN_FILE_EXTENSION') {
     return `Node ${process.versions.node} cannot load this file; TypeScript needs Node 22.18, or has to be compiled to .js first`;
   }
-  const place = placeOf(error, file);
+  const place = errorLocationOf(error, file);
   return `${error.name}: ${error.message.split('\n')[0]}${place === undefined ? '' : ` (${place})`}`;
 }
 
 /** Returns the file and line of an error in the user's code, or undefined if unknown. */
-function placeOf(error: Error, file: string): string | undefined {
+function errorLocationOf(error: Error, file: string): string | undefined {
   const at =
     error instanceof SyntaxError
       ? // An import's syntax error has no location, but `node --check` prints one.

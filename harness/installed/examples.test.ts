@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { installPackage, root } from './testing/install.ts';
+import { installPackage, repositoryRoot } from './testing/install.ts';
 
 const CHECKER = 'checkers/porcupine/README.md';
 
@@ -27,7 +27,7 @@ const EXAMPLES = {
 } as const;
 
 const blocksIn = (page: string) =>
-  [...readFileSync(join(root, page), 'utf8').matchAll(/^```([^\n]*)\n(.*?)^```$/gms)].map(
+  [...readFileSync(join(repositoryRoot, page), 'utf8').matchAll(/^```([^\n]*)\n(.*?)^```$/gms)].map(
     ([, fence, code]) => ({
       fence: fence!,
       code: code!,
@@ -42,8 +42,8 @@ function example(name: keyof typeof EXAMPLES): string {
 }
 
 test('every JavaScript example of a model or a client in the documentation has a test', () => {
-  const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter((file) =>
-    file.endsWith('.md'),
+  const pages = readdirSync(join(repositoryRoot, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith('.md'),
   );
   const known = new Set(Object.keys(EXAMPLES).map((name) => example(name as keyof typeof EXAMPLES)));
   // `.ci/tutorial.mjs` runs the blocks whose fence names a file.
@@ -168,7 +168,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   test.runIf(existsSync('/usr/lib/postgresql'))(
     'the documented SQL client appends to lists and reads them',
     async () => {
-      symlinkSync(join(root, 'node_modules', 'pg'), join(project, 'node_modules', 'pg'), 'dir');
+      symlinkSync(join(repositoryRoot, 'node_modules', 'pg'), join(project, 'node_modules', 'pg'), 'dir');
       const operations = [
         { client: 0, at: '0ms', f: 'txn', value: [['append', 1, 1]] },
         {

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type * as Built from '../built.ts';
-import { installPackage, root } from './testing/install.ts';
+import { installPackage, repositoryRoot } from './testing/install.ts';
 
 describe('the installed package', { tags: ['deep'] }, () => {
   let project: string;
@@ -13,7 +13,7 @@ describe('the installed package', { tags: ['deep'] }, () => {
   let files: string[];
 
   beforeAll(async () => {
-    await execa('npm', ['run', '--silent', 'build:types'], { cwd: root });
+    await execa('npm', ['run', '--silent', 'build:types'], { cwd: repositoryRoot });
     project = await installPackage();
     installed = join(project, 'node_modules', 'faultline');
     files = readdirSync(installed, { recursive: true, encoding: 'utf8' }).filter((file) =>
@@ -43,7 +43,7 @@ describe('the installed package', { tags: ['deep'] }, () => {
   });
 
   test('the package does not contain the path of the checkout that built it', () => {
-    expect(files.filter((file) => read(file).includes(`${root}/dist`))).toEqual([]);
+    expect(files.filter((file) => read(file).includes(`${repositoryRoot}/dist`))).toEqual([]);
   });
 
   test('the package contains every file that its code imports', () => {
@@ -98,7 +98,7 @@ describe('the installed package', { tags: ['deep'] }, () => {
   async function typeErrors(include: string, more = {}): Promise<string> {
     const compilerOptions = { strict: true, module: 'nodenext', target: 'es2023', noEmit: true, ...more };
     writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, include: [include] }));
-    return (await run([join(root, 'node_modules/@typescript/native/bin/tsc'), '-p', '.'])).all;
+    return (await run([join(repositoryRoot, 'node_modules/@typescript/native/bin/tsc'), '-p', '.'])).all;
   }
 
   test("the package's types accept correct code and reject incorrect code", async () => {
@@ -130,7 +130,7 @@ await expect(history).toBeLinearizable('register', { timout: 1 });
 
   test("the package's declaration files compile without errors", async () => {
     writeFileSync(join(project, 'all.ts'), "import 'faultline';\nimport 'faultline/porcupine';\n");
-    const typeRoots = [join(root, 'node_modules/@types')];
+    const typeRoots = [join(repositoryRoot, 'node_modules/@types')];
     expect(await typeErrors('all.ts', { types: ['node'], typeRoots })).toBe('');
   });
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { faultlineIn } from '../cli/testing/in-process.ts';
-import { root } from './testing/install.ts';
+import { repositoryRoot } from './testing/install.ts';
 
 interface Release {
   readonly options: { readonly [command: string]: readonly string[] };
@@ -37,7 +37,7 @@ describe.each(readdirSync(ARCHIVES))('release %s', { tags: ['deep'] }, (archive)
     await execa('tar', ['-xzf', join(ARCHIVES, archive), '-C', folder]);
     release = JSON.parse(readFileSync(join(folder, 'release.json'), 'utf8')) as Release;
     mkdirSync(join(folder, 'node_modules'));
-    symlinkSync(root, join(folder, 'node_modules', 'faultline'), 'dir');
+    symlinkSync(repositoryRoot, join(folder, 'node_modules', 'faultline'), 'dir');
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

@@ -49,9 +49,9 @@ export function asksForArgument(f: string): boolean {
 /** Returns the name in `known` that matches `f` or a synonym of `f`, or undefined. */
 export function matchingFunction(f: string, known: readonly string[]): string | undefined {
   if (known.includes(f)) return f;
-  const plain = plainOf(f);
+  const plain = normalizeName(f);
   const same = SYNONYMS.find((words) => words.includes(plain)) ?? [plain];
-  return known.find((name) => plainOf(name) === plain) ?? known.find((name) => same.includes(name));
+  return known.find((name) => normalizeName(name) === plain) ?? known.find((name) => same.includes(name));
 }
 
 /**
@@ -93,12 +93,12 @@ export function namesFor(
   const [f, { asked }] = one;
   const hasArgument = [...asked].some((shape) => shape !== 'nothing');
   // Do not guess for a numeric code or a name with a known, different meaning.
-  if (KNOWN_FUNCTIONS.has(plainOf(f)) || /^\d+$/.test(f)) return names;
+  if (KNOWN_FUNCTIONS.has(normalizeName(f)) || /^\d+$/.test(f)) return names;
   const free = known.filter((name) => !taken.has(name) && needsArgument(name) === hasArgument);
   if (free.length === 1) names.set(f, free[0]!);
   return names;
 }
 
-function plainOf(f: string): string {
+function normalizeName(f: string): string {
   return f.toLowerCase().replace(/[^a-z0-9]/g, '');
 }

@@ -1,5 +1,5 @@
 /** Shows the progress of a long check as a status line on stderr. Prints nothing unless stderr is a terminal. */
-import { statusLine, type Terminal } from '../words/status-line.ts';
+import { statusLine, type StatusOutput } from '../words/status-line.ts';
 
 export interface Progress {
   read(history: string, bytes: number): void;
@@ -9,7 +9,7 @@ export interface Progress {
   clear(): void;
 }
 
-export function progressOf(terminal: Terminal): Progress {
+export function progressOf(terminal: StatusOutput): Progress {
   const status = statusLine(terminal);
   return {
     read: (history, bytes) => status.show(() => `${history}: ${(bytes / 2 ** 20).toFixed(0)} MiB read`),

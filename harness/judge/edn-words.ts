@@ -8,9 +8,9 @@ import { entriesOf, nameOf } from '../../history/edn-json.ts';
 import { isList, unwrapTag } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 
-export type Conversion = (op: Op) => Op;
+export type OpConversion = (op: Op) => Op;
 
-const CONVERSIONS: { readonly [name: string]: Conversion } = {
+const CONVERSION_BY_CHECK: { readonly [name: string]: OpConversion } = {
   set: convertResults('read', (value) => listOf(value)),
   'set-full': convertResults('read', (value) => listOf(value ?? [])),
   everywhere: convertResults('read', (value) => listOf(value ?? [])),
@@ -22,8 +22,8 @@ const CONVERSIONS: { readonly [name: string]: Conversion } = {
 };
 
 /** Returns undefined if the model or checker `name` takes values as they are. */
-export function conversionFor(name: string): Conversion | undefined {
-  return Object.hasOwn(CONVERSIONS, name) ? CONVERSIONS[name] : undefined;
+export function conversionFor(name: string): OpConversion | undefined {
+  return Object.hasOwn(CONVERSION_BY_CHECK, name) ? CONVERSION_BY_CHECK[name] : undefined;
 }
 
 /** Rewrites `inc` and `dec`, with or without an amount, as `add`. */
@@ -35,13 +35,13 @@ export function asAddition(op: Op): Op {
 }
 
 /** Many stores return nil for a counter to which nothing has been added. */
-export const nilAsZero: Conversion = convertResults('read', (value) => value ?? 0);
+export const nilAsZero: OpConversion = convertResults('read', (value) => value ?? 0);
 
 export function withoutNilReads(op: Op): Op {
   return op.f === 'read' && op.type === 'ok' && (op.value ?? null) === null ? { ...op, type: 'fail' } : op;
 }
 
-function convertResults(f: string, convert: (value: Json) => Json): Conversion {
+function convertResults(f: string, convert: (value: Json) => Json): OpConversion {
   return (op) =>
     op.f === f && op.type === 'ok' && op.value !== undefined ? { ...op, value: convert(op.value) } : op;
 }

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { checkOperations, type Operation } from 'porcupine-ts';
 import { expect, test } from 'vitest';
 import { modelNamed } from '../../checkers/linearizable/models.ts';
-import { exchangeOf, type Exchange } from '../../history/formats/etcd/records.ts';
+import { exchangeOf, type RequestWithResponse } from '../../history/formats/etcd/records.ts';
 import { withRevisions } from '../../history/formats/etcd/revisions.ts';
 import type { Json } from '../../history/op.ts';
 import { checkText } from './testing/check-text.ts';
@@ -210,7 +210,7 @@ test('restricting etcd writes to their possible revisions never changes a verdic
 });
 
 /** Each request overlaps with the next one. */
-function verdictOf(exchanges: readonly Exchange[]): string {
+function verdictOf(exchanges: readonly RequestWithResponse[]): string {
   const operations = exchanges.map(({ request, response }, id): Operation => ({
     id,
     process: id,

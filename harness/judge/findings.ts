@@ -7,10 +7,10 @@ import { isListed, kindOf, signatureOf, type Finding } from '../findings/finding
 import type { KnownSignatures } from '../findings/known.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
-type Check = Pick<RunVerdict['checks'][number], 'checker' | 'verdict' | 'summary' | 'anomalies'>;
+type CheckSummary = Pick<RunVerdict['checks'][number], 'checker' | 'verdict' | 'summary' | 'anomalies'>;
 
 export interface CheckedRun {
-  readonly checks: readonly Check[];
+  readonly checks: readonly CheckSummary[];
   readonly explanation?: Pick<NonNullable<RunVerdict['explanation']>, 'pattern'> | null | undefined;
 }
 
@@ -51,7 +51,7 @@ function releasedSummary(summary: string): string {
 }
 
 /** Returns the kind of a check without `anomalies`: it knows only one kind, or an earlier release recorded it. */
-function onlyKindOf({ checker, summary }: Check, pattern: string | undefined): string {
+function onlyKindOf({ checker, summary }: CheckSummary, pattern: string | undefined): string {
   if (QUOTING_CHECKS.includes(checker))
     return kindOfQuote(summary.replace(/(; see \S+)?(, and \d+ more.*)?$/s, ''));
   if (checker === 'linearizable' && pattern !== undefined) return pattern.replace(/^split brain: /, '');
@@ -61,7 +61,7 @@ function onlyKindOf({ checker, summary }: Check, pattern: string | undefined): s
 }
 
 /** Returns the former signatures of a check that named no kind of violation, and so stand for all of its kinds. */
-function formerGeneralKinds({ checker, summary }: Check): readonly string[] {
+function formerGeneralKinds({ checker, summary }: CheckSummary): readonly string[] {
   if (checker === 'linearizable')
     return [/^not linearizable( on key …)?/.exec(kindOf(summary))?.[0] ?? []].flat();
   if (checker === 'workload') return ['workload violation'];

@@ -7,7 +7,7 @@ import { KEY_MEMBER } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { Plan } from '../plan/index.ts';
-import { asAddition, conversionFor, nilAsZero, withoutNilReads, type Conversion } from './edn-words.ts';
+import { asAddition, conversionFor, nilAsZero, withoutNilReads, type OpConversion } from './edn-words.ts';
 import type { JudgeOptions } from './judge.ts';
 import { goalsOf, requirementsOf } from './plan-options.ts';
 import type { FailedCas, Interpretation } from './interpretation.ts';
@@ -100,9 +100,9 @@ function translationSettingsOf(
 }
 
 function chainConversions(
-  first: Conversion | undefined,
-  second: Conversion | undefined,
-): Conversion | undefined {
+  first: OpConversion | undefined,
+  second: OpConversion | undefined,
+): OpConversion | undefined {
   return first && second ? (op) => second(first(op)) : (first ?? second);
 }
 

@@ -39,10 +39,10 @@ export interface HistoryProfile {
   readonly hasOtherSteps: boolean;
 }
 
-type Shapes = { readonly [name in keyof FunctionShapes]-?: Set<Shape> };
+type ShapeSets = { readonly [name in keyof FunctionShapes]-?: Set<Shape> };
 
 export class HistoryProfiler {
-  readonly #functions = new Map<string, Shapes>();
+  readonly #functions = new Map<string, ShapeSets>();
   readonly #open = new Map<ProcessId, Op>();
   readonly #returnNumbers = new Set<string>();
   #hasKeys = false;
@@ -94,7 +94,7 @@ export class HistoryProfiler {
     this.#hasNilAnswers ||= value === null && (asked ?? null) === null;
     if (!this.#hasNilReads && (pairOf(value) ?? [null, value])[1] === null)
       this.#hasNilReads = matchingFunction(op.f, ['read']) !== undefined;
-    if (isSame(asked, value)) return;
+    if (isSameValue(asked, value)) return;
     if (typeof (pairOf(value)?.[1] ?? value) === 'number') this.#returnNumbers.add(op.f);
     use.answered.add(shapeOf(value));
     const pair = pairOf(value);
@@ -126,7 +126,7 @@ export class HistoryProfiler {
     return this.#hasCounterEvidence || this.#hasKeyEvidence ? 'perhaps' : 'no';
   }
 
-  #use(f: string): Shapes {
+  #use(f: string): ShapeSets {
     let use = this.#functions.get(f);
     if (use === undefined)
       this.#functions.set(f, (use = { asked: new Set(), answered: new Set(), answeredInPairs: new Set() }));
@@ -147,7 +147,7 @@ export class HistoryProfiler {
   }
 }
 
-function isSame(a: Json | undefined, b: Json | undefined): boolean {
+function isSameValue(a: Json | undefined, b: Json | undefined): boolean {
   return (
     a === b || (typeof a === 'object' && typeof b === 'object' && JSON.stringify(a) === JSON.stringify(b))
   );

@@ -21,7 +21,7 @@ import {
   matchingFunction,
   type FunctionNames,
 } from '../interpret/function-names.ts';
-import type { SourcedSetting, Keys, Interpretation, UserOptions } from './interpretation.ts';
+import type { SourcedSetting, KeyInterpretation, Interpretation, UserOptions } from './interpretation.ts';
 import { MODELS, modelsFor } from './models.ts';
 import type { Shape } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
@@ -75,7 +75,7 @@ function interpret(
         );
   if (plan === undefined && known !== undefined && (model === undefined || profile.transactions === 'none'))
     refuseUnknown(profile, names, known, model?.value, checks);
-  const keys: SourcedSetting<Keys> = isTransactional
+  const keys: SourcedSetting<KeyInterpretation> = isTransactional
     ? { value: { from: 'nowhere' }, from: 'history' }
     : plan !== undefined && userOptions.key === undefined
       ? fromPlan()
@@ -98,14 +98,14 @@ function interpret(
           format === 'porcupine-kv' && model?.value === 'kv' && !profile.hasNilAnswers
           ? { value: '', from: 'history' }
           : { value: null, from: 'default' },
-    nilReads: chosen(userOptions.nilReads, 'initial'),
-    failedCas: chosen(userOptions.failedCas, 'mismatch'),
+    nilReads: optionOrDefault(userOptions.nilReads, 'initial'),
+    failedCas: optionOrDefault(userOptions.failedCas, 'mismatch'),
     transactionsOn: profile.hasAppends ? 'lists' : 'registers',
     level: !isTransactional
       ? undefined
       : userOptions.level === undefined && plan?.isolation !== undefined
         ? { value: plan.isolation, from: 'plan' }
-        : chosen(userOptions.level, DEFAULT_LEVEL),
+        : optionOrDefault(userOptions.level, DEFAULT_LEVEL),
     functions: {
       value: new Map([...names].filter(([theirs, ours]) => theirs !== ours)),
       from: userOptions.map === undefined ? 'history' : 'option',
@@ -165,13 +165,13 @@ function byKey(init: Json): Json {
     : Object.fromEntries(entries.map(([key, value]) => [nameOf(key), value]));
 }
 
-function chosen<T>(userOptions: T | undefined, otherwise: T): SourcedSetting<T> {
+function optionOrDefault<T>(userOptions: T | undefined, otherwise: T): SourcedSetting<T> {
   return userOptions === undefined
     ? { value: otherwise, from: 'default' }
     : { value: userOptions, from: 'option' };
 }
 
-function fromPlan(): SourcedSetting<Keys> {
+function fromPlan(): SourcedSetting<KeyInterpretation> {
   return { value: { from: 'member', name: 'key' }, from: 'plan' };
 }
 
@@ -322,7 +322,7 @@ function keysOf(
   model: string | undefined,
   names: FunctionNames,
   userOptions: UserOptions,
-): SourcedSetting<Keys> {
+): SourcedSetting<KeyInterpretation> {
   if (userOptions.key !== undefined) return { value: keySourceOf(userOptions.key), from: 'option' };
   if (profile.transactions === 'single' && model !== 'multi-register')
     return { value: { from: 'steps' }, from: 'history' };

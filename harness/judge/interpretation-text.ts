@@ -2,7 +2,7 @@
 import { isAbsolute, relative } from 'node:path';
 import { startsWithValue } from './models.ts';
 import { formatValue } from '../../history/notation.ts';
-import type { SourcedSetting, Keys, Interpretation, SettingSource } from './interpretation.ts';
+import type { SourcedSetting, KeyInterpretation, Interpretation, SettingSource } from './interpretation.ts';
 
 export function describeInterpretation(meaning: Interpretation): string {
   const { model, checks, initial, nilReads, failedCas, functions, level, transactionsOn } = meaning;
@@ -69,7 +69,7 @@ function keysOf({
   keys: { value: keys },
   hasKeys,
 }: {
-  readonly keys: SourcedSetting<Keys>;
+  readonly keys: SourcedSetting<KeyInterpretation>;
   readonly hasKeys: boolean;
 }): string {
   if (keys.from === 'value') return 'keys from values';

@@ -36,13 +36,13 @@ export interface UserOptions {
 export type NilReads = 'initial' | 'unknown';
 /** With `mismatch`, only a cas that failed with that error counts as having observed another value. */
 export type FailedCas = 'mismatch' | 'observed' | 'dropped';
-export type Keys = KeySource | { readonly from: 'steps' };
+export type KeyInterpretation = KeySource | { readonly from: 'steps' };
 
 export interface Interpretation {
   readonly checks: readonly CheckerName[];
   /** Undefined if no check needs a model. */
   readonly model: SourcedSetting<string> | undefined;
-  readonly keys: SourcedSetting<Keys>;
+  readonly keys: SourcedSetting<KeyInterpretation>;
   /** Whether any op has a key. */
   readonly hasKeys: boolean;
   readonly initial: SourcedSetting<Json>;

@@ -1,6 +1,6 @@
 /** The histories that Jepsen's and Maelstrom's workloads record, and the options that apply to them. */
 import { describe, expect, test } from 'vitest';
-import { checkText, edn, type TextOptions } from './testing/check-text.ts';
+import { checkText, ednHistory, type TextOptions } from './testing/check-text.ts';
 
 type Case = readonly [name: string, operations: readonly string[], expected: RegExp, options?: TextOptions];
 
@@ -10,7 +10,7 @@ function cases(shared: TextOptions, all: readonly Case[]): void {
   test.each(all.map(([name, operations, expected, options]) => ({ name, operations, expected, options })))(
     'a Jepsen history gets the expected result: $name',
     async ({ operations, expected, options }) => {
-      const text = await checkText(edn(...operations), { ...shared, ...options });
+      const text = await checkText(ednHistory(...operations), { ...shared, ...options });
       expect(text).toMatch(expected);
       expect(text).not.toContain('"#');
     },
@@ -75,7 +75,7 @@ describe('counters', () => {
   ]);
   test("a counter history in Jepsen's history.txt format is checked", async () => {
     const history = (last: number): string =>
-      asText(edn(...adds, '1 read nil -> 0', '0 read nil -> -3', `1 read nil -> ${last}`));
+      asText(ednHistory(...adds, '1 read nil -> 0', '0 read nil -> -3', `1 read nil -> ${last}`));
     expect(await checkText(history(-3), { workload: 'g-counter' })).toMatch(/^valid: Jepsen/);
     expect(await checkText(history(0), { workload: 'g-counter' })).toMatch(/^invalid/);
   });
@@ -258,5 +258,5 @@ test.each<[TextOptions, RegExp]>([
   [{ model: 'set', map: 'fail=x' }, /--map fail=… has no effect/],
   [{ checker: 'linearizable', workload: 'broadcast' }, /use --checker everywhere/],
 ])('checking a Jepsen history with the invalid options %j is rejected', async (options, expected) => {
-  expect(await checkText(edn('0 add 1', '0 read nil -> [1]'), options)).toMatch(expected);
+  expect(await checkText(ednHistory('0 add 1', '0 read nil -> [1]'), options)).toMatch(expected);
 });

@@ -12,18 +12,18 @@ import { matchingFunction } from '../interpret/function-names.ts';
 import { shellWord } from '../words/shell-words.ts';
 
 /** The required type of an invocation's value. With `any`, the model validates the value. */
-type Argument = 'none' | 'value' | 'text' | 'pair' | 'any';
+type ArgumentType = 'none' | 'value' | 'text' | 'pair' | 'any';
 
-type Functions = { readonly [f: string]: Argument };
+type ArgumentTypes = { readonly [f: string]: ArgumentType };
 
 /** The most commonly used models. */
-const COMMON_MODELS: { readonly [model: string]: Functions } = {
+const COMMON_MODELS: { readonly [model: string]: ArgumentTypes } = {
   register: { read: 'none', write: 'value', cas: 'pair' },
   kv: { get: 'none', put: 'value', append: 'text', cas: 'pair', delete: 'none' },
 };
 
 /** The functions of each model, by model name. */
-export const MODELS: { readonly [name: string]: Functions } = {
+export const MODELS: { readonly [name: string]: ArgumentTypes } = {
   ...Object.fromEntries(
     Object.values(models).map(({ name, functions }) => [
       name,

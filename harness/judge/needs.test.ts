@@ -1,13 +1,16 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { loadCatalogue, loadPlan } from '../plan/index.ts';
-import { needsOf, type Available, type Needs } from './needs.ts';
+import { needsOf, type AvailableResources, type Needs } from './needs.ts';
 
 const GB = 2 ** 30;
 const FILE = fileURLToPath(new URL('../../plans/raft-kv.yaml', import.meta.url));
 const SOAK = ['time=8h', 'workload.rate=5000/s'];
 
-async function needs(set: readonly string[], available: Partial<Available> = {}): Promise<Needs | undefined> {
+async function needs(
+  set: readonly string[],
+  available: Partial<AvailableResources> = {},
+): Promise<Needs | undefined> {
   const loaded = loadPlan(FILE, { set }, await loadCatalogue([FILE], { set }));
   if (!('plan' in loaded)) throw new Error(JSON.stringify(loaded.problems));
   return needsOf(loaded.plan, () => ({ disk: 100 * GB, memory: 16 * GB, heap: 4 * GB, ...available }));

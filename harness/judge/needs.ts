@@ -12,7 +12,7 @@ import type { Plan } from '../plan/index.ts';
 import { count } from '../words/text.ts';
 
 /** The machine's resources, in bytes. */
-export interface Available {
+export interface AvailableResources {
   readonly disk: number;
   readonly memory: number;
   /** The heap limit of this process. */
@@ -49,7 +49,7 @@ const STREAMING_CHECKS: readonly CheckerName[] = ['log-pattern', 'answers', 'inv
  * Estimates the resources that a long run needs, without loading any user module. Returns undefined for a run that is
  * not long.
  */
-export function needsOf(plan: Plan, available: () => Available): Needs | undefined {
+export function needsOf(plan: Plan, available: () => AvailableResources): Needs | undefined {
   const { workload, time, checks } = plan;
   const rate = workload.rate === Infinity ? ASSUMED_RATE : workload.rate;
   const operations = workload.operations?.length ?? Math.round((rate * time) / 1000);
@@ -63,36 +63,39 @@ export function needsOf(plan: Plan, available: () => Available): Needs | undefin
   // The uncompressed history stays on disk until its compressed copy is complete.
   const disk = 2 * LONG_HISTORY_BYTES + operations * COMPRESSED_BYTES;
   const memory = bounded ? SEGMENTED_MEMORY : operations * HELD_BYTES;
-  const warnings = shortages({ disk, memory, bounded }, available());
+  const warnings = resourceWarnings({ disk, memory, bounded }, available());
   const amount =
     workload.rate === Infinity
       ? `${count(operations)} operations if the system serves ${count(rate)} per second`
       : `up to ${count(operations)} operations`;
   const lines = [
-    `a long run: ${amount}, and a history of about ${size(operations * COMPRESSED_BYTES)} (compressed)`,
+    `a long run: ${amount}, and a history of about ${formatBytes(operations * COMPRESSED_BYTES)} (compressed)`,
     bounded
       ? 'the history is checked in segments, in bounded memory'
-      : `the check ${holding.join(' and ')} of workload ${workload.name} holds the whole history, in about ${size(memory)} of memory`,
+      : `the check ${holding.join(' and ')} of workload ${workload.name} holds the whole history, in about ${formatBytes(memory)} of memory`,
     ...warnings.map((warning) => `warning: ${warning}`),
   ];
   return { operations, disk, memory, bounded, fits: warnings.length === 0, lines };
 }
 
-function shortages(needs: Pick<Needs, 'disk' | 'memory' | 'bounded'>, available: Available): string[] {
+function resourceWarnings(
+  needs: Pick<Needs, 'disk' | 'memory' | 'bounded'>,
+  available: AvailableResources,
+): string[] {
   const warnings: string[] = [];
   if (needs.disk > available.disk) {
     warnings.push(
-      `the history will not fit on the disk, which has ${size(available.disk)} free; lower time or workload.rate, or choose another disk with --out`,
+      `the history will not fit on the disk, which has ${formatBytes(available.disk)} free; lower time or workload.rate, or choose another disk with --out`,
     );
   }
   if (needs.bounded) return warnings;
   if (needs.memory > available.memory) {
     warnings.push(
-      `the check will not fit in this machine's ${size(available.memory)} of memory, so the run would end without a verdict; lower time or workload.rate, and use --repeat for several shorter runs`,
+      `the check will not fit in this machine's ${formatBytes(available.memory)} of memory, so the run would end without a verdict; lower time or workload.rate, and use --repeat for several shorter runs`,
     );
   } else if (needs.memory * HEAP_SHARE > available.heap) {
     warnings.push(
-      `the check will not fit in Node's heap of ${size(available.heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needs.memory / 2 ** 20)}`,
+      `the check will not fit in Node's heap of ${formatBytes(available.heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needs.memory / 2 ** 20)}`,
     );
   }
   return warnings;
@@ -105,11 +108,11 @@ export function tooLongToShrink(
 ): string | undefined {
   const needed = operations * SHRINKING_BYTES;
   if (needed <= heap) return undefined;
-  return `shrinking holds the run's ${count(operations)} operations in about ${size(needed)} of memory, but Node's heap has ${size(heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needed / 2 ** 20)}, or find a shorter failing run with faultline explore`;
+  return `shrinking holds the run's ${count(operations)} operations in about ${formatBytes(needed)} of memory, but Node's heap has ${formatBytes(heap)}; set NODE_OPTIONS=--max-old-space-size=${Math.ceil(needed / 2 ** 20)}, or find a shorter failing run with faultline explore`;
 }
 
 /** Returns the disk space and memory available to a run under the folder `out`, which need not exist yet. */
-export function availableAt(out: string): () => Available {
+export function availableAt(out: string): () => AvailableResources {
   return () => {
     let folder = resolve(out);
     while (!existsSync(folder)) folder = dirname(folder);
@@ -122,6 +125,6 @@ export function availableAt(out: string): () => Available {
   };
 }
 
-function size(bytes: number): string {
+function formatBytes(bytes: number): string {
   return bytes < 2 ** 30 ? `${Math.round(bytes / 2 ** 20)} MB` : `${(bytes / 2 ** 30).toFixed(1)} GB`;
 }

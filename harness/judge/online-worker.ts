@@ -43,22 +43,22 @@ const onAppended = (appended: AppendedRange): void => {
     const violation = checker.push(JSON.parse(line) as Op);
     if (violation === undefined) continue;
     hasViolation = true;
-    void run.emit('violation', violation);
-    if (tells) void explain(violation);
+    void runnerPeer.emit('violation', violation);
+    if (tells) void explainOnRequest(violation);
     break;
   }
   if (!tells || (!hasViolation && performance.now() - lastReportTime < REPORT_INTERVAL_MS)) return;
   lastReportTime = performance.now();
-  void run.emit('progress', checker.progress());
+  void runnerPeer.emit('progress', checker.progress());
 };
-const run = connect<OnlineThreadOwner, OnlineThreadApi>(parentPort, { events: { grown: onAppended } });
+const runnerPeer = connect<OnlineThreadOwner, OnlineThreadApi>(parentPort, { events: { grown: onAppended } });
 
 /** Checking stops at the first violation, so the thread is free to compute an explanation. */
-async function explain(violation: SeenViolation): Promise<void> {
+async function explainOnRequest(violation: SeenViolation): Promise<void> {
   // If the plain file is gone, the history was compressed and is too long to check in memory. The verdict explains the
   // violation after the run.
   if (violation.explanation === undefined && !existsSync(file)) return;
   const explanation =
     violation.explanation ?? (await explainSoFar(file, violation, { model, system, leaderRole }));
-  if (explanation !== undefined) void run.emit('explained', explanation);
+  if (explanation !== undefined) void runnerPeer.emit('explained', explanation);
 }

@@ -2,9 +2,9 @@
 import type { MakeInvariant } from '../../checkers/invariants/breaches.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import { CONSENSUS_RULES } from '../../checkers/invariants/status/consensus.ts';
-import { Equal, NeverDecreases, Unique } from '../../checkers/invariants/status/declared.ts';
+import { EqualRule, NeverDecreases, UniqueRule } from '../../checkers/invariants/status/declared.ts';
 import { InGroups } from '../../checkers/invariants/status/in-groups.ts';
-import type { Observation, Rule } from '../../checkers/invariants/status/observation.ts';
+import type { Observation, GroupRule } from '../../checkers/invariants/status/observation.ts';
 import { planTopology } from '../plan/node-names.ts';
 import type { Plan } from '../plan/plan.ts';
 import {
@@ -13,7 +13,7 @@ import {
   statusHasField,
   type ConsensusName,
 } from '../programs/chosen-invariants.ts';
-import type { Extension } from '../programs/extended.ts';
+import type { PlanProgramFields } from '../programs/extended.ts';
 import { declaredRules, type RuleFields } from '../programs/invariant-fields.ts';
 import { systemNamed } from '../hosts/system.ts';
 import { isUserModule, ruleInModule } from './rule-module.ts';
@@ -72,21 +72,21 @@ function fieldRule({
   per = [],
   when = {},
   durable = false,
-}: RuleFields): Rule {
+}: RuleFields): GroupRule {
   const scope = { per: [per].flat(), when };
   if (neverDecreases !== undefined) return new NeverDecreases(neverDecreases, scope, durable);
-  return unique === undefined ? new Equal(equal!, scope) : new Unique(unique, scope);
+  return unique === undefined ? new EqualRule(equal!, scope) : new UniqueRule(unique, scope);
 }
 
 /** A node's group is its list in `replicaGroups` or else its kind, divided by the `group` that its status names. */
 class ReplicaGroups {
-  readonly #fields: Extension;
+  readonly #fields: PlanProgramFields;
   readonly #nodes = new Map<
     string,
     { readonly group: string; readonly status: unknown; readonly isNamed: boolean }
   >();
 
-  constructor(plan: Plan, fields: Extension) {
+  constructor(plan: Plan, fields: PlanProgramFields) {
     this.#fields = fields;
     const { nodes, kinds } = planTopology(plan);
     for (const node of nodes) {

@@ -18,7 +18,7 @@ export interface RecheckSuggestion {
   readonly why: string;
 }
 
-interface Choice {
+interface RecheckChoice {
   readonly checkRequest: Partial<UserOptions>;
   readonly option: string;
   readonly why: string;
@@ -52,7 +52,7 @@ export async function suggestRecheck(
 }
 
 /** Suggests a recheck if a valid verdict may depend on `--nil-reads unknown`. */
-function recheckForValid({ nilReads }: Interpretation): readonly Choice[] {
+function recheckForValid({ nilReads }: Interpretation): readonly RecheckChoice[] {
   if (nilReads.value !== 'unknown') return [];
   return [
     {
@@ -66,15 +66,15 @@ function recheckForValid({ nilReads }: Interpretation): readonly Choice[] {
 function recheckForInvalid(
   { model, initial, nilReads, failedCas, isFaultlineRun, mayNilBeUnknown }: Interpretation,
   { operations, blocked }: CounterexampleDetails,
-): readonly Choice[] {
+): readonly RecheckChoice[] {
   // In a run of Faultline, an option that makes the history valid only hides the violation.
   if (isFaultlineRun) return [];
   const known = operations.filter(({ outcome }) => outcome === 'known');
-  const choices: Choice[] = [];
+  const choices: RecheckChoice[] = [];
   const last = operations.find(({ invoke }) => invoke === blocked);
   const held = last === undefined ? undefined : observedValue(last);
   const isWritten = known.some(
-    ({ f, value }) => f !== 'read' && f !== 'get' && isSame(writtenBy(f, value), held),
+    ({ f, value }) => f !== 'read' && f !== 'get' && isSameValue(valueWrittenBy(f, value), held),
   );
   const canStart = model !== undefined && ['register', 'cas-register', 'kv'].includes(model.value);
   if (canStart && initial.from === 'default' && held !== undefined && held !== null && !isWritten) {
@@ -111,10 +111,10 @@ function observedValue({ f, value, result }: CounterexampleDetails['operations']
   return f === 'cas' && result !== false && Array.isArray(value) ? (value as readonly Json[])[0] : undefined;
 }
 
-function writtenBy(f: string, value: Json): Json | undefined {
+function valueWrittenBy(f: string, value: Json): Json | undefined {
   return f === 'cas' && Array.isArray(value) ? (value as readonly Json[])[1] : value;
 }
 
-function isSame(a: Json | undefined, b: Json | undefined): boolean {
+function isSameValue(a: Json | undefined, b: Json | undefined): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }

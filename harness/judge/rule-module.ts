@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import type { MakeInvariant } from '../../checkers/invariants/breaches.ts';
 import { FunctionRule, type StatusFunction } from '../../checkers/invariants/status/function-rule.ts';
-import type { Rule } from '../../checkers/invariants/status/observation.ts';
+import type { GroupRule } from '../../checkers/invariants/status/observation.ts';
 import { systems } from '../../systems/index.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { SetupError } from '../hosts/prepare.ts';
@@ -14,7 +14,7 @@ export function isUserModule(module: string): boolean {
 }
 
 /** Rejects with `SetupError` if the module cannot be loaded or lacks the rule. */
-export async function ruleInModule(name: string, module: string, folder: string): Promise<() => Rule> {
+export async function ruleInModule(name: string, module: string, folder: string): Promise<() => GroupRule> {
   const exported: { readonly [name: string]: unknown } = isUserModule(module)
     ? await importedAt(resolve(folder, module), 'invariant')
     : { system: await systemNamed(module) };

@@ -6,7 +6,7 @@ import { parseDuration, type Catalogue } from '../plan/index.ts';
 import { nearest } from '../fields/nearest.ts';
 import type { BugTarget } from './agenda.ts';
 
-export const HELP = `npm run matrix -- [options]
+export const HELP_TEXT = `npm run matrix -- [options]
 
 Looks for every seeded bug of every system: by seeds of its own plan, simulated (plan) and on real processes
 where the plan is for those (processes), and by a swarm that knows nothing of it (swarm).

@@ -17,9 +17,9 @@ import { loadCatalogue } from '../plan/index.ts';
 import { environment } from '../runner/environment.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { agendaOf, BadPlan, type Agenda } from './agenda.ts';
-import { argumentsFrom, BadArguments, HELP, type Arguments, type Section } from './arguments.ts';
+import { argumentsFrom, BadArguments, HELP_TEXT, type Arguments, type Section } from './arguments.ts';
 import { correctSeeds } from './correct.ts';
-import { matrixPasses, isClean, type CorrectRow, type Matrix, type Row } from './rows.ts';
+import { matrixPasses, isClean, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
 import { searchForBug, type SearchOptions } from './search.ts';
 import { matrixTable } from './table.ts';
 
@@ -44,7 +44,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const catalogue = await loadCatalogue();
   const given = argumentsFrom(argv, catalogue);
   if (given.help) {
-    process.stdout.write(`${HELP}\n`);
+    process.stdout.write(`${HELP_TEXT}\n`);
     return 0;
   }
   const plans = shippedPlans();
@@ -60,8 +60,8 @@ async function main(argv: readonly string[]): Promise<number> {
     const { signal } = interrupt;
     const options = { catalogue, threads, folder, signal, jobs, seed, seeds, tries, duration, out };
     say(`seed ${seed}, ${jobs} ${jobs === 1 ? 'thread' : 'threads'}`);
-    const rows = await work(agenda, given, options, say);
-    const matrix: Matrix = {
+    const rows = await runSearches(agenda, given, options, say);
+    const matrix: MatrixResult = {
       seed,
       jobs,
       interrupted: signal.aborted,
@@ -81,12 +81,12 @@ async function main(argv: readonly string[]): Promise<number> {
 }
 
 /** Runs the requested searches in turn. An interrupted search produces no row. */
-async function work(
+async function runSearches(
   { aims, swarms }: Agenda,
   { isAsked, sections, systems, correct }: Arguments,
   options: Omit<SearchOptions, 'onSeeds'>,
   say: (line: string) => void,
-): Promise<Pick<Matrix, 'bugs' | 'correct'>> {
+): Promise<Pick<MatrixResult, 'bugs' | 'correct'>> {
   const asked = aims.filter(isAsked);
   const searches = SEARCH_METHODS.filter(([section]) => sections.includes(section)).flatMap(
     ([section, way, host]) =>
@@ -105,7 +105,7 @@ async function work(
     progress.clear();
     if (options.signal.aborted) return { bugs: found, correct: [] };
     found.push(row);
-    say(`[${found.length}/${total}] ${line(row)}`);
+    say(`[${found.length}/${total}] ${formatRow(row)}`);
   }
   const rows: CorrectRow[] = [];
   for (const swarm of clean) {
@@ -122,7 +122,7 @@ async function work(
   return { bugs: found, correct: rows };
 }
 
-function line({ system, bug, way, host, plan, found, seeds, wall, checkers }: Row): string {
+function formatRow({ system, bug, way, host, plan, found, seeds, wall, checkers }: Row): string {
   const how = (way === 'swarm' ? 'swarm' : host).padEnd(7);
   const by = plan === null ? 'NO PLAN' : found ? checkers.join(' and ') : 'NOT FOUND';
   return `${system.padEnd(14)} ${bug.padEnd(28)} ${how} ${count(seeds).padStart(6)} seeds ${milliseconds(wall).padStart(8)}  ${by}`;
@@ -135,7 +135,7 @@ function correctLine(row: CorrectRow): string {
 }
 
 /** Writes the JSON file and the Markdown table, and returns the path of the JSON file. */
-function write(matrix: Matrix, out: string, start: Date): string {
+function write(matrix: MatrixResult, out: string, start: Date): string {
   const stamp = start
     .toISOString()
     .replace(/\.\d+Z$/, 'Z')

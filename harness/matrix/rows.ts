@@ -45,7 +45,7 @@ export interface CorrectRow {
   readonly summaries: readonly string[];
 }
 
-export interface Matrix {
+export interface MatrixResult {
   readonly seed: number;
   readonly jobs: number;
   readonly interrupted: boolean;
@@ -55,7 +55,7 @@ export interface Matrix {
 }
 
 /** Returns whether every bug was found and every correct system passed. */
-export function matrixPasses({ bugs, correct }: Pick<Matrix, 'bugs' | 'correct'>): boolean {
+export function matrixPasses({ bugs, correct }: Pick<MatrixResult, 'bugs' | 'correct'>): boolean {
   return bugs.every(({ found }) => found) && correct.every(isClean);
 }
 

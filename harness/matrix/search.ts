@@ -108,7 +108,7 @@ async function bySwarm(plan: Plan, first: number, options: SearchOptions): Promi
     steer: true,
     keepGoing: false,
     marks: {},
-    save: (found) => save(found, plan, options),
+    save: (found) => savePlan(found, plan, options),
     onSeed: (explored) => onSeeds(explored.tally.seeds),
   });
   const group = failures.groups.find(({ checker }) => hasVerdict(checker));
@@ -151,8 +151,8 @@ async function bySeeds(plan: Plan, first: number, options: SearchOptions): Promi
   };
   await Promise.all(Array.from({ length: jobs }, lane));
   if (violation === undefined) return { ...NOT_FOUND, seeds, virtual };
-  const saved = save(violation.plan, plan, options);
-  return { found: true, seeds, virtual, saved, ...seenBy(violation.outcome.findings) };
+  const saved = savePlan(violation.plan, plan, options);
+  return { found: true, seeds, virtual, saved, ...summarizeFindings(violation.outcome.findings) };
 }
 
 /** Runs the plan on real processes, one run at a time so that runs do not compete for the machine. */
@@ -170,13 +170,13 @@ async function onProcesses(plan: Plan, first: number, options: SearchOptions): P
     });
     onSeeds(runs);
     if (verdict.verdict !== 'invalid') continue;
-    const saved = save(candidate, plan, options);
-    return { found: true, seeds: runs, virtual: null, saved, ...seenBy(findingsOf(verdict)) };
+    const saved = savePlan(candidate, plan, options);
+    return { found: true, seeds: runs, virtual: null, saved, ...summarizeFindings(findingsOf(verdict)) };
   }
   return { ...NOT_FOUND, seeds: runs, virtual: null };
 }
 
-function seenBy(findings: readonly Finding[]): Pick<Row, 'checkers' | 'summary'> {
+function summarizeFindings(findings: readonly Finding[]): Pick<Row, 'checkers' | 'summary'> {
   return {
     checkers: [...new Set(findings.map(({ checker }) => checker))],
     summary: findings[0]?.summary ?? null,
@@ -184,7 +184,7 @@ function seenBy(findings: readonly Finding[]): Pick<Row, 'checkers' | 'summary'>
 }
 
 /** Saves a plan with the bug in its name, since the plans of all bugs share one folder. */
-function save(found: Plan, { name, system }: Plan, { folder }: SearchOptions): string {
+function savePlan(found: Plan, { name, system }: Plan, { folder }: SearchOptions): string {
   const bugs = system.bugs.filter((bug) => !name.includes(bug));
   const file = folder.savePlan({ ...found, name: [name, ...bugs].join('-').slice(0, 100) });
   return relative(process.cwd(), file);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { matrixPasses, type CorrectRow, type Matrix, type Row } from './rows.ts';
+import { matrixPasses, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
 import { matrixTable } from './table.ts';
 
 const row = (part: Partial<Row>): Row => ({
@@ -34,7 +34,7 @@ const correct = (part: Partial<CorrectRow>): CorrectRow => ({
   ...part,
 });
 
-const matrix = (bugs: readonly Row[], clean: readonly CorrectRow[] = []): Matrix => ({
+const matrix = (bugs: readonly Row[], clean: readonly CorrectRow[] = []): MatrixResult => ({
   seed: 42,
   jobs: 2,
   interrupted: false,

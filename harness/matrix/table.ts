@@ -4,9 +4,9 @@
  */
 import { basename } from 'node:path';
 import { count, milliseconds } from '../words/text.ts';
-import { isClean, type CorrectRow, type Matrix, type Row } from './rows.ts';
+import { isClean, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
 
-export function matrixTable({ bugs, correct, seed, jobs }: Matrix): string {
+export function matrixTable({ bugs, correct, seed, jobs }: MatrixResult): string {
   const systems = [...new Set(bugs.map(({ system }) => system))];
   const parts = [
     ...systems.map((system) =>
@@ -32,14 +32,14 @@ function systemTable(system: string, rows: readonly Row[]): string {
   const bugs = [...new Set(rows.map(({ bug }) => bug))];
   const lines = bugs.map((bug) => {
     const cells = columns.map(([, way, host]) =>
-      cell(rows.find((row) => row.bug === bug && row.way === way && row.host === host)),
+      formatCell(rows.find((row) => row.bug === bug && row.way === way && row.host === host)),
     );
     return [`\`${bug}\``, ...cells];
   });
   return table([`bug of ${system}`, ...columns.map(([title]) => title)], lines);
 }
 
-function cell(row: Row | undefined): string {
+function formatCell(row: Row | undefined): string {
   if (row === undefined) return '';
   if (row.plan === null) return '**no plan**';
   const effort = `${count(row.seeds)} ${row.seeds === 1 ? 'seed' : 'seeds'}, ${milliseconds(row.wall)}`;

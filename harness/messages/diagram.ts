@@ -6,7 +6,7 @@ import { isObject } from '../../history/json.ts';
 import { jsonText } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
 import { milliseconds, moment, plural } from '../words/text.ts';
-import { leaves } from './payload-matcher.ts';
+import { leafValues } from './payload-matcher.ts';
 import { isClient, isService } from './recorded.ts';
 import type { TracedMessage, MessageTrace } from './trace.ts';
 
@@ -56,7 +56,9 @@ class Lifelines {
 
   constructor(hops: readonly TracedMessage[], room: number) {
     const names = new Set(hops.flatMap(({ message }) => [nameOf(message.src), nameOf(message.dest)]));
-    this.#names = [...names].sort((a, b) => rank(a) - rank(b) || a.localeCompare(b, 'en', { numeric: true }));
+    this.#names = [...names].sort(
+      (a, b) => columnRank(a) - columnRank(b) || a.localeCompare(b, 'en', { numeric: true }),
+    );
     const longest = Math.max(...this.#names.map((name) => name.length));
     const lifeline = Math.max(5, longest + 2);
     const isRoom = lifeline * this.#names.length <= room;
@@ -91,14 +93,14 @@ class Lifelines {
 }
 
 /** Sort key: the client first, services last. */
-function rank(name: string): number {
-  return name === CLIENT ? 0 : isService(name) ? 2 : 1;
+function columnRank(name: string): number {
+  return name === CLIENT_COLUMN ? 0 : isService(name) ? 2 : 1;
 }
 
-const CLIENT = 'client';
+const CLIENT_COLUMN = 'client';
 
 function nameOf(name: string): string {
-  return isClient(name) ? CLIENT : name;
+  return isClient(name) ? CLIENT_COLUMN : name;
 }
 
 function isOfClient({ message }: TracedMessage): boolean {
@@ -107,13 +109,13 @@ function isOfClient({ message }: TracedMessage): boolean {
 
 /** Formats a message body, truncated to fit, followed by the delivery outcome, which is never truncated. */
 function messageLabel(hop: TracedMessage, words: ReadonlySet<number | string>, room: number): string {
-  const end = endOf(hop);
+  const end = describeDelivery(hop);
   const text = bodyText(hop.message.body, words);
   const left = Math.max(12, room - end.length);
   return `${text.length > left ? `${text.slice(0, left - 1)}…` : text}${end}`;
 }
 
-function endOf({ sent, at, fate, again, message }: TracedMessage): string {
+function describeDelivery({ sent, at, fate, again, message }: TracedMessage): string {
   const took = (at - sent) / 1e6;
   if (fate === 'ok') return took < MIN_SHOWN_TRANSIT_MS ? '' : ` (${milliseconds(took)} in transit)`;
   const how = { cut: 'partition', lost: 'lost in transit', down: `${message.dest} was down` }[fate];
@@ -127,7 +129,7 @@ export function bodyText(body: Json, words: ReadonlySet<number | string> = new S
   const { msg_id: _, in_reply_to: __, ...said } = body;
   const kind = ['type', 'f'].find((name) => typeof said[name] === 'string');
   const isAbout = (value: Json): boolean =>
-    [...leaves(value, '')].some(([, leaf]) => leaf !== null && words.has(identity(leaf)));
+    [...leafValues(value, '')].some(([, leaf]) => leaf !== null && words.has(identity(leaf)));
   const parts = Object.entries(said)
     .filter(([name]) => name !== kind)
     .map(([name, value]) => ({ text: `${name} ${textOf(value)}`, isAbout: isAbout(value) }))

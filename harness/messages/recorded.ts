@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { Json } from '../../history/op.ts';
 import { parseExact } from '../hosts/stdio/exact-json.ts';
 import { isSafeFile } from '../store/run-files.ts';
-import { MESSAGES } from '../store/run-folder.ts';
+import { MESSAGES_FILE } from '../store/run-folder.ts';
 
 export interface RecordedMessage {
   /** Send time in ns since the start of the run. `at` is the time the message arrived or was lost. */
@@ -19,7 +19,7 @@ export interface RecordedMessage {
 
 /** Returns the path of the message log next to `history`, or undefined if there is none. */
 export function messagesBeside(history: string): string | undefined {
-  const file = join(dirname(history), MESSAGES);
+  const file = join(dirname(history), MESSAGES_FILE);
   return isSafeFile(dirname(history), file) ? file : undefined;
 }
 

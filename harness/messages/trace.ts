@@ -9,7 +9,7 @@
 import { identity } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { PayloadMatcher, leaves } from './payload-matcher.ts';
+import { PayloadMatcher, leafValues } from './payload-matcher.ts';
 import { isClient, isService, readMessages, type RecordedMessage } from './recorded.ts';
 
 export interface TracedOperation {
@@ -47,14 +47,15 @@ export async function traceOf(
   const until = completion?.time ?? invocation.time + UNANSWERED_TRACE_NS;
   const meanwhile = await collectMessages(readMessages(file, invocation.time, until));
   const client =
-    namedBy(meanwhile, invocation) ?? clientOf(meanwhile, invocation, until, completion?.type === 'ok');
+    recordedClientName(meanwhile, invocation) ??
+    clientOf(meanwhile, invocation, until, completion?.type === 'ok');
   if (client === undefined) return undefined;
   const { value = null, key } = invocation;
-  const words = new Set([...wordsIn(value), ...(key === undefined ? [] : [identity(key)])]);
+  const words = new Set([...primitiveValuesIn(value), ...(key === undefined ? [] : [identity(key)])]);
   const request = meanwhile.find(({ message }) => message.src === client)!;
   const answer = meanwhile.findLast(({ message }) => message.dest === client);
   const answered = answer?.sent ?? until;
-  const spread = await spreadOf(file, request, value);
+  const spread = await propagationOf(file, request, value);
   if (spread !== undefined) {
     const ofClient = meanwhile.filter(({ message }) => message.src === client || message.dest === client);
     // Ignore messages to the node that received the request, which already has the value.
@@ -68,10 +69,10 @@ export async function traceOf(
     const missing = spread.nodes.filter((node) => !informed.has(node) && node !== request.message.dest);
     return { hops, words, isSure: true, missing };
   }
-  const asked = wordsIn(value);
+  const asked = primitiveValuesIn(value);
   if (asked.size > 0) {
     const carries = ({ message }: RecordedMessage): boolean => {
-      const found = wordsIn(message.body);
+      const found = primitiveValuesIn(message.body);
       const isAsked = isService(message.dest) && key !== undefined && found.has(identity(key));
       return isAsked || [...words].every((word) => found.has(word));
     };
@@ -89,7 +90,7 @@ async function collectMessages(messages: AsyncIterable<RecordedMessage>): Promis
 }
 
 /** Returns the name of the operation's client, if the messages record their process. */
-function namedBy(messages: readonly RecordedMessage[], { process }: Op): string | undefined {
+function recordedClientName(messages: readonly RecordedMessage[], { process }: Op): string | undefined {
   return messages.find((one) => one.process === process && isClient(one.message.src))?.message.src;
 }
 
@@ -118,9 +119,9 @@ function clientOf(
 }
 
 /** Returns the primitive values in a message body, except null and message ids. */
-function wordsIn(body: Json): ReadonlySet<number | string> {
+function primitiveValuesIn(body: Json): ReadonlySet<number | string> {
   const words = new Set<number | string>();
-  for (const [member, value] of leaves(body, ''))
+  for (const [member, value] of leafValues(body, ''))
     if (value !== null && member !== 'msg_id' && member !== 'in_reply_to') words.add(identity(value));
   return words;
 }
@@ -135,7 +136,7 @@ interface Propagation {
  * For a request that broadcasts a value that no other request has, returns the messages between nodes that carry the
  * value, however late. Returns undefined for any other request.
  */
-async function spreadOf(
+async function propagationOf(
   file: string,
   request: RecordedMessage,
   value: Json,

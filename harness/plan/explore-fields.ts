@@ -17,14 +17,14 @@ import {
   text,
 } from '../fields/fields.ts';
 import { swarmFields } from './swarm-fields.ts';
-import { bounds, usualProbability } from './sim-fields.ts';
+import { durationRangeSchema, usualProbability } from './sim-fields.ts';
 
 const FAULT_NAMES = Object.values(faults).flatMap(({ name }) =>
   faultDefinitions[name].exploration.isNeverDrawn !== true ? [name] : [],
 ) as [FaultName, ...FaultName[]];
 
 /** Accepts a single value, a list to pick from, or a range that is sampled log-uniformly. */
-function choice<T extends z.ZodType>(one: T, what: string, described: string) {
+function choiceSchema<T extends z.ZodType>(one: T, what: string, described: string) {
   return z
     .union([
       one,
@@ -35,38 +35,42 @@ function choice<T extends z.ZodType>(one: T, what: string, described: string) {
 }
 
 export const exploreSchema = fields({
-  nodes: choice(count(1, MAX_NODES), 'number of nodes', 'Number of nodes.').optional(),
+  nodes: choiceSchema(count(1, MAX_NODES), 'number of nodes', 'Number of nodes.').optional(),
   options: z
-    .record(z.string(), choice(optionValue, 'value', 'Value of a system option.'), {
+    .record(z.string(), choiceSchema(optionValue, 'value', 'Value of a system option.'), {
       error: 'a mapping of option names to values, lists or ranges',
     })
     .optional()
     .describe('System options to vary. Other options keep their value from the plan.'),
-  clients: choice(count(1, MAX_CLIENTS), 'number of clients', 'Number of clients.').optional(),
-  rate: choice(rate, 'rate', 'Total operations per second.').optional(),
-  keys: choice(count(1, MAX_KEYS), 'number of keys', 'Number of keys.').optional(),
+  clients: choiceSchema(count(1, MAX_CLIENTS), 'number of clients', 'Number of clients.').optional(),
+  rate: choiceSchema(rate, 'rate', 'Total operations per second.').optional(),
+  keys: choiceSchema(count(1, MAX_KEYS), 'number of keys', 'Number of keys.').optional(),
   ops: z
-    .record(z.string(), choice(count(0, MAX_WEIGHT), 'weight', 'Relative weight of an operation.'), {
+    .record(z.string(), choiceSchema(count(0, MAX_WEIGHT), 'weight', 'Relative weight of an operation.'), {
       error: 'a mapping of operation names to weights, lists or ranges',
     })
     .optional()
     .describe('Relative weights of the operations. By default all operations of the workload vary.'),
-  opTimeout: choice(duration({ positive: true }), 'duration', 'Client timeout per operation.').optional(),
-  time: choice(
+  opTimeout: choiceSchema(
+    duration({ positive: true }),
+    'duration',
+    'Client timeout per operation.',
+  ).optional(),
+  time: choiceSchema(
     duration({ positive: true }),
     'duration',
     "Duration of a run. Defaults to the plan's `time`.",
   ).optional(),
   sim: fields({
-    latency: bounds().optional().describe('Bounds on message latency across all seeds.'),
-    fsync: bounds().optional().describe('Bounds on fsync latency across all seeds.'),
-    loss: choice(usualProbability, 'probability', 'Probability that a message is lost.').optional(),
-    duplicate: choice(
+    latency: durationRangeSchema().optional().describe('Bounds on message latency across all seeds.'),
+    fsync: durationRangeSchema().optional().describe('Bounds on fsync latency across all seeds.'),
+    loss: choiceSchema(usualProbability, 'probability', 'Probability that a message is lost.').optional(),
+    duplicate: choiceSchema(
       usualProbability,
       'probability',
       'Probability that a message is duplicated.',
     ).optional(),
-    reorder: choice(
+    reorder: choiceSchema(
       usualProbability,
       'probability',
       'Probability that a message is overtaken by later ones.',
@@ -83,7 +87,11 @@ export const exploreSchema = fields({
       "Fault types to pick from, replacing `nemesis`. By default the plan's `nemesis` is kept, or all types are used if it is empty. For a program, the default is the types in `nemesis`.",
     ),
   ...swarmFields,
-  lanes: choice(count(0, MAX_LANES), 'number of faults', 'Number of independent fault schedules.').optional(),
+  lanes: choiceSchema(
+    count(0, MAX_LANES),
+    'number of faults',
+    'Number of independent fault schedules.',
+  ).optional(),
   triggers: z
     .array(text('the name of a mark'), { error: 'a list of marks' })
     .optional()

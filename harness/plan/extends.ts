@@ -10,13 +10,13 @@ import { isMapping, movedTo } from './paths.ts';
 import { planNames } from './plan-names.ts';
 import type { PlanProblem } from './problem.ts';
 import { readText } from './read-text.ts';
-import { locate, parseYaml, position, toData, type YamlSource } from './source.ts';
+import { locateField, parseYaml, toLineAndColumn, toData, type YamlSource } from './source.ts';
 
 /** Limits the work for files that extend the same bases many times. */
 const MAX_BASES = 64;
 
 /** Pairs of mutually exclusive fields. If a plan sets one field of a pair, the other is not inherited. */
-const ALTERNATIVES = [
+const EXCLUSIVE_FIELDS = [
   ['nemesis', 'schedule'],
   ['command', 'processes'],
   ['nodes', 'names'],
@@ -45,7 +45,7 @@ export function applyBases(plan: YamlSource): BasePlans {
     // Skip a value of the wrong type, which schema validation reports.
     if (named.length === 0 || !named.every((name): name is string => typeof name === 'string' && name !== ''))
       return;
-    const place = position(text, locate(doc, ['extends'], 'value') ?? { start: 0, end: 0 });
+    const place = toLineAndColumn(text, locateField(doc, ['extends'], 'value') ?? { start: 0, end: 0 });
     const refuse = (message: string): void =>
       void problems.push({ file, path: 'extends', ...place, message });
     contents.delete('extends');
@@ -63,7 +63,7 @@ export function applyBases(plan: YamlSource): BasePlans {
         return refuse(`${inBackticks(name)} is not a mapping of plan fields`);
       // Do not inherit `name`: it also names the results folder, which two plans must not share by accident.
       const { name: _, ...fields } = inherited.data;
-      inherit(doc, contents, movedTo(fields, dirname(path), dirname(file)), '');
+      mergeInherited(doc, contents, movedTo(fields, dirname(path), dirname(file)), '');
     }
     removeNulls(contents);
   };
@@ -92,12 +92,12 @@ function readBase(file: string, problems: PlanProblem[]): YamlSource | undefined
   const { text } = read;
   const { doc, mistakes } = parseYaml(text);
   for (const { start, end, ...words } of mistakes)
-    problems.push({ file, path: '', ...position(text, { start, end }), ...words });
+    problems.push({ file, path: '', ...toLineAndColumn(text, { start, end }), ...words });
   return doc === undefined || mistakes.length > 0 ? undefined : { file, text, doc };
 }
 
 /** `parent` is the path of `map` in the plan. */
-function inherit(doc: Document, map: YAMLMap, base: unknown, parent: string): void {
+function mergeInherited(doc: Document, map: YAMLMap, base: unknown, parent: string): void {
   if (!isMapping(base)) return;
   const isWay = /(^system\.(client|prepare|actions\.[^.]+)|\.status)$/.test(parent);
   const [way, baseWay] = [
@@ -108,7 +108,7 @@ function inherit(doc: Document, map: YAMLMap, base: unknown, parent: string): vo
     if (ownProperty(base, 'to') !== undefined && !map.has('to')) map.set('to', doc.createNode(base['to']));
     return;
   }
-  const chosen = ALTERNATIVES.filter((fields) => fields.some((field) => map.has(field))).flat();
+  const chosen = EXCLUSIVE_FIELDS.filter((fields) => fields.some((field) => map.has(field))).flat();
   if (parent === 'system' && map.has('kinds')) chosen.push('nodes', 'names');
   for (const [field, value] of Object.entries(base)) {
     const written: unknown = map.get(field, true);
@@ -120,7 +120,7 @@ function inherit(doc: Document, map: YAMLMap, base: unknown, parent: string): vo
     const node = isAlias(written) ? written.resolve(doc)?.clone() : written;
     if (!isMap(node) || REPLACED_MAPPINGS.includes(field)) continue;
     if (node !== written) map.set(field, Object.assign(node, { anchor: undefined }));
-    inherit(doc, node, value, parent === '' ? field : `${parent}.${field}`);
+    mergeInherited(doc, node, value, parent === '' ? field : `${parent}.${field}`);
   }
 }
 

@@ -20,10 +20,10 @@ import { faultOf } from './schedule-fields.ts';
 import { mapStartup } from './startup-field.ts';
 import { writtenSchema } from '../faults/index.ts';
 import { DEFAULTS, isPlanName, type WellFormed } from './schema.ts';
-import { inlineWorkloadOf, entryOf } from './workload-entry.ts';
+import { inlineWorkloadOf, workloadEntryOf } from './workload-entry.ts';
 
 /** Random seeds fit in 31 bits, so that they are short enough to retype. */
-const SEEDS = 2 ** 31;
+const SEED_RANGE = 2 ** 31;
 
 export function fillIn(wellFormed: WellFormed, file: string, { systems, workloads, hosts }: Catalogue): Plan {
   const { schedule, startup, extends: _, ...plan } = wellFormed;
@@ -34,7 +34,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
   const system = known ?? asWritten(plan.system);
   const ownOne = inlineWorkloadOf(plan.workload);
   const workload = ownOne
-    ? entryOf(ownWorkload(ownOne))
+    ? workloadEntryOf(ownWorkload(ownOne))
     : (workloads[plan.workload.name!] ?? workloadAsWritten(plan));
   const { explore, expect, ...rest } = plan;
   const checks = plan.checks?.map((check) => (typeof check === 'string' ? check : 'transactions'));
@@ -71,7 +71,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
     }),
     ...(schedule !== undefined && { schedule: schedule.map(faultOf) }),
     ...(startup && { startup: mapStartup(startup, fieldsToEntry) }),
-    seed: plan.seed ?? randomInt(SEEDS),
+    seed: plan.seed ?? randomInt(SEED_RANGE),
     // Drop `explore` if the system's module is not loaded, because its option declarations are then unknown.
     ...(explore && known && { explore: resolveExploration(explore, known.options) }),
   };

@@ -11,9 +11,9 @@ import { readText } from './read-text.ts';
 import { parseYaml, toData } from './source.ts';
 
 const PLAN_EXTENSIONS = ['.yaml', '.yml'];
-const FOLDER = 'plans';
+const PLANS_FOLDER = 'plans';
 /** A YAML file counts as a plan only if it has one of these fields. */
-const FIELDS = ['system', 'workload', 'nemesis', 'extends'];
+const IDENTIFYING_FIELDS = ['system', 'workload', 'nemesis', 'extends'];
 
 /**
  * Returns the plan files for the arguments in `asked`. Without arguments, returns the first of `usual` (names without
@@ -23,7 +23,7 @@ const FIELDS = ['system', 'workload', 'nemesis', 'extends'];
 export function findPlans(asked: readonly string[], usual: readonly string[]): readonly string[] {
   if (asked.length > 0) return asked.flatMap((one) => filesOf(one));
   const found = usual.flatMap((name) => withEnding(name) ?? []).slice(0, 1);
-  return found.length > 0 || kindOf(FOLDER) !== 'folder' ? found : plansIn(FOLDER);
+  return found.length > 0 || kindOf(PLANS_FOLDER) !== 'folder' ? found : plansIn(PLANS_FOLDER);
 }
 
 /**
@@ -31,7 +31,7 @@ export function findPlans(asked: readonly string[], usual: readonly string[]): r
  */
 export function swarmPlanNamed(name: string): string | undefined {
   const isUsers =
-    kindOf(name) === 'file' || (withEnding(name) ?? withEnding(join(FOLDER, name))) !== undefined;
+    kindOf(name) === 'file' || (withEnding(name) ?? withEnding(join(PLANS_FOLDER, name))) !== undefined;
   const all = isUsers ? [] : planNames();
   // If a built-in plan has exactly this name, the name keeps referring to that plan and not to a swarm.
   return all.some((plan) => plan.name === name)
@@ -46,7 +46,7 @@ function filesOf(asked: string): readonly string[] {
     return found.length > 0 ? found : [asked];
   }
   if (kind !== undefined || YAML_EXTENSION.test(asked)) return [asked];
-  return [withEnding(asked) ?? withEnding(join(FOLDER, asked)) ?? shippedPlan(asked) ?? asked];
+  return [withEnding(asked) ?? withEnding(join(PLANS_FOLDER, asked)) ?? shippedPlan(asked) ?? asked];
 }
 
 /**
@@ -86,7 +86,7 @@ function isPlan(file: string): boolean {
   const { doc } = parseYaml(read.text);
   const content = doc === undefined ? undefined : toData(doc);
   if (content === undefined || !('data' in content)) return true;
-  return FIELDS.some((field) => ownProperty(content.data, field) !== undefined);
+  return IDENTIFYING_FIELDS.some((field) => ownProperty(content.data, field) !== undefined);
 }
 
 function withEnding(path: string): string | undefined {

@@ -18,7 +18,7 @@ const MAX_WIDTH = 120;
 /** Returns newline-terminated text, or '' if there are no problems. Control characters are escaped. */
 export function formatProblems(problems: readonly PlanProblem[], paint: Colors = noColors): string {
   if (problems.length === 0) return '';
-  const blocks = problems.slice(0, MAX_PROBLEMS).map((problem) => block(problem, paint));
+  const blocks = problems.slice(0, MAX_PROBLEMS).map((problem) => formatProblem(problem, paint));
   const files = new Set(problems.map(({ file }) => file));
   const where = files.size === 1 ? printableLine(problems[0]!.file) : `${files.size} files`;
   const rest = problems.length > MAX_PROBLEMS ? `, the first ${MAX_PROBLEMS} shown` : '';
@@ -26,7 +26,7 @@ export function formatProblems(problems: readonly PlanProblem[], paint: Colors =
   return `${[...blocks, paint.bold(total)].join('\n\n')}\n`;
 }
 
-function block(problem: PlanProblem, paint: Colors): string {
+function formatProblem(problem: PlanProblem, paint: Colors): string {
   const { file, line, column, path, excerpt, option, message, expected, hint } = problem;
   const subject = option ?? path;
   const headline = printableLine(subject === '' ? message : `${subject}: ${message}`);

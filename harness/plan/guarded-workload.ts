@@ -8,12 +8,16 @@ import { nonJsonPart } from '../programs/clients/results.ts';
 import { userError } from '../programs/user-code.ts';
 
 /** Returns what is wrong with a result, or undefined. */
-type Check = (result: unknown) => string | undefined;
+type ResultCheck = (result: unknown) => string | undefined;
 
 export function guardedWorkload(workload: Workload): Workload {
   const subject = (method: string): string =>
     `${method}() of the workload module ${shownSystem(workload.name)}`;
-  const guard = <Owner, Method extends keyof Owner & string>(owner: Owner, method: Method, check?: Check) =>
+  const guard = <Owner, Method extends keyof Owner & string>(
+    owner: Owner,
+    method: Method,
+    check?: ResultCheck,
+  ) =>
     ((...args: unknown[]): unknown => {
       let result: unknown;
       try {
@@ -50,24 +54,24 @@ export function guardedWorkload(workload: Workload): Workload {
   };
 }
 
-const checkGenerator: Check = (result) => {
+const checkGenerator: ResultCheck = (result) => {
   const { next, final } = (result ?? {}) as Partial<Generator>;
   return typeof next === 'function' && typeof final === 'function'
     ? undefined
     : 'expected { next(), final() }';
 };
 
-const checkInvocation: Check = (result) => {
+const checkInvocation: ResultCheck = (result) => {
   const { f, value } = (result ?? {}) as Partial<Invocation>;
   if (typeof f !== 'string') return 'expected an operation such as { f, key, value }';
   const part = nonJsonPart(value);
   return part && `\`value\` contains ${part}, which is not a JSON value`;
 };
 
-const checkInvocations: Check = (result) =>
+const checkInvocations: ResultCheck = (result) =>
   Array.isArray(result) ? result.map(checkInvocation).find(Boolean) : 'expected a list of operations';
 
-const checkCompletion: Check = (result) =>
+const checkCompletion: ResultCheck = (result) =>
   ['ok', 'fail', 'info'].includes(String((result as { readonly type?: unknown } | null | undefined)?.type))
     ? undefined
     : "expected { type: 'ok' | 'fail' | 'info' }";

@@ -6,10 +6,12 @@ import type { Plan } from './plan.ts';
 /** What the dynamic loader, the runtimes and the built-in servers read. */
 const SERVER_VARIABLES =
   'LD_* MALLOC_* GLIBC_TUNABLES *SAN_OPTIONS GOGC GODEBUG GOMAXPROCS GOMEMLIMIT GOTRACEBACK GOFAIL_* ETCD_* ERL_* WEED_* MONGO* XDG_CACHE_HOME';
-const NAME = 'the name of a variable, such as JAVA_HOME or APP_*';
+const NAME_EXPECTATION = 'the name of a variable, such as JAVA_HOME or APP_*';
 
 export const inheritSchema = z
-  .array(z.string({ error: NAME }).regex(/^[\w*]+$/, { error: NAME }), { error: 'a list of variables' })
+  .array(z.string({ error: NAME_EXPECTATION }).regex(/^[\w*]+$/, { error: NAME_EXPECTATION }), {
+    error: 'a list of variables',
+  })
   .describe(
     'The environment variables that programs inherit in lockstep. `*` is any text. Defaults to all, except for an installed built-in system.',
   );

@@ -15,14 +15,14 @@ import { wrongSystem } from '../hosts/system-shape.ts';
 import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
 import type { Catalogue, HostEntry, ProgramShape, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { kindOf } from './host-of.ts';
-import { draftOf, modulePathIn, type Draft, type PlanSource } from './load.ts';
+import { draftOf, modulePathIn, type RawSections, type PlanSource } from './load.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import type { Overrides } from './overrides.ts';
-import { entryOf as entryOfWorkload } from './workload-entry.ts';
+import { workloadEntryOf as entryOfWorkload } from './workload-entry.ts';
 import { workloadNamed } from './workload-named.ts';
 
 /** Every host, assumed to be available. */
-const hosts: Catalogue['hosts'] = Object.fromEntries(
+const allHosts: Catalogue['hosts'] = Object.fromEntries(
   HOSTS.map((name) => [name, entryOfHost(definitions[name])]),
 );
 
@@ -55,7 +55,7 @@ export async function loadCatalogue(
     systems: known,
     unusable: modules.unusable,
     workloads: { ...ours.workloads, ...modules.workloads },
-    hosts: { ...hosts, ...(await unavailableHosts(kinds, { hasImages: parts.some(hasImages) })) },
+    hosts: { ...allHosts, ...(await unavailableHosts(kinds, { hasImages: parts.some(hasImages) })) },
   };
 }
 
@@ -64,20 +64,25 @@ export async function catalogueToRead(plan: PlanSource): Promise<Catalogue> {
   return { ...(await builtInCatalogue([draftOf(plan, {})])), isToRead: true };
 }
 
-async function builtInCatalogue(plans: readonly Draft[]): Promise<Catalogue> {
+async function builtInCatalogue(plans: readonly RawSections[]): Promise<Catalogue> {
   const named = builtInSystemsUsed(plans) ?? Object.keys(systems);
   const loaded = await Promise.all(
-    named.map(async (name) => [name, entryOf((await systems[name]!()).system)] as const),
+    named.map(async (name) => [name, entryOfLoadedSystem((await systems[name]!()).system)] as const),
   );
   const entries = Object.entries(workloads).map(([name, workload]) => [name, entryOfWorkload(workload)]);
-  return { systems: Object.fromEntries(loaded), workloads: Object.fromEntries(entries), shapes, hosts };
+  return {
+    systems: Object.fromEntries(loaded),
+    workloads: Object.fromEntries(entries),
+    shapes,
+    hosts: allHosts,
+  };
 }
 
 /**
  * Returns the built-in systems that the plans use, or undefined if a name is unknown and all are needed for
  * suggestions.
  */
-function builtInSystemsUsed(plans: readonly Draft[]): readonly string[] | undefined {
+function builtInSystemsUsed(plans: readonly RawSections[]): readonly string[] | undefined {
   const parts = plans.map(({ system }) => system);
   const others = parts
     .filter((system) => !describesProgram(system))
@@ -108,7 +113,7 @@ interface UserModules extends Required<Pick<Catalogue, 'systems' | 'unusable'>> 
   readonly workloads: Catalogue['workloads'];
 }
 
-async function modulesOf(plans: readonly Draft[]): Promise<UserModules> {
+async function modulesOf(plans: readonly RawSections[]): Promise<UserModules> {
   const unusable: Record<string, string> = {};
   const loadedAs = async <T>(
     part: 'system' | 'workload',
@@ -134,7 +139,7 @@ async function modulesOf(plans: readonly Draft[]): Promise<UserModules> {
 async function systemAt(path: string): Promise<SystemEntry> {
   const system = await systemNamed(path);
   const wrong = wrongSystem(system);
-  if (wrong === undefined) return entryOf(system);
+  if (wrong === undefined) return entryOfLoadedSystem(system);
   throw new SetupError(`${shownSystem(path)} exports an invalid \`system\`: ${wrong}`);
 }
 
@@ -161,7 +166,7 @@ function shapeOf({ command, processes, kinds, clientsTo }: Program): ProgramShap
   };
 }
 
-function entryOf(system: AnySystem): SystemEntry {
+function entryOfLoadedSystem(system: AnySystem): SystemEntry {
   const ofProgram = isProgram(system)
     ? {
         isProgram: true,

@@ -22,13 +22,13 @@ export function loadPlan(file: string, overrides: Overrides, catalogue: Catalogu
 }
 
 /** The unvalidated sections that decide what a plan needs loaded. They are undefined if the plan cannot be parsed. */
-export interface Draft {
+export interface RawSections {
   readonly file: string;
   readonly system?: unknown;
   readonly workload?: unknown;
 }
 
-export function draftOf(source: PlanSource, overrides: Overrides): Draft {
+export function draftOf(source: PlanSource, overrides: Overrides): RawSections {
   const file = typeof source === 'string' ? source : source.file;
   const plan = parseSource(source);
   if (plan === undefined) return { file };
@@ -55,7 +55,7 @@ function parseSource(source: PlanSource): YamlSource | undefined {
 }
 
 /** Returns the absolute path of the custom module that the section names, if any. */
-export function modulePathIn(draft: Draft, part: 'system' | 'workload'): string | undefined {
+export function modulePathIn(draft: RawSections, part: 'system' | 'workload'): string | undefined {
   const { file } = draft;
   const name = ownProperty(draft[part], 'name');
   return typeof name === 'string' && isSystemPath(name) ? absoluteSystem(name, dirname(file)) : undefined;

@@ -2,10 +2,13 @@
 import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { lookup, oneOf, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 
-type Weights = WorkloadEntry['functions'];
+type FunctionWeights = WorkloadEntry['functions'];
 
 /** Returns the workload's default weights, without the operations that the system does not support. */
-export function usualWeights(workload: WorkloadEntry, system: Pick<SystemEntry, 'operations'>): Weights {
+export function usualWeights(
+  workload: WorkloadEntry,
+  system: Pick<SystemEntry, 'operations'>,
+): FunctionWeights {
   return Object.fromEntries(
     Object.entries(workload.functions).filter(
       ([f, weight]) => weight === 0 || supportsOperation(system, clientFunctionName(f, workload), workload),
@@ -14,7 +17,7 @@ export function usualWeights(workload: WorkloadEntry, system: Pick<SystemEntry, 
 }
 
 /** Returns the operations that clients will invoke, given the plan's raw `workload` section. */
-export function invokedBy(workload: unknown, functions: Weights): readonly string[] {
+export function invokedBy(workload: unknown, functions: FunctionWeights): readonly string[] {
   const operations = ownProperty(workload, 'operations');
   if (Array.isArray(operations))
     return Object.keys(functions).filter((f) =>
@@ -37,7 +40,7 @@ export function checkNeeds(
   const fits = (entry: WorkloadEntry): boolean =>
     entry.needs.every((word) => supportsOperation(system, word, entry));
   const isLeftOpen = weightsIn(given) === undefined && !Array.isArray(ownProperty(given, 'operations'));
-  const lacks = (isLeftOpen ? workload.needs : wordsOf(given, workload)).filter(
+  const lacks = (isLeftOpen ? workload.needs : invokedOperations(given, workload)).filter(
     (word) => !supportsOperation(system, word, workload),
   );
   if (lacks.length === 0) return [];
@@ -56,7 +59,7 @@ export function checkNeeds(
 }
 
 /** Returns the client operations that a run invokes, including the final reads. */
-export function wordsOf(given: unknown, workload: WorkloadEntry): readonly string[] {
+export function invokedOperations(given: unknown, workload: WorkloadEntry): readonly string[] {
   const known = invokedBy(given, workload.functions).filter((f) => Object.hasOwn(workload.functions, f));
   return [...new Set([...known, ...workload.finalReads].map((f) => clientFunctionName(f, workload)))];
 }

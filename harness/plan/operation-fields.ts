@@ -12,7 +12,7 @@ import { MAX_CLIENTS, count, duration, fields, text } from '../fields/fields.ts'
 /** Key names of keyed workloads: `k1`, `k2`, …. */
 export const KEY_PATTERN = /^k[1-9]\d{0,5}$/;
 
-const argument: z.ZodType<Json, Json> = z.json({
+const argumentSchema: z.ZodType<Json, Json> = z.json({
   error: 'a JSON value',
 });
 
@@ -25,6 +25,6 @@ export const operationSchema = fields({
     .regex(KEY_PATTERN, { error: 'a key such as k1' })
     .optional()
     .describe('Key to operate on, such as k1. Required if the workload has several keys.'),
-  value: argument.optional().describe('Argument of the operation. For a cas, `[expected, new]`.'),
+  value: argumentSchema.optional().describe('Argument of the operation. For a cas, `[expected, new]`.'),
 });
 export type PlanOperation = z.output<typeof operationSchema>;

@@ -47,7 +47,7 @@ export function applyOverrides(
   const settings: OverriddenField[] = [];
   const mistakes: OptionDiagnostic[] = [];
   const apply = (option: string, path: Path, value: unknown): void => {
-    const wrong = put(doc, path, value);
+    const wrong = setAtPath(doc, path, value);
     if (wrong === undefined) settings.push({ option, path });
     else mistakes.push({ option, path, ...wrong });
   };
@@ -87,7 +87,7 @@ function splitSetting(text: string): { readonly path: Path; readonly value: unkn
 }
 
 /** Sets `value` at `path`, creating missing parents. Returns an error, or undefined on success. */
-function put(doc: Document, path: Path, value: unknown): OverrideProblem | undefined {
+function setAtPath(doc: Document, path: Path, value: unknown): OverrideProblem | undefined {
   let parent: unknown = doc.contents;
   for (const [depth, step] of path.entries()) {
     const above = inBackticks(path.slice(0, depth).join('.'));

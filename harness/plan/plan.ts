@@ -16,7 +16,7 @@ import type { OwnWorkload } from '../../workloads/own.ts';
 import type { PlanHolds } from './holds-field.ts';
 import type { Launches } from '../compose/launches.ts';
 import type { ProgramSpec } from '../programs/described.ts';
-import type { Extension } from '../programs/extended.ts';
+import type { PlanProgramFields } from '../programs/extended.ts';
 import type { Layout } from '../fields/topology.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import type { NetworkSettings } from '../hosts/stdio/settings.ts';
@@ -27,7 +27,7 @@ import type { PlanOperation } from './operation-fields.ts';
 import type { Choice } from '../faults/draw.ts';
 
 /** The checks that a plan can select. Excludes the checks that every run gets. */
-export const CHECKS = CHECKER_NAMES;
+export const SELECTABLE_CHECKS = CHECKER_NAMES;
 export type CheckName = CheckerName;
 
 /** The sources of randomness that can be seeded separately, to vary one while keeping the others fixed. */
@@ -115,7 +115,7 @@ export interface PlanSystem {
   /** The program definition, if the plan gives a `command`. */
   readonly described?: ProgramSpec;
   /** The program fields that the plan adds to a named system. */
-  readonly extension?: Extension;
+  readonly extension?: PlanProgramFields;
   /** The kinds and processes of the nodes, if there are any. `planTopology` expands them. */
   readonly layout?: Layout;
   /** How nodes are started from their images. Set only on the plan that the sandbox receives. */
@@ -164,7 +164,7 @@ export interface Burst {
 export type { Choice };
 
 /** These fields stay in plan syntax, because they are applied to the plan's text. */
-type Unparsed<Field extends keyof SwarmFields> = NonNullable<SwarmFields[Field]>;
+type UnparsedFields<Field extends keyof SwarmFields> = NonNullable<SwarmFields[Field]>;
 
 /** The values that vary from seed to seed in an exploration. Units are the same as in `Plan`. */
 export interface Exploration {
@@ -190,11 +190,11 @@ export interface Exploration {
    * Maps each dimension to its choices, and each choice to plan settings. Each seed applies one choice of each
    * dimension.
    */
-  readonly variants?: Unparsed<'variants'>;
+  readonly variants?: UnparsedFields<'variants'>;
   /** Maps the path of a plan field to a list of items. Each seed sets the field to a non-empty subset of the items. */
-  readonly subsets?: Unparsed<'subsets'>;
+  readonly subsets?: UnparsedFields<'subsets'>;
   /** Faults in plan syntax. Each seed adds each of them with probability 1/2. */
-  readonly nemesis?: Unparsed<'nemesis'>;
+  readonly nemesis?: UnparsedFields<'nemesis'>;
   /** The number of independent fault generators. */
   readonly lanes?: Choice<number>;
   /** Marks that can trigger a generated fault instead of a timer. */

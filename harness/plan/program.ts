@@ -3,7 +3,7 @@ import { hasInvariants } from '../programs/chosen-invariants.ts';
 import { operationsOf } from '../programs/clients/index.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { DESCRIBED_NODES, type ProgramSpec } from '../programs/described.ts';
-import type { Extension } from '../programs/extended.ts';
+import type { PlanProgramFields } from '../programs/extended.ts';
 import { portsOf } from '../programs/ports.ts';
 import { definesClient, describesProgram, programFields, type ClientFields } from '../programs/fields.ts';
 import { maelstromSystem } from '../programs/maelstrom/system.ts';
@@ -142,7 +142,7 @@ export function hasProgramFields(system: unknown): boolean {
 export function programOf(
   system: WellFormed['system'],
   name: string,
-): { readonly described?: ProgramSpec; readonly extension?: Extension } {
+): { readonly described?: ProgramSpec; readonly extension?: PlanProgramFields } {
   if (!hasProgramFields(system)) return {};
   const fields = Object.keys(programFields).filter((field) => Object.hasOwn(system, field));
   const given = {

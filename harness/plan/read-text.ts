@@ -5,7 +5,7 @@ import { nearest } from '../fields/nearest.ts';
 import { decodeText, TextEncodingError } from '../text-file.ts';
 import { planNames } from './plan-names.ts';
 import type { PlanProblem } from './problem.ts';
-import { MAX_CHARS, position } from './source.ts';
+import { MAX_CHARS, toLineAndColumn } from './source.ts';
 
 /** Link depth at which a cycle is assumed. */
 const MAX_LINKS = 8;
@@ -44,7 +44,7 @@ export function readText(
   } catch (error) {
     if (!(error instanceof TextEncodingError)) throw error;
     const { reason, text, offset, hint } = error;
-    return problem(reason, { ...position(text, { start: offset, end: offset + 1 }), hint });
+    return problem(reason, { ...toLineAndColumn(text, { start: offset, end: offset + 1 }), hint });
   }
 }
 

@@ -1,29 +1,31 @@
 /** Describes the type of a JSON Schema field in words, for the plan reference. */
 import type { z } from 'zod';
 
-export type Field = z.core.JSONSchema.BaseSchema;
+export type FieldSchema = z.core.JSONSchema.BaseSchema;
 
 /** Integer limits above this value are only overflow guards and are not documented. */
 const MAX_DOCUMENTED_LIMIT = 100_000_000;
 
 /** Narrows to an object schema. The plan schema uses no boolean or tuple schemas. */
-export function fieldOf(schema: Field | boolean | readonly (Field | boolean)[] | undefined): Field {
+export function fieldOf(
+  schema: FieldSchema | boolean | readonly (FieldSchema | boolean)[] | undefined,
+): FieldSchema {
   return typeof schema === 'object' && !('length' in schema) ? schema : {};
 }
 
-export function propertiesOf({ properties = {} }: Field): [string, Field][] {
+export function propertiesOf({ properties = {} }: FieldSchema): [string, FieldSchema][] {
   return Object.entries(properties).map(([name, field]) => [name, fieldOf(field)]);
 }
 
-export function alternativesOf({ anyOf, oneOf }: Field): Field[] {
+export function alternativesOf({ anyOf, oneOf }: FieldSchema): FieldSchema[] {
   return (anyOf ?? oneOf ?? []).map(fieldOf);
 }
 
-export function isRange({ properties = {} }: Field): boolean {
+export function isRange({ properties = {} }: FieldSchema): boolean {
   return Object.keys(properties).join() === 'min,max';
 }
 
-export function typeName(field: Field): string {
+export function typeName(field: FieldSchema): string {
   if (field.title !== undefined) return field.title;
   if (field.const !== undefined) return `\`${String(field.const)}\``;
   if (field.enum !== undefined) return field.enum.map((value) => `\`${String(value)}\``).join(', ');
@@ -47,7 +49,7 @@ export function typeName(field: Field): string {
   }
 }
 
-function unionName(alternatives: readonly Field[]): string {
+function unionName(alternatives: readonly FieldSchema[]): string {
   if (alternatives.some(({ properties }) => properties?.['fault'])) return 'fault';
   // Omit the bare 0 that durations also accept. The introduction of the reference documents it.
   const all = alternatives.filter((one) => one.const !== 0).map(typeName);
@@ -57,20 +59,20 @@ function unionName(alternatives: readonly Field[]): string {
   return [...new Set(shortened)].join(' or ');
 }
 
-function objectName(field: Field): string {
+function objectName(field: FieldSchema): string {
   const [only, ...others] = Object.keys(field.properties ?? {});
   if (only !== undefined && others.length === 0) return `\`{ ${only}: … }\``;
   const values = field.additionalProperties;
   return typeof values === 'object' ? `mapping of name to ${typeName(values)}` : 'mapping';
 }
 
-function numberName({ minimum, maximum, exclusiveMaximum }: Field): string {
+function numberName({ minimum, maximum, exclusiveMaximum }: FieldSchema): string {
   if (minimum === undefined) return 'number';
   if (maximum !== undefined) return `number from ${minimum} to ${maximum}`;
   return `number, at least ${minimum}${exclusiveMaximum === undefined ? '' : ` and less than ${String(exclusiveMaximum)}`}`;
 }
 
-function integerName({ minimum, maximum = Infinity }: Field): string {
+function integerName({ minimum, maximum = Infinity }: FieldSchema): string {
   if (minimum === undefined) return 'integer';
   if (maximum <= MAX_DOCUMENTED_LIMIT) return `integer from ${minimum} to ${maximum.toLocaleString('en-US')}`;
   return minimum === 0 ? 'non-negative integer' : 'positive integer';

@@ -1,6 +1,13 @@
 /** Generates docs/reference/plan-fields.md from the plan schema. */
 import { planJsonSchema } from './json-schema.ts';
-import { alternativesOf, fieldOf, isRange, propertiesOf, typeName, type Field } from './reference-types.ts';
+import {
+  alternativesOf,
+  fieldOf,
+  isRange,
+  propertiesOf,
+  typeName,
+  type FieldSchema,
+} from './reference-types.ts';
 
 const WIDTH = 110;
 
@@ -21,14 +28,14 @@ This page lists every field of a plan. It is generated from the schema that vali
 
 /** Returns the reference as Markdown. Throws if a field of the schema has no description. */
 export function planReference(): string {
-  const plan: Field = planJsonSchema();
+  const plan: FieldSchema = planJsonSchema();
   const fields = propertiesOf(plan);
   const documented: DocumentedFields = new Map();
   return `${[
     INTRODUCTION,
     '## Top-level fields',
     fieldList(fields, plan),
-    ...fields.flatMap(([name, field]) => sections(name, field, '##', documented)),
+    ...fields.flatMap(([name, field]) => sectionsFor(name, field, '##', documented)),
   ].join('\n\n')}\n`;
 }
 
@@ -36,7 +43,12 @@ export function planReference(): string {
 type DocumentedFields = Map<string, string>;
 
 /** Returns the section for a field that has fields of its own, followed by those of its children. */
-function sections(path: string, field: Field, level: string, documented: DocumentedFields): string[] {
+function sectionsFor(
+  path: string,
+  field: FieldSchema,
+  level: string,
+  documented: DocumentedFields,
+): string[] {
   const heading = `${level} \`${path}\``;
   const faults = alternativesOf(fieldOf(field.items));
   if (faults.some(({ properties }) => properties?.['fault'])) return [heading, ...faultSections(faults)];
@@ -54,7 +66,7 @@ function sections(path: string, field: Field, level: string, documented: Documen
     [fieldList(fields, mapping), ...references].filter((text) => text !== '').join('\n'),
     ...children.flatMap((group) => {
       const [name, child] = group[0]!;
-      return sections(`${path}.${group.length > 2 ? '<operation>' : name}`, child, '###', documented);
+      return sectionsFor(`${path}.${group.length > 2 ? '<operation>' : name}`, child, '###', documented);
     }),
   ];
 }
@@ -62,11 +74,11 @@ function sections(path: string, field: Field, level: string, documented: Documen
 /** Replaces the fields that an earlier section documents with a list item that names them and links to that section. */
 function withoutRepeats(
   path: string,
-  all: readonly [string, Field][],
+  all: readonly [string, FieldSchema][],
   documented: DocumentedFields,
-): { fields: [string, Field][]; references: string[] } {
-  const keyOf = ([name, field]: [string, Field]): string => JSON.stringify([name, field]);
-  const sectionOf = (entry: [string, Field]): string | undefined => documented.get(keyOf(entry));
+): { fields: [string, FieldSchema][]; references: string[] } {
+  const keyOf = ([name, field]: [string, FieldSchema]): string => JSON.stringify([name, field]);
+  const sectionOf = (entry: [string, FieldSchema]): string | undefined => documented.get(keyOf(entry));
   // A reference to a single field would be no shorter than the field.
   const repeats = groupBy(
     all.filter((entry) => sectionOf(entry) !== undefined),
@@ -75,7 +87,10 @@ function withoutRepeats(
   const references = repeats.map((group) => {
     const section = sectionOf(group[0]!)!;
     const names = group.map(([name]) => `**\`${name}\`**`).join(', ');
-    return wrap(`- ${names}: As in [\`${section}\`](#${section.replaceAll(/\W/g, '').toLowerCase()}).`, '  ');
+    return wrapLines(
+      `- ${names}: As in [\`${section}\`](#${section.replaceAll(/\W/g, '').toLowerCase()}).`,
+      '  ',
+    );
   });
   const fields = all.filter((entry) => !repeats.flat().includes(entry));
   for (const entry of fields) if (sectionOf(entry) === undefined) documented.set(keyOf(entry), path);
@@ -83,13 +98,16 @@ function withoutRepeats(
 }
 
 /** Documents the fields that most faults share once, then the remaining fields of each fault. */
-function faultSections(faults: readonly Field[]): string[] {
+function faultSections(faults: readonly FieldSchema[]): string[] {
   const uses = groupBy(faults.flatMap(propertiesOf), (entry) => sharedKey(entry));
   const shared = uses.filter((group) => group.length > faults.length / 2);
   const sharedKeys = new Set(shared.map((group) => sharedKey(group[0]!)));
   const isUniversal = (name: string): boolean =>
     shared.some((group) => group[0]![0] === name && group.length === faults.length);
-  const common = shared.map((group): [string, Field] => [group[0]![0], splitDefault(group[0]![1]).field]);
+  const common = shared.map((group): [string, FieldSchema] => [
+    group[0]![0],
+    splitDefault(group[0]![1]).field,
+  ]);
   return [
     'Each entry has a `fault` field with one of the types below. These fields are shared between types:',
     fieldList(common, faults[0]!),
@@ -107,7 +125,7 @@ function faultSections(faults: readonly Field[]): string[] {
       const summary = inherited.length === 0 ? '' : ` Uses ${inherited.join(', ')}.`;
       return [
         `### \`fault: ${String(type.const)}\``,
-        wrap(sentence(type.description ?? '') + summary, ''),
+        wrapLines(asSentence(type.description ?? '') + summary, ''),
         ...(own.length === 0 ? [] : [fieldList(own, fault)]),
       ];
     }),
@@ -115,18 +133,24 @@ function faultSections(faults: readonly Field[]): string[] {
 }
 
 /** Two faults share a field if its name, type and description match. Their defaults may differ. */
-function sharedKey([name, field]: readonly [string, Field]): string {
+function sharedKey([name, field]: readonly [string, FieldSchema]): string {
   return JSON.stringify([name, typeName(field), splitDefault(field).field.description]);
 }
 
 /** Separates the default from a field. The default is in the schema or at the end of the description. */
-function splitDefault({ default: given, ...field }: Field): { field: Field; value: string | undefined } {
+function splitDefault({ default: given, ...field }: FieldSchema): {
+  field: FieldSchema;
+  value: string | undefined;
+} {
   const [, description, stated] = /^(.*) Defaults to (\S+)\.$/.exec(field.description ?? '') ?? [];
   if (description !== undefined) return { field: { ...field, description }, value: stated };
   return { field, value: given === undefined ? undefined : flowStyle(given) };
 }
 
-function fieldList(fields: readonly (readonly [string, Field])[], { required = [] }: Field): string {
+function fieldList(
+  fields: readonly (readonly [string, FieldSchema])[],
+  { required = [] }: FieldSchema,
+): string {
   const items = fields.map(([name, field]) => {
     if (field.description === undefined) throw new Error(`plan field ${name} has no description`);
     const value = field.default;
@@ -136,7 +160,7 @@ function fieldList(fields: readonly (readonly [string, Field])[], { required = [
       ...(required.includes(name) && value === undefined ? ['**required**'] : []),
       ...(value === undefined || isEmpty ? [] : [`default \`${flowStyle(value)}\``]),
     ];
-    return wrap(`- **\`${name}\`** (${notes.join('; ')}): ${sentence(field.description)}`, '  ');
+    return wrapLines(`- **\`${name}\`** (${notes.join('; ')}): ${asSentence(field.description)}`, '  ');
   });
   return items.join('\n');
 }
@@ -147,7 +171,7 @@ function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
   return [...groups.values()];
 }
 
-function sentence(text: string): string {
+function asSentence(text: string): string {
   const capitalized = text.charAt(0).toUpperCase() + text.slice(1);
   return /[.:]$/.test(capitalized) ? capitalized : `${capitalized}.`;
 }
@@ -159,7 +183,7 @@ function flowStyle(value: unknown): string {
 }
 
 /** Wraps at spaces outside code spans. */
-function wrap(text: string, indent: string): string {
+function wrapLines(text: string, indent: string): string {
   const [first = '', ...words] = text.match(/(?:`[^`]*`|\S)+/g) ?? [];
   const lines = [first];
   for (const word of words) {

@@ -15,7 +15,7 @@ import { DEFAULTS } from './schema.ts';
 import { withServices } from './services.ts';
 import { checkShape } from './shape.ts';
 import { earlierFaults, fewerOperations } from './shorter-time.ts';
-import { locate, MAX_CHARS, parseYaml, position, toData, type YamlSource } from './source.ts';
+import { locateField, MAX_CHARS, parseYaml, toLineAndColumn, toData, type YamlSource } from './source.ts';
 import { stringifyPlan } from './stringify.ts';
 
 const MAX_PROBLEMS = 500;
@@ -42,7 +42,7 @@ export function resolvePlan(
   const inText = ({ start, end, ...words }: SyntaxDiagnostic): PlanProblem => ({
     file,
     path: '',
-    ...position(text, { start, end }),
+    ...toLineAndColumn(text, { start, end }),
     ...words,
   });
   const { doc, mistakes: syntax } = parseYaml(text);
@@ -105,17 +105,17 @@ function locateInPlan(
   settings: readonly OverriddenField[],
 ): PlanProblem {
   const { path, at, ...words } = mistake;
-  const place = locate(doc, path, at);
-  if (place !== undefined) return { file, path: path.join('.'), ...position(text, place), ...words };
+  const place = locateField(doc, path, at);
+  if (place !== undefined) return { file, path: path.join('.'), ...toLineAndColumn(text, place), ...words };
   const option = settings.findLast(
     (setting) => startsWith(setting.path, path) || startsWith(path, setting.path),
   )?.option;
   // Locate an inherited field in the base file that sets it. For a missing field, locate the parent mapping.
   const written = bases.some((base) => base.doc.hasIn(path)) ? path : path.slice(0, -1);
   for (const base of option === undefined ? bases : []) {
-    const inherited = base.doc.hasIn(written) ? locate(base.doc, path, at) : undefined;
+    const inherited = base.doc.hasIn(written) ? locateField(base.doc, path, at) : undefined;
     if (inherited)
-      return { file: base.file, path: path.join('.'), ...position(base.text, inherited), ...words };
+      return { file: base.file, path: path.join('.'), ...toLineAndColumn(base.text, inherited), ...words };
   }
   return { ...withoutLocation(file, path), ...words, ...(option !== undefined && { option }) };
 }

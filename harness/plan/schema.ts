@@ -3,8 +3,8 @@
  * are in the second validation pass.
  */
 import { z } from 'zod';
-import { GUARDS } from '../../checkers/leases/guard.ts';
-import { DELIVERIES } from '../../checkers/streams/stream.ts';
+import { GUARD_KINDS } from '../../checkers/leases/guard.ts';
+import { DELIVERY_GUARANTEES } from '../../checkers/streams/stream.ts';
 import { REQUESTABLE_LEVELS } from '../../checkers/transactions/levels.ts';
 import { commandLine } from '../programs/command-line.ts';
 import { scheduledSchema, writtenSchema } from '../faults/index.ts';
@@ -35,12 +35,12 @@ import { operationSchema } from './operation-fields.ts';
 import { MAX_CPUS } from '../hosts/lockstep/protocol.ts';
 import { HOSTS } from '../hosts/registry.ts';
 import { ownFunctionsSchema } from './own-fields.ts';
-import { CHECKS, type SeedName } from './plan.ts';
+import { SELECTABLE_CHECKS, type SeedName } from './plan.ts';
 import { simSchema } from './sim-fields.ts';
 
 const MAX_OPS = 1_000_000_000;
 const MAX_SEED = 2 ** 32 - 1;
-const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
+const NAME_PATTERN = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
 const PLAN_NAME = 'a name made of letters, digits, ".", "_" and "-"';
 /** Names reserved in the results directory. */
 const RESERVED_NAMES = ['latest', 'README.md'];
@@ -50,12 +50,12 @@ export const DEFAULTS = { time: '30s', clients: 10, rate: 500 } as const;
 
 /** Returns whether `name` is valid as a plan name, which is also used as a directory name. */
 export function isPlanName(name: string): boolean {
-  return NAME.test(name) && !RESERVED_NAMES.includes(name);
+  return NAME_PATTERN.test(name) && !RESERVED_NAMES.includes(name);
 }
 
 /** A check name, or `{ transactions: LEVEL }`, which also sets the isolation level. */
 const checkSchema = z.union([
-  z.enum(CHECKS),
+  z.enum(SELECTABLE_CHECKS),
   fields({ transactions: z.enum(REQUESTABLE_LEVELS).describe('The required isolation level.') }),
 ]);
 
@@ -71,7 +71,7 @@ export const planSchema = fields({
     ),
   name: z
     .string({ error: PLAN_NAME })
-    .regex(NAME, { error: PLAN_NAME })
+    .regex(NAME_PATTERN, { error: PLAN_NAME })
     .refine(isPlanName, { error: PLAN_NAME })
     .optional()
     .describe('Plan name, also used as the directory for its runs. Defaults to the file name.'),
@@ -241,13 +241,13 @@ export const planSchema = fields({
       'For the checks `set` and `set-full`: an element may be lost if it was acknowledged less than this long before a crash or power loss.',
     ),
   delivery: z
-    .enum(DELIVERIES)
+    .enum(DELIVERY_GUARANTEES)
     .optional()
     .describe(
       'For the check `watch`: streams may repeat events (`at-least-once`) or skip changes that were overwritten (`latest`). Defaults to `exactly-once`.',
     ),
   guard: z
-    .enum(GUARDS)
+    .enum(GUARD_KINDS)
     .optional()
     .describe(
       'For the check `lease`: holders also update a shared resource, which must lose no update. With `token`, the resource refuses old tokens.',

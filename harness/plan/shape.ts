@@ -17,7 +17,7 @@ import { planSchema, type WellFormed } from './schema.ts';
 
 type Issue = z.core.$ZodIssue;
 
-const FAULTS: readonly string[] = Object.keys(faultDefinitions);
+const FAULT_NAMES: readonly string[] = Object.keys(faultDefinitions);
 
 /** The noun for a value of each field, as in "unknown bug". */
 const KINDS: { readonly [field: string]: string } = {
@@ -44,7 +44,7 @@ export function checkShape(data: unknown): {
 export function correctedFaultName(entry: unknown): string | undefined {
   const fault = ownProperty(entry, 'fault');
   if (typeof fault !== 'string') return undefined;
-  return FAULTS.includes(fault) ? fault : nearest(fault, FAULTS);
+  return FAULT_NAMES.includes(fault) ? fault : nearest(fault, FAULT_NAMES);
 }
 
 /** The schema skips the fields of an unknown fault, so they are validated here against the closest known fault. */
@@ -71,8 +71,8 @@ function mistakesOf(issue: Issue, data: unknown): Diagnostic[] {
     case 'invalid_value':
       return [notOneOfError(path, value, issue.values.map(String))];
     case 'invalid_union': {
-      if (issue.discriminator !== undefined) return [notOneOfError(path, value, FAULTS)];
-      const words = issue.errors.flat().flatMap((inner) => wordsOf(inner));
+      if (issue.discriminator !== undefined) return [notOneOfError(path, value, FAULT_NAMES)];
+      const words = issue.errors.flat().flatMap((inner) => acceptedWords(inner));
       if (typeof value === 'string' && 'hint' in didYouMean(value, words))
         return [notOneOfError(path, value, words)];
       const branch = issue.errors.find(hasRightType) ?? issue.errors[0]!;
@@ -99,7 +99,7 @@ function hasRightType(issues: readonly Issue[]): boolean {
 }
 
 /** Returns the words that a union branch accepts in place of the whole value. */
-function wordsOf(issue: Issue): readonly string[] {
+function acceptedWords(issue: Issue): readonly string[] {
   return issue.code === 'invalid_value' && issue.path.length === 0 ? issue.values.map(String) : [];
 }
 

@@ -8,19 +8,21 @@ import { formatDuration, formatShare } from '../fields/units.ts';
 export const usualProbability = share({ min: 0, max: 0.9, such: 'a probability such as 5% or 0.05' });
 
 /** A `{ min, max }` range of durations. */
-export function bounds() {
+export function durationRangeSchema() {
   return fields({ min: duration(), max: duration() }).refine((span) => span.min <= span.max, {
     error: 'a min that is at most max',
     path: ['min'],
   });
 }
 
-const lengths = ({ min, max }: Span) =>
-  bounds().prefault({ min: formatDuration(min), max: formatDuration(max) });
+const durationRangeWithDefault = ({ min, max }: Span) =>
+  durationRangeSchema().prefault({ min: formatDuration(min), max: formatDuration(max) });
 const probabilityWithDefault = (chance: number) => usualProbability.prefault(formatShare(chance));
 
 export const simSchema = fields({
-  latency: lengths(HEALTHY_SETTINGS.latency).describe('Message latency. Most values are near the minimum.'),
+  latency: durationRangeWithDefault(HEALTHY_SETTINGS.latency).describe(
+    'Message latency. Most values are near the minimum.',
+  ),
   loss: probabilityWithDefault(HEALTHY_SETTINGS.loss).describe('Probability that a message is lost.'),
   duplicate: probabilityWithDefault(HEALTHY_SETTINGS.duplicate).describe(
     'Probability that a message is duplicated.',
@@ -28,7 +30,9 @@ export const simSchema = fields({
   reorder: probabilityWithDefault(HEALTHY_SETTINGS.reorder).describe(
     'Probability that a message is overtaken by later ones.',
   ),
-  fsync: lengths(HEALTHY_SETTINGS.fsync).describe('Fsync latency. Most values are near the minimum.'),
+  fsync: durationRangeWithDefault(HEALTHY_SETTINGS.fsync).describe(
+    'Fsync latency. Most values are near the minimum.',
+  ),
 })
   .prefault({})
   .describe(

@@ -42,15 +42,15 @@ interface YamlParseResult {
 }
 
 /** The most recent texts with their results. Loading a plan asks for it and its bases several times. */
-const recent = new Map<string, YamlParseResult>();
+const parseCache = new Map<string, YamlParseResult>();
 const MAX_CACHED_SOURCES = 16;
 
 /** Returns the syntax errors, and the document if it is usable. The caller may change the document. */
 export function parseYaml(text: string): YamlParseResult {
-  const parsed = recent.get(text) ?? parseOnce(text);
-  recent.delete(text);
-  recent.set(text, parsed);
-  if (recent.size > MAX_CACHED_SOURCES) recent.delete(recent.keys().next().value!);
+  const parsed = parseCache.get(text) ?? parseOnce(text);
+  parseCache.delete(text);
+  parseCache.set(text, parsed);
+  if (parseCache.size > MAX_CACHED_SOURCES) parseCache.delete(parseCache.keys().next().value!);
   return parsed.doc === undefined ? parsed : { ...parsed, doc: parsed.doc.clone() };
 }
 
@@ -83,7 +83,7 @@ export function toData(
   const aliases: Alias[] = [];
   visit(doc as Document<ParsedNode>, { Alias: (_, alias) => void aliases.push(alias) });
   const tooMany = (alias: Alias | undefined): SyntaxDiagnostic => ({
-    ...(placeOf(alias) ?? { start: 0, end: 0 }),
+    ...(sourceRangeOf(alias) ?? { start: 0, end: 0 }),
     message: `aliases expand to more than ${MAX_ALIASES} nodes`,
     hint: 'replace the aliases with their values',
   });
@@ -91,7 +91,9 @@ export function toData(
   const dangling = aliases.filter((alias) => alias.resolve(doc) === undefined);
   if (dangling.length > 0) {
     const message = 'this alias has no anchor before it';
-    return { mistakes: dangling.map((alias) => ({ ...(placeOf(alias) ?? { start: 0, end: 0 }), message })) };
+    return {
+      mistakes: dangling.map((alias) => ({ ...(sourceRangeOf(alias) ?? { start: 0, end: 0 }), message })),
+    };
   }
   try {
     return { data: doc.toJS({ maxAliasCount: MAX_ALIASES }) as unknown };
@@ -106,9 +108,9 @@ export function toData(
  * Returns the source range of a field's name or value, or of its parent if the field is missing. Returns undefined if
  * the field was set by a command-line option.
  */
-export function locate(doc: Document, path: Path, at: 'name' | 'value'): SourceRange | undefined {
+export function locateField(doc: Document, path: Path, at: 'name' | 'value'): SourceRange | undefined {
   let node: unknown = doc.contents;
-  let place = placeOf(node);
+  let place = sourceRangeOf(node);
   for (const [depth, step] of path.entries()) {
     if (isAlias(node)) node = node.resolve(doc);
     let name: unknown;
@@ -122,16 +124,16 @@ export function locate(doc: Document, path: Path, at: 'name' | 'value'): SourceR
       name = node = item;
     }
     const last = depth === path.length - 1;
-    const value = node === null ? placeOf(name) : placeOf(node);
-    if (last) return at === 'value' ? value : placeOf(name);
+    const value = node === null ? sourceRangeOf(name) : sourceRangeOf(node);
+    if (last) return at === 'value' ? value : sourceRangeOf(name);
     if (value === undefined) return undefined;
-    place = placeOf(name);
+    place = sourceRangeOf(name);
   }
   return place;
 }
 
 /** Converts a source range to a 1-based line and column, the line's text and the length to underline. */
-export function position(text: string, { start, end }: SourceRange) {
+export function toLineAndColumn(text: string, { start, end }: SourceRange) {
   const from = start === 0 ? 0 : text.lastIndexOf('\n', start - 1) + 1;
   const line = text.slice(0, from).split('\n').length;
   const to = text.indexOf('\n', from);
@@ -179,7 +181,7 @@ function syntaxMistake({ code, message, pos: [start, end] }: YAMLError, text: st
   }
 }
 
-function placeOf(node: unknown): SourceRange | undefined {
+function sourceRangeOf(node: unknown): SourceRange | undefined {
   const range = (node as Partial<Node> | null)?.range;
   return range ? { start: range[0], end: range[1] } : undefined;
 }

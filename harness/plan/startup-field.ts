@@ -12,16 +12,16 @@ export const STARTUP_MS = 10_000;
 /** Faults that stop a node are not among them: a program need not recover from an interrupted first start. */
 export const STARTUP_FAULTS: readonly FaultName[] = ['partition', 'pause', 'delay', 'packet'];
 
-const entries = z
+const faultListSchema = z
   .array(writtenSchema, { error: 'a list of faults' })
   .max(MAX_LANES, { error: `at most ${MAX_LANES} faults` })
   .optional();
 
 export const startupSchema = fields({
-  forming: entries.describe(
+  forming: faultListSchema.describe(
     'Faults, written as in `nemesis`, from the start of the nodes until they are ready.',
   ),
-  preparing: entries.describe('Faults, written as in `nemesis`, while `prepare` runs.'),
+  preparing: faultListSchema.describe('Faults, written as in `nemesis`, while `prepare` runs.'),
 }).describe(
   'Faults before the workload of a program begins: `partition`, `pause`, `delay` and `packet`, for at most 10s in each phase.',
 );

@@ -4,8 +4,8 @@ import { z } from 'zod';
 /** The fields that a variant must not change, because they identify the exploration or decide which code is loaded. */
 const FIXED_FIELDS = ['name', 'host', 'seed', 'system', 'system.name', 'explore', 'explore.variants'];
 
-const json = z.json({ error: 'any value' });
-const name = z.string().regex(/^[A-Za-z][\w.-]*$/, { error: 'a name that starts with a letter' });
+const jsonSchema = z.json({ error: 'any value' });
+const nameSchema = z.string().regex(/^[A-Za-z][\w.-]*$/, { error: 'a name that starts with a letter' });
 
 function byPath<T extends z.ZodType>(value: T) {
   return z
@@ -26,9 +26,9 @@ const isNotEmpty = (items: object): boolean => Object.keys(items).length > 0;
 export const swarmFields = {
   variants: z
     .record(
-      name,
+      nameSchema,
       z
-        .record(name, byPath(json), { error: 'a mapping of choices' })
+        .record(nameSchema, byPath(jsonSchema), { error: 'a mapping of choices' })
         .refine(isNotEmpty, { error: 'at least one choice' }),
       { error: 'a mapping of dimensions to choices' },
     )
@@ -38,13 +38,13 @@ export const swarmFields = {
     ),
   subsets: byPath(
     z
-      .union([z.array(json), z.record(z.string(), json)], { error: 'a list or a mapping' })
+      .union([z.array(jsonSchema), z.record(z.string(), jsonSchema)], { error: 'a list or a mapping' })
       .refine(isNotEmpty, { error: 'at least one item' }),
   )
     .optional()
     .describe('Paths with lists or mappings. A seed sets each path to a non-empty subset of its items.'),
   nemesis: z
-    .array(z.record(z.string(), json, { error: 'a fault' }), { error: 'a list of faults' })
+    .array(z.record(z.string(), jsonSchema, { error: 'a fault' }), { error: 'a list of faults' })
     .optional()
     .describe('Faults written as in `nemesis`, such as actions. A seed adds each with probability 1/2.'),
 };

@@ -24,7 +24,7 @@ export interface UserOptions extends WorkloadOptions {
 const functionSchema = z.custom<unknown>((value) => typeof value === 'function', {
   error: 'expected a function',
 });
-const shape = z
+const workloadShape = z
   .object(
     {
       functions: z
@@ -59,7 +59,7 @@ const shape = z
 
 /** Returns the workload with defaults applied, or a one-line error message. */
 export function usableWorkload(name: string, exported: unknown): Workload | { readonly wrong: string } {
-  const read = shape.safeParse(exported);
+  const read = workloadShape.safeParse(exported);
   if (read.success) return guardedWorkload(withWorkloadDefaults(name, exported as UserWorkload));
   const wrong = read.error.issues.map(
     ({ path, message }) => `${['workload', ...path].join('.')}: ${message}`,

@@ -9,7 +9,7 @@ import { lookup, ownProperty } from '../fields/diagnostic.ts';
 import type { PlanWorkload } from './plan.ts';
 import { ownFunctionsSchema } from './own-fields.ts';
 
-export function entryOf(workload: Workload): WorkloadEntry {
+export function workloadEntryOf(workload: Workload): WorkloadEntry {
   return {
     ...workload,
     object: objectTypeOf(workload),
@@ -31,7 +31,7 @@ export function inlineWorkloadOf(workload: unknown): OwnWorkload | undefined {
 }
 
 export function entryOfPlan({ name, own }: PlanWorkload, { workloads }: Catalogue): WorkloadEntry {
-  return own === undefined ? workloads[name]! : entryOf(ownWorkload(own));
+  return own === undefined ? workloads[name]! : workloadEntryOf(ownWorkload(own));
 }
 
 /** Finds the final-read operations by asking a fresh generator; their names do not depend on the run. */

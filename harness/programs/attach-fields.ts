@@ -8,14 +8,14 @@ import { commandLine } from './command-line.ts';
 const ADDRESS_EXPECTATION = 'an address such as db1.example or 10.0.0.1:2379';
 const SECRET_EXPECTATION =
   'an environment variable such as "${DB_PASSWORD}", because the plan is saved with each run';
-const NAME = 'a node name made of letters, digits, "-" and "_"';
+const NAME_EXPECTATION = 'a node name made of letters, digits, "-" and "_"';
 
-const secret = z
+const secretSchema = z
   .string({ error: SECRET_EXPECTATION })
   .regex(new RegExp(`${VARIABLE_REFERENCE.source}|${SERVICE_SETTING.source}`), { error: SECRET_EXPECTATION });
-const file = text('the path of a PEM file');
+const pemFileSchema = text('the path of a PEM file');
 
-const commands = (placeholders: string, seen: string) =>
+const faultCommandsSchema = (placeholders: string, seen: string) =>
   fields({
     start: commandLine.describe(
       `Command that injects the fault. Placeholders: ${placeholders}, \`{folder}\`.`,
@@ -25,7 +25,10 @@ const commands = (placeholders: string, seen: string) =>
       .optional()
       .describe(`Command that exits with 0 only while the fault is in effect. ${seen}`),
   }).optional();
-const nodeFaultCommands = commands('`{node}`, `{host}`', 'By default, the node must stop answering.');
+const nodeFaultCommands = faultCommandsSchema(
+  '`{node}`, `{host}`',
+  'By default, the node must stop answering.',
+);
 
 export const attachFields = {
   at: z
@@ -40,7 +43,10 @@ export const attachFields = {
             error: ADDRESS_EXPECTATION,
           },
         ),
-      { error: ({ code }) => (code === 'invalid_key' ? NAME : 'a mapping such as { n1: db1.example }') },
+      {
+        error: ({ code }) =>
+          code === 'invalid_key' ? NAME_EXPECTATION : 'a mapping such as { n1: db1.example }',
+      },
     )
     .optional()
     .describe(
@@ -50,12 +56,12 @@ export const attachFields = {
     user: text('a user name')
       .optional()
       .describe('The user, or an environment variable such as `${DB_USER}`.'),
-    password: secret
+    password: secretSchema
       .optional()
       .describe(
         'The environment variable that holds the password. With `compose`, also a setting of a service, such as `${db:POSTGRES_PASSWORD}`.',
       ),
-    token: secret
+    token: secretSchema
       .optional()
       .describe('The environment variable that holds a bearer token for HTTP requests.'),
     header: text('a header name').optional().describe('Sends `token` as the value of this header instead.'),
@@ -67,9 +73,9 @@ export const attachFields = {
       [
         z.literal(true),
         fields({
-          ca: file.optional().describe("The certificate authority. Defaults to Node.js's own list."),
-          cert: file.optional().describe("The client's certificate."),
-          key: file.optional().describe("The client's private key."),
+          ca: pemFileSchema.optional().describe("The certificate authority. Defaults to Node.js's own list."),
+          cert: pemFileSchema.optional().describe("The client's certificate."),
+          key: pemFileSchema.optional().describe("The client's private key."),
           name: text('a host name')
             .optional()
             .describe("The name that the servers' certificates must have. Defaults to the host in `at`."),
@@ -84,7 +90,7 @@ export const attachFields = {
   faults: fields({
     crash: nodeFaultCommands.describe('How to kill a node and start it again.'),
     pause: nodeFaultCommands.describe('How to suspend a node and resume it.'),
-    partition: commands('`{from}`, `{to}`, `{fromHost}`, `{toHost}`', 'Required.').describe(
+    partition: faultCommandsSchema('`{from}`, `{to}`, `{fromHost}`, `{toHost}`', 'Required.').describe(
       'How to cut and heal one direction of a link.',
     ),
   })

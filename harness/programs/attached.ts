@@ -2,7 +2,7 @@
 import type { Client } from '../../systems/contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../systems/program.ts';
 import { isSqlSystem, withSqlClient } from '../../systems/programs/sql/system.ts';
-import type { Extension } from './extended.ts';
+import type { PlanProgramFields } from './extended.ts';
 import { definesClient } from './fields.ts';
 
 /** Keeps only a named system's client and its hooks for running nodes. The others assume servers that Faultline started. */
@@ -14,7 +14,7 @@ export function withoutServers(system: ProgramSystem): ProgramSystem {
 }
 
 /** Puts the run's prefix before every key that clients send. */
-export function withOwnData(system: ProgramSystem, fields: Extension): ProgramSystem {
+export function withOwnData(system: ProgramSystem, fields: PlanProgramFields): ProgramSystem {
   // The SQL client needs no key prefix, because it works in a schema that is named after the prefix.
   const prefixesKeys = !isSqlSystem(system) || definesClient(fields.client);
   const count = Object.keys(fields.at ?? {}).length;

@@ -13,7 +13,7 @@ import type {
 } from '../../systems/program.ts';
 import { SENTINEL_PORT } from '../../systems/programs/redis-sentinel/route.ts';
 import { isSqlSystem, withSqlClient } from '../../systems/programs/sql/system.ts';
-import { anonymousVolume, withMounts, type Launch, type Launches } from '../compose/launches.ts';
+import { anonymousVolume, withMounts, type LaunchSpec, type Launches } from '../compose/launches.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { hasImages } from './container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
@@ -24,7 +24,7 @@ import { sqlReadiness } from './sql-client.ts';
 const HEALTH_INTERVAL = 200;
 
 /** The hooks of a built-in program that work with servers which it has not configured. */
-type Hooks = Pick<Program, 'ready' | 'status' | 'prepare'>;
+type PortableHooks = Pick<Program, 'ready' | 'status' | 'prepare'>;
 
 /**
  * `launches` is defined only in the sandbox; without it, the system can be checked but not started. `isOwn` is true if
@@ -46,7 +46,7 @@ export function inContainers(
   return withSqlClient({ ...server, program: change(server.program) }, client);
 }
 
-function hooksOf({ attach }: ProgramSystem, { status }: Program, { client }: NodeFields): Hooks {
+function hooksOf({ attach }: ProgramSystem, { status }: Program, { client }: NodeFields): PortableHooks {
   const ready = sqlReadiness(client);
   return attach?.hooks ?? (status ? { status } : { ...(ready && { ready }) });
 }
@@ -70,7 +70,7 @@ function withSentinels(system: ProgramSystem, { client }: NodeFields): ProgramSy
 /** Returns `program` with the services of a compose file as its kinds. Of a built-in program, only probes remain. */
 function composedProgram(
   { shows, actions }: Program,
-  hooks: Hooks,
+  hooks: PortableHooks,
   fields: NodeFields,
   launches?: Launches,
 ): Program {
@@ -160,7 +160,7 @@ function versionCommandOf({ needs: [first] }: Program): Pick<NodeProgram, 'versi
   return typeof first?.version === 'object' ? { versionCommand: [first.name, ...first.version] } : {};
 }
 
-function nodeOf(launch: Launch, fields: NodeFields, argv: readonly string[]): NodeProgram {
+function nodeOf(launch: LaunchSpec, fields: NodeFields, argv: readonly string[]): NodeProgram {
   if (argv.length === 0 && !fields.args?.length)
     throw new SetupError(`the image ${launch.container.image} has no default command; set \`command\``);
   return {
@@ -170,13 +170,13 @@ function nodeOf(launch: Launch, fields: NodeFields, argv: readonly string[]): No
   };
 }
 
-function containerOf({ container }: Launch, { data = [] }: NodeFields): Container {
+function containerOf({ container }: LaunchSpec, { data = [] }: NodeFields): Container {
   return { ...container, mounts: withMounts(container.mounts, [data].flat().map(anonymousVolume)) };
 }
 
 /** Rejects with the output of a health check that fails. */
 async function checkHealth(
-  launch: Launch | undefined,
+  launch: LaunchSpec | undefined,
   nodes: readonly NodeId[],
   runOn: RunOn,
 ): Promise<void> {
@@ -191,7 +191,7 @@ async function checkHealth(
 }
 
 async function nodesAreReady(
-  { ready, status }: Hooks,
+  { ready, status }: PortableHooks,
   env: ProgramEnv,
   nodes: readonly NodeId[],
   runOn: RunOn,

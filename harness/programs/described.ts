@@ -5,7 +5,7 @@ import { withAbsoluteFiles } from '../hosts/executables.ts';
 import { inContainers } from './contained.ts';
 import { imagesOf } from './container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
-import { extendedSystem, type Extension } from './extended.ts';
+import { extendedSystem, type PlanProgramFields } from './extended.ts';
 import { fillIn } from './template-vars.ts';
 import { commandFor } from './node-templates.ts';
 
@@ -15,7 +15,7 @@ const SHELL_NAME = /^(env|(ba|da|z)?sh)$/;
 /** Interpreters, which run the user's code but are not part of a release of that code. */
 const INTERPRETER_NAME = /^(python[\d.]*|node|deno|bun|java|ruby|perl|php|dotnet|erl|elixir)$/;
 
-export interface ProgramSpec extends Extension {
+export interface ProgramSpec extends PlanProgramFields {
   readonly name: string;
 }
 

@@ -3,13 +3,13 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { Command, NodeProgram, ProgramEnv, ProgramNode, RunOn } from '../../systems/program.ts';
 import type { KindFields, ProgramFields } from './fields.ts';
 import { pathsRead } from './invariant-fields.ts';
-import { commandFor, textsFor, wordsFor, type Templates } from './node-templates.ts';
+import { commandFor, textsFor, wordsFor, type TemplateFields } from './node-templates.ts';
 import { acceptsConnections, answerTo, matchingAnswerTo, type ProbeTarget } from './probes.ts';
 import { lineReader } from './status-lines.ts';
 import { contextOf, hasProbe, statusOf } from './status.ts';
 
 /** The fields of a plan's `system` that apply to one kind of node. */
-export type NodeFields = ProgramFields & Templates & Pick<KindFields, 'args'>;
+export type NodeFields = ProgramFields & TemplateFields & Pick<KindFields, 'args'>;
 
 /** Returns the system's fields, overridden by those of `kind`. */
 export function fieldsOfKind(system: NodeFields, kind: string | undefined): NodeFields {

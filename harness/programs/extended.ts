@@ -23,7 +23,7 @@ const PREPARE_TIMEOUT = 30_000;
 const PREPARE_INTERVAL = 250;
 
 /** The program fields of a plan. */
-export interface Extension extends ProgramFields {
+export interface PlanProgramFields extends ProgramFields {
   /** The absolute path of the folder that relative paths refer to. */
   readonly folder: string;
 }

@@ -11,8 +11,15 @@ import { commandLine } from './command-line.ts';
 import { invariantFields } from './invariant-fields.ts';
 import { machineFields } from './machine-fields.ts';
 import { composeFields, hasImages, imageFields } from './container-fields.ts';
-import { HTTP_METHODS, action, port, prepare, ready, status } from './probe-fields.ts';
-import { forms, sqlFields } from './sql-fields.ts';
+import {
+  HTTP_METHODS,
+  actionSchema,
+  portSchema,
+  prepareSchema,
+  readySchema,
+  statusSchema,
+} from './probe-fields.ts';
+import { formsSchema, sqlFields } from './sql-fields.ts';
 
 /** The operations that have a field of their own in an HTTP mapping. Any other operation goes under `requests`. */
 export const FUNCTIONS = [
@@ -37,52 +44,61 @@ const REQUEST_LINE = new RegExp(`^(${HTTP_METHODS.join('|')}) (/\\S*)$`);
 /** Node names are also folder names. `c` followed only by digits is reserved for clients. */
 const NODE_NAME = /^(?!c\d*$)[A-Za-z0-9][A-Za-z0-9_-]{0,69}$/;
 
-const request = z
+const requestSchema = z
   .string({ error: 'a request such as GET /kv/{key}' })
   .regex(REQUEST_LINE, { error: 'a request such as GET /kv/{key}' });
 
-const code = z.int({ error: 'an HTTP status such as 200' }).min(100).max(599);
-const codes = z.union([code, z.array(code)], { error: 'an HTTP status such as 409, or a list of them' });
+const statusCodeSchema = z.int({ error: 'an HTTP status such as 200' }).min(100).max(599);
+const statusCodesSchema = z.union([statusCodeSchema, z.array(statusCodeSchema)], {
+  error: 'an HTTP status such as 409, or a list of them',
+});
 const RESPONSE_PART = /^(text|json(\.[\w-]+)*)$/;
-const read = z
+const responsePartSchema = z
   .union([z.string().regex(RESPONSE_PART), z.null()], {
     error: 'text, json, a part of the JSON such as json.value, or null',
   })
   .describe('Where the response holds the result of a read, or the flag that confirms a write.');
-const done = z.union([codes, z.record(z.string().regex(/^\d{3}$/), read)], {
-  error: 'an HTTP status, a list of them, or a mapping such as { 200: text, 404: null }',
-});
+const successSchema = z.union(
+  [statusCodesSchema, z.record(z.string().regex(/^\d{3}$/), responsePartSchema)],
+  {
+    error: 'an HTTP status, a list of them, or a mapping such as { 200: text, 404: null }',
+  },
+);
 
 /** Any JSON value. Placeholders in its strings are expanded. */
-const json = z.json({ error: 'any JSON value' });
-const headers = z.record(z.string(), z.string({ error: 'a string' }), { error: 'a mapping of headers' });
+const jsonSchema = z.json({ error: 'any JSON value' });
+const headersSchema = z.record(z.string(), z.string({ error: 'a string' }), {
+  error: 'a mapping of headers',
+});
 
-const operation = fields({
-  do: request.describe(
+const operationSchema = fields({
+  do: requestSchema.describe(
     'Method and path, such as `PUT /kv/{key}`. Placeholders: `{key}`, `{value}`; `{old}` and `{new}` for a cas; `{from}`, `{to}` and `{amount}` for a transfer.',
   ),
   body: text('a string').optional().describe('Request body, such as `{value}`.'),
-  json: json.optional().describe("JSON request body, such as `{ expect: '{old}', value: '{new}' }`."),
-  headers: headers.optional().describe("Headers for this request, such as `{ if-match: '{old}' }`."),
-  ok: done.describe(
+  json: jsonSchema.optional().describe("JSON request body, such as `{ expect: '{old}', value: '{new}' }`."),
+  headers: headersSchema.optional().describe("Headers for this request, such as `{ if-match: '{old}' }`."),
+  ok: successSchema.describe(
     'Status codes that mean success. For reads, map each code to the result: `{ 200: text, 404: null }`. For writes, map a code to a flag that must be true: `{ 200: json.succeeded }`.',
   ),
-  mismatch: codes
+  mismatch: statusCodesSchema
     .optional()
     .describe('Status codes that mean the condition of a `cas`, `acquire` or `release` did not hold.'),
-  refused: codes.optional().describe('Status codes that mean the operation definitely had no effect.'),
+  refused: statusCodesSchema
+    .optional()
+    .describe('Status codes that mean the operation definitely had no effect.'),
 });
-export type HttpOperation = z.output<typeof operation>;
+export type HttpOperation = z.output<typeof operationSchema>;
 
-const ports = z.union([count(1, 65_535), z.record(z.string(), count(1, 65_535))], {
+const portsSchema = z.union([count(1, 65_535), z.record(z.string(), count(1, 65_535))], {
   error: 'a port, or a mapping of nodes or kinds to ports',
 });
 
-const client = fields({
+const clientSchema = fields({
   to: oneOrMore('a node or kind')
     .optional()
     .describe('The kinds or nodes that clients talk to. Defaults to all nodes.'),
-  port: ports
+  port: portsSchema
     .optional()
     .describe(
       "The servers' port for a built-in or SQL client, or the port of each node or kind. Defaults to the protocol's usual port.",
@@ -91,26 +107,28 @@ const client = fields({
     services: oneOrMore('the name of a service')
       .optional()
       .describe('The services of `compose` that run Sentinels. Defaults to those of the servers.'),
-    port: ports.optional().describe("The Sentinels' port, or the port of each. Defaults to 26379."),
+    port: portsSchema.optional().describe("The Sentinels' port, or the port of each. Defaults to 26379."),
   })
     .optional()
     .describe('Where the client of `redis-sentinel` finds the Sentinels.'),
-  http: port
+  http: portSchema
     .optional()
     .describe('Port of the HTTP server. Define each request in the field named after its operation.'),
   ...(Object.fromEntries(
-    FUNCTIONS.map((name) => [name, operation.optional().describe(`The HTTP request for \`${name}\`.`)]),
-  ) as Record<(typeof FUNCTIONS)[number], z.ZodOptional<typeof operation>>),
+    FUNCTIONS.map((name) => [name, operationSchema.optional().describe(`The HTTP request for \`${name}\`.`)]),
+  ) as Record<(typeof FUNCTIONS)[number], z.ZodOptional<typeof operationSchema>>),
   append: z
-    .union([operation, forms])
+    .union([operationSchema, formsSchema])
     .optional()
     .describe('The HTTP request for `append`, or the SQL forms that append `{value}` to the list `{key}`.'),
   requests: z
-    .record(z.string(), operation, { error: 'a mapping of operations to requests' })
+    .record(z.string(), operationSchema, { error: 'a mapping of operations to requests' })
     .optional()
     .describe('HTTP requests for other operations, such as `push` and `pop`.'),
-  refused: codes.optional().describe('Status codes that mean any operation definitely had no effect.'),
-  headers: headers.optional().describe('Headers to send with every request.'),
+  refused: statusCodesSchema
+    .optional()
+    .describe('Status codes that mean any operation definitely had no effect.'),
+  headers: headersSchema.optional().describe('Headers to send with every request.'),
   module: text('the path of a module')
     .optional()
     .describe('Path of a module that exports one async function for each operation, or `createClient`.'),
@@ -122,7 +140,7 @@ const client = fields({
     .optional()
     .describe('The operations that the module or program supports, such as `[get, put, cas]`.'),
   options: z
-    .record(z.string(), json, { error: 'a mapping of options' })
+    .record(z.string(), jsonSchema, { error: 'a mapping of options' })
     .optional()
     .describe('Settings that are passed to the module or program.'),
   clients: z
@@ -131,7 +149,7 @@ const client = fields({
     .describe('Whether each client gets its own process (the default) or all clients share one.'),
   ...sqlFields,
 });
-export type ClientFields = z.output<typeof client>;
+export type ClientFields = z.output<typeof clientSchema>;
 
 /** Returns the requests of an HTTP mapping by operation. */
 export function requestsOf(client: ClientFields): ReadonlyMap<string, HttpOperation> {
@@ -141,7 +159,7 @@ export function requestsOf(client: ClientFields): ReadonlyMap<string, HttpOperat
   return new Map([...direct, ...Object.entries(client.requests ?? {})]);
 }
 
-const list = fields({
+const nodeListSchema = fields({
   of: text('all, others or a kind')
     .prefault('all')
     .describe('The nodes in the list: `all`, `others` (all except the node being started) or a kind.'),
@@ -203,12 +221,12 @@ const nodeFields = {
       'User to run the program as when Faultline runs as root, for programs that refuse to run as root. If the user does not exist, `nobody` is used.',
     ),
   setup: commandLine.optional().describe('Command to run once per node before its first start.'),
-  ready: ready
+  ready: readySchema
     .optional()
     .describe(
       'How to detect that a node is ready, at the start and after a restart. Defaults to the `status` probe or the HTTP port.',
     ),
-  status: status
+  status: statusSchema
     .optional()
     .describe(
       "How to learn a node's role, term and commit position. Required for invariants, and for faults that target a role.",
@@ -216,7 +234,7 @@ const nodeFields = {
   ...imageFields,
 };
 
-const kind = fields({
+const kindSchema = fields({
   nodes: count(1, MAX_NODES)
     .optional()
     .describe('Number of nodes of this kind. Defaults to 1, or to what the built-in system defines.'),
@@ -224,7 +242,7 @@ const kind = fields({
   args: commandLine.optional().describe('Extra arguments for the nodes of this kind.'),
   ...nodeFields,
 });
-export type KindFields = z.output<typeof kind>;
+export type KindFields = z.output<typeof kindSchema>;
 
 /** The fields in addition to `name`, `nodes` and `options`, which every system has. */
 export const programFields = {
@@ -233,7 +251,7 @@ export const programFields = {
   ...machineFields,
   ...composeFields,
   kinds: z
-    .record(kindName, kind, {
+    .record(kindName, kindSchema, {
       error: ({ code }) => (code === 'invalid_key' ? KIND_NAME : 'a mapping of kinds'),
     })
     .optional()
@@ -254,13 +272,15 @@ export const programFields = {
     .optional()
     .describe("Base directory for relative paths. Defaults to the plan's directory."),
   lists: z
-    .record(z.string(), list, { error: "a mapping such as { peers: { of: others, each: '{host}:8080' } }" })
+    .record(z.string(), nodeListSchema, {
+      error: "a mapping such as { peers: { of: others, each: '{host}:8080' } }",
+    })
     .optional()
     .describe(
       "Placeholders that expand to a list of nodes: `{ peers: { of: others, each: '{node}={host}:8080' } }`.",
     ),
   ports: z
-    .array(port, { error: 'a list of ports such as [8080]' })
+    .array(portSchema, { error: 'a list of ports such as [8080]' })
     .optional()
     .describe(
       'Ports to proxy on the `proxies` host. Defaults to the ports that follow `{host}:` or `{ip}:` and those used by probes and the client.',
@@ -270,7 +290,7 @@ export const programFields = {
     .describe(
       'Command that prints the version to record, such as `weed version`. By default an installed binary is run with `--version`, and any other program is identified by a digest of its file.',
     ),
-  prepare: prepare
+  prepare: prepareSchema
     .optional()
     .describe(
       'A step, or a list of steps, to run once when all nodes are ready, such as creating a table. Each is retried until it succeeds.',
@@ -282,12 +302,12 @@ export const programFields = {
     .optional()
     .describe('Marks that can trigger faults, each with a regular expression that matches a line of output.'),
   actions: z
-    .record(z.string().regex(/^[\w-]+$/), action, {
+    .record(z.string().regex(/^[\w-]+$/), actionSchema, {
       error: "a mapping such as { promote: { http: 'POST :8080/promote' } }",
     })
     .optional()
     .describe('Actions for the `do` fault, each an HTTP request, a command, a line of text or SQL.'),
-  client: client.optional().describe('How clients send operations to the program.'),
+  client: clientSchema.optional().describe('How clients send operations to the program.'),
 };
 
 /** Returns whether a plan's `system`, parsed or raw, describes a program instead of naming a system. */
@@ -308,7 +328,7 @@ export function definesClient(client: unknown): boolean {
   return ['http', 'module', 'program'].some((way) => ownProperty(client, way) !== undefined);
 }
 
-type Outputs<Shape> = {
+type ParsedFields<Shape> = {
   readonly [Field in keyof Shape]?: Shape[Field] extends z.ZodType ? z.output<Shape[Field]> : never;
 };
-export type ProgramFields = Outputs<typeof programFields>;
+export type ProgramFields = ParsedFields<typeof programFields>;

@@ -2,15 +2,15 @@
 import { z } from 'zod';
 import { fields, oneOrMore, text } from '../fields/fields.ts';
 
-const NAME = 'a name made of letters, digits, "-" and "_"';
-const field = text('a field of the status').optional();
+const NAME_EXPECTATION = 'a name made of letters, digits, "-" and "_"';
+const statusFieldSchema = text('a field of the status').optional();
 
-const rule = fields({
-  neverDecreases: field.describe(
+const ruleSchema = fields({
+  neverDecreases: statusFieldSchema.describe(
     'A number, or a mapping or list of numbers, that does not decrease on a node until the node restarts.',
   ),
-  unique: field.describe('A field of which no two nodes ever report the same value.'),
-  equal: field.describe('A field of which all nodes always report the same value.'),
+  unique: statusFieldSchema.describe('A field of which no two nodes ever report the same value.'),
+  equal: statusFieldSchema.describe('A field of which all nodes always report the same value.'),
   module: text('the path of a module')
     .optional()
     .describe(
@@ -34,16 +34,16 @@ const rule = fields({
     .optional()
     .describe('With `true`, `neverDecreases` also holds across restarts.'),
 });
-export type RuleFields = z.output<typeof rule>;
+export type RuleFields = z.output<typeof ruleSchema>;
 
 export const invariantFields = {
   invariants: z
     .record(
       z.string().regex(/^[A-Za-z][\w-]{0,63}$/),
-      z.union([z.boolean(), rule], { error: 'true, false or a rule' }),
+      z.union([z.boolean(), ruleSchema], { error: 'true, false or a rule' }),
       {
         error: ({ code }) =>
-          code === 'invalid_key' ? NAME : 'a mapping such as { commit-never-decreases: false }',
+          code === 'invalid_key' ? NAME_EXPECTATION : 'a mapping such as { commit-never-decreases: false }',
       },
     )
     .optional()
@@ -60,16 +60,16 @@ export const invariantFields = {
     ),
 };
 
-type Rules = { readonly [name: string]: boolean | RuleFields };
+type RulesByName = { readonly [name: string]: boolean | RuleFields };
 
-export function declaredRules(rules: Rules = {}): readonly (readonly [string, RuleFields])[] {
+export function declaredRules(rules: RulesByName = {}): readonly (readonly [string, RuleFields])[] {
   return Object.entries(rules).flatMap(([name, rule]) =>
     typeof rule === 'boolean' ? [] : [[name, rule] as const],
   );
 }
 
 /** Returns the paths of a response that the rules read, or `all` if a module may read any. */
-export function pathsRead(rules: Rules | undefined): readonly string[] | 'all' {
+export function pathsRead(rules: RulesByName | undefined): readonly string[] | 'all' {
   const declared = declaredRules(rules).map(([, rule]) => rule);
   if (declared.some(({ module }) => module !== undefined)) return 'all';
   const names = declared.flatMap(({ neverDecreases, unique, equal, per = [], when = {} }) =>

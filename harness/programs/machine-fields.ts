@@ -7,15 +7,15 @@ const DESTINATION_EXPECTATION = 'a machine as ssh knows it, such as db1 or admin
 const MACHINES_EXPECTATION =
   'a list of machines such as [db1, db2, db3], or a file with one machine on each line';
 const HOST_EXPECTATION = 'a host name or an IPv4 address';
-const PATTERN = 'a path in the data folder, such as logs/*.log';
+const PATH_EXPECTATION = 'a path in the data folder, such as logs/*.log';
 
 // A leading dash would make the destination an option of ssh.
-const destination = z
+const destinationSchema = z
   .string({ error: DESTINATION_EXPECTATION })
   .regex(/^[\w[][\w@.:/%+[\]-]*$/, { error: DESTINATION_EXPECTATION });
 
-const machine = fields({
-  ssh: destination.describe('The machine as `ssh` knows it.'),
+const machineSchema = fields({
+  ssh: destinationSchema.describe('The machine as `ssh` knows it.'),
   ip: z
     .ipv4({ error: 'an IPv4 address' })
     .optional()
@@ -36,7 +36,7 @@ export const machineFields = {
         text(MACHINES_EXPECTATION),
         z
           .array(
-            z.union([destination, machine], {
+            z.union([destinationSchema, machineSchema], {
               error: `${DESTINATION_EXPECTATION}, or a mapping of ssh, ip, at`,
             }),
           )
@@ -56,9 +56,12 @@ export const machineFields = {
     .optional()
     .describe('Files and folders to copy to each of `machines`. Commands that name them use the copies.'),
   download: z
-    .array(z.string({ error: PATTERN }).regex(/^(?!\/|.*\.\.)[\w.*?/-]+$/, { error: PATTERN }), {
-      error: 'a list of paths',
-    })
+    .array(
+      z.string({ error: PATH_EXPECTATION }).regex(/^(?!\/|.*\.\.)[\w.*?/-]+$/, { error: PATH_EXPECTATION }),
+      {
+        error: 'a list of paths',
+      },
+    )
     .optional()
     .describe(
       "Files and folders in each node's data folder to copy from `machines` to the run folder. Accepts `*` and `?`.",

@@ -5,14 +5,14 @@ import { withAbsoluteFiles } from '../hosts/executables.ts';
 import type { ProgramFields } from './fields.ts';
 import { fillIn, type TemplateVars } from './template-vars.ts';
 
-export interface Templates extends Pick<ProgramFields, 'lists' | 'env'> {
+export interface TemplateFields extends Pick<ProgramFields, 'lists' | 'env'> {
   /** The absolute path of the folder that relative paths refer to. */
   readonly folder: string;
 }
 
-type Texts = { readonly [name: string]: string };
+type TextsByName = { readonly [name: string]: string };
 
-export function commandFor(node: ProgramNode, words: readonly string[], templates: Templates): Command {
+export function commandFor(node: ProgramNode, words: readonly string[], templates: TemplateFields): Command {
   return {
     argv: wordsFor(node, withAbsoluteFiles(words, templates.folder), templates),
     env: textsFor(node, templates.env, templates),
@@ -22,20 +22,24 @@ export function commandFor(node: ProgramNode, words: readonly string[], template
 export function wordsFor(
   node: ProgramNode,
   words: readonly string[],
-  templates: Templates,
+  templates: TemplateFields,
 ): readonly string[] {
   const fillings = fillingsFor(node, templates);
   return words.map((word) => fillIn(word, fillings));
 }
 
-export function textsFor(node: ProgramNode, texts: Texts | undefined, templates: Templates): Texts {
+export function textsFor(
+  node: ProgramNode,
+  texts: TextsByName | undefined,
+  templates: TemplateFields,
+): TextsByName {
   const fillings = fillingsFor(node, templates);
   return Object.fromEntries(
     Object.entries(texts ?? {}).map(([name, text]) => [name, fillIn(text, fillings)]),
   );
 }
 
-function fillingsFor(node: ProgramNode, { lists = {}, folder }: Templates): TemplateVars {
+function fillingsFor(node: ProgramNode, { lists = {}, folder }: TemplateFields): TemplateVars {
   const kinds = Object.entries(node.kinds ?? {});
   const about = (id: NodeId): TemplateVars => {
     const [kind, peers] = kinds.find(([, nodes]) => nodes.includes(id)) ?? ['', node.nodes];

@@ -2,12 +2,12 @@
 import { z } from 'zod';
 import { duration, fields, text } from '../fields/fields.ts';
 import { commandLine } from './command-line.ts';
-import { statements } from './sql-fields.ts';
+import { statementsSchema } from './sql-fields.ts';
 
 export const HTTP_METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD'];
 const ENDPOINT_PATTERN = new RegExp(`^(${HTTP_METHODS.join('|')}) :(\\d{1,5})(/\\S*)$`);
 
-export const port = z.codec(
+export const portSchema = z.codec(
   z.unknown().meta({
     anyOf: [
       { type: 'integer', minimum: 1, maximum: 65_535 },
@@ -31,43 +31,45 @@ export const port = z.codec(
   },
 );
 
-const endpoint = z
+const endpointSchema = z
   .string({ error: 'a request such as GET :8080/status' })
   .regex(ENDPOINT_PATTERN, { error: 'a request such as GET :8080/status' });
 
-const probe = {
-  http: endpoint.optional().describe('A request that must succeed, such as `GET :8080/status`.'),
+const probeFields = {
+  http: endpointSchema.optional().describe('A request that must succeed, such as `GET :8080/status`.'),
   body: text('a string').optional().describe('Body of the `http` request.'),
   command: commandLine
     .optional()
     .describe("A command that must exit with 0. It runs in the node's environment."),
   send: z.string({ error: 'a string' }).optional().describe('A line of text to send to `port`.'),
-  port: port.optional().describe('The TCP port for `send`.'),
+  port: portSchema.optional().describe('The TCP port for `send`.'),
   match: text('a regular expression')
     .optional()
     .describe('A regular expression that the response must match.'),
 };
 
-export const action = fields({
-  ...probe,
-  sql: statements.optional().describe('SQL that the SQL client sends to the node, once for each `{table}`.'),
+export const actionSchema = fields({
+  ...probeFields,
+  sql: statementsSchema
+    .optional()
+    .describe('SQL that the SQL client sends to the node, once for each `{table}`.'),
 });
-export type Probe = Omit<z.output<typeof action>, 'sql'>;
+export type Probe = Omit<z.output<typeof actionSchema>, 'sql'>;
 
-export const ready = fields({
-  ...probe,
-  port: port.optional().describe('A port that must accept connections, or the port for `send`.'),
+export const readySchema = fields({
+  ...probeFields,
+  port: portSchema.optional().describe('A port that must accept connections, or the port for `send`.'),
   log: text('a regular expression')
     .optional()
     .describe('A regular expression that a line of output must match.'),
   within: duration({ positive: true }).optional().describe('Startup timeout. Defaults to 2m.'),
 });
 
-const field = text('a field of the response').optional();
+const responseFieldSchema = text('a field of the response').optional();
 
-export const status = fields({
-  ...probe,
-  match: probe.match.describe(
+export const statusSchema = fields({
+  ...probeFields,
+  match: probeFields.match.describe(
     'A regular expression for a response that is not JSON. Its first group is the role, or its named groups are the fields `role`, `leads`, `id`, `term`, `commit` and so on. Without a group, a match means that the node leads.',
   ),
   log: z
@@ -78,35 +80,39 @@ export const status = fields({
     .describe(
       'Regular expressions for lines of output that state a status. The named groups are the fields. Without one, the line must end with a JSON object.',
     ),
-  role: field.describe("Field of the JSON response that holds the node's role, such as `raft.state`."),
+  role: responseFieldSchema.describe(
+    "Field of the JSON response that holds the node's role, such as `raft.state`.",
+  ),
   roles: z
     .record(z.string(), text('a role'), { error: 'a mapping such as { true: leader }' })
     .optional()
     .describe('Translates the values of `role` to role names: `{ 2: leader }`.'),
-  leads: field.describe(
+  leads: responseFieldSchema.describe(
     "Field that is true on the leader, or that holds the leader's name, address or ID. An alternative to `role`.",
   ),
-  id: field.describe("Field that holds the node's own ID, if `leads` holds the leader's ID."),
-  term: field.describe("Field that holds the node's term or epoch."),
-  commit: field.describe("Field that holds the node's commit position."),
-  commitTerm: field.describe('Field that holds the term of the entry at the commit position.'),
-  commitHash: field.describe(
+  id: responseFieldSchema.describe("Field that holds the node's own ID, if `leads` holds the leader's ID."),
+  term: responseFieldSchema.describe("Field that holds the node's term or epoch."),
+  commit: responseFieldSchema.describe("Field that holds the node's commit position."),
+  commitTerm: responseFieldSchema.describe('Field that holds the term of the entry at the commit position.'),
+  commitHash: responseFieldSchema.describe(
     'Field that holds a hash of the entry at the commit position, or of the log up to it.',
   ),
-  group: field.describe('Field that names the replica group or shard that the status is about.'),
+  group: responseFieldSchema.describe(
+    'Field that names the replica group or shard that the status is about.',
+  ),
 });
-export type StatusFields = z.output<typeof status>;
+export type StatusFields = z.output<typeof statusSchema>;
 
-const step = fields({
+const prepareStepSchema = fields({
   on: text('a node or kind')
     .optional()
     .describe(
       'The node to run on, or a kind for its first node. Defaults to the first node that clients talk to.',
     ),
-  ...probe,
+  ...probeFields,
   within: duration({ positive: true }).optional().describe('How long to retry the step. Defaults to 30s.'),
 });
-export type PrepareStep = z.output<typeof step>;
+export type PrepareStep = z.output<typeof prepareStepSchema>;
 
 /** One step or a list of steps. */
-export const prepare = z.union([step, z.array(step)]);
+export const prepareSchema = z.union([prepareStepSchema, z.array(prepareStepSchema)]);

@@ -6,7 +6,7 @@ import { sendOnce, statusText } from '../../systems/programs/kit/http.ts';
 import { errorText } from '../../systems/programs/kit/outcome.ts';
 import { openSocket } from '../../systems/programs/wire/socket.ts';
 import { elided } from '../words/text.ts';
-import { commandFor, wordsFor, type Templates } from './node-templates.ts';
+import { commandFor, wordsFor, type TemplateFields } from './node-templates.ts';
 import type { Probe } from './probe-fields.ts';
 
 /** Probe timeout in ms, generous for slow machines. */
@@ -20,7 +20,7 @@ export interface ProbeTarget {
   readonly node: NodeId;
   readonly env: ProgramEnv;
   readonly runOn: RunOn;
-  readonly templates: Templates;
+  readonly templates: TemplateFields;
   /** Timeout of an HTTP or text request, in ms. */
   readonly timeout?: number;
 }
@@ -50,7 +50,7 @@ export async function answerTo(probe: Probe, probed: ProbeTarget, awaited?: stri
   try {
     if (send !== undefined) {
       const line = send === '' || send.endsWith('\n') ? send : `${send}\n`;
-      return await exchange(
+      return await sendAndRead(
         env.reach(node, probe.port ?? 0),
         filled(line),
         patternOf(awaited ?? ''),
@@ -76,7 +76,7 @@ function headersFor(body: string): { readonly [name: string]: string } {
 }
 
 /** Sends `text`, and reads until the server closes the connection, or falls silent once `awaited` has matched. */
-function exchange(address: Address, text: string, awaited: RegExp, timeout: number): Promise<string> {
+function sendAndRead(address: Address, text: string, awaited: RegExp, timeout: number): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = openSocket(address, () => socket.write(text)).setEncoding('utf8');
     let answer = '';

@@ -3,9 +3,9 @@ import type { Client } from '../../systems/contract.ts';
 import type { ProgramSystem } from '../../systems/program.ts';
 import { ResultRedactor } from '../hosts/attached/result-secrets.ts';
 import { redactorOf } from '../hosts/attached/secrets.ts';
-import type { Extension } from './extended.ts';
+import type { PlanProgramFields } from './extended.ts';
 
-export function withRedactedResults(system: ProgramSystem, fields: Extension): ProgramSystem {
+export function withRedactedResults(system: ProgramSystem, fields: PlanProgramFields): ProgramSystem {
   const redactor = new ResultRedactor(redactorOf(fields));
   return {
     ...system,

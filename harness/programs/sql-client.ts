@@ -5,7 +5,7 @@ import { CONNECT_TIMEOUT } from '../../systems/programs/sql/servers.ts';
 import type { Dialect } from '../../systems/programs/sql/dialect.ts';
 import { mysql } from '../../systems/programs/sql/mysql/index.ts';
 import { postgres } from '../../systems/programs/sql/postgres/index.ts';
-import { STEPS } from '../../systems/programs/sql/catalogue.ts';
+import { STEP_NAMES } from '../../systems/programs/sql/catalogue.ts';
 import type { PlanStatements, Settings } from '../../systems/programs/sql/settings.ts';
 import { isSqlSystem, withSqlClient, type SqlClient } from '../../systems/programs/sql/system.ts';
 import type { ClientFields, ProgramFields } from './fields.ts';
@@ -102,7 +102,7 @@ function withClientFields(settings: Settings, client: ClientFields): Settings {
 
 /** Turns each single statement into a list. */
 function statementsOf(fields: { readonly [part: string]: unknown }): PlanStatements {
-  const parts = ['schema', 'session', 'begin', 'commit', ...STEPS].filter(
+  const parts = ['schema', 'session', 'begin', 'commit', ...STEP_NAMES].filter(
     (part) => fields[part] !== undefined,
   );
   return Object.fromEntries(parts.map((part) => [part, [fields[part]].flat()]));

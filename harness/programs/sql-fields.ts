@@ -3,39 +3,50 @@ import { z } from 'zod';
 import { ISOLATION_LEVELS } from '../../systems/programs/sql/catalogue.ts';
 import { count, duration, fields, text } from '../fields/fields.ts';
 
-const DIALECTS = ['postgres', 'mysql'] as const;
+const DIALECT_NAMES = ['postgres', 'mysql'] as const;
 
-const sql = text('an SQL statement');
+const sqlTextSchema = text('an SQL statement');
 
 /** One statement, or a list of them. */
-export const statements = z.union([sql, z.array(sql)], { error: 'an SQL statement, or a list of them' });
+export const statementsSchema = z.union([sqlTextSchema, z.array(sqlTextSchema)], {
+  error: 'an SQL statement, or a list of them',
+});
 
-const statement = z.union([
-  sql,
-  fields({ savepoint: sql.describe('Runs in a savepoint; a duplicate key rolls back to the savepoint.') }),
-  fields({ always: sql.describe('Does not end the write, even if it returns or changes a row.') }),
+const formStatementSchema = z.union([
+  sqlTextSchema,
+  fields({
+    savepoint: sqlTextSchema.describe('Runs in a savepoint; a duplicate key rolls back to the savepoint.'),
+  }),
+  fields({ always: sqlTextSchema.describe('Does not end the write, even if it returns or changes a row.') }),
 ]);
 
 /** One SQL statement, or a list of alternatives. Each alternative is a statement or a list of statements. */
-export const forms = z
-  .union([sql, z.array(z.union([statement, z.array(statement).min(1)])).min(1)], {
-    error: 'an SQL statement, or a list of forms that are each a statement or a list of statements',
-  })
+export const formsSchema = z
+  .union(
+    [sqlTextSchema, z.array(z.union([formStatementSchema, z.array(formStatementSchema).min(1)])).min(1)],
+    {
+      error: 'an SQL statement, or a list of forms that are each a statement or a list of statements',
+    },
+  )
   .meta({ title: 'SQL forms' });
 
-const step = (what: string) =>
-  forms.optional().describe(`SQL forms that ${what}. One is chosen at random for each step.`);
+const stepFormsSchema = (what: string) =>
+  formsSchema.optional().describe(`SQL forms that ${what}. One is chosen at random for each step.`);
 
-const parts = {
-  schema: statements.optional().describe('SQL that creates the tables, sent once when all nodes are ready.'),
-  session: statements.optional().describe('SQL for each new connection.'),
-  begin: statements.optional().describe('SQL that starts a transaction.'),
-  commit: statements.optional().describe('SQL that commits a transaction. `{txn}` is a unique name.'),
-  r: step('return the list or register `{key}`, as elements separated by commas or in several rows'),
-  w: step('write `{value}` to the register `{key}`'),
-  insert: step('insert the row `{value}` into the group `{key}`'),
-  select: step('return the rows of the group `{key}`'),
-  range: step('return the rows of the group `{key}` from `{low}` to `{high}`'),
+const catalogueFields = {
+  schema: statementsSchema
+    .optional()
+    .describe('SQL that creates the tables, sent once when all nodes are ready.'),
+  session: statementsSchema.optional().describe('SQL for each new connection.'),
+  begin: statementsSchema.optional().describe('SQL that starts a transaction.'),
+  commit: statementsSchema.optional().describe('SQL that commits a transaction. `{txn}` is a unique name.'),
+  r: stepFormsSchema(
+    'return the list or register `{key}`, as elements separated by commas or in several rows',
+  ),
+  w: stepFormsSchema('write `{value}` to the register `{key}`'),
+  insert: stepFormsSchema('insert the row `{value}` into the group `{key}`'),
+  select: stepFormsSchema('return the rows of the group `{key}`'),
+  range: stepFormsSchema('return the rows of the group `{key}` from `{low}` to `{high}`'),
 };
 
 const STORE_STATEMENTS =
@@ -43,7 +54,10 @@ const STORE_STATEMENTS =
 
 /** The SQL client's fields, except `append`: the HTTP client has a field of that name, and defines it for both. */
 export const sqlFields = {
-  sql: z.enum(DIALECTS).optional().describe('Selects the [SQL client](../guides/sql.md) and its protocol.'),
+  sql: z
+    .enum(DIALECT_NAMES)
+    .optional()
+    .describe('Selects the [SQL client](../guides/sql.md) and its protocol.'),
   user: text('a user name').optional().describe('SQL user. Defaults to `postgres` or `root`.'),
   password: text('a password').optional().describe("The SQL user's password, which is saved with each run."),
   database: text('a database name')
@@ -69,12 +83,12 @@ export const sqlFields = {
     .describe(
       'Sends SQL writes to the primary, and reads to these nodes. By default each client uses its home node.',
     ),
-  ...parts,
-  more: fields({ ...parts, append: step('append `{value}` to the list `{key}`') })
+  ...catalogueFields,
+  more: fields({ ...catalogueFields, append: stepFormsSchema('append `{value}` to the list `{key}`') })
     .optional()
     .describe('SQL that is added to the built-in statements instead of replacing them.'),
   store: z
-    .partialRecord(z.enum(STORE_STATEMENTS.split(' ')), sql, {
+    .partialRecord(z.enum(STORE_STATEMENTS.split(' ')), sqlTextSchema, {
       error: 'a mapping of operations to SQL statements',
     })
     .optional()

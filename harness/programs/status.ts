@@ -8,7 +8,7 @@ import { parsedJson } from './json-path.ts';
 import type { StatusFields } from './probe-fields.ts';
 import { answerTo, patternOf, type ProbeTarget } from './probes.ts';
 
-type Field = 'role' | 'leads' | 'id' | 'term' | 'commit' | 'commitTerm' | 'commitHash' | 'group';
+type StatusField = 'role' | 'leads' | 'id' | 'term' | 'commit' | 'commitTerm' | 'commitHash' | 'group';
 
 export interface StatusContext {
   readonly node: NodeId;
@@ -77,7 +77,7 @@ export function statusFrom(
   isGroups: boolean,
 ): PrintedStatus {
   const { node, leaderRole, kept = [] } = context;
-  const read = (name: Field): Json | undefined => {
+  const read = (name: StatusField): Json | undefined => {
     const value = fields[name] === undefined ? undefined : valueAt(json, fields[name]);
     return value === undefined && isGroups ? valueAt(json, name) : value;
   };

@@ -7,7 +7,7 @@ import { systemNamed } from '../hosts/system.ts';
 import { withoutServers, withOwnData } from './attached.ts';
 import { inContainers } from './contained.ts';
 import { describedSystem, type ProgramSpec } from './described.ts';
-import { extendedSystem, type Extension } from './extended.ts';
+import { extendedSystem, type PlanProgramFields } from './extended.ts';
 import { maelstromSystem } from './maelstrom/system.ts';
 import { withRedactedResults } from './redacted-results.ts';
 import { withPlanSql } from './sql-client.ts';
@@ -15,7 +15,7 @@ import { withPlanSql } from './sql-client.ts';
 interface NamedSystem {
   readonly name: string;
   readonly described?: ProgramSpec;
-  readonly extension?: Extension;
+  readonly extension?: PlanProgramFields;
   readonly args?: readonly string[];
   readonly layout?: Layout;
   readonly launches?: Launches;

@@ -1,5 +1,5 @@
 /** Expands `{word}` placeholders in strings. `{{word}}` yields a literal `{word}`. */
-const PLACEHOLDER = /\{\{(\w+)\}\}|\{(\w+)\}/g;
+const PLACEHOLDER_PATTERN = /\{\{(\w+)\}\}|\{(\w+)\}/g;
 
 export type TemplateVars = { readonly [word: string]: string };
 
@@ -13,13 +13,13 @@ export function fillIn(
   fillings: TemplateVars,
   write = (value: string): string => value,
 ): string {
-  return text.replaceAll(PLACEHOLDER, (whole, literal?: string, word?: string) => {
+  return text.replaceAll(PLACEHOLDER_PATTERN, (whole, literal?: string, word?: string) => {
     if (literal !== undefined) return `{${literal}}`;
     return word !== undefined && Object.hasOwn(fillings, word) ? write(fillings[word]!) : whole;
   });
 }
 
 /** Returns the names of the placeholders in `text`. */
-export function wordsIn(text: string): readonly string[] {
-  return [...text.matchAll(PLACEHOLDER)].flatMap(([, , word]) => word ?? []);
+export function placeholdersIn(text: string): readonly string[] {
+  return [...text.matchAll(PLACEHOLDER_PATTERN)].flatMap(([, , word]) => word ?? []);
 }

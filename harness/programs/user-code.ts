@@ -44,7 +44,7 @@ export function userError(subject: string, thrown: unknown): Error {
   const text = thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : inspect(thrown, { depth: 1 });
   const frames = framesOf(thrown).filter(({ file }) => !file.startsWith(OWN_FOLDER));
   const frame = frames.find(({ file }) => !file.includes(`${sep}node_modules${sep}`)) ?? frames[0];
-  return new SetupError(`${subject} threw ${text}${placeOf(frame)}`);
+  return new SetupError(`${subject} threw ${text}${formatLocation(frame)}`);
 }
 
 /** Like `userError`, for an error of unknown origin. Returns the error unchanged if Faultline's own code threw it. */
@@ -71,7 +71,7 @@ export function catchUncaught(subject: string | undefined, onError: (error: unkn
     const caller = framesOf(new Error())[1];
     if (caller?.file.startsWith(OWN_FOLDER)) return exit(code);
     // `caller` is undefined if `process.exit` itself is the callback of a timer or an event.
-    const error = new SetupError(`${subject} called process.exit(${code ?? ''})${placeOf(caller)}`);
+    const error = new SetupError(`${subject} called process.exit(${code ?? ''})${formatLocation(caller)}`);
     onError(error);
     throw error;
   };
@@ -92,7 +92,7 @@ function framesOf(thrown: unknown): readonly Frame[] {
   }));
 }
 
-function placeOf(frame: Frame | undefined): string {
+function formatLocation(frame: Frame | undefined): string {
   return frame === undefined ? '' : ` (${shortPath(frame.file)}:${frame.line})`;
 }
 

@@ -32,7 +32,7 @@ export function whyIneligible(
   if (module === undefined) return undefined;
   if (able.modules === undefined)
     return `its plan loads the module ${module.path}; start the worker with --allow-modules DIR, where DIR is a copy of the project`;
-  const path = placeOf(module.path, able.modules);
+  const path = resolveAllowedPath(module.path, able.modules);
   if (path === undefined) return `there is no ${module.path} in ${able.modules}, which --allow-modules names`;
   const digest = digestOf(path);
   return digest === module.digest
@@ -45,7 +45,7 @@ function startsPrograms(host: string): boolean {
 }
 
 /** Resolves a module path in the allowed folder. Returns undefined if it is missing or leads outside that folder. */
-function placeOf(path: string, modules: string): string | undefined {
+function resolveAllowedPath(path: string, modules: string): string | undefined {
   const root = realpathSync(modules);
   const found = MODULE_EXTENSIONS.map((ending) => resolve(root, path) + ending).find(existsSync);
   return found !== undefined && realpathSync(found).startsWith(root + sep) ? resolve(root, path) : undefined;
@@ -79,7 +79,7 @@ export function fittedPlan(
   if (!isPlanName(plan.name) || isOdd || plan.host !== host || (!isOurs && module === undefined))
     throw new Error('received an invalid plan');
   if (module === undefined) return plan;
-  const place = placeOf(module.path, modules!);
+  const place = resolveAllowedPath(module.path, modules!);
   if (place === undefined) throw new Error(`${module.path} no longer exists in ${modules}`);
   return { ...plan, system: { ...plan.system, name: place } };
 }

@@ -16,7 +16,7 @@ export interface FolderTask {
 }
 
 /** Returns undefined if there is no violation to shrink. */
-export default async function make(
+export default async function recordOrShrink(
   { kind, plan, out }: FolderTask,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<PackedRun | undefined> {

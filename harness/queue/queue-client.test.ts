@@ -11,7 +11,7 @@ import { QueueClient } from './queue-client.ts';
 import { openServer, type Server } from './redis.ts';
 import { hasRedis, needsRedis, startRedis, type TestServer } from './testing/redis-server.ts';
 import type { CampaignNotice } from './wire.ts';
-import { work } from './worker.ts';
+import { runWorker } from './worker.ts';
 
 const campaign: CampaignNotice = {
   id: 'x',
@@ -51,7 +51,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
 
     const resumed = queueClient();
     const end = new AbortController();
-    const worker = work({
+    const worker = runWorker({
       server,
       name: 'w',
       threads: 1,

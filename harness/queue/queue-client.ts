@@ -12,7 +12,7 @@ import type { SeedOutcome } from '../explore/outcome.ts';
 import { unlessAborted } from '../grace.ts';
 import type { Plan } from '../plan/index.ts';
 import { trialOf } from '../trial/index.ts';
-import { WorkerRegistry, pause } from './worker-registry.ts';
+import { WorkerRegistry, sleepUnlessAborted } from './worker-registry.ts';
 import { QueueUnusable, reasonOf, type Server } from './redis.ts';
 import {
   SEEDS_PER_BATCH,
@@ -22,7 +22,7 @@ import {
   type PackedRun,
   type Result,
   type SeedResult,
-  type Work,
+  type JobPayload,
   type WorkerNotice,
 } from './wire.ts';
 
@@ -42,14 +42,14 @@ const ASK_MS = 5000;
 /** How long to retry adding a job while the server is full or busy. */
 const FULL_MS = 15_000;
 
-type Answer = Result | Error | { readonly kind: 'aborted' };
+type JobOutcome = Result | Error | { readonly kind: 'aborted' };
 
 interface OutstandingJob {
-  readonly work: Work;
+  readonly work: JobPayload;
   readonly first: boolean;
   asked: number;
   isWithdrawn?: boolean;
-  readonly settle: (result: Answer) => void;
+  readonly settle: (result: JobOutcome) => void;
 }
 
 interface WaitingSeed {
@@ -164,7 +164,7 @@ export class QueueClient implements SeedRunner {
       if (!signal.aborted) done(this.#toOutcome(plan, result, at));
   }
 
-  #toOutcome(plan: Plan, result: Answer, at: number): SeedOutcome {
+  #toOutcome(plan: Plan, result: JobOutcome, at: number): SeedOutcome {
     if (result instanceof Error) return { kind: 'crashed', error: result.message };
     if (result.kind === 'aborted') return result;
     const one: SeedResult | undefined = result.kind === 'seeds' ? result.results[at] : undefined;
@@ -176,7 +176,7 @@ export class QueueClient implements SeedRunner {
     return run === undefined ? rest : { ...rest, folder: this.#options.onRun(plan, run) };
   }
 
-  #submit(id: string, work: Work, first = false): Promise<Answer> {
+  #submit(id: string, work: JobPayload, first = false): Promise<JobOutcome> {
     return new Promise((settle) => {
       this.#outstandingJobs.set(id, { work, first, settle, asked: performance.now() });
       void this.#add(id, work, first);
@@ -184,7 +184,7 @@ export class QueueClient implements SeedRunner {
   }
 
   /** Adds a job. Has no effect if the job already exists. */
-  async #add(jobId: string, work: Work, lifo: boolean): Promise<void> {
+  async #add(jobId: string, work: JobPayload, lifo: boolean): Promise<void> {
     const begin = performance.now();
     while (!this.#end.signal.aborted) {
       try {
@@ -193,7 +193,7 @@ export class QueueClient implements SeedRunner {
       } catch (error) {
         const isFull = /OOM|MISCONF|LOADING|BUSY/.test(String(error));
         if (!isFull || performance.now() - begin > FULL_MS) return this.#break(error);
-        await pause(1000, this.#end.signal);
+        await sleepUnlessAborted(1000, this.#end.signal);
       }
     }
   }
@@ -211,13 +211,13 @@ export class QueueClient implements SeedRunner {
       } catch (error) {
         if (!signal.aborted && !/LOADING|BUSY|Connection is closed/.test(String(error))) this.#break(error);
       }
-      await pause(POLL_INTERVAL_MS, signal);
+      await sleepUnlessAborted(POLL_INTERVAL_MS, signal);
     }
   }
 
   /** Fetches a job's result. Returns false if the result is missing because the server lost it in a restart. */
   async #fetch(id: string): Promise<boolean> {
-    const job = (await this.#queue.getJob(id)) as Job<Work, Result | null> | undefined;
+    const job = (await this.#queue.getJob(id)) as Job<JobPayload, Result | null> | undefined;
     if (job?.finishedOn === undefined) return false;
     const out = this.#outstandingJobs.get(id);
     this.#outstandingJobs.delete(id);
@@ -275,7 +275,7 @@ export class QueueClient implements SeedRunner {
       } catch {
         // `#fetchAnswers` reports the error.
       }
-      await pause(1000, this.#end.signal);
+      await sleepUnlessAborted(1000, this.#end.signal);
     }
   }
 

@@ -8,7 +8,7 @@ import type { Redis } from 'ioredis';
 import { GRACE_MS, unlessAborted } from '../grace.ts';
 import { Heartbeat } from './heartbeat.ts';
 
-type Bull = typeof import('bullmq');
+type BullMq = typeof import('bullmq');
 
 /** The server or its data cannot be used. The message says what to do. */
 export class QueueUnusable extends Error {
@@ -16,7 +16,7 @@ export class QueueUnusable extends Error {
 }
 
 export interface Server {
-  readonly bull: Bull;
+  readonly bull: BullMq;
   readonly client: Redis;
   /** The address without a password. */
   readonly shown: string;
@@ -48,7 +48,7 @@ const MAX_RETRY_DELAY_MS = 2000;
 export async function openServer(url: string, options: ServerOptions = {}): Promise<Server> {
   const { timeout = 60_000, signal = new AbortController().signal } = options;
   const shown = shownUrl(url);
-  const { bull, redis } = await packages();
+  const { bull, redis } = await importQueuePackages();
   let isOpen = false;
   let lastError: unknown;
   const client = new redis.Redis(url, {
@@ -137,7 +137,10 @@ function trackDuplicates(client: Redis): ReadonlySet<Redis> {
   return connections;
 }
 
-async function packages(): Promise<{ bull: Bull; redis: Pick<typeof import('ioredis'), 'Redis'> }> {
+async function importQueuePackages(): Promise<{
+  bull: BullMq;
+  redis: Pick<typeof import('ioredis'), 'Redis'>;
+}> {
   try {
     const [bull, redis] = await Promise.all([import('bullmq'), import('ioredis')]);
     return { bull, redis };

@@ -35,7 +35,7 @@ export interface WorkerNotice {
 }
 
 /** A job's payload. Plans are serialized with `packedPlan`. */
-export type Work =
+export type JobPayload =
   | { readonly kind: 'seeds'; readonly plans: readonly string[] }
   /** Reruns the plan and records a full run folder. */
   | { readonly kind: 'record'; readonly plan: string }

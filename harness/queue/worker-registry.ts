@@ -39,7 +39,7 @@ export class WorkerRegistry<Notice> {
       } catch {
         // The server is unreachable or full. The next queue command reports the error.
       }
-      await pause(RENEW_MS, signal);
+      await sleepUnlessAborted(RENEW_MS, signal);
     }
     await this.#client.hdel(this.#key, id).catch(() => undefined);
   }
@@ -55,7 +55,7 @@ export class WorkerRegistry<Notice> {
 }
 
 /** Resolves after `ms`, or as soon as the signal aborts. */
-export async function pause(ms: number, signal: AbortSignal): Promise<void> {
+export async function sleepUnlessAborted(ms: number, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return;
   await new Promise<void>((resolve) => {
     const done = (): void => {

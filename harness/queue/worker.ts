@@ -17,7 +17,7 @@ import { afterGrace, unlessAborted } from '../grace.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
 import { trialOf } from '../trial/index.ts';
-import { WorkerRegistry, pause } from './worker-registry.ts';
+import { WorkerRegistry, sleepUnlessAborted } from './worker-registry.ts';
 import { fittedPlan, whyIneligible, type WorkerAbilities } from './eligibility.ts';
 import makeRunFolder, { type FolderTask } from './folder-worker.ts';
 import { packFolder } from './packed-folder.ts';
@@ -32,7 +32,7 @@ import {
   type PackedRun,
   type Result,
   type SeedResult,
-  type Work,
+  type JobPayload,
   type WorkerNotice,
 } from './wire.ts';
 
@@ -65,12 +65,12 @@ const MAX_REASSIGNMENTS = 5;
 
 interface ServedCampaign {
   readonly campaign: CampaignNotice;
-  readonly worker: BullWorker<Work, Result>;
+  readonly worker: BullWorker<JobPayload, Result>;
   readonly threads: Threads;
 }
 
 /** Resolves when idle for too long or aborted. Rejects with `QueueUnusable` if the server is lost. */
-export async function work(options: WorkerOptions): Promise<void> {
+export async function runWorker(options: WorkerOptions): Promise<void> {
   const { server, name, able, threads, idle, onEvent, startThreads = seedThreads } = options;
   const signal = AbortSignal.any([options.signal, server.lost]);
   /** Aborts when batches in progress are to be handed back unfinished. */
@@ -104,7 +104,7 @@ export async function work(options: WorkerOptions): Promise<void> {
       onEvent({ kind: 'left', campaign: one.campaign });
       void leave(one);
     }
-    await pause(500, signal);
+    await sleepUnlessAborted(500, signal);
   }
   // Finish the batches in progress and return their results.
   await Promise.all([...served.values()].map(leave));
@@ -121,7 +121,7 @@ export async function work(options: WorkerOptions): Promise<void> {
     const pool = isCheap
       ? startThreads({ threads, limit, memory: options.memory })
       : seedProcesses({ jobs, limit, fallback, out, reproduce: () => [] });
-    const worker = new server.bull.Worker<Work, Result>(
+    const worker = new server.bull.Worker<JobPayload, Result>(
       queueOf(campaign.id),
       async (job, token) => {
         busy++;
@@ -158,7 +158,11 @@ export async function work(options: WorkerOptions): Promise<void> {
     await pool.close();
   }
 
-  async function answer(job: Job<Work, Result>, campaign: CampaignNotice, pool: Threads): Promise<Result> {
+  async function answer(
+    job: Job<JobPayload, Result>,
+    campaign: CampaignNotice,
+    pool: Threads,
+  ): Promise<Result> {
     const { data } = job;
     const fitted = (text: string): Plan => {
       try {

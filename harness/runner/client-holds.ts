@@ -1,7 +1,7 @@
 /** Tracks which clients the faults `quiet` and `stall` have suspended, and the results that are withheld meanwhile. */
 import type { ClientHold, Clients } from '../../nemesis/clients.ts';
 
-interface Hold {
+interface ActiveClientHold {
   readonly clients: ReadonlySet<number>;
   readonly isDeaf: boolean;
   invoked: number;
@@ -10,7 +10,7 @@ interface Hold {
 
 export class ClientHolds implements Clients {
   readonly count: number;
-  readonly #holds = new Set<Hold>();
+  readonly #holds = new Set<ActiveClientHold>();
   /** By client, the callback that delivers a withheld result. */
   readonly #results = new Map<number, () => void>();
   readonly #onChange: () => void;
@@ -21,7 +21,7 @@ export class ClientHolds implements Clients {
   }
 
   hold(clients: readonly number[], isDeaf: boolean): ClientHold {
-    const hold: Hold = { clients: new Set(clients), isDeaf, invoked: 0, delayed: 0 };
+    const hold: ActiveClientHold = { clients: new Set(clients), isDeaf, invoked: 0, delayed: 0 };
     this.#holds.add(hold);
     this.#onChange();
     return {

@@ -10,13 +10,13 @@ import { StreamChannel } from '../stream-channel.ts';
 import type { FromContainer, ToContainer } from './contained-sandbox.ts';
 import { startSandbox, type SandboxStartRequest } from './sandbox-process.ts';
 
-const harness = new StreamChannel(process.stdin, process.stdout);
-const post = (message: FromContainer): void => harness.postMessage(message);
+const harnessChannel = new StreamChannel(process.stdin, process.stdout);
+const postToHarness = (message: FromContainer): void => harnessChannel.postMessage(message);
 let sandbox: Promise<SandboxProcess> | undefined;
 let isAbandoned = false;
 
-harness.on('message', (given: ToContainer) => {
-  if ('start' in given) sandbox = start(given.start, given.cwd);
+harnessChannel.on('message', (given: ToContainer) => {
+  if ('start' in given) sandbox = startInContainer(given.start, given.cwd);
   else
     void sandbox?.then(({ channel }) =>
       (channel as ChildProcess).send(given.message as object, () => undefined),
@@ -28,7 +28,7 @@ process.stdin.once('close', () => {
 });
 process.stderr.on('error', () => undefined);
 
-async function start(request: SandboxStartRequest, cwd: string): Promise<SandboxProcess> {
+async function startInContainer(request: SandboxStartRequest, cwd: string): Promise<SandboxProcess> {
   const { folder, nodes } = request.run;
   if (existsSync(cwd)) process.chdir(cwd);
   const data = nodes.map(
@@ -39,7 +39,7 @@ async function start(request: SandboxStartRequest, cwd: string): Promise<Sandbox
     execFileSync('mount', ['--no-mtab', '--bind', inVolume, inRun]);
   }
   const started = await startSandbox({ ...request, env: { ...sandboxEnvironment(), ...request.env } });
-  started.channel.on('message', (message) => post({ message }));
+  started.channel.on('message', (message) => postToHarness({ message }));
   for (const stream of started.output) stream.on('data', (chunk: Buffer) => process.stderr.write(chunk));
   void started.ended.then((end) => {
     for (const [inVolume, inRun] of data) {
@@ -49,7 +49,7 @@ async function start(request: SandboxStartRequest, cwd: string): Promise<Sandbox
     }
     // Give the files to the owner of the run folder, whatever ID that user has in the container.
     spawnSync('chown', ['-R', '-h', `--reference=${folder}`, folder]);
-    post({ end });
+    postToHarness({ end });
     process.stdout.end(() => process.exit());
   });
   return started;

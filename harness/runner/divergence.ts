@@ -21,11 +21,11 @@ const CONTEXT_LINES = 5;
 
 /** Compares two trace files line by line. Returns undefined if they are equal. */
 export async function firstDivergence(one: string, two: string): Promise<Divergence | undefined> {
-  const [a, b] = [linesOf(one), linesOf(two)];
+  const [a, b] = [readLines(one), readLines(two)];
   const before: string[] = [];
   try {
     for (let line = 1; ; line++) {
-      const [first, second] = [await next(a), await next(b)];
+      const [first, second] = [await nextLine(a), await nextLine(b)];
       if (first !== second) return { line, first, second, before };
       if (first === undefined) return undefined;
       before.push(first);
@@ -36,7 +36,7 @@ export async function firstDivergence(one: string, two: string): Promise<Diverge
   }
 }
 
-function linesOf(file: string): AsyncIterator<string, undefined> {
+function readLines(file: string): AsyncIterator<string, undefined> {
   return createInterface({ input: Readable.from(copiesOf(file)), crlfDelay: Infinity })[
     Symbol.asyncIterator
   ]() as AsyncIterator<string, undefined>;
@@ -47,7 +47,7 @@ function* copiesOf(file: string): Generator<Buffer> {
   for (const chunk of runChunks(file)) yield Buffer.from(chunk);
 }
 
-async function next(lines: AsyncIterator<string, undefined>): Promise<string | undefined> {
+async function nextLine(lines: AsyncIterator<string, undefined>): Promise<string | undefined> {
   const { value, done } = await lines.next();
   return done ? undefined : value;
 }

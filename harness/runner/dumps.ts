@@ -29,7 +29,7 @@ export async function unwindRun(folder: string): Promise<readonly Dump[]> {
   return unwindDumps(folder, path === undefined || shownAs === undefined ? undefined : { path, shownAs });
 }
 
-const unwound = new Set<string>();
+const unwoundSignatures = new Set<string>();
 
 /** For a campaign: unwinds only the first run of this process with each set of findings. */
 export async function unwindIfNew({
@@ -40,7 +40,7 @@ export async function unwindIfNew({
   readonly verdict: RunVerdict;
 }): Promise<void> {
   const key = JSON.stringify([verdict.verdict, verdict.findings?.map(({ signature }) => signature)]);
-  if (unwound.has(key) || readDumps(folder).length === 0) return;
-  unwound.add(key);
+  if (unwoundSignatures.has(key) || readDumps(folder).length === 0) return;
+  unwoundSignatures.add(key);
   await unwindRun(folder);
 }

@@ -28,7 +28,7 @@ import { isSimulator } from '../hosts/registry.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunEvent } from './events.ts';
 import { finalOperations, untilAborted } from './final-phase.ts';
-import type { Writes } from './final-write.ts';
+import type { WriteSource } from './final-write.ts';
 import { neededNodes } from './needed-nodes.ts';
 import { GeneratedSource } from './generated-source.ts';
 import { ScriptedSource } from './listed-source.ts';
@@ -75,7 +75,7 @@ interface EventReporter {
   readonly onEvent: (event: RunEvent) => void;
 }
 
-const ignore = (): void => {};
+const doNothing = (): void => {};
 
 /** Converts a host event about a node that ended by itself to a history entry. */
 export function hostEntry({ node, state, reason, isRestarting }: HostEvent): Entry {
@@ -90,7 +90,7 @@ export async function experiment(
   options: ExperimentOptions,
 ): Promise<readonly RecordedFault[]> {
   const { host, timeline, history } = stage;
-  const { signal, live, onEvent = ignore } = options;
+  const { signal, live, onEvent = doNothing } = options;
   const ms = (): number => timeline.now();
   const seconds = options.onEvent && new PerSecondStats();
   const replies = new Occurrences();
@@ -277,7 +277,7 @@ function makeLoad(
   replies: Occurrences,
   onFirst: () => void,
   onFailure: ExperimentOptions['onFailure'],
-): { readonly load: Load; readonly writes: Writes; readonly succeeded: ReadonlySet<string> } {
+): { readonly load: Load; readonly writes: WriteSource; readonly succeeded: ReadonlySet<string> } {
   const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
   const workload = adaptWorkload(system, asked, keys);
   const clientSeed = seedOf(plan, 'workload', CLIENTS);

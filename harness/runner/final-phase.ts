@@ -7,7 +7,7 @@ import type { Host } from '../hosts/host.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 import type { Plan } from '../plan/index.ts';
-import { finalWrite, type FinalWrite, type Writes } from './final-write.ts';
+import { finalWrite, type FinalWrite, type WriteSource } from './final-write.ts';
 import type { Load } from './load.ts';
 
 /** Default time allowed for answering all final reads after the last heal, and again for the final write, in ms. */
@@ -17,7 +17,7 @@ const STALL_MS = 60_000;
 
 export interface FinalPhase {
   readonly load: Load;
-  readonly writes: Writes;
+  readonly writes: WriteSource;
   /** The functions that have succeeded in this run. */
   readonly succeeded: ReadonlySet<string>;
   readonly host: Host;

@@ -32,14 +32,14 @@ const UNCONDITIONAL_WRITES = ['put', 'write', 'add', 'append', 'txn', 'enqueue',
 const NOT_SENT: Completion = { type: 'fail', error: 'not sent' };
 
 /** The source of the final write. */
-export interface Writes {
+export interface WriteSource {
   readonly generator: Pick<Generator, 'next' | 'completed'>;
   /** The functions with which a write has succeeded in this run. */
   readonly functions: ReadonlySet<string>;
   readonly isRead: (invocation: Invocation) => boolean;
 }
 
-export interface FinalWriteOptions extends Writes {
+export interface FinalWriteOptions extends WriteSource {
   readonly load: Pick<Load, 'processes' | 'invokeUnrecorded'>;
   readonly timeline: Timeline;
   /** How long to retry, in ms. */

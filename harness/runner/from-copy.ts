@@ -15,7 +15,7 @@ import { RunFolder } from '../store/run-folder.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 
 /** Unlikely to be the seed of a run, which would then repeat the random bytes of the preparation. */
-const SEED = 0x9e37_79b9;
+const PREPARATION_SEED = 0x9e37_79b9;
 /** A swarm needs one preparation for each size of cluster. */
 const MAX_KEPT_PREPARATIONS = 4;
 /** The time of all prepared files on a virtual clock, in seconds: after the preparation, and before any run. */
@@ -31,7 +31,7 @@ interface Preparation {
 
 /** The preparations that are kept for later runs, by key. The one that was used last comes last. */
 const keptPreparations = new Map<string, Preparation>();
-process.on('exit', () => keptPreparations.forEach(remove));
+process.on('exit', () => keptPreparations.forEach(removePreparation));
 
 /** Returns why the plan's cluster cannot start from a copy, or undefined if it can. */
 export async function whyNotCopied({ system: settings }: Plan): Promise<string | undefined> {
@@ -54,7 +54,7 @@ export function fromCopy(running: RunExecutor): RunExecutor {
       isUsable = !ending.interrupted && ending.abandoned === undefined;
       // The run that began the preparation may have been aborted while this one goes on.
       if (ending.interrupted && !options.signal.aborted) {
-        forget(preparation);
+        forgetPreparation(preparation);
         return await fromCopy(running)(plan, folder, options);
       }
       if (!isUsable) {
@@ -64,9 +64,9 @@ export function fromCopy(running: RunExecutor): RunExecutor {
       const copy = { kind: 'restore', nodes: preparation.folder.nodes } as const;
       return await running(plan, folder, { ...options, copy });
     } finally {
-      if (!isUsable) forget(preparation);
+      if (!isUsable) forgetPreparation(preparation);
       if (--preparation.users === 0 && keptPreparations.get(preparation.key) !== preparation)
-        remove(preparation);
+        removePreparation(preparation);
     }
   };
 }
@@ -86,7 +86,7 @@ async function preparationPlan(plan: Plan): Promise<Plan> {
   return {
     ...rest,
     system: { ...plan.system, options },
-    seed: SEED,
+    seed: PREPARATION_SEED,
     seeds: {},
     branches: [],
     nemesis: [],
@@ -98,18 +98,20 @@ function preparationFor(running: RunExecutor, plan: Plan, options: RunOptions): 
   const key = JSON.stringify([resolve(options.out), plan.host, plan.system, options.usesOwnVariables]);
   const earlier = keptPreparations.get(key);
   const preparation =
-    earlier !== undefined && existsSync(earlier.folder.path) ? earlier : prepare(running, plan, key, options);
+    earlier !== undefined && existsSync(earlier.folder.path)
+      ? earlier
+      : startPreparation(running, plan, key, options);
   keptPreparations.delete(key);
   keptPreparations.set(key, preparation);
   for (const oldest of [...keptPreparations.values()].slice(0, -MAX_KEPT_PREPARATIONS)) {
-    forget(oldest);
-    if (oldest.users === 0) remove(oldest);
+    forgetPreparation(oldest);
+    if (oldest.users === 0) removePreparation(oldest);
   }
   preparation.users++;
   return preparation;
 }
 
-function prepare(
+function startPreparation(
   running: RunExecutor,
   plan: Plan,
   key: string,
@@ -142,10 +144,10 @@ function setTimes(folder: string): void {
   }
 }
 
-function forget(preparation: Preparation): void {
+function forgetPreparation(preparation: Preparation): void {
   if (keptPreparations.get(preparation.key) === preparation) keptPreparations.delete(preparation.key);
 }
 
-function remove({ folder }: Preparation): void {
+function removePreparation({ folder }: Preparation): void {
   rmSync(folder.path, { recursive: true, force: true, maxRetries: 3 });
 }

@@ -15,11 +15,11 @@ export function messageLine(
 ): string {
   const text = typeof message === 'string' ? message : JSON.stringify(message, withoutBytes);
   const whose = process === undefined ? '' : `"process":${process},`;
-  return `{"sent":${digits(sent)},"at":${digits(at)},"fate":"${fate}",${whose}"message":${text}}`;
+  return `{"sent":${formatNanoseconds(sent)},"at":${formatNanoseconds(at)},"fate":"${fate}",${whose}"message":${text}}`;
 }
 
 /** Formats `ns` in two halves, which is much faster for large numbers. */
-function digits(ns: number): string {
+function formatNanoseconds(ns: number): string {
   const ms = Math.floor(ns / 1e6);
   return ms === 0 ? `${ns}` : `${ms}${`${1e6 + (ns - ms * 1e6)}`.slice(1)}`;
 }

@@ -4,7 +4,7 @@ import type { FoundViolation } from '../../checkers/linearizable/online.ts';
 import { MemoryHistory } from '../../history/recorder.ts';
 import type { Op } from '../../history/op.ts';
 import { withLinearizableAnomalies } from '../explain/anomalies.ts';
-import type { Trace } from '../hosts/sim/draws.ts';
+import type { TraceListener } from '../hosts/sim/draws.ts';
 import { workloadNamed, type Plan } from '../plan/index.ts';
 import { systemOf } from '../programs/system-of.ts';
 import type { RunVerdict } from '../store/verdict.ts';
@@ -39,7 +39,7 @@ export interface SimulateOptions {
   readonly checkTimeout?: number;
   readonly signal?: AbortSignal;
   readonly schedule?: readonly RecordedFault[];
-  readonly trace?: Trace;
+  readonly trace?: TraceListener;
 }
 
 /** Simulates and checks a run. The plan, its seeds and `schedule` determine everything except the checking time. */

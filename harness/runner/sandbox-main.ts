@@ -21,15 +21,15 @@ import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts
 import { sandboxRunOf, sandboxStartOf, upgradesIn } from './sandbox-run-of.ts';
 
 restoreCertificates();
-let stop = new AbortController();
-let handle: RunHandle | undefined;
+let stopController = new AbortController();
+let runHandle: RunHandle | undefined;
 
-const harness = connect<SandboxOwner, SandboxApi>(process, {
-  calls: { startFault: (entry) => handle?.startFault(entry) ?? false },
+const harnessPeer = connect<SandboxOwner, SandboxApi>(process, {
+  calls: { startFault: (entry) => runHandle?.startFault(entry) ?? false },
   events: {
-    run: (request) => void execute(request),
-    interrupt: () => stop.abort(),
-    command: (name) => handle?.[name](),
+    run: (request) => void executeRequest(request),
+    interrupt: () => stopController.abort(),
+    command: (name) => runHandle?.[name](),
   },
 });
 
@@ -84,23 +84,32 @@ const onPrograms: RunExecutor = (plan, folder, options) => {
   return realRun((...given) => startHost(...given, run, options), plan, folder, options);
 };
 
-async function execute({ plan, folder, schedule, log, task, copy, isLive, asks }: RunRequest): Promise<void> {
+async function executeRequest({
+  plan,
+  folder,
+  schedule,
+  log,
+  task,
+  copy,
+  isLive,
+  asks,
+}: RunRequest): Promise<void> {
   resetRunState();
-  stop = new AbortController();
+  stopController = new AbortController();
   const live: LiveControl = {
     onHandle: (given) => {
-      handle = given;
-      void harness.emit('controllable');
+      runHandle = given;
+      void harnessPeer.emit('controllable');
     },
-    ...(asks && { mayEnd: (violation) => harness.call('mayEnd', violation) }),
+    ...(asks && { mayEnd: (violation) => harnessPeer.call('mayEnd', violation) }),
   };
   try {
     const running =
       hosts[plan.host].runs === 'maelstrom' ? (await import('./stdio-run.ts')).onTracedStdio : onPrograms;
     const ending = await running(plan, new RunFolder(folder), {
       out: folder,
-      signal: stop.signal,
-      onEvent: (event) => void harness.emit('event', event),
+      signal: stopController.signal,
+      onEvent: (event) => void harnessPeer.emit('event', event),
       reproduce: () => [],
       log,
       task,
@@ -108,9 +117,9 @@ async function execute({ plan, folder, schedule, log, task, copy, isLive, asks }
       ...(schedule && { schedule }),
       ...(isLive && { live }),
     });
-    await harness.emit('over', ending);
+    await harnessPeer.emit('over', ending);
   } catch (error) {
-    await harness.emit('failed', serializeError(error));
+    await harnessPeer.emit('failed', serializeError(error));
   }
   const start = sandboxStartOf(plan);
   if ('endRun' in start && (await start.endRun())) return;

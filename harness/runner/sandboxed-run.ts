@@ -35,7 +35,7 @@ export const inSandbox: RunExecutor = async (plan, folder, options) => {
   const { signal, schedule, onEvent } = options;
   // Ignore the dashboard in a deterministic run: its commands arrive in real time, so the run could not be repeated.
   const live = executionOf(plan).isDeterministic ? undefined : options.live;
-  const sandbox = await start(plan, folder.path, options);
+  const sandbox = await startSandboxFor(plan, folder.path, options);
   if (sandbox === undefined) {
     appendFileSync(folder.history, '');
     return { interrupted: true, seen: undefined };
@@ -105,7 +105,7 @@ export const inSandbox: RunExecutor = async (plan, folder, options) => {
 };
 
 /** Returns the sandbox with the plan to send to it, or undefined if the run was interrupted first. */
-async function start(
+async function startSandboxFor(
   given: Plan,
   folder: string,
   options: RunOptions,

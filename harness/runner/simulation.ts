@@ -7,7 +7,7 @@ import type { FoundViolation } from '../../checkers/linearizable/online.ts';
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { Json, NodeId } from '../../systems/contract.ts';
 import type { Recorder } from '../../history/recorder.ts';
-import type { Trace } from '../hosts/sim/draws.ts';
+import type { TraceListener } from '../hosts/sim/draws.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
 import { SimHost, type FateListener } from '../hosts/sim/index.ts';
 import { nodesNamed } from '../hosts/system.ts';
@@ -34,7 +34,7 @@ export interface SimulationOptions {
   readonly schedule?: readonly RecordedFault[] | undefined;
   readonly onLog?: (node: NodeId, ms: number, event: string, data: { readonly [key: string]: Json }) => void;
   readonly onFate?: FateListener;
-  readonly trace?: Trace | undefined;
+  readonly trace?: TraceListener | undefined;
   /** Called after the run with the host in its final state. */
   readonly onOver?: (host: SimHost) => void;
 }

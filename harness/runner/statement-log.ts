@@ -57,13 +57,15 @@ export async function withStatements(
   const annotated = (proofs: TransactionsDetails['broken']) =>
     proofs.map((proof) => ({
       ...proof,
-      statements: linesOf(proof.transactions.map(({ begin }) => records.find(({ op }) => op === begin))),
+      statements: statementLines(
+        proof.transactions.map(({ begin }) => records.find(({ op }) => op === begin)),
+      ),
     }));
   const extended = { ...details, broken: annotated(details.broken), others: annotated(details.others) };
   return checks.map((one) => (one === check ? { ...check, details: extended as never } : one));
 }
 
-function linesOf(transactions: readonly (OpStatements | undefined)[]): readonly string[] {
+function statementLines(transactions: readonly (OpStatements | undefined)[]): readonly string[] {
   return transactions
     .flatMap((record, at) => record?.statements.map((statement) => ({ statement, at })) ?? [])
     .sort((a, b) => a.statement.sent - b.statement.sent)

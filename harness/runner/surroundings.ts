@@ -11,11 +11,11 @@ import { isWithin, locateProject, projectOf, withFolderReplaced } from '../store
 import { readSurroundings, writeSurroundings, type Surroundings } from '../store/surroundings.ts';
 import type { Replaying } from './executor.ts';
 
-type Variables = Readonly<Record<string, string>>;
+type EnvironmentVariables = Readonly<Record<string, string>>;
 
-interface Inputs {
+interface PlanAndEnvironment {
   readonly plan: Plan;
-  readonly env: Variables;
+  readonly env: EnvironmentVariables;
 }
 
 interface RunLocation extends Replaying {
@@ -26,7 +26,7 @@ interface RunLocation extends Replaying {
 }
 
 export interface CommandSurroundings {
-  readonly env: Variables;
+  readonly env: EnvironmentVariables;
   readonly alias: FolderAlias | undefined;
   /** Writes the record into `folder`, which is then moved to `finalFolder`. */
   save(folder: string, finalFolder: string): void;
@@ -34,9 +34,9 @@ export interface CommandSurroundings {
 
 /** Returns the plan and the environment as the sandbox gets them, and where it must show the project. */
 export function recordSurroundings(
-  { plan, env }: Inputs,
+  { plan, env }: PlanAndEnvironment,
   place: RunLocation,
-): Inputs & { readonly alias?: FolderAlias } {
+): PlanAndEnvironment & { readonly alias?: FolderAlias } {
   const { folder, isTraced, usesOwnVariables } = place;
   const { recorded, project, alias } = placeProject(planFolderOf(plan), place);
   const shown = replaceFolder({ plan, env }, alias);

@@ -7,7 +7,7 @@ import { trialOf } from '../trial/index.ts';
 import type { ShrinkResult } from './shrink.ts';
 import { findingLike } from './violation.ts';
 
-export interface Confirmation {
+export interface RealTimeConfirmation {
   readonly host: string;
   readonly runs: number;
   /** Number of runs that showed the violation. */
@@ -20,7 +20,7 @@ export async function confirmInRealTime(
   times: number,
   catalogue: Catalogue,
   signal: AbortSignal,
-): Promise<Confirmation | undefined> {
+): Promise<RealTimeConfirmation | undefined> {
   const host = trialOf(plan).isDeterministic
     ? defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts)
     : plan.host;

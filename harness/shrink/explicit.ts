@@ -15,7 +15,7 @@ export function isExplicit({ schedule, workload }: Plan): boolean {
 }
 
 export function explicitPlan({ plan, run }: FailingRun): Plan {
-  const { clients, keys, operations = invocations(run.history, clients) } = plan.workload;
+  const { clients, keys, operations = generatedOperations(run.history, clients) } = plan.workload;
   // A plan cannot list operations on anything but keys, such as the streams of `watch`. They stay generated.
   const canBeListed = operations.every(({ key }) => key === undefined || KEY_PATTERN.test(key));
   return {
@@ -49,7 +49,7 @@ function roundUpToNanosecond(ms: number): number {
 }
 
 /** Returns the generated operations with their clients, excluding the final reads. */
-function invocations(history: readonly Op[], clients: number): readonly PlanOperation[] {
+function generatedOperations(history: readonly Op[], clients: number): readonly PlanOperation[] {
   const end = history.findIndex(({ process, f }) => process === 'runner' && f === 'final-reads');
   const drawn = history.slice(0, end < 0 ? undefined : end).filter(isClientOp);
   // Measure times from the first operation, which is due when the load starts.

@@ -27,7 +27,7 @@ export interface Pass {
   shrink(from: FailingRun, attempt: Attempt): Promise<FailingRun>;
 }
 
-export interface Size {
+export interface PlanSize {
   readonly nodes: number;
   readonly clients: number;
   readonly keys: number;
@@ -39,7 +39,7 @@ export interface Size {
   readonly time: number;
 }
 
-export function sizeOf({ plan, run }: FailingRun): Size {
+export function sizeOf({ plan, run }: FailingRun): PlanSize {
   const { clients, keys, operations } = plan.workload;
   return {
     nodes: plan.system.nodes,

@@ -22,13 +22,13 @@ export async function fewestHolds(holds: readonly Hold[], trial: HoldTrial): Pro
     if (!known.has(key)) known.set(key, await trial(list));
     return known.get(key);
   };
-  const fewer = await remove(holds, attempt);
+  const fewer = await removeHolds(holds, attempt);
   const moved = fewer.length > FEW_HOLDS ? await moveToOneSite(fewer, attempt) : undefined;
   // Shorter holds disturb each other less, so more of them may have become removable.
-  return remove(await shorten(moved ?? fewer, attempt), attempt);
+  return removeHolds(await shortenHolds(moved ?? fewer, attempt), attempt);
 }
 
-async function remove(holds: readonly Hold[], attempt: HoldTrial): Promise<readonly Hold[]> {
+async function removeHolds(holds: readonly Hold[], attempt: HoldTrial): Promise<readonly Hold[]> {
   if (holds.length === 0 || (await attempt([])) !== undefined) return [];
   // A failure often follows its cause at once.
   for (const hold of holds.slice(-HOLDS_TRIED_ALONE).toReversed())
@@ -60,7 +60,7 @@ async function moveToOneSite(
       const held = await attempt(atEveryPass);
       if (held === undefined) continue;
       for (const single of variants.flat()) if ((await attempt([single])) !== undefined) return [single];
-      const fewer = await remove(held, attempt);
+      const fewer = await removeHolds(held, attempt);
       if (fewer.length < (best ?? holds).length) best = fewer;
       if (fewer.length <= FEW_HOLDS) return best;
     }
@@ -68,7 +68,7 @@ async function moveToOneSite(
   return best;
 }
 
-async function shorten(holds: readonly Hold[], attempt: HoldTrial): Promise<readonly Hold[]> {
+async function shortenHolds(holds: readonly Hold[], attempt: HoldTrial): Promise<readonly Hold[]> {
   let kept = holds;
   for (const index of holds.keys()) {
     // A failure can skip a duration, as when it depends on the phase of a loop, so the shortest are tried first.

@@ -1,9 +1,9 @@
 /** Summary of shrinking, saved as `shrink.json` in the run folder. */
 import type { HeldThread } from '../hosts/lockstep/holds/hold.ts';
 import { isListed, signatureOf } from '../findings/finding.ts';
-import type { Confirmation } from './confirm.ts';
-import { sizeOf, type Size } from './failing.ts';
-import type { Step } from './search.ts';
+import type { RealTimeConfirmation } from './confirm.ts';
+import { sizeOf, type PlanSize } from './failing.ts';
+import type { ShrinkStep } from './search.ts';
 import type { ShrinkResult } from './shrink.ts';
 import { violationText } from './violation.ts';
 
@@ -15,8 +15,8 @@ export interface ShrinkReport {
   readonly signature?: string;
   /** The signature of the original finding, if it differs. */
   readonly changedFrom?: string;
-  readonly from: Size;
-  readonly to: Size;
+  readonly from: PlanSize;
+  readonly to: PlanSize;
   /** True if no pass could remove more, false if the search was stopped early. */
   readonly minimal: boolean;
   /** Number of runs. */
@@ -24,11 +24,11 @@ export interface ShrinkReport {
   /** The time that shrinking took, in ms. */
   readonly elapsed: number;
   /** The passes that made progress, in order. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly ShrinkStep[];
   /** The threads that are held in the shrunk run. */
   readonly held?: readonly HeldThread[];
   /** For a program, how often the shrunk plan failed in real time. */
-  readonly confirmation?: Confirmation;
+  readonly confirmation?: RealTimeConfirmation;
 }
 
 export function reportOf({

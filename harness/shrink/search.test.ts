@@ -6,7 +6,14 @@ import { sizeOf } from './failing.ts';
 import { fewerFaults } from './passes/faults.ts';
 import { fewerOperations, removeUnusedIds } from './passes/operations.ts';
 import { search, type SearchResult, type Progress, type SearchOptions } from './search.ts';
-import { partitionBetween, failingRun, operation, pause, planOf, runOf } from './testing/oracle.ts';
+import {
+  partitionBetween,
+  failingRun,
+  listedOperation,
+  pauseFault,
+  planOf,
+  runOf,
+} from './testing/oracle.ts';
 import { findingNamed } from './violation.ts';
 
 const isNotLinearizable = (run: TrialRun): boolean =>
@@ -14,8 +21,12 @@ const isNotLinearizable = (run: TrialRun): boolean =>
 
 /** The starting plan: twenty operations by ten clients on ten keys, and three faults. */
 const start = planOf({
-  operations: Array.from({ length: 20 }, (_, i) => operation(i * 100, i % 10, `k${(i % 10) + 1}`)),
-  schedule: [pause(100, 500, 'n1'), partitionBetween(1000, 2000, 'n1-n2', 'n1-n3'), pause(3000, 4000, 'n2')],
+  operations: Array.from({ length: 20 }, (_, i) => listedOperation(i * 100, i % 10, `k${(i % 10) + 1}`)),
+  schedule: [
+    pauseFault(100, 500, 'n1'),
+    partitionBetween(1000, 2000, 'n1-n2', 'n1-n3'),
+    pauseFault(3000, 4000, 'n2'),
+  ],
 });
 
 const has = (plan: Plan, value: string): boolean =>
@@ -49,7 +60,7 @@ const needsThree = (plan: Plan): boolean => has(plan, 'v300') && has(plan, 'v170
 test('shrinking leaves only the two operations and the fault that the failure needs', async () => {
   const found = await shrunk(start, { judge: (plan) => verdict(plan, needsThree(plan)) });
   const { plan } = found.smallest;
-  expect(plan.workload.operations).toEqual([operation(300, 0, 'k1'), operation(1700, 1, 'k2')]);
+  expect(plan.workload.operations).toEqual([listedOperation(300, 0, 'k1'), listedOperation(1700, 1, 'k2')]);
   expect(plan.schedule).toEqual([partitionBetween(1000, 2000, 'n1-n2', 'n1-n3')]);
   expect(plan.workload).toMatchObject({ clients: 2, keys: 2 });
   expect(found.minimal).toBe(true);

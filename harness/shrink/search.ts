@@ -13,17 +13,17 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
 import { userErrorText } from '../user-error.ts';
-import { sizeOf, type FailingRun, type Pass, type Size } from './failing.ts';
+import { sizeOf, type FailingRun, type Pass, type PlanSize } from './failing.ts';
 import { crashesOf } from './violation.ts';
 
 /** Number of extra network seeds per candidate in each stage. */
 const EXTRA_SEEDS = [0, 2, 8, 24];
 
 /** A pass that made progress. */
-export interface Step {
+export interface ShrinkStep {
   readonly pass: string;
-  readonly from: Size;
-  readonly to: Size;
+  readonly from: PlanSize;
+  readonly to: PlanSize;
   /** Number of runs, and how many of them reproduced the violation. */
   readonly tried: number;
   readonly failed: number;
@@ -31,7 +31,7 @@ export interface Step {
 
 export interface Progress {
   readonly pass: string;
-  readonly size: Size;
+  readonly size: PlanSize;
   readonly tried: number;
 }
 
@@ -56,7 +56,7 @@ export interface SearchResult {
    * starting plan.
    */
   readonly drawn: FailingRun;
-  readonly steps: readonly Step[];
+  readonly steps: readonly ShrinkStep[];
   readonly tried: number;
   /** True if no pass could remove more, false if the search was stopped early. */
   readonly minimal: boolean;
@@ -72,7 +72,7 @@ export async function search(
   const missed = new Map<string, number>();
   /** The crashes of the original run. A candidate with any other crash fails for a different reason. */
   const crashes = crashesOf(start.run);
-  const steps: Step[] = [];
+  const steps: ShrinkStep[] = [];
   let smallest = start;
   let drawn = start;
   let tried = 0;
@@ -83,7 +83,7 @@ export async function search(
   const attempt = async (candidate: Plan, redraws: number): Promise<FailingRun | undefined> => {
     const key = digest(candidate);
     for (let draw = missed.get(key) ?? 0; draw <= redraws && !isOver(); draw++) {
-      const plan = draw === 0 ? candidate : redrawn(candidate, draw);
+      const plan = draw === 0 ? candidate : withNetworkSeed(candidate, draw);
       if (draw > 0 && isDeepStrictEqual(plan.seeds, candidate.seeds)) continue;
       const run = await options.run(plan).catch((error: unknown) => {
         // Skip a candidate that the user's own code rejects, as `prepare` may do for one with default options.
@@ -128,7 +128,7 @@ export async function search(
   return { smallest, drawn, steps, tried, minimal: !isOver() };
 }
 
-function redrawn(plan: Plan, draw: number): Plan {
+function withNetworkSeed(plan: Plan, draw: number): Plan {
   return { ...plan, seeds: { ...plan.seeds, network: draw } };
 }
 

@@ -7,7 +7,7 @@ import { readOps } from '../../history/reader.ts';
 import { isReadStep } from '../../systems/programs/kit/outcome.ts';
 import { readStatements, statementsBeside } from '../store/statements.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import type { Evidence, RecordedTransaction } from './reproducer.ts';
+import type { AnomalyEvidence, RecordedTransaction } from './reproducer.ts';
 
 /** Maximum number of transactions to collect in addition to those of the proof. The latest are kept. */
 const MAX_OTHER_TRANSACTIONS = 150;
@@ -17,7 +17,7 @@ export async function evidenceOf(
   history: string,
   { checks }: RunVerdict,
   budget: number,
-): Promise<Evidence | undefined> {
+): Promise<AnomalyEvidence | undefined> {
   const check = checks.find(({ checker, verdict }) => checker === 'transactions' && verdict === 'invalid');
   const file = statementsBeside(history);
   if (check === undefined || file === undefined) return undefined;

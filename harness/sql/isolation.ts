@@ -2,10 +2,10 @@
 import { fillPlaceholders, textOf } from '../../systems/programs/sql/catalogue.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { answerText } from '../words/statements.ts';
-import { play, type PlayedStatement, type Server } from './player.ts';
+import { playScript, type PlayedStatement, type Server } from './player.ts';
 import type { ScriptStep } from './script.ts';
 
-export interface Probe {
+export interface AnomalyProbe {
   readonly anomaly: string;
   readonly about: string;
   /** True for the variant in which the transaction that sees the anomaly also writes. */
@@ -17,27 +17,28 @@ export interface Probe {
   readonly steps: readonly string[];
 }
 
-const set = (id: number, amount: number): string => `update stock set amount = ${amount} where id = ${id}`;
-const get = (id: number): string => `select amount from stock where id = ${id}`;
+const updateSql = (id: number, amount: number): string =>
+  `update stock set amount = ${amount} where id = ${id}`;
+const selectSql = (id: number): string => `select amount from stock where id = ${id}`;
 const SELECT_ALL = 'select amount from stock order by id';
 const SELECT_LARGE = 'select id from stock where amount >= 300';
-const add = (id: number): string => `insert into stock values (${id}, 300)`;
+const insertSql = (id: number): string => `insert into stock values (${id}, 300)`;
 
-const SETUP = [
+const SETUP_SQL = [
   'create table stock (id int primary key, amount int)',
   'insert into stock values (1, 100), (2, 200)',
 ];
 
-const T2_UPDATES_BOTH = [`T2 ${set(1, 102)}`, `T2 ${set(2, 202)}`, 'T2 commit'];
+const T2_UPDATES_BOTH = [`T2 ${updateSql(1, 102)}`, `T2 ${updateSql(2, 202)}`, 'T2 commit'];
 
-export const PROBES: readonly Probe[] = [
+export const ANOMALY_PROBES: readonly AnomalyProbe[] = [
   {
     anomaly: 'G0',
     about: 'write cycle',
     steps: [
-      `T1 ${set(1, 101)}`,
+      `T1 ${updateSql(1, 101)}`,
       ...T2_UPDATES_BOTH,
-      `T1 ${set(2, 201)}`,
+      `T1 ${updateSql(2, 201)}`,
       'T1 commit',
       `T3 ${SELECT_ALL} → (102) (201)`,
     ],
@@ -45,21 +46,27 @@ export const PROBES: readonly Probe[] = [
   {
     anomaly: 'G1a',
     about: 'aborted read',
-    steps: [`T1 ${set(1, 101)}`, `T2 ${get(1)} → (101)`, 'T1 rollback', 'T2 commit'],
+    steps: [`T1 ${updateSql(1, 101)}`, `T2 ${selectSql(1)} → (101)`, 'T1 rollback', 'T2 commit'],
   },
   {
     anomaly: 'G1b',
     about: 'intermediate read',
-    steps: [`T1 ${set(1, 101)}`, `T2 ${get(1)} → (101)`, `T1 ${set(1, 111)}`, 'T1 commit', 'T2 commit'],
+    steps: [
+      `T1 ${updateSql(1, 101)}`,
+      `T2 ${selectSql(1)} → (101)`,
+      `T1 ${updateSql(1, 111)}`,
+      'T1 commit',
+      'T2 commit',
+    ],
   },
   {
     anomaly: 'G1c',
     about: 'circular information flow',
     steps: [
-      `T1 ${set(1, 101)}`,
-      `T2 ${set(2, 202)}`,
-      `T1 ${get(2)} → (202)`,
-      `T2 ${get(1)} → (101)`,
+      `T1 ${updateSql(1, 101)}`,
+      `T2 ${updateSql(2, 202)}`,
+      `T1 ${selectSql(2)} → (202)`,
+      `T2 ${selectSql(1)} → (101)`,
       'T1 commit',
       'T2 commit',
     ],
@@ -68,10 +75,10 @@ export const PROBES: readonly Probe[] = [
     anomaly: 'OTV',
     about: 'observed transaction vanishes',
     steps: [
-      `T1 ${set(1, 101)}`,
-      `T3 ${get(1)} → (101)`,
-      `T3 ${get(2)} → (200)`,
-      `T1 ${set(2, 201)}`,
+      `T1 ${updateSql(1, 101)}`,
+      `T3 ${selectSql(1)} → (101)`,
+      `T3 ${selectSql(2)} → (200)`,
+      `T1 ${updateSql(2, 201)}`,
       'T1 commit',
       'T3 commit',
     ],
@@ -81,7 +88,7 @@ export const PROBES: readonly Probe[] = [
     about: 'predicate-many-preceders',
     steps: [
       `T1 ${SELECT_LARGE} → no rows`,
-      `T2 ${add(3)}`,
+      `T2 ${insertSql(3)}`,
       'T2 commit',
       `T1 ${SELECT_LARGE} → (3)`,
       'T1 commit',
@@ -93,7 +100,7 @@ export const PROBES: readonly Probe[] = [
     isByWriter: true,
     steps: [
       `T1 ${SELECT_LARGE} → no rows`,
-      `T2 ${add(3)}`,
+      `T2 ${insertSql(3)}`,
       'T2 commit',
       'T1 delete from stock where amount >= 300 → 1 row',
       'T1 commit',
@@ -103,10 +110,10 @@ export const PROBES: readonly Probe[] = [
     anomaly: 'P4',
     about: 'lost update',
     steps: [
-      `T1 ${get(1)} → (100)`,
-      `T2 ${get(1)} → (100)`,
-      `T1 ${set(1, 101)}`,
-      `T2 ${set(1, 102)}`,
+      `T1 ${selectSql(1)} → (100)`,
+      `T2 ${selectSql(1)} → (100)`,
+      `T1 ${updateSql(1, 101)}`,
+      `T2 ${updateSql(1, 102)}`,
       'T1 commit',
       'T2 commit',
     ],
@@ -114,14 +121,14 @@ export const PROBES: readonly Probe[] = [
   {
     anomaly: 'G-single',
     about: 'read skew',
-    steps: [`T1 ${get(1)} → (100)`, ...T2_UPDATES_BOTH, `T1 ${get(2)} → (202)`, 'T1 commit'],
+    steps: [`T1 ${selectSql(1)} → (100)`, ...T2_UPDATES_BOTH, `T1 ${selectSql(2)} → (202)`, 'T1 commit'],
   },
   {
     anomaly: 'G-single',
     about: 'read skew',
     isByWriter: true,
     steps: [
-      `T1 ${get(1)} → (100)`,
+      `T1 ${selectSql(1)} → (100)`,
       ...T2_UPDATES_BOTH,
       'T1 delete from stock where amount = 202 → 1 row',
       'T1 commit',
@@ -131,10 +138,10 @@ export const PROBES: readonly Probe[] = [
     anomaly: 'G2-item',
     about: 'write skew',
     steps: [
-      `T1 ${get(2)} → (200)`,
-      `T2 ${get(1)} → (100)`,
-      `T1 ${set(1, 101)}`,
-      `T2 ${set(2, 202)}`,
+      `T1 ${selectSql(2)} → (200)`,
+      `T2 ${selectSql(1)} → (100)`,
+      `T1 ${updateSql(1, 101)}`,
+      `T2 ${updateSql(2, 202)}`,
       'T1 commit',
       'T2 commit',
     ],
@@ -145,8 +152,8 @@ export const PROBES: readonly Probe[] = [
     steps: [
       `T1 ${SELECT_LARGE} → no rows`,
       `T2 ${SELECT_LARGE} → no rows`,
-      `T1 ${add(3)}`,
-      `T2 ${add(4)}`,
+      `T1 ${insertSql(3)}`,
+      `T2 ${insertSql(4)}`,
       'T1 commit',
       'T2 commit',
     ],
@@ -154,11 +161,11 @@ export const PROBES: readonly Probe[] = [
 ];
 
 /** `read-only`: the anomaly is prevented only in transactions that do not write. */
-export type Cell = 'prevented' | 'allowed' | 'read-only';
+export type ProbeResult = 'prevented' | 'allowed' | 'read-only';
 
 export interface LevelRow {
   readonly level: string;
-  readonly anomalies: { readonly [anomaly: string]: Cell };
+  readonly anomalies: { readonly [anomaly: string]: ProbeResult };
   /** Each script with its actual results. */
   readonly scripts: readonly {
     readonly anomaly: string;
@@ -170,11 +177,11 @@ export interface LevelRow {
 export async function isolationTable(server: Server, signal: AbortSignal): Promise<readonly LevelRow[]> {
   const rows: LevelRow[] = [];
   for (const level of server.dialect.levels) {
-    const anomalies: Record<string, Cell> = {};
+    const anomalies: Record<string, ProbeResult> = {};
     const scripts: LevelRow['scripts'][number][] = [];
-    for (const { anomaly, isByWriter, steps } of PROBES) {
+    for (const { anomaly, isByWriter, steps } of ANOMALY_PROBES) {
       if (signal.aborted) return rows;
-      const played = await play(server, scriptOf(server, level, steps), {
+      const played = await playScript(server, scriptOf(server, level, steps), {
         aborts: ({ error }) => error !== undefined,
       });
       refuseFailures(server, played);
@@ -215,7 +222,7 @@ function scriptOf(
     begun.add(session);
     return [...first, { text, session, expected }];
   });
-  return [...SETUP.map((text) => ({ text })), ...steps];
+  return [...SETUP_SQL.map((text) => ({ text })), ...steps];
 }
 
 /** Throws if a statement got no response or an error other than a conflict, because the test is then inconclusive. */

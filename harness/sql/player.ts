@@ -32,17 +32,19 @@ export interface PlayOptions<Step> {
   readonly isFinished?: (played: PlayedStatement<Step>) => boolean;
 }
 
-type Entry<Step> = { -readonly [Field in keyof PlayedStatement<Step>]: PlayedStatement<Step>[Field] };
+type MutableStatement<Step> = {
+  -readonly [Field in keyof PlayedStatement<Step>]: PlayedStatement<Step>[Field];
+};
 
 interface Session<Step> {
   readonly connection: Connection;
   queue: Promise<void>;
-  current: Entry<Step> | undefined;
+  current: MutableStatement<Step> | undefined;
   isOver: boolean;
 }
 
 /** Plays the script in a new, empty schema. Returns the statements that were sent, in the script's order. */
-export async function play<Step extends ScriptStep>(
+export async function playScript<Step extends ScriptStep>(
   server: Server,
   steps: readonly Step[],
   { aborts, isFinished }: PlayOptions<Step> = {},
@@ -51,11 +53,15 @@ export async function play<Step extends ScriptStep>(
   const { scripts } = dialect.catalogue;
   const observer = await server.connect();
   const sessions = new Map<string | undefined, Session<Step>>();
-  const entries: Entry<Step>[][] = steps.map(() => []);
+  const entries: MutableStatement<Step>[][] = steps.map(() => []);
   let clock = 0;
 
-  async function send(session: Session<Step>, step: Step, log: Entry<Step>[]): Promise<Entry<Step>> {
-    const entry: Entry<Step> = { step, text: step.text, sent: ++clock, waited: false };
+  async function send(
+    session: Session<Step>,
+    step: Step,
+    log: MutableStatement<Step>[],
+  ): Promise<MutableStatement<Step>> {
+    const entry: MutableStatement<Step> = { step, text: step.text, sent: ++clock, waited: false };
     log.push((session.current = entry));
     try {
       Object.assign(entry, answerOf(await session.connection.query(step.text)), { answered: ++clock });
@@ -66,7 +72,7 @@ export async function play<Step extends ScriptStep>(
     return entry;
   }
 
-  async function perform(session: Session<Step>, step: Step, log: Entry<Step>[]): Promise<void> {
+  async function perform(session: Session<Step>, step: Step, log: MutableStatement<Step>[]): Promise<void> {
     if (session.isOver) return;
     const entry = await send(session, step, log);
     if (session.isOver) return;

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { SentStatement } from '../../systems/contract.ts';
 import type { Connection, Result } from '../../systems/programs/sql/dialect.ts';
 import { postgres } from '../../systems/programs/sql/postgres/index.ts';
-import { play, type Server } from './player.ts';
-import { reproduce, type RecordedTransaction } from './reproducer.ts';
+import { playScript, type Server } from './player.ts';
+import { findReproducer, type RecordedTransaction } from './reproducer.ts';
 
 /** A database of lists at read committed, with the statements `read KEY`, `append KEY VALUE`, `lock`, `commit` and `rollback`. */
 function toyServer(): Server {
@@ -47,7 +47,7 @@ function toyServer(): Server {
 
 test('a script continues past a blocked statement, whose session resumes before the next step', async () => {
   const lines = ['T1 lock', 'T2 lock', 'T2 append x 2', 'T2 commit', 'T3 read x', 'T1 commit', 'T3 read x'];
-  const played = await play(
+  const played = await playScript(
     toyServer(),
     lines.map((line) => ({ session: line.slice(0, 2), text: line.slice(3) })),
   );
@@ -71,7 +71,7 @@ function recorded(steps: RecordedTransaction['steps'], times: readonly number[])
 }
 
 const shrunk = (...transactions: readonly RecordedTransaction[]) =>
-  reproduce(
+  findReproducer(
     toyServer(),
     ['create unused when unique_violation'],
     { level: 'serializable', anomaly: 'non-repeatable read', isOfLists: true, transactions, budget: 60_000 },

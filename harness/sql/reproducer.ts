@@ -11,7 +11,7 @@ import type { SentStatement } from '../../systems/contract.ts';
 import { isReadStep } from '../../systems/programs/kit/outcome.ts';
 import { resultOfRead } from '../../systems/programs/sql/transaction.ts';
 import { withResult } from './isolation.ts';
-import { play, type PlayedStatement, type Server } from './player.ts';
+import { playScript, type PlayedStatement, type Server } from './player.ts';
 import type { ScriptStep } from './script.ts';
 
 /** How many orders of the statements are tried. */
@@ -30,7 +30,7 @@ export interface RecordedTransaction {
   readonly statements: readonly SentStatement[];
 }
 
-export interface Evidence {
+export interface AnomalyEvidence {
   readonly level: RequestedLevel;
   readonly anomaly: string;
   readonly isOfLists: boolean;
@@ -44,7 +44,7 @@ export type Reproduction =
   | { readonly script: readonly ScriptStep[]; readonly sentences: readonly string[]; readonly tries: number }
   | { readonly script: undefined; readonly tries: number };
 
-interface Step extends ScriptStep {
+interface ReproducerStep extends ScriptStep {
   /**
    * The position of the statement's transaction in `Evidence.transactions`. Undefined for a statement of the schema.
    */
@@ -53,21 +53,21 @@ interface Step extends ScriptStep {
   readonly recorded?: SentStatement;
 }
 
-export async function reproduce(
+export async function findReproducer(
   server: Server,
   schema: readonly string[],
-  evidence: Evidence,
+  evidence: AnomalyEvidence,
   signal: AbortSignal,
 ): Promise<Reproduction> {
   const deadline = performance.now() + evidence.budget;
   const isOver = (): boolean => signal.aborted || performance.now() > deadline;
   let tries = 0;
-  let best: readonly PlayedStatement<Step>[] | undefined;
-  const shows = async (steps: readonly Step[]): Promise<boolean> => {
+  let best: readonly PlayedStatement<ReproducerStep>[] | undefined;
+  const shows = async (steps: readonly ReproducerStep[]): Promise<boolean> => {
     if (isOver()) return false;
     tries++;
-    const played = await play(server, steps, {
-      aborts: diverges,
+    const played = await playScript(server, steps, {
+      aborts: differsFromRecording,
       isFinished: (one) => hasCommitted(one) || one.text === 'rollback',
     });
     if (proofOf(evidence, played) === undefined) return false;
@@ -78,12 +78,12 @@ export async function reproduce(
     await shows([...schema.map((text) => ({ text })), ...orderStatements(evidence.transactions, order)]);
   if (best === undefined) return { script: undefined, tries };
 
-  const current = (): readonly Step[] =>
+  const current = (): readonly ReproducerStep[] =>
     best!.map(({ step, text }) =>
       text === step.text ? step : { ...step, text, recorded: { text, sent: 0 } },
     );
   /** Removes groups of steps, in chunks of decreasing size. `groupOf` returns the group of a step. */
-  const reduce = async (groupOf: (step: Step) => unknown): Promise<void> => {
+  const reduce = async (groupOf: (step: ReproducerStep) => unknown): Promise<void> => {
     const groups = (): readonly unknown[] =>
       [...new Set(current().map(groupOf))].filter((group) => group !== undefined);
     for (let size = Math.ceil(groups().length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
@@ -126,7 +126,10 @@ function isEssential(text: string): boolean {
  * Sorts the statements by the time at which they may have taken effect: the request time if `order` is 0, the response
  * time if `order` is 1, and otherwise a random time between the two.
  */
-function orderStatements(transactions: readonly RecordedTransaction[], order: number): readonly Step[] {
+function orderStatements(
+  transactions: readonly RecordedTransaction[],
+  order: number,
+): readonly ReproducerStep[] {
   const random = randomOf(order);
   const timed = transactions.flatMap(({ session: settings, statements }, owner) => {
     const session = `S${owner}`;
@@ -147,7 +150,12 @@ function orderStatements(transactions: readonly RecordedTransaction[], order: nu
  * Returns whether a statement's result differs from the recorded one in a way that invalidates the script. A client
  * chooses the next statement of a write from the result of the previous one.
  */
-function diverges({ step: { recorded, session }, error, count, rows }: PlayedStatement<Step>): boolean {
+function differsFromRecording({
+  step: { recorded, session },
+  error,
+  count,
+  rows,
+}: PlayedStatement<ReproducerStep>): boolean {
   if (session === undefined || recorded === undefined) return false;
   if (error !== undefined) return recorded.recovers !== true;
   if (recorded.recovers === true) return true;
@@ -156,15 +164,20 @@ function diverges({ step: { recorded, session }, error, count, rows }: PlayedSta
   return wasChanged !== (count ?? rows!.length) > 0;
 }
 
-function hasCommitted(played: PlayedStatement<Step>): boolean {
+function hasCommitted(played: PlayedStatement<ReproducerStep>): boolean {
   const { step, text, answered } = played;
-  return step.recorded?.commits === true && text === step.text && answered !== undefined && !diverges(played);
+  return (
+    step.recorded?.commits === true &&
+    text === step.text &&
+    answered !== undefined &&
+    !differsFromRecording(played)
+  );
 }
 
 /** Builds the history of a script that was played, and returns its proof of the anomaly. */
 function proofOf(
-  { transactions, level, anomaly, isOfLists }: Evidence,
-  played: readonly PlayedStatement<Step>[],
+  { transactions, level, anomaly, isOfLists }: AnomalyEvidence,
+  played: readonly PlayedStatement<ReproducerStep>[],
 ) {
   const isBroken = played.some(
     ({ step, error, answered }) =>
@@ -209,7 +222,7 @@ function proofOf(
 }
 
 /** Builds the final script, in which each session has the name of its transaction in the proof. */
-function scriptOf(evidence: Evidence, played: readonly PlayedStatement<Step>[]) {
+function scriptOf(evidence: AnomalyEvidence, played: readonly PlayedStatement<ReproducerStep>[]) {
   const { transactions, sentences } = proofOf(evidence, played)!;
   const owners = [
     ...new Set([

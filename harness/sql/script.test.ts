@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isolationSpec, meets, parseScript, scriptLines } from './script.ts';
+import { isolationSpec, meetsExpectation, parseScript, scriptLines } from './script.ts';
 
 test('a session comment applies to all statements on its line, and its expected result to the last one', () => {
   const source = [
@@ -69,7 +69,7 @@ test.each([
   ['waits, then error 40001: new text', 'waits, then error 40001: old text', true],
   ['(1)', '(2)', false],
 ])('matching the result "%s" against the expectation "%s" gives %s', (actual, expected, isMet) => {
-  expect(meets(actual, expected)).toBe(isMet);
+  expect(meetsExpectation(actual, expected)).toBe(isMet);
 });
 
 const STEPS = [

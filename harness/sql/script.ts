@@ -31,7 +31,7 @@ interface ScriptProblem {
 const SQL_TOKEN =
   /--.*|(?=[#/—–-])(?<=;[ \t]*)(?:#|\/\/|[—–-]).*|\/\*[^]*?\*\/|(?<!\w)[eE]'(?:[^'\\]|\\[^]|'')*'|'(?:[^']|'')*'|"(?:[^"]|"")*"|`[^`]*`|\$(\w*)\$[^]*?\$\1\$|\w+|[^]/g;
 /** Also matches what follows a statement in another language's syntax for comments. */
-const COMMENT = /^(?:--|\/\*|(?:#|\/\/|[—–-]).)/;
+const COMMENT_PATTERN = /^(?:--|\/\*|(?:#|\/\/|[—–-]).)/;
 
 /** Throws `ScriptMistake`. */
 export function parseScript(source: string): readonly ScriptStep[] {
@@ -59,7 +59,7 @@ export function parseScript(source: string): readonly ScriptStep[] {
     .matchAll(SQL_TOKEN)) {
     // Text copied from a web page has no-break spaces, which a database takes for letters.
     const token = /^(?:--|\s$)/.test(written) ? written.replaceAll(/[^\S\n\t]/g, ' ') : written;
-    const comment = COMMENT.test(token) ? readComment(token, lastStatementLine === line) : undefined;
+    const comment = COMMENT_PATTERN.test(token) ? readComment(token, lastStatementLine === line) : undefined;
     if (comment?.kind === 'mistake') problems.push({ line, message: comment.message });
     else if (comment?.kind === 'tag') {
       end();
@@ -80,7 +80,7 @@ export function parseScript(source: string): readonly ScriptStep[] {
 }
 
 /** Ignores the text after an error code, and a wait that `expected` does not mention. Both differ between releases. */
-export function meets(actual: string, expected: string): boolean {
+export function meetsExpectation(actual: string, expected: string): boolean {
   const WAITS = /^waits(, then )?/;
   const gist = (result: string): string => result.replace(WAITS, '').replace(/^(error \w+):.*/, '$1');
   return gist(actual) === gist(expected) && (WAITS.test(actual) || !WAITS.test(expected));

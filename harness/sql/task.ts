@@ -5,14 +5,14 @@ import type { ProgramEnv } from '../../systems/program.ts';
 import { isSqlSystem } from '../../systems/programs/sql/system.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { isolationTable, withResult, type LevelRow } from './isolation.ts';
-import { play } from './player.ts';
-import { reproduce, type Evidence, type Reproduction } from './reproducer.ts';
+import { playScript } from './player.ts';
+import { findReproducer, type AnomalyEvidence, type Reproduction } from './reproducer.ts';
 import type { ScriptStep } from './script.ts';
 
 export type SqlTask =
   | { readonly kind: 'isolation' }
   | { readonly kind: 'script'; readonly steps: readonly ScriptStep[] }
-  | { readonly kind: 'reproduce'; readonly evidence: Evidence };
+  | { readonly kind: 'reproduce'; readonly evidence: AnomalyEvidence };
 
 export interface SqlResults {
   readonly isolation: readonly LevelRow[];
@@ -35,8 +35,8 @@ export async function performTask(
     case 'isolation':
       return isolationTable(server, signal);
     case 'script':
-      return (await play(server, task.steps)).map(withResult);
+      return (await playScript(server, task.steps)).map(withResult);
     case 'reproduce':
-      return reproduce(server, database.schema, task.evidence, signal);
+      return findReproducer(server, database.schema, task.evidence, signal);
   }
 }

@@ -10,7 +10,7 @@ import { SetupError } from '../hosts/prepare.ts';
 import { isSafeFile } from './run-files.ts';
 
 /** Increment if an older reader would misread the folder. Additions alone do not need a new version. */
-const FORMAT = 1;
+const FORMAT_VERSION = 1;
 export const METADATA_FILE = 'run.json';
 const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
 
@@ -21,15 +21,15 @@ interface RunMetadata {
 }
 
 export function aboutText(faultline: string, module: RunMetadata['module']): string {
-  return `${JSON.stringify({ format: FORMAT, faultline, module }, null, 2)}\n`;
+  return `${JSON.stringify({ format: FORMAT_VERSION, faultline, module }, null, 2)}\n`;
 }
 
 /** Throws `SetupError` if a newer Faultline wrote the run folder in a format that this one cannot read. */
 export function refuseNewer(folder: string): void {
-  const format = readRunMetadata(folder)?.format ?? FORMAT;
-  if (format <= FORMAT) return;
+  const format = readRunMetadata(folder)?.format ?? FORMAT_VERSION;
+  if (format <= FORMAT_VERSION) return;
   throw new SetupError(
-    `${folder} was recorded by a newer Faultline: its format is ${format}, and this one reads ${FORMAT}; use that version or a later one`,
+    `${folder} was recorded by a newer Faultline: its format is ${format}, and this one reads ${FORMAT_VERSION}; use that version or a later one`,
   );
 }
 
@@ -39,12 +39,12 @@ export function refuseNewer(folder: string): void {
  */
 export function movedModule(folder: string): string | 'missing' | undefined {
   const module = readRunMetadata(folder)?.module;
-  if (module === undefined || isThere(resolve(folder, module.fromFolder))) return undefined;
+  if (module === undefined || moduleExists(resolve(folder, module.fromFolder))) return undefined;
   const here = resolve(module.fromProject);
-  return isThere(here) ? here : 'missing';
+  return moduleExists(here) ? here : 'missing';
 }
 
-function isThere(path: string): boolean {
+function moduleExists(path: string): boolean {
   return MODULE_EXTENSIONS.some((ending) => existsSync(path + ending));
 }
 

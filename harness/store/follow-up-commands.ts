@@ -16,7 +16,7 @@ interface Command {
 }
 
 /** The options that Faultline itself writes, by verb. Each takes one value. */
-const OPTIONS = new Map([
+const OPTIONS_BY_VERB = new Map([
   ['replay', ['--host', '-n']],
   ['run', ['--set', '--time', '--host', '--bin', '--seed']],
 ]);
@@ -35,12 +35,12 @@ export function followUpCommands(run: RunFolder, written: readonly string[]): re
   return commands
     .map((command) => ({ ...command, path: now(command.path) }))
     .filter(({ verb, path }) => (verb === 'replay' ? canBeReplayed(path) : existsSync(path)))
-    .map(format);
+    .map(formatCommand);
 }
 
 /** Returns the commands in `written` that are safe to offer, for a run whose folder is not here. */
 export function safeCommands(written: readonly string[]): readonly string[] {
-  return written.flatMap((command) => parse(command) ?? []).map(format);
+  return written.flatMap((command) => parse(command) ?? []).map(formatCommand);
 }
 
 /** Returns whether the run has the files that a replay needs. A run that ended during startup lacks some of them. */
@@ -53,14 +53,14 @@ function parse(command: string): Command | undefined {
   // Reject commands with control characters, which could end a terminal's bracketed paste.
   const words = /\p{Cc}/u.test(command) ? undefined : shellWords(command);
   const [program, verb = '', path, ...options] = words ?? [];
-  const known = OPTIONS.get(verb);
+  const known = OPTIONS_BY_VERB.get(verb);
   if (program !== 'faultline' || known === undefined || path === undefined) return undefined;
   const areKnown =
     options.length % 2 === 0 && options.every((word, at) => at % 2 === 1 || known.includes(word));
   return areKnown ? { verb, path, options } : undefined;
 }
 
-function format({ verb, path, options }: Command): string {
+function formatCommand({ verb, path, options }: Command): string {
   const operand = path.startsWith('-') ? `./${path}` : path;
   return ['faultline', verb, operand, ...options].map(shellWord).join(' ');
 }

@@ -8,7 +8,7 @@ import { replaceFileAtomically, whyUnsafe } from './run-files.ts';
 import { STATEMENTS } from './statements.ts';
 
 /** The name of the message log, which is next to the history. */
-export const MESSAGES = 'messages.jsonl';
+export const MESSAGES_FILE = 'messages.jsonl';
 
 export class RunFolder {
   /** The absolute path of the run folder. */
@@ -40,7 +40,7 @@ export class RunFolder {
   }
   /** The messages between nodes, on hosts that see whole messages. */
   get messages(): string {
-    return join(this.path, MESSAGES);
+    return join(this.path, MESSAGES_FILE);
   }
   /** The file operations of each node, in runs that see them. */
   get fileOperations(): string {

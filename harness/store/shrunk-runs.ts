@@ -4,12 +4,15 @@ import { join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { isInside, isSafeFile, replaceFile } from './run-files.ts';
 
-const FILE = 'shrunk.json';
+const SHRUNK_RUNS_FILE = 'shrunk.json';
 
 export function addShrunkRun(original: string, shrunk: string): void {
   const path = relative(realpathSync(original), realpathSync(shrunk));
   try {
-    replaceFile(join(original, FILE), `${JSON.stringify([...readShrunkRuns(original), path], null, 2)}\n`);
+    replaceFile(
+      join(original, SHRUNK_RUNS_FILE),
+      `${JSON.stringify([...readShrunkRuns(original), path], null, 2)}\n`,
+    );
   } catch {
     // The original run may be read-only, and shrinking has succeeded without the link.
   }
@@ -25,7 +28,7 @@ export function shrunkRunsOf(original: string): readonly string[] {
 }
 
 function readShrunkRuns(folder: string): readonly string[] {
-  const file = join(folder, FILE);
+  const file = join(folder, SHRUNK_RUNS_FILE);
   try {
     return isSafeFile(folder, file) ? z.array(z.string()).parse(JSON.parse(readFileSync(file, 'utf8'))) : [];
   } catch {

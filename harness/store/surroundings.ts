@@ -10,16 +10,16 @@ import { isSafeFile, replaceFile } from './run-files.ts';
 
 const SURROUNDINGS = 'surroundings.json';
 
-const absolute = z.string().regex(/^\/[^/]/);
+const absolutePathSchema = z.string().regex(/^\/[^/]/);
 
 const schema = z.object({
   project: z
     .object({
       /** The root of the project, and the run folder. */
-      path: absolute,
-      runFolder: absolute,
+      path: absolutePathSchema,
+      runFolder: absolutePathSchema,
       /** The path at which programs saw the project. It differs from `path` in the replay of a moved project. */
-      shownAs: absolute,
+      shownAs: absolutePathSchema,
       /** Some paths relative to the root, by which another copy of the project is recognized. */
       files: z.array(z.string()),
     })

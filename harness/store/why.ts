@@ -7,12 +7,12 @@ import { isSafeFile } from './run-files.ts';
 export const WHY_FILE = 'why.json';
 
 /** `failed` of `runs` showed the finding. Runs that decided nothing are in neither number. */
-const tally = z.object({ runs: z.int().min(0), failed: z.int().min(0) });
+const tallySchema = z.object({ runs: z.int().min(0), failed: z.int().min(0) });
 
 /** The runs that repeated the original until `at`, and drew the rest anew without starting further faults. */
-const point = tally.extend({ at: z.number() });
+const pointSchema = tallySchema.extend({ at: z.number() });
 
-const event = z.object({
+const eventSchema = z.object({
   at: z.number(),
   kind: z.enum(['fault', 'node', 'hold', 'operation', 'log']),
   node: z.string().optional(),
@@ -20,32 +20,32 @@ const event = z.object({
 });
 
 /** A span of the original run, with what the run did in it. */
-const span = z.object({
+const spanSchema = z.object({
   /** In order of time. */
-  events: z.array(event),
+  events: z.array(eventSchema),
   /** The number of further events in the span. */
   omitted: z.int().min(0),
   /** The last events before it. */
-  preceding: z.array(event).optional(),
+  preceding: z.array(eventSchema).optional(),
 });
 
-const timeline = span.extend({
+const timelineSchema = spanSchema.extend({
   /** The end of the original run. */
   end: z.number(),
   /** If set, the plan fails sooner or later in any case, so only failures until this time were counted. */
   horizon: z.number().optional(),
   /** In order of time. */
-  points: z.array(point),
+  points: z.array(pointSchema),
   /**
    * All runs of `to` failed, and `from` is the last point at which significantly fewer did. Null if the runs show no such
    * pair. `events` are those of this interval.
    */
-  interval: z.object({ from: point, to: point }).nullable(),
+  interval: z.object({ from: pointSchema, to: pointSchema }).nullable(),
   /** Earlier spans in which the failure became significantly more likely. */
-  rises: z.array(span.extend({ from: point, to: point })).optional(),
+  rises: z.array(spanSchema.extend({ from: pointSchema, to: pointSchema })).optional(),
 });
 
-const factor = z.object({
+const factorSchema = z.object({
   kind: z.enum(['fault', 'hold', 'setting', 'statement']),
   /** The same in every run with this cause, such as `fault: partition` or `statement: merge`. */
   id: z.string(),
@@ -58,11 +58,11 @@ const factor = z.object({
    * without it failed. `undecided`: neither.
    */
   conclusion: z.enum(['necessary', 'unnecessary', 'undecided']),
-  with: tally,
-  without: tally,
+  with: tallySchema,
+  without: tallySchema,
 });
 
-const functions = z.object({
+const functionsSchema = z.object({
   /** The number of passing runs that were compared. */
   neighbours: z.int().min(0),
   /** The functions that ran in the failing run and in none of those. */
@@ -87,22 +87,22 @@ const schema = z.object({
   elapsedMs: z.number(),
   interrupted: z.boolean(),
   /** Absent in real time. */
-  timeline: timeline.optional(),
-  factors: z.array(factor),
+  timeline: timelineSchema.optional(),
+  factors: z.array(factorSchema),
   /** Absent in real time, and without a passing run to compare with. */
-  functions: functions.optional(),
+  functions: functionsSchema.optional(),
   /** What could not be examined, and why. */
   notes: z.array(z.string()),
 });
 
 export type Why = z.infer<typeof schema>;
-export type Tally = z.infer<typeof tally>;
-export type WhyPoint = z.infer<typeof point>;
-export type WhyEvent = z.infer<typeof event>;
-export type WhyTimeline = z.infer<typeof timeline>;
-export type WhySpan = z.infer<typeof span>;
-export type WhyFunctions = z.infer<typeof functions>;
-export type WhyFactor = z.infer<typeof factor>;
+export type Tally = z.infer<typeof tallySchema>;
+export type WhyPoint = z.infer<typeof pointSchema>;
+export type WhyEvent = z.infer<typeof eventSchema>;
+export type WhyTimeline = z.infer<typeof timelineSchema>;
+export type WhySpan = z.infer<typeof spanSchema>;
+export type WhyFunctions = z.infer<typeof functionsSchema>;
+export type WhyFactor = z.infer<typeof factorSchema>;
 
 /** Returns undefined if `why` has not examined the run in `folder`, or if its file is damaged. */
 export function readWhy(folder: string): Why | undefined {

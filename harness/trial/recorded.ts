@@ -21,7 +21,7 @@ export function recordedTrial(isDeterministic: boolean): Trial {
     run: (plan, { signal = new AbortController().signal, keep, coverage, replaying } = {}) =>
       keep === undefined
         ? runInScratch(plan, { signal, coverage, ...replaying })
-        : record(plan, { signal, coverage, ...replaying }, keep),
+        : runAndRecord(plan, { signal, coverage, ...replaying }, keep),
   };
 }
 
@@ -32,14 +32,14 @@ async function runInScratch(plan: Plan, options: Options): Promise<TrialRun> {
   try {
     // A program that runs as another user needs permission to reach its data folder.
     chmodSync(out, 0o711);
-    const { recording: _, ...run } = await record(plan, options, { out, reproduce: () => [] });
+    const { recording: _, ...run } = await runAndRecord(plan, options, { out, reproduce: () => [] });
     return run;
   } finally {
     rmSync(out, { recursive: true, force: true });
   }
 }
 
-async function record(
+async function runAndRecord(
   plan: Plan,
   options: Options,
   { out, reproduce, onFolder }: NonNullable<TrialOptions['keep']>,

@@ -9,7 +9,7 @@
  */
 
 /** The terminal's output stream. */
-export interface Output {
+export interface TerminalOutput {
   write(text: string): unknown;
 }
 
@@ -19,12 +19,12 @@ const BEGIN_FRAME = '\x1b[?2026h';
 const END_FRAME = '\x1b[?2026l';
 
 export class Painter {
-  readonly #output: Output;
+  readonly #output: TerminalOutput;
   #shownLines: readonly string[] = [];
   #isOn = false;
   readonly #onExit = (): void => this.leave();
 
-  constructor(out: Output) {
+  constructor(out: TerminalOutput) {
     this.#output = out;
   }
 

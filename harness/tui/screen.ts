@@ -1,7 +1,7 @@
 /** Displays a view on this process's terminal. Drawing starts immediately, without waiting for Ink to load. */
 import { Painter } from './painter.ts';
-import { fit, type Line } from './spans.ts';
-import { ansi } from './theme.ts';
+import { fitToWidth, type Line } from './spans.ts';
+import { toAnsi } from './theme.ts';
 
 export interface Size {
   readonly columns: number;
@@ -50,7 +50,7 @@ export class Screen {
     try {
       const lines = this.view.frame(size).slice(0, size.rows);
       const blank = Array.from({ length: Math.max(0, size.rows - lines.length) }, (): Line => []);
-      this.#painter.draw([...lines, ...blank].map((line) => ansi(fit(line, size.columns))));
+      this.#painter.draw([...lines, ...blank].map((line) => toAnsi(fitToWidth(line, size.columns))));
     } catch (error) {
       this.#onBroken(error);
     }

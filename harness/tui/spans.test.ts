@@ -1,6 +1,16 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { sideBySide, cell, fit, line, numberCell, span, widthOf, wrapText, type Line } from './spans.ts';
+import {
+  sideBySide,
+  cell,
+  fitToWidth,
+  line,
+  numberCell,
+  span,
+  widthOf,
+  wrapText,
+  type Line,
+} from './spans.ts';
 
 const text = (one: Line): string => one.map(({ text }) => text).join('');
 
@@ -16,13 +26,13 @@ test.each([
   ['日本語', 4, '日… '],
   ['anything', 0, ''],
 ])('the text "%s" is padded or truncated to %i cells', (given, width, shown) => {
-  expect(text(fit(line(given), width))).toBe(shown);
+  expect(text(fitToWidth(line(given), width))).toBe(shown);
 });
 
 test('any text is fitted to exactly the given width, without control characters', () => {
   fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 }), fc.nat(40), (texts, width) => {
-      const shown = fit(
+      const shown = fitToWidth(
         texts.map((one) => span(one)),
         width,
       );

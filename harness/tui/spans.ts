@@ -51,7 +51,7 @@ export function widthOf(line: Line): number {
 }
 
 /** Pads the line with spaces, or truncates it with `…`, to exactly `width` cells. */
-export function fit(line: Line, width: number): Line {
+export function fitToWidth(line: Line, width: number): Line {
   const missing = width - widthOf(line);
   if (missing === 0) return line;
   if (missing > 0) return [...line, new Span(' '.repeat(missing))];
@@ -86,7 +86,7 @@ export function sideBySide(
 ): Line[] {
   const height = Math.max(0, ...columns.map(({ lines }) => lines.length));
   return Array.from({ length: height }, (_, row) =>
-    columns.flatMap(({ lines, width }) => fit(lines[row] ?? [], width)),
+    columns.flatMap(({ lines, width }) => fitToWidth(lines[row] ?? [], width)),
   );
 }
 
@@ -113,19 +113,19 @@ export function wrapText(text: string, width: number, style?: Style): Line[] {
 }
 
 function fitText(text: string, width: number): string {
-  return fit([new Span(text)], width)
+  return fitToWidth([new Span(text)], width)
     .map((one) => one.text)
     .join('');
 }
 
-const graphemes = new Intl.Segmenter();
+const graphemeSegmenter = new Intl.Segmenter();
 
 /** Returns the longest prefix that fits in `room` cells and has at most `most` graphemes. */
 function fittingPrefix(text: string, room: number, most = Infinity): string {
   if (SINGLE_WIDTH_TEXT.test(text)) return text.slice(0, Math.max(0, Math.min(room, most)));
   let kept = '';
   let count = 0;
-  for (const { segment } of graphemes.segment(text)) {
+  for (const { segment } of graphemeSegmenter.segment(text)) {
     if (++count > most || stringWidth(kept + segment) > room) break;
     kept += segment;
   }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { sparkline, type Column } from './sparkline.ts';
+import { sparkline, type SparklineColumn } from './sparkline.ts';
 
-const columns = (values: readonly (number | undefined)[]): Column[] =>
+const columns = (values: readonly (number | undefined)[]): SparklineColumn[] =>
   values.map((value) => ({ value, style: 'chart' }));
 const text = (lines: ReturnType<typeof sparkline>): string[] =>
   lines.map((line) => line.map((span) => span.text).join(''));
@@ -15,7 +15,7 @@ test('a sparkline of two lines has twice the resolution', () => {
 });
 
 test('adjacent cells of the same style are merged into one span', () => {
-  const mixed: Column[] = [
+  const mixed: SparklineColumn[] = [
     { value: 1, style: 'chart' },
     { value: 1, style: 'shaded' },
     { value: 1, style: 'shaded' },

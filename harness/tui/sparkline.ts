@@ -3,14 +3,14 @@ import { Span, type Line, type Style } from './spans.ts';
 
 const BAR_CHARACTERS = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
-export interface Column {
+export interface SparklineColumn {
   /** The bar's value. Undefined means no data, which is drawn differently from 0. */
   readonly value: number | undefined;
   readonly style: Style;
 }
 
 /** Draws `height` lines, scaled so that `max` fills them. Any positive value gets a visible bar. */
-export function sparkline(columns: readonly Column[], max: number, height = 1): readonly Line[] {
+export function sparkline(columns: readonly SparklineColumn[], max: number, height = 1): readonly Line[] {
   const levels = columns.map(({ value }) => levelOf(value, max, height * 8));
   return Array.from({ length: height }, (_, row) => {
     const below = (height - 1 - row) * 8;

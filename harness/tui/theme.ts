@@ -20,7 +20,7 @@ const STYLE_FUNCTIONS: Readonly<Record<Style, (text: string) => string>> = {
 };
 
 /** Renders a line with ANSI color codes. */
-export function ansi(line: Line): string {
+export function toAnsi(line: Line): string {
   let text = '';
   for (const { text: plain, style } of line) text += STYLE_FUNCTIONS[style](plain);
   return text;

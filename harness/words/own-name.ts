@@ -11,7 +11,7 @@ const COMMAND_PATTERN = new RegExp(`(?<!npx )\\bfaultline (?=(?:${SUBCOMMANDS.jo
 /** npm adds these directories to `PATH` only while a script runs, so the user's shell does not have them. */
 const NPM_BIN_FOLDER = join('node_modules', '.bin');
 
-export interface Start {
+export interface ProcessStart {
   /** The script that Node is running. */
   readonly file: string;
   readonly path: string;
@@ -19,7 +19,7 @@ export interface Start {
 }
 
 /** Returns `faultline` if it is on `PATH`, and otherwise `npx faultline` or `node PATH`. */
-export function ownName({ file, path, here }: Start): string {
+export function ownName({ file, path, here }: ProcessStart): string {
   const folders = path.split(delimiter).filter((folder) => folder !== '' && !folder.endsWith(NPM_BIN_FOLDER));
   if (folders.some((folder) => existsSync(join(folder, 'faultline')))) return 'faultline';
   if (basename(file) === 'faultline' || file.includes(`${sep}node_modules${sep}`)) return 'npx faultline';

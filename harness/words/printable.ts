@@ -10,7 +10,7 @@ const BRACKET_COMMAND = /##(?=\w*\[)/g;
 /** GitHub workflow commands such as `::error …::`, which are interpreted at the start of a line, even if indented. */
 const COLON_COMMAND = /^(\s*):(?=:.*::)/;
 /** The color and weight sequences that this program emits. Excludes hidden (8) and blinking (5, 6) text. */
-const STYLE = /(\u001b\[(?!(?:5|6|8)m)\d{1,3}(?:;5;\d{1,3})?m)/;
+const STYLE_SEQUENCE = /(\u001b\[(?!(?:5|6|8)m)\d{1,3}(?:;5;\d{1,3})?m)/;
 
 /** Escapes control characters, so that ESC becomes `\x1b`. Newlines and tabs are kept. */
 export function printable(text: string): string {
@@ -27,7 +27,7 @@ export function printableLine(text: string): string {
 /** Like `printableLine`, but keeps color sequences. */
 export function styledLine(line: string): string {
   if (!line.includes('\u001b')) return printableLine(line);
-  const parts = line.split(STYLE);
+  const parts = line.split(STYLE_SEQUENCE);
   return withoutCommands(
     parts.map((part, at) => (at % 2 === 1 ? part : part.replace(UNSAFE_CHARACTER, escapeCharacter))).join(''),
   );

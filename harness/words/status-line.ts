@@ -2,7 +2,7 @@
 import { typeable } from './own-name.ts';
 
 /** The part of the CLI's output that a status line needs. */
-export interface Terminal {
+export interface StatusOutput {
   readonly isTerminal: boolean;
   line(text: string): void;
   /** Overwrites the current line. An empty string erases it. */
@@ -29,7 +29,7 @@ const LIVE_EVERY_MS = 100;
 const REDRAW_EVERY_MS = 500;
 
 export function statusLine(
-  terminal: Terminal,
+  terminal: StatusOutput,
   {
     logEveryMs = Infinity,
     live = terminal.isTerminal && !process.env['CI'],

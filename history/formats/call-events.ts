@@ -8,7 +8,7 @@ import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
 import { callOf, RESULT_FIELDS, VALUE_FIELDS } from './call.ts';
 import { FieldError } from './field-error.ts';
-import { Members, type Field } from './members.ts';
+import { Members, type RecordField } from './members.ts';
 import type { Operations } from './operations.ts';
 import { isOutcomeName } from './outcome-names.ts';
 import type { ParserOptions } from './parser.ts';
@@ -27,7 +27,7 @@ interface Event {
   readonly process: Json | undefined;
   readonly time: Json | undefined;
   /** The other fields. */
-  readonly fields: readonly Field[];
+  readonly fields: readonly RecordField[];
   readonly line: number;
 }
 
@@ -152,7 +152,7 @@ export class CallEvents {
     const hasResult = answer?.fields.some(
       ({ plain, value }) => RESULT_FIELDS.includes(plain) && !isBlank(value),
     );
-    const answered = (answer?.fields ?? []).flatMap((field): Field[] => {
+    const answered = (answer?.fields ?? []).flatMap((field): RecordField[] => {
       const { plain, value } = field;
       const earlier = kept.find((other) => other.plain === plain && !isBlank(other.value));
       if (earlier === undefined) return RESULT_FIELDS.includes(plain) && !hasResult && !isRead ? [] : [field];
@@ -170,8 +170,8 @@ export class CallEvents {
   }
 }
 
-const renameField = ({ value }: Field, name: string): Field => ({ name, plain: name, value });
-const membersOf = (fields: readonly Field[]): Members =>
+const renameField = ({ value }: RecordField, name: string): RecordField => ({ name, plain: name, value });
+const membersOf = (fields: readonly RecordField[]): Members =>
   new Members(Object.fromEntries(fields.map(({ name, value }) => [name, value])));
 
 function isBlank(value: Json | undefined): boolean {

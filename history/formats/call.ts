@@ -4,7 +4,7 @@ import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
 import { FieldError } from './field-error.ts';
 import { functionKind, type FunctionKind } from './function-kind.ts';
-import { isBookkeeping, Members, type Field } from './members.ts';
+import { isBookkeeping, Members, type RecordField } from './members.ts';
 import { isOutcomeName } from './outcome-names.ts';
 import type { ParserOptions } from './parser.ts';
 
@@ -14,11 +14,11 @@ export interface Call {
   readonly key: Json | undefined;
   readonly argument: Json | undefined;
   /** A field such as `result`, which may hold a returned value or a status. */
-  readonly result: Field | undefined;
+  readonly result: RecordField | undefined;
   /** The returned value if `result` is missing or is a status. */
   readonly value: Json | undefined;
   /** The fields that were not read. `Outcomes` looks for the outcome among them. */
-  readonly others: readonly Field[];
+  readonly others: readonly RecordField[];
 }
 
 const FUNCTIONS = ['f', 'op', 'function', 'operation', 'func', 'fn', 'method', 'command', 'cmd', 'action'];
@@ -104,7 +104,9 @@ function casArguments(request: UnreadFields): Json | undefined {
 }
 
 /** Whether the result is a struct that wraps the returned value, as opposed to being that value. */
-function isResponse(result: Field | undefined): result is Field & { value: { [name: string]: Json } } {
+function isResponse(
+  result: RecordField | undefined,
+): result is RecordField & { value: { [name: string]: Json } } {
   if (result === undefined || !isObject(result.value)) return false;
   const names = new Members(result.value).fields().map(({ plain }) => plain);
   const hasValue = names.some((name) => VALUE_FIELDS.includes(name) || RESULT_FIELDS.includes(name));
@@ -119,14 +121,14 @@ function isZeroValue(value: Json | undefined): boolean {
 /** The fields of a record that have not been interpreted yet. `take` removes a field. */
 class UnreadFields {
   readonly members: Members;
-  readonly #fields: Field[];
+  readonly #fields: RecordField[];
 
   constructor(members: Members) {
     this.members = members;
     this.#fields = members.fields();
   }
 
-  take(names: readonly string[]): Field | undefined {
+  take(names: readonly string[]): RecordField | undefined {
     for (const name of names) {
       if (this.members.named(name) === undefined) continue;
       const at = this.#fields.findIndex(({ plain }) => plain === name);
@@ -135,7 +137,7 @@ class UnreadFields {
     return undefined;
   }
 
-  rest(place?: 'response'): readonly Field[] {
+  rest(place?: 'response'): readonly RecordField[] {
     return place === undefined ? this.#fields : this.#fields.map((field) => ({ ...field, place }));
   }
 }

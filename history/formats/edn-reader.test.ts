@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EdnReader } from './edn-reader.ts';
 import { exactJson, type Edn } from './edn-value.ts';
-import { FormError, Incomplete } from './form-reader.ts';
+import { FormError, IncompleteForm } from './form-reader.ts';
 import { draws } from '../../testing/same-draws.ts';
 
 const read = (text: string): Edn => new EdnReader(text, 0, true).form();
@@ -84,7 +84,7 @@ describe('invalid EDN is rejected', () => {
 test('the EDN reader asks for more input on truncated text, and yields no partial value', () => {
   const text = '[{:a "x\\u00e9", :b #{1 2/3}} #inst "t" \\newline :key 12 ^{:m 1} sym ##Inf] ';
   for (let size = 0; size < text.length - 1; size++) {
-    expect(() => new EdnReader(text.slice(0, size), 0, false).form()).toThrow(Incomplete);
+    expect(() => new EdnReader(text.slice(0, size), 0, false).form()).toThrow(IncompleteForm);
   }
   expect(exactJson(new EdnReader(text, 0, false).form())).toHaveLength(7);
 });
@@ -104,7 +104,7 @@ test('arbitrary text is parsed or rejected without hanging', () => {
       try {
         while (reader.next() !== undefined) reader.form();
       } catch (error) {
-        if (!(error instanceof FormError || error instanceof Incomplete)) throw error;
+        if (!(error instanceof FormError || error instanceof IncompleteForm)) throw error;
       }
     }),
     { numRuns: draws(20_000) },

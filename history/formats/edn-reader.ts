@@ -1,7 +1,7 @@
 /**
  * A strict, incremental reader for EDN as Clojure prints it.
  *
- * If the text ends inside a form, the reader throws `Incomplete`, and the caller retries from the start of that form
+ * If the text ends inside a form, the reader throws `IncompleteForm`, and the caller retries from the start of that form
  * with more text. Forms are small and chunks are large, so little is read twice. A number, symbol or keyword at the
  * very end of the text is also incomplete, because it may continue.
  *
@@ -9,18 +9,18 @@
  * every other value (`kind: 'exact'`).
  */
 
-import { findDuplicateKey, identity, qualifyKey, type Edn } from './edn-value.ts';
+import { findDuplicateKey, comparisonKey, qualifyKey, type Edn } from './edn-value.ts';
 import { MAX_WORD_LENGTH, WordCache } from './edn-words.ts';
-import { FormError, Incomplete, type FormReader } from './form-reader.ts';
-import { mix } from './texts.ts';
+import { FormError, IncompleteForm, type FormReader } from './form-reader.ts';
+import { addToHash } from './texts.ts';
 
 const MAX_DEPTH = 200;
 const CLOSING_BRACKETS: { readonly [opener: string]: string } = { '(': ')', '[': ']', '{': '}' };
-const INTEGER = /^[+-]?(?:0|[1-9]\d*)N?$/;
-const HEX = /^([+-]?)0[xX]([0-9a-fA-F]+)N?$/;
-const FLOAT = /^[+-]?(?:0|[1-9]\d*)(?:\.\d*)?(?:[eE][+-]?\d+)?$/;
-const DECIMAL = /^[+-]?(?:0|[1-9]\d*)(?:\.\d*)?(?:[eE][+-]?\d+)?M$/;
-const RATIO = /^([+-]?\d+)\/(\d+)$/;
+const INTEGER_PATTERN = /^[+-]?(?:0|[1-9]\d*)N?$/;
+const HEX_PATTERN = /^([+-]?)0[xX]([0-9a-fA-F]+)N?$/;
+const FLOAT_PATTERN = /^[+-]?(?:0|[1-9]\d*)(?:\.\d*)?(?:[eE][+-]?\d+)?$/;
+const DECIMAL_PATTERN = /^[+-]?(?:0|[1-9]\d*)(?:\.\d*)?(?:[eE][+-]?\d+)?M$/;
+const RATIO_PATTERN = /^([+-]?\d+)\/(\d+)$/;
 const NAMED_CHARS: { readonly [name: string]: string } = {
   newline: '\n',
   space: ' ',
@@ -41,7 +41,7 @@ const ESCAPES: { readonly [letter: string]: string } = {
 
 const SPACE = 32;
 const QUOTE = 34;
-const HASH = 35;
+const HASH_SIGN = 35;
 const COMMA = 44;
 const ZERO = 48;
 const NINE = 57;
@@ -81,11 +81,11 @@ export class EdnReader implements FormReader<Edn> {
       if (isBlank(code)) this.at++;
       else if (code === SEMICOLON) {
         const end = text.indexOf('\n', this.at);
-        if (end < 0 && !this.#final) throw new Incomplete();
+        if (end < 0 && !this.#final) throw new IncompleteForm();
         this.at = end < 0 ? text.length : end + 1;
-      } else if (code === HASH) {
+      } else if (code === HASH_SIGN) {
         const second = text[this.at + 1];
-        if (second === undefined && !this.#final) throw new Incomplete();
+        if (second === undefined && !this.#final) throw new IncompleteForm();
         if (second !== '_') return code;
         this.at += 2;
         this.form(depth + 1);
@@ -152,7 +152,7 @@ export class EdnReader implements FormReader<Edn> {
     let code = text.charCodeAt(at);
     while (first === QUOTE ? code !== QUOTE && code !== BACKSLASH : TOKEN_DELIMITERS[code] === 0) {
       if (at - start > MAX_WORD_LENGTH) return undefined;
-      hash = mix(hash, code);
+      hash = addToHash(hash, code);
       code = text.charCodeAt(++at);
     }
     // A token at the very end of the text may continue in the next chunk.
@@ -204,7 +204,7 @@ export class EdnReader implements FormReader<Edn> {
     if (char === undefined) return this.#throwAtEnd(start, 'a form after #');
     if (char === '{') {
       const items = this.#items('{', depth);
-      const seen = new Set(items.map(identity));
+      const seen = new Set(items.map(comparisonKey));
       if (seen.size < items.length) throw new FormError(start, 'expected each member of this set once');
       return { kind: 'set', items };
     }
@@ -294,7 +294,7 @@ export class EdnReader implements FormReader<Edn> {
   #token(): string {
     const start = this.at;
     while (this.at < this.#text.length && TOKEN_DELIMITERS[this.#text.charCodeAt(this.at)] === 0) this.at++;
-    if (this.at >= this.#text.length && !this.#final) throw new Incomplete();
+    if (this.at >= this.#text.length && !this.#final) throw new IncompleteForm();
     return this.#text.slice(start, this.at);
   }
 
@@ -308,14 +308,14 @@ export class EdnReader implements FormReader<Edn> {
         throw new FormError(start, `expected a keyword, but found ${token}`);
       return { kind: 'keyword', name: token.slice(1) };
     }
-    if (/^[+-]?\d/.test(token)) return number(token, start);
+    if (/^[+-]?\d/.test(token)) return parseNumber(token, start);
     if (token === '' || /^[@`~']/.test(token))
       throw new FormError(start, `expected a value, but found ${this.#text[start]}`);
     return { kind: 'exact', type: 'symbol', text: token };
   }
 
   #throwAtEnd(start: number, expected: string): never {
-    if (!this.#final) throw new Incomplete();
+    if (!this.#final) throw new IncompleteForm();
     throw new FormError(start, `expected ${expected}, but the history ends`);
   }
 }
@@ -324,14 +324,15 @@ function isBlank(code: number): boolean {
   return code === 32 || code === 10 || code === COMMA || code === 13 || code === 9 || code === 12;
 }
 
-function number(token: string, at: number): Edn {
-  if (INTEGER.test(token)) return integer(BigInt(token.replace(/^\+|N$/g, '')));
-  const hex = HEX.exec(token);
-  if (hex) return integer(BigInt(`0x${hex[2]!}`) * (hex[1] === '-' ? -1n : 1n));
-  const ratio = RATIO.exec(token);
+function parseNumber(token: string, at: number): Edn {
+  if (INTEGER_PATTERN.test(token)) return toInteger(BigInt(token.replace(/^\+|N$/g, '')));
+  const hex = HEX_PATTERN.exec(token);
+  if (hex) return toInteger(BigInt(`0x${hex[2]!}`) * (hex[1] === '-' ? -1n : 1n));
+  const ratio = RATIO_PATTERN.exec(token);
   if (ratio && !/^0+$/.test(ratio[2]!)) return reduceRatio(BigInt(ratio[1]!), BigInt(ratio[2]!));
-  if (DECIMAL.test(token)) return { kind: 'exact', type: 'decimal', text: token.replace(/^\+|M$/g, '') };
-  if (!FLOAT.test(token)) throw new FormError(at, `expected a number, but found ${token}`);
+  if (DECIMAL_PATTERN.test(token))
+    return { kind: 'exact', type: 'decimal', text: token.replace(/^\+|M$/g, '') };
+  if (!FLOAT_PATTERN.test(token)) throw new FormError(at, `expected a number, but found ${token}`);
   const value = Number(token);
   if (!Number.isFinite(value)) throw new FormError(at, `expected a number within a double's range: ${token}`);
   // 1.0 is distinct from 1, and -0.0 from 0.0.
@@ -339,7 +340,7 @@ function number(token: string, at: number): Edn {
   return { kind: 'exact', type: 'float', text: Object.is(value, -0) ? '-0' : String(value) };
 }
 
-function integer(value: bigint): Edn {
+function toInteger(value: bigint): Edn {
   const small = Number(value);
   return Number.isSafeInteger(small) ? small : { kind: 'exact', type: 'int', text: String(value) };
 }
@@ -348,6 +349,6 @@ function reduceRatio(above: bigint, below: bigint): Edn {
   let [a, b] = [above < 0n ? -above : above, below];
   while (b > 0n) [a, b] = [b, a % b];
   return below === a
-    ? integer(above / a)
+    ? toInteger(above / a)
     : { kind: 'exact', type: 'ratio', text: `${above / a}/${below / a}` };
 }

@@ -38,7 +38,7 @@ export function findDuplicateKey(items: readonly Edn[]): string | undefined {
   if (areFew) return undefined;
   const seen = new Set<string>();
   for (let i = 0; i < items.length; i += 2) {
-    const text = identity(items[i]!);
+    const text = comparisonKey(items[i]!);
     if (seen.has(text)) return withoutTags(text);
     seen.add(text);
   }
@@ -52,7 +52,7 @@ export function isKeyword(value: Edn): value is Keyword {
 }
 
 /** Returns a string that is equal exactly for equal values. */
-export function identity(value: Edn): string {
+export function comparisonKey(value: Edn): string {
   if (isKeyword(value)) return `:${value.name}`;
   return JSON.stringify(exactJson(value));
 }
@@ -64,7 +64,7 @@ export function identity(value: Edn): string {
  */
 export function exactJson(value: Edn): ExactJson {
   if (value === null || typeof value !== 'object') return value;
-  if (isList(value)) return value.every(isPlain) ? (value as readonly ExactJson[]) : value.map(exactJson);
+  if (isList(value)) return value.every(isPlainJson) ? (value as readonly ExactJson[]) : value.map(exactJson);
   switch (value.kind) {
     case 'keyword':
       return { '#keyword': value.name };
@@ -84,7 +84,7 @@ function isList(value: Edn): value is readonly Edn[] {
 }
 
 /** Whether the value needs no conversion to JSON. */
-function isPlain(value: Edn): boolean {
+function isPlainJson(value: Edn): boolean {
   return value === null || typeof value !== 'object';
 }
 

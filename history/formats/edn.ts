@@ -8,7 +8,7 @@ import { exactJson, isKeyword, type Edn } from './edn-value.ts';
 import { FieldError } from './field-error.ts';
 import { FormsParser } from './forms-parser.ts';
 import { momentOf } from './moment.ts';
-import { OpMaker, type Fields } from './op-maker.ts';
+import { OpMaker, type OpFields } from './op-maker.ts';
 import { Order } from './order.ts';
 import { Members } from './members.ts';
 import type { ParserOptions } from './parser.ts';
@@ -53,7 +53,7 @@ export class EdnParser extends FormsParser<Edn> {
 }
 
 /** Collects the fields of an op by keyword. */
-class OpForm implements Fields {
+class OpForm implements OpFields {
   process: Json | undefined = undefined;
   type: Json | undefined = undefined;
   f: Json | undefined = undefined;

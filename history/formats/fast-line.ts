@@ -10,7 +10,7 @@ import { intern, opOf } from './op-of.ts';
 import { Texts } from './texts.ts';
 
 /** The index or time of an op whose line has none. */
-export const ABSENT = -1;
+export const ABSENT_NUMBER = -1;
 
 const NEWLINE = 10;
 const CARRIAGE_RETURN = 13;
@@ -29,7 +29,7 @@ const MAX_DIGITS = 15;
 /** Deep enough for a transaction: an array of steps that contain arrays. */
 const MAX_DEPTH = 4;
 /** The parser reads several bytes at once, so it can look this far past the end of a line. */
-const LOOKAHEAD = 16;
+const LOOKAHEAD_BYTES = 16;
 
 /** Returns four characters as a little-endian integer. */
 const fourCharCode = (text: string): number => Buffer.from(text).readInt32LE();
@@ -49,7 +49,7 @@ const [VALUE, VALUE_END] = [fourCharCode('"val'), fourCharCode('ue":')];
 const [NODE, NODE_END] = [fourCharCode('"nod'), fourCharCode('de":')];
 const [ERROR, ERROR_END] = [fourCharCode('"err'), fourCharCode('or":')];
 const [INVOKE, INVOKE_END] = [fourCharCode('"inv'), fourCharCode('oke"')];
-const OK = fourCharCode('"ok"');
+const OK_WORD = fourCharCode('"ok"');
 const [FAIL, FAIL_END] = [fourCharCode('"fai'), fourCharCode('ail"')];
 const [INFO, INFO_END] = [fourCharCode('"inf'), fourCharCode('nfo"')];
 const [NULL, TRUE, FALSE, FALSE_END] = [
@@ -72,7 +72,7 @@ export class FastLine {
   readonly #values = new Texts(13);
   #buffer: Buffer = Buffer.alloc(0);
   #view: DataView = new DataView(new ArrayBuffer(0));
-  /** Lines that start before this offset end at least `LOOKAHEAD` bytes before the end of the buffer. */
+  /** Lines that start before this offset end at least `LOOKAHEAD_BYTES` bytes before the end of the buffer. */
   #limit = 0;
 
   /** With `keyNames`, lines are read as another tool's, like `OpMaker` does. Otherwise they are taken literally. */
@@ -84,7 +84,7 @@ export class FastLine {
   open(buffer: Buffer): void {
     this.#buffer = buffer;
     this.#view = new DataView(buffer.buffer, buffer.byteOffset, buffer.length);
-    this.#limit = buffer.length > LOOKAHEAD ? buffer.lastIndexOf(NEWLINE, -LOOKAHEAD - 1) : 0;
+    this.#limit = buffer.length > LOOKAHEAD_BYTES ? buffer.lastIndexOf(NEWLINE, -LOOKAHEAD_BYTES - 1) : 0;
   }
 
   /** Parses the line that starts at `from`. */
@@ -92,8 +92,8 @@ export class FastLine {
     const buffer = this.#buffer;
     const view = this.#view;
     if (from >= this.#limit || buffer[from] !== OPEN_BRACE) return undefined;
-    let index = ABSENT;
-    let time = ABSENT;
+    let index = ABSENT_NUMBER;
+    let time = ABSENT_NUMBER;
     let process: ProcessId | undefined;
     let type: OpType | undefined;
     let f: string | undefined;
@@ -168,8 +168,8 @@ export class FastLine {
       this.end = at + 8;
       return view.getInt32(at + 4, true) === INVOKE_END ? 'invoke' : undefined;
     }
-    this.end = start === OK ? at + 4 : at + 6;
-    if (start === OK) return 'ok';
+    this.end = start === OK_WORD ? at + 4 : at + 6;
+    if (start === OK_WORD) return 'ok';
     const end = view.getInt32(at + 2, true);
     return start === FAIL && end === FAIL_END
       ? 'fail'

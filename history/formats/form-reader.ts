@@ -11,7 +11,7 @@ export interface FormReader<Form> {
 }
 
 /** The text ended inside a form. The caller retries from the start of the form with more text. */
-export class Incomplete extends Error {}
+export class IncompleteForm extends Error {}
 
 /** A syntax error. `at` is an offset in the reader's text. */
 export class FormError extends Error {

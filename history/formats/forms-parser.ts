@@ -4,7 +4,7 @@
  */
 import { HistoryFormatError } from '../malformed.ts';
 import { FieldError } from './field-error.ts';
-import { FormError, Incomplete, type FormReader } from './form-reader.ts';
+import { FormError, IncompleteForm, type FormReader } from './form-reader.ts';
 import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
 import { Utf8 } from './text.ts';
 
@@ -100,7 +100,7 @@ export abstract class FormsParser<Form> implements Parser {
     } catch (error) {
       if (error instanceof FormError) throw this.#error(error.at - done, error.message, done);
       if (error instanceof FieldError) throw this.#error(0, error.message);
-      if (!(error instanceof Incomplete)) throw error;
+      if (!(error instanceof IncompleteForm)) throw error;
     }
     this.#text = this.#text.slice(done);
     this.#newline = -1;

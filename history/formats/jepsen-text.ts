@@ -27,7 +27,7 @@ const LOOKS_LIKE_OP = /\bjepsen\.(?:util|print)\b.*\s:(?:invoke|ok|fail|info)(?!
 /** Matches values whose ending shows that they are not truncated. */
 const COMPLETE_VALUE = /(?:nil|[\])}"])\s*$/;
 /** Starts an ANSI color sequence. */
-const ESCAPE = '\u001b';
+const ANSI_ESCAPE = '\u001b';
 const LOG_TIME = /^\s*(\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d[.,]\d{3,9})/;
 
 export class JepsenTextParser implements Parser {
@@ -82,7 +82,7 @@ export class JepsenTextParser implements Parser {
   #read(line: string): void {
     this.#line++;
     if (line.trim() === '') return;
-    const plain = line.includes(ESCAPE) ? stripVTControlCharacters(line) : line;
+    const plain = line.includes(ANSI_ESCAPE) ? stripVTControlCharacters(line) : line;
     const text = plain.startsWith('{') ? fromJsonLogLine(plain) : plain;
     this.#isBare ??= PRINTED_OP.test(text);
     const at = this.#isBare ? this.#opOffset(text) : this.#loggedOp(text);

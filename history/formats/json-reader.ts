@@ -4,7 +4,7 @@
  * names are rejected.
  */
 import type { Json } from '../op.ts';
-import { FormError, Incomplete, type FormReader } from './form-reader.ts';
+import { FormError, IncompleteForm, type FormReader } from './form-reader.ts';
 
 /** Values of real histories nest a few levels deep. */
 const MAX_DEPTH = 200;
@@ -17,9 +17,9 @@ const CLOSE_BRACKET = 93;
 const CLOSE_BRACE = 125;
 /** More digits could exceed 2^53. */
 const MAX_DIGITS = 15;
-const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
-const INTEGER = /^-?\d+$/;
-const WORD = /[\w$+.-]+/y;
+const NUMBER_PATTERN = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
+const INTEGER_PATTERN = /^-?\d+$/;
+const WORD_PATTERN = /[\w$+.-]+/y;
 const LITERALS: { readonly [word: string]: Json } = { true: true, false: false, null: null };
 /** Hints for literals from other languages that are invalid in JSON. */
 const FOREIGN_WORDS: { readonly [word: string]: string } = {
@@ -131,13 +131,13 @@ export class JsonReader implements FormReader<Json> {
     const start = this.at;
     const small = this.#digits();
     if (small !== undefined) return small;
-    NUMBER.lastIndex = start;
-    const token = NUMBER.exec(this.#text)?.[0];
+    NUMBER_PATTERN.lastIndex = start;
+    const token = NUMBER_PATTERN.exec(this.#text)?.[0];
     if (token === undefined) return this.#word('-');
     this.at += token.length;
-    if (this.at === this.#text.length && !this.#final) throw new Incomplete();
+    if (this.at === this.#text.length && !this.#final) throw new IncompleteForm();
     const value = Number(token);
-    if (INTEGER.test(token) && !Object.is(value, -0))
+    if (INTEGER_PATTERN.test(token) && !Object.is(value, -0))
       return Number.isSafeInteger(value) ? value : { '#int': token };
     if (isExact(token, value)) return value;
     throw new FormError(
@@ -163,10 +163,10 @@ export class JsonReader implements FormReader<Json> {
 
   #word(char: string): Json {
     const start = this.at;
-    WORD.lastIndex = start;
-    const word = WORD.exec(this.#text)?.[0] ?? char;
+    WORD_PATTERN.lastIndex = start;
+    const word = WORD_PATTERN.exec(this.#text)?.[0] ?? char;
     this.at += word.length;
-    if (this.at === this.#text.length && !this.#final) throw new Incomplete();
+    if (this.at === this.#text.length && !this.#final) throw new IncompleteForm();
     if (Object.hasOwn(LITERALS, word)) return LITERALS[word]!;
     const hint = Object.hasOwn(FOREIGN_WORDS, word) ? `; ${FOREIGN_WORDS[word]}` : '';
     throw new FormError(start, `expected a JSON value, but found ${word}${hint}`);
@@ -174,13 +174,13 @@ export class JsonReader implements FormReader<Json> {
 
   #unexpected(expected: string): Error {
     const char = this.next();
-    if (char === undefined && !this.#final) return new Incomplete();
+    if (char === undefined && !this.#final) return new IncompleteForm();
     const hint = char === "'" ? ': JSON has double quotes (Python writes it with json.dumps)' : '';
     return new FormError(this.at, `expected ${expected}, but found ${char ?? 'the end'}${hint}`);
   }
 
   #throwAtEnd(at: number, expected: string): never {
-    if (!this.#final) throw new Incomplete();
+    if (!this.#final) throw new IncompleteForm();
     throw new FormError(at, `expected ${expected}, but the text ends`);
   }
 }
@@ -193,11 +193,11 @@ function isBlank(code: number): boolean {
 function isExact(token: string, value: number): boolean {
   if (!Number.isFinite(value) || Object.is(value, -0)) return false;
   if (Number.isInteger(value) && !Number.isSafeInteger(value)) return false;
-  return decimal(token) === decimal(String(value));
+  return normalizeDecimal(token) === normalizeDecimal(String(value));
 }
 
 /** Normalizes a number to its significant digits and a power of ten. */
-function decimal(token: string): string {
+function normalizeDecimal(token: string): string {
   const [, sign, whole, fraction = '', exponent = '0'] =
     /^(-?)(\d+)(?:\.(\d*))?(?:[eE]([+-]?\d+))?$/.exec(token) ?? [];
   const digits = `${whole}${fraction}`.replace(/^0+/, '');

@@ -6,7 +6,7 @@ import type { Json } from '../op.ts';
 import { FieldError } from './field-error.ts';
 import { shellWord } from '../shell-word.ts';
 
-export interface Field {
+export interface RecordField {
   /** The name as it is written in the file. */
   readonly name: string;
   /** The name in lower case, without separators. */
@@ -16,10 +16,10 @@ export interface Field {
   readonly place?: 'response';
 }
 
-type Role = 'process' | 'type' | 'f' | 'time' | 'index' | 'node' | 'error' | 'key' | 'value';
+type FieldRole = 'process' | 'type' | 'f' | 'time' | 'index' | 'node' | 'error' | 'key' | 'value';
 
 /** Plain names, in order of precedence. */
-const NAMES: { readonly [field in Role]: readonly string[] } = {
+const NAMES_BY_ROLE: { readonly [field in FieldRole]: readonly string[] } = {
   process: ['process', 'client', 'clientid', 'processid', 'thread', 'worker'],
   type: ['type', 'event', 'kind', 'phase'],
   f: ['f', 'op', 'function', 'operation', 'func', 'fn'],
@@ -54,7 +54,7 @@ const TIME_FIELD_PAIRS: readonly (readonly [start: string, end: string])[] = [
 );
 const METADATA_FIELDS: ReadonlySet<string> = new Set([
   ...TIME_FIELD_PAIRS.flat().filter((name) => name !== 'completed' && name !== 'finished'),
-  ...(['process', 'time', 'index', 'node', 'key'] as const).flatMap((role) => NAMES[role]),
+  ...(['process', 'time', 'index', 'node', 'key'] as const).flatMap((role) => NAMES_BY_ROLE[role]),
 ]);
 /** These also match with a suffix, as in `lockId`. */
 const KEY_LIKE_NAMES = new Set(
@@ -81,7 +81,7 @@ export class Members {
     ({ names: this.#names, times: this.#times } = layoutOf(Object.keys(members)));
   }
 
-  fields(): Field[] {
+  fields(): RecordField[] {
     return Array.from(this.#names, ([plain, name]) => ({ name, plain, value: this.#members[name]! }));
   }
 
@@ -90,8 +90,8 @@ export class Members {
     return name === undefined ? undefined : this.#members[name];
   }
 
-  get(field: Role): Json | undefined {
-    for (const name of NAMES[field]) if (this.#names.has(name)) return this.named(name);
+  get(field: FieldRole): Json | undefined {
+    for (const name of NAMES_BY_ROLE[field]) if (this.#names.has(name)) return this.named(name);
     return undefined;
   }
 
@@ -144,23 +144,23 @@ interface Layout {
 }
 
 /** A cache: the records of a history share a few sets of names. */
-const layouts = new Map<string, Layout>();
+const layoutCache = new Map<string, Layout>();
 const MAX_LAYOUTS = 64;
 
 function layoutOf(written: readonly string[]): Layout {
   const id = written.join('\0');
-  let layout = layouts.get(id);
+  let layout = layoutCache.get(id);
   if (layout !== undefined) return layout;
   // Reverse the entries, so that the first field wins if two names are equal after normalization.
-  const names = new Map(written.map((name) => [plainOf(name), name] as const).reverse());
+  const names = new Map(written.map((name) => [normalizeName(name), name] as const).reverse());
   const started = TIME_FIELD_PAIRS.filter(([start]) => names.has(start));
   layout = { names, times: started.find(([, end]) => names.has(end)) ?? started[0] };
-  if (layouts.size >= MAX_LAYOUTS) layouts.clear();
-  layouts.set(id, layout);
+  if (layoutCache.size >= MAX_LAYOUTS) layoutCache.clear();
+  layoutCache.set(id, layout);
   return layout;
 }
 
-function plainOf(name: string): string {
+function normalizeName(name: string): string {
   return name
     .trim()
     .toLowerCase()

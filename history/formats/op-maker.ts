@@ -7,7 +7,7 @@ import { intern } from './op-of.ts';
 import type { KeySource } from './parser.ts';
 
 /** Field values as JSON, with EDN-only types tagged (`exactJson`). Absent fields are undefined. */
-export interface Fields {
+export interface OpFields {
   readonly process: Json | undefined;
   readonly type: Json | undefined;
   readonly f: Json | undefined;
@@ -32,7 +32,7 @@ export class OpMaker {
     this.#key = key;
   }
 
-  make(fields: Fields): UnindexedOp {
+  make(fields: OpFields): UnindexedOp {
     const process = processOf(fields.process);
     const type = typeOf(fields.type);
     // A numeric code becomes a name that `--map` can refer to.
@@ -55,7 +55,7 @@ export class OpMaker {
   }
 
   /** Extracts the key and value according to the key source. A tagged tuple is always split. */
-  #split({ key, value }: Fields): { readonly key: Json | undefined; readonly value: Json | undefined } {
+  #split({ key, value }: OpFields): { readonly key: Json | undefined; readonly value: Json | undefined } {
     const tuple = tupleOf(value);
     if (this.#key.from === 'nowhere') return { key: undefined, value: tuple ? tuple[1] : value };
     if (tuple) return { key: tuple[0], value: tuple[1] };

@@ -23,7 +23,7 @@ export function opOf(
   return op;
 }
 
-const NAMES = new Map<string, string>();
+const INTERNED_NAMES = new Map<string, string>();
 const MAX_NAMES = 1000;
 
 /**
@@ -31,11 +31,11 @@ const MAX_NAMES = 1000;
  * in code that has never seen another kind of string.
  */
 export function intern<Name extends string>(name: Name): Name {
-  let unique = NAMES.get(name);
+  let unique = INTERNED_NAMES.get(name);
   if (unique === undefined) {
-    if (NAMES.size === MAX_NAMES) NAMES.clear();
+    if (INTERNED_NAMES.size === MAX_NAMES) INTERNED_NAMES.clear();
     unique = Object.keys({ [name]: 0 })[0]!;
-    NAMES.set(unique, unique);
+    INTERNED_NAMES.set(unique, unique);
   }
   return unique as Name;
 }

@@ -9,7 +9,7 @@ import type { Json, Op, ProcessId } from '../op.ts';
 import { stepsOf } from '../steps.ts';
 import { callOf, type Call } from './call.ts';
 import { etcdCalls, startProblem } from './etcd/calls.ts';
-import { exchangeOf, isEtcdRequest, type Exchange } from './etcd/records.ts';
+import { exchangeOf, isEtcdRequest, type RequestWithResponse } from './etcd/records.ts';
 import { FieldError } from './field-error.ts';
 import type { Members } from './members.ts';
 import { Clock, momentOf, type Moment } from './moment.ts';
@@ -46,7 +46,7 @@ export class Operations {
   readonly #outcomes: Outcomes;
   readonly #rows: Row[] = [];
   /** The requests of an etcd report. They become calls at the end, because their form depends on all of them. */
-  readonly #etcd: (Omit<Row, 'call'> & { readonly exchange: Exchange })[] = [];
+  readonly #etcd: (Omit<Row, 'call'> & { readonly exchange: RequestWithResponse })[] = [];
   #hasEnds = false;
   /** The field of the first record that holds a duration. */
   #duration: string | undefined;

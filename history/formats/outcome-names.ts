@@ -23,7 +23,7 @@ export const OUTCOME_ALIASES: ReadonlyMap<string, FlagRole> = new Map([
   ['ignore', 'ignore'],
 ]);
 
-const FLAGS: readonly (readonly [FlagRole, RegExp])[] = [
+const FLAG_PATTERNS: readonly (readonly [FlagRole, RegExp])[] = [
   ['ok', /^(?:is)?ok$/],
   ['success', /^(?:is)?(?:success|successful|succeeded|committed|applied)$/],
   ['found', /^(?:is)?(?:found|exists|present)$/],
@@ -57,7 +57,7 @@ const INDEFINITE_ERROR =
 const ERROR_TEXT = /^(?:[Ee]rr[A-Z\s:_]|ERR)|\b(?:[Ee]rror|ERROR|[Ff]ailed)\b|Exception\b/;
 
 export function flagRole(name: string): FlagRole | undefined {
-  return FLAGS.find(([, names]) => names.test(name))?.[0];
+  return FLAG_PATTERNS.find(([, names]) => names.test(name))?.[0];
 }
 
 export const isAcknowledgement = (name: string): boolean => ACKNOWLEDGEMENT_FIELD.test(name);

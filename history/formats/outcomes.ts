@@ -8,7 +8,7 @@ import { excerpt, formatValue } from '../notation.ts';
 import { MISMATCH, type Json } from '../op.ts';
 import type { Call } from './call.ts';
 import { FieldError } from './field-error.ts';
-import type { Field } from './members.ts';
+import type { RecordField } from './members.ts';
 import {
   booleanOf,
   flagRole,
@@ -36,10 +36,10 @@ export interface Outcome {
  * What one field says about an operation's outcome. `unsuccessful` is a false success flag, which means failure unless
  * an error leaves the outcome open.
  */
-type Signal = Status | 'present' | 'unsuccessful';
+type OutcomeSignal = Status | 'present' | 'unsuccessful';
 
 /** Counts of one field's values in the whole history. */
-interface Usage {
+interface FieldUsage {
   trues: number;
   trueOnWrites: number;
   falseOnWrites: number;
@@ -56,7 +56,7 @@ const NO_ERROR = /^(?:|none|null|<?nil>?|-)$/i;
 export class Outcomes {
   readonly #aliases: ReadonlyMap<string, string>;
   readonly #unusedAliases: Set<string>;
-  readonly #usage = new Map<string, Usage>();
+  readonly #usage = new Map<string, FieldUsage>();
   /** Status words that clients also wrote as values, which a read may therefore return. */
   readonly #writtenWords = new Set<Json | undefined>();
   #calls = 0;
@@ -112,11 +112,11 @@ export class Outcomes {
   /** Throws `FieldError`. */
   of(call: Call): Outcome {
     const { kind, result } = call;
-    const signals = new Map<Signal | undefined, Field>();
+    const signals = new Map<OutcomeSignal | undefined, RecordField>();
     for (const field of call.others) signals.set(this.#signal(field, call), field);
     const resultSignal = result && this.#resultSignal(result, call);
     if (result !== undefined) signals.set(resultSignal, result);
-    const ended = (type: Outcome['type'], signal: Signal): Outcome => ({
+    const ended = (type: Outcome['type'], signal: OutcomeSignal): Outcome => ({
       type,
       error: errorText(signals.get('error') ?? signals.get(signal)!),
     });
@@ -144,7 +144,7 @@ export class Outcomes {
     return alias === 'ok' || alias === 'fail' || alias === 'info' ? alias : statusWord(value);
   }
 
-  #signal(field: Field, call: Call): Signal | undefined {
+  #signal(field: RecordField, call: Call): OutcomeSignal | undefined {
     const { name, plain, value } = field;
     const role = OUTCOME_ALIASES.get(this.#aliases.get(name) ?? '') ?? flagRole(plain);
     if (role === 'ignore' || value === null || value === '') return undefined;
@@ -174,7 +174,7 @@ export class Outcomes {
     return undefined;
   }
 
-  #requiredStatus({ name, value }: Field): Signal {
+  #requiredStatus({ name, value }: RecordField): OutcomeSignal {
     const status = this.#status(value);
     if (status !== undefined) return status;
     if (typeof value === 'boolean') return value ? 'ok' : 'unsuccessful';
@@ -190,7 +190,7 @@ export class Outcomes {
     );
   }
 
-  #flagSignal(role: FlagRole, flag: boolean, field: Field, { kind }: Call): Signal | undefined {
+  #flagSignal(role: FlagRole, flag: boolean, field: RecordField, { kind }: Call): OutcomeSignal | undefined {
     const isQuery = kind === 'read' || kind === 'contains';
     switch (role) {
       case 'fail':
@@ -209,7 +209,7 @@ export class Outcomes {
   }
 
   /** Go writes `false` for a flag that a function never sets, and `Ok` often means that the key exists. */
-  #interpretFalseFlag(role: FlagRole, { name }: Field, isQuery: boolean): Signal | undefined {
+  #interpretFalseFlag(role: FlagRole, { name }: RecordField, isQuery: boolean): OutcomeSignal | undefined {
     const { trueOnWrites, falseOnWrites } = this.#usage.get(name)!;
     if (trueOnWrites > 0) {
       if (!isQuery || role !== 'ok' || falseOnWrites > 0 || this.#hasFoundFlag) return 'unsuccessful';
@@ -227,7 +227,7 @@ export class Outcomes {
   }
 
   /** Returns undefined if the field holds a returned value and not a status. */
-  #resultSignal(result: Field, { kind, value: other }: Call): Signal | undefined {
+  #resultSignal(result: RecordField, { kind, value: other }: Call): OutcomeSignal | undefined {
     const { name, value } = result;
     if (kind === 'read' && this.#writtenWords.has(value)) return undefined;
     const isWrite = kind === 'write' || kind === 'update';
@@ -259,6 +259,6 @@ function returnedValue(
   }
 }
 
-function errorText({ name, value }: Field): string {
+function errorText({ name, value }: RecordField): string {
   return typeof value === 'string' ? value : `${name}: ${formatValue(value)}`;
 }

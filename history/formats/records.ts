@@ -7,7 +7,7 @@ import { isObject } from '../json.ts';
 import type { Json, Op } from '../op.ts';
 import { HistoryFormatError } from '../malformed.ts';
 import { CallEvents, isCallEvent, isInvocationWithId } from './call-events.ts';
-import { ABSENT } from './fast-line.ts';
+import { ABSENT_NUMBER } from './fast-line.ts';
 import { FieldError } from './field-error.ts';
 import type { KeyNames } from './key-names.ts';
 import { momentOf } from './moment.ts';
@@ -53,7 +53,12 @@ export class Records {
     this.#hasEvents = true;
     if (this.order.takes(op, line)) return true;
     const { index, time } = op;
-    this.order.push(op, index === ABSENT ? undefined : index, time === ABSENT ? undefined : time, line);
+    this.order.push(
+      op,
+      index === ABSENT_NUMBER ? undefined : index,
+      time === ABSENT_NUMBER ? undefined : time,
+      line,
+    );
     return true;
   }
 

@@ -11,12 +11,12 @@ const IS_PLAIN_BYTE = Uint8Array.from({ length: 256 }, (_, byte) =>
 /** Longer strings rarely repeat. */
 const MAX_CACHED_BYTES = 48;
 
-const QUOTES = 0x22222222;
+const QUOTE_IN_EACH_BYTE = 0x22222222;
 const LOW_BIT_OF_EACH_BYTE = 0x01010101;
 const HIGH_BIT_OF_EACH_BYTE = 0x80808080 | 0;
 
 /** Adds one byte to a hash. The initial hash is 0. */
-export function mix(hash: number, byte: number): number {
+export function addToHash(hash: number, byte: number): number {
   return Math.imul(hash ^ byte, 0x01000193);
 }
 
@@ -91,7 +91,7 @@ export class Texts {
   #readLong(buffer: Buffer, from: number): string | undefined {
     let at = from;
     let hash = 0;
-    for (; IS_PLAIN_BYTE[buffer[at]!] === 1; at++) hash = mix(hash, buffer[at]!);
+    for (; IS_PLAIN_BYTE[buffer[at]!] === 1; at++) hash = addToHash(hash, buffer[at]!);
     if (buffer[at] !== QUOTE) return undefined;
     this.end = at + 1;
     const slot = Math.imul(hash, 0x9e3779b1) >>> this.#shift;
@@ -117,6 +117,6 @@ export class Texts {
 
 /** Sets bit 6 of each quote byte, so the result is a small positive integer. Only the first match is exact. */
 function quotesIn(bytes: number): number {
-  const others = bytes ^ QUOTES;
+  const others = bytes ^ QUOTE_IN_EACH_BYTE;
   return ((others - LOW_BIT_OF_EACH_BYTE) & ~others & HIGH_BIT_OF_EACH_BYTE) >>> 1;
 }

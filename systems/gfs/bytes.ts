@@ -6,12 +6,12 @@
 /** From this length on, decoding as UTF-16 is faster than `String.fromCharCode`. */
 const MIN_UTF16_DECODE_LENGTH = 2048;
 const isLittleEndian = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1;
-const wide = new TextDecoder(isLittleEndian ? 'utf-16le' : 'utf-16be', { ignoreBOM: true });
+const utf16Decoder = new TextDecoder(isLittleEndian ? 'utf-16le' : 'utf-16be', { ignoreBOM: true });
 
 export function textOf(bytes: Uint8Array): string {
   return bytes.length < MIN_UTF16_DECODE_LENGTH
     ? String.fromCharCode(...bytes)
-    : wide.decode(new Uint16Array(bytes));
+    : utf16Decoder.decode(new Uint16Array(bytes));
 }
 
 export function bytesOf(text: string): Uint8Array {

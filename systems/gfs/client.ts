@@ -19,10 +19,10 @@ import type { Bugs } from './bugs.ts';
 import { bytesOf, isBytes, concatenate, textOf } from './bytes.ts';
 import type { ChunkLocation } from './locations.ts';
 import { Locator } from './locator.ts';
-import { Mutator, type File } from './mutator.ts';
+import { Mutator, type TargetFile } from './mutator.ts';
 import { Operation } from './operation.ts';
 import { recordsIn } from './record-frames.ts';
-import { MAX_PIECE_BYTES, pieceIn, type Location, type Piece } from './requests.ts';
+import { MAX_PIECE_BYTES, pieceIn, type Location, type ReadResponse } from './requests.ts';
 import { MASTER } from './roles.ts';
 import type { Settings } from './settings.ts';
 
@@ -179,7 +179,7 @@ export class GfsClient implements Client {
 
   #read(
     operation: Operation,
-    { path, create }: File,
+    { path, create }: TargetFile,
     from: number,
     length: number,
     then: (content: Uint8Array, node: NodeId) => void,
@@ -303,7 +303,7 @@ export class GfsClient implements Client {
     offset: number,
     length: number,
     again: () => void,
-    then: (piece: Piece, node: NodeId) => void,
+    then: (piece: ReadResponse, node: NodeId) => void,
   ): void {
     const { handle, version, primary, replicas, index } = place;
     const any = replicas[Math.floor(this.#env.random('replica') * replicas.length)];

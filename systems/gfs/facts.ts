@@ -53,15 +53,16 @@ export function factsOfChunks(holdings: Holdings, served: ReadonlyMap<Handle, re
 export type ReportedChunk = ChunkFacts & { readonly handle: string };
 
 /** Caches the last result, because every invariant parses the same facts. */
-let latest: { readonly facts: Json | undefined; readonly chunks: readonly ReportedChunk[] } | undefined;
+let lastParsed: { readonly facts: Json | undefined; readonly chunks: readonly ReportedChunk[] } | undefined;
 
 /** Parses recorded facts, which may come from another Faultline version. Malformed entries are ignored. */
 export function chunksIn(facts: Json | undefined): readonly ReportedChunk[] {
-  if (latest === undefined || latest.facts !== facts) latest = { facts, chunks: read(facts) };
-  return latest.chunks;
+  if (lastParsed === undefined || lastParsed.facts !== facts)
+    lastParsed = { facts, chunks: parseChunkFacts(facts) };
+  return lastParsed.chunks;
 }
 
-function read(facts: Json | undefined): readonly ReportedChunk[] {
+function parseChunkFacts(facts: Json | undefined): readonly ReportedChunk[] {
   const chunks = memberOf(facts, 'chunks');
   if (!isObject(chunks)) return [];
   const told: ReportedChunk[] = [];

@@ -65,7 +65,7 @@ class OneLeaseAtATime implements Invariant {
   }
 }
 
-interface Content {
+interface ReplicaContent {
   readonly node: string;
   readonly hash: number;
   readonly length: number;
@@ -74,7 +74,7 @@ interface Content {
 class ReplicasEqual implements Invariant {
   readonly name = 'replicas-equal';
   readonly about = 'replicas with the same version and last mutation have the same content';
-  readonly #contents = new Map<string, Content>();
+  readonly #contents = new Map<string, ReplicaContent>();
   #comparedCount = 0;
 
   get compared(): number {
@@ -135,7 +135,7 @@ class CommittedSurvives implements Invariant {
       if (leads && begun === version && last < reached.least) {
         [reached.least, reached.primary] = [last, node];
       }
-      const broken = contradiction(handle, versions);
+      const broken = findContradiction(handle, versions);
       if (broken) return broken;
     }
     return undefined;
@@ -148,7 +148,7 @@ class CommittedSurvives implements Invariant {
   }
 }
 
-function contradiction(handle: string, versions: ReadonlyMap<number, ChunkProgress>): Broken | undefined {
+function findContradiction(handle: string, versions: ReadonlyMap<number, ChunkProgress>): Broken | undefined {
   let before: { readonly version: number; readonly committed: number; readonly by: string } | undefined;
   for (const [version, { committed, by, least, primary }] of [...versions].sort(([a], [b]) => a - b)) {
     if (before && least < before.committed) {

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { draws } from '../../testing/same-draws.ts';
 import type { Completion } from '../contract.ts';
-import { begin, runUntilComplete, startedCluster } from './testing/drive.ts';
+import { beginOperation, runUntilComplete, startedCluster } from './testing/drive.ts';
 
 const SIZE = 3_400_000;
 const OPTIONS = {
@@ -35,7 +35,13 @@ test.each(SEEDS)(
       cluster.at(id).start();
     };
     const written = (data: string): Completion => {
-      const write = begin(cluster.client(), 'write', '/a', { offset: 7, data, create: true }, 30_000);
+      const write = beginOperation(
+        cluster.client(),
+        'write',
+        '/a',
+        { offset: 7, data, create: true },
+        30_000,
+      );
       for (let event = 1; write.completion === undefined; event++) {
         if (event % 120 === 0 && crashes < 12) crash();
         cluster.queue.step();
@@ -47,7 +53,7 @@ test.each(SEEDS)(
       expect(written(letter.repeat(SIZE))).toMatchObject({ type: 'ok' });
       const read = runUntilComplete(
         cluster,
-        begin(cluster.client(), 'read', '/a', { offset: 7, length: SIZE }, 30_000),
+        beginOperation(cluster.client(), 'read', '/a', { offset: 7, length: SIZE }, 30_000),
       );
       const found = typeof read.value === 'string' ? read.value : '';
       expect(found.length).toBe(SIZE);

@@ -173,25 +173,25 @@ export type PushMessage =
 
 export type Message = FromMaster | ToMaster | FromPrimary | ToPrimary | PushMessage;
 
-type Check = (json: Json | undefined) => boolean;
+type JsonPredicate = (json: Json | undefined) => boolean;
 
-const isTime: Check = (json) => typeof json === 'number' && Number.isFinite(json);
-const isFlag: Check = (json) => typeof json === 'boolean';
-const isNode: Check = (json) => isText(json, 100);
-const isId: Check = (json) => isText(json, 100);
+const isTime: JsonPredicate = (json) => typeof json === 'number' && Number.isFinite(json);
+const isFlag: JsonPredicate = (json) => typeof json === 'boolean';
+const isNode: JsonPredicate = (json) => isText(json, 100);
+const isId: JsonPredicate = (json) => isText(json, 100);
 const oneOf =
-  (...words: readonly string[]): Check =>
+  (...words: readonly string[]): JsonPredicate =>
   (json) =>
     typeof json === 'string' && words.includes(json);
 const listOf =
-  (check: Check): Check =>
+  (check: JsonPredicate): JsonPredicate =>
   (json) =>
     isList(json) && json.every(check);
-const tuple =
-  (...checks: readonly Check[]): Check =>
+const tupleOf =
+  (...checks: readonly JsonPredicate[]): JsonPredicate =>
   (json) =>
     isList(json) && json.length === checks.length && checks.every((check, at) => check(json[at]));
-const isAnnounced = tuple(
+const isAnnounced = tupleOf(
   isCount,
   oneOf('write', 'append', 'pad'),
   isCount,
@@ -199,47 +199,48 @@ const isAnnounced = tuple(
   isCount,
   (json) => json === null || isCount(json),
 );
-export const isSession: Check = tuple(isCount, isCount, isCount);
-const isGrant = tuple(isCount, isCount, listOf(isNode), listOf(isNode));
+export const isSession: JsonPredicate = tupleOf(isCount, isCount, isCount);
+const isGrant = tupleOf(isCount, isCount, listOf(isNode), listOf(isNode));
 const chunkFields = { handle: isCount, version: isCount };
 
-const fields: { readonly [type in Message['type']]: { readonly [field: string]: Check } } = {
-  raise: { ...chunkFields, from: isCount, how: oneOf('hold', 'create', 'learn', 'copy'), source: isCount },
-  lease: {
-    since: isTime,
-    duration: isTime,
-    grants: listOf(isGrant),
-    garbage: listOf(tuple(isCount, isCount)),
-  },
-  revoke: chunkFields,
-  heartbeat: {
-    sentAt: isTime,
-    holds: listOf(tuple(isCount, isCount, oneOf('whole', 'learning', 'damaged'))),
-    leads: listOf(isGrant),
-  },
-  raised: { ...chunkFields, sentAt: isTime, ok: isFlag, whole: isFlag },
-  'given-up': chunkFields,
-  drop: { ...chunkFields, failed: listOf(isNode) },
-  begin: { ...chunkFields, commit: isCount, last: isCount, tail: listOf(isAnnounced) },
-  prepare: { ...chunkFields, commit: isCount, mutations: listOf(isAnnounced) },
-  install: {
-    ...chunkFields,
-    commit: isCount,
-    size: isCount,
-    offset: isCount,
-    sessions: listOf(isSession),
-    tail: listOf(isAnnounced),
-  },
-  prepared: { ...chunkFields, serial: isCount },
-  lacks: { ...chunkFields, serial: isCount },
-  installed: { ...chunkFields, offset: isCount },
-  push: { id: isId, offset: isCount, size: isCount, chain: listOf(isNode), origin: isNode },
-  pushed: { id: isId, offset: isCount },
-};
+const fieldChecksByType: { readonly [type in Message['type']]: { readonly [field: string]: JsonPredicate } } =
+  {
+    raise: { ...chunkFields, from: isCount, how: oneOf('hold', 'create', 'learn', 'copy'), source: isCount },
+    lease: {
+      since: isTime,
+      duration: isTime,
+      grants: listOf(isGrant),
+      garbage: listOf(tupleOf(isCount, isCount)),
+    },
+    revoke: chunkFields,
+    heartbeat: {
+      sentAt: isTime,
+      holds: listOf(tupleOf(isCount, isCount, oneOf('whole', 'learning', 'damaged'))),
+      leads: listOf(isGrant),
+    },
+    raised: { ...chunkFields, sentAt: isTime, ok: isFlag, whole: isFlag },
+    'given-up': chunkFields,
+    drop: { ...chunkFields, failed: listOf(isNode) },
+    begin: { ...chunkFields, commit: isCount, last: isCount, tail: listOf(isAnnounced) },
+    prepare: { ...chunkFields, commit: isCount, mutations: listOf(isAnnounced) },
+    install: {
+      ...chunkFields,
+      commit: isCount,
+      size: isCount,
+      offset: isCount,
+      sessions: listOf(isSession),
+      tail: listOf(isAnnounced),
+    },
+    prepared: { ...chunkFields, serial: isCount },
+    lacks: { ...chunkFields, serial: isCount },
+    installed: { ...chunkFields, offset: isCount },
+    push: { id: isId, offset: isCount, size: isCount, chain: listOf(isNode), origin: isNode },
+    pushed: { id: isId, offset: isCount },
+  };
 
 /** Parses a message. Returns undefined if it is malformed or its bytes do not match the declared sizes. */
 export function parseMessage(json: AnyMessage): Message | undefined {
-  if (!isArrived(json)) return undefined;
+  if (!isWireMessage(json)) return undefined;
   const beside = bytesOf(json) ?? EMPTY_BYTES;
   let taken = 0;
   const take = (size: number): Uint8Array => beside.subarray(taken, (taken += size));
@@ -323,8 +324,9 @@ type WireJson<Kind = Message> = Kind extends { readonly type: 'push' }
         ? Omit<Kind, 'data' | 'tail'> & { readonly tail: readonly MutationHeader[] }
         : Kind;
 
-function isArrived(json: AnyMessage): json is WireJson {
-  if (!isObject(json) || typeof json.type !== 'string' || !Object.hasOwn(fields, json.type)) return false;
-  const checks = Object.entries(fields[json.type as Message['type']]);
+function isWireMessage(json: AnyMessage): json is WireJson {
+  if (!isObject(json) || typeof json.type !== 'string' || !Object.hasOwn(fieldChecksByType, json.type))
+    return false;
+  const checks = Object.entries(fieldChecksByType[json.type as Message['type']]);
   return checks.every(([field, check]) => check(json[field]));
 }

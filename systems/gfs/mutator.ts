@@ -9,7 +9,7 @@ import { extendObject } from '../../history/extend-object.ts';
 import type { NodeId } from '../contract.ts';
 import type { Locator } from './locator.ts';
 import type { Operation } from './operation.ts';
-import { PushLimiter, Push, type Target } from './pushing.ts';
+import { PushLimiter, DataPush, type PushTarget } from './pushing.ts';
 import { DATA_IN_FRAME, frameRecord } from './record-frames.ts';
 import { MAX_MUTATIONS_PER_REQUEST, MAX_PIECE_BYTES } from './requests.ts';
 import type { Settings } from './settings.ts';
@@ -18,7 +18,7 @@ import type { Settings } from './settings.ts';
 const MUTATIONS_PUSHED_AHEAD = 4;
 
 /** The target file, and whether to create it if it does not exist. */
-export interface File {
+export interface TargetFile {
   readonly path: string;
   readonly create: boolean;
 }
@@ -31,11 +31,11 @@ interface MutationData {
   readonly data: Uint8Array;
   readonly seq: number;
   /** The push of this part's data, if already started. */
-  push?: Push;
+  push?: DataPush;
 }
 
 /** One request to a primary, for one or more consecutive mutations. */
-interface Order {
+interface MutationOrder {
   readonly f: 'write' | 'append';
   /** The chunk index, or -1 for the last chunk until its index is known. */
   index: number;
@@ -64,7 +64,7 @@ export class Mutator {
     this.#nextSeq = nextSeq;
   }
 
-  write(operation: Operation, file: File, from: number, data: Uint8Array): void {
+  write(operation: Operation, file: TargetFile, from: number, data: Uint8Array): void {
     const all = this.#split(from, data);
     const limiter = new PushLimiter();
     const next = (which: number): void => {
@@ -92,12 +92,19 @@ export class Mutator {
     next(0);
   }
 
-  append(operation: Operation, file: File, data: Uint8Array): void {
+  append(operation: Operation, file: TargetFile, data: Uint8Array): void {
     const { chunkSize } = this.#settings;
     if (data.length > chunkSize / 4 || data.length > MAX_PIECE_BYTES / 2)
       return operation.refuse('record-too-large');
     const part: MutationData = { index: -1, offset: 0, data: frameRecord(data), seq: this.#nextSeq() };
-    const order: Order = { f: 'append', index: -1, parts: [part], behind: [], isTight: false, attempt: 0 };
+    const order: MutationOrder = {
+      f: 'append',
+      index: -1,
+      parts: [part],
+      behind: [],
+      isTight: false,
+      attempt: 0,
+    };
     this.#pushAndOrder(operation, new PushLimiter(), file, order, (offset, node) => {
       const value = order.index * chunkSize + offset + DATA_IN_FRAME;
       operation.finish({ type: 'ok', value, node });
@@ -121,8 +128,8 @@ export class Mutator {
   #pushAndOrder(
     operation: Operation,
     limiter: PushLimiter,
-    file: File,
-    order: Order,
+    file: TargetFile,
+    order: MutationOrder,
     then: (offset: number, node: NodeId) => void,
   ): void {
     const { f, parts, behind } = order;
@@ -173,10 +180,10 @@ export class Mutator {
     operation: Operation,
     limiter: PushLimiter,
     { seq, data, push }: MutationData,
-    target: Target,
-  ): Push {
+    target: PushTarget,
+  ): DataPush {
     if (push?.isTo(target) === true) return push;
-    return new Push(
+    return new DataPush(
       operation,
       limiter,
       target,
@@ -188,12 +195,12 @@ export class Mutator {
 }
 
 /** Returns the parts of a write after sequence number `last`, which the primary skipped because data was missing. */
-function skippedParts({ f, parts }: Order, last: number): readonly MutationData[] {
+function skippedParts({ f, parts }: MutationOrder, last: number): readonly MutationData[] {
   const isPartly = f === 'write' && parts.some(({ seq }) => seq === last);
   return isPartly ? parts.filter(({ seq }) => seq > last) : [];
 }
 
-function afterAllPushes([first, ...others]: readonly Push[], then: () => void): void {
+function afterAllPushes([first, ...others]: readonly DataPush[], then: () => void): void {
   if (first === undefined) then();
   else first.whenOver(() => afterAllPushes(others, then));
 }

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { Chunkserver } from './chunkserver/chunkserver.ts';
 import { parseMessage } from './messages.ts';
-import { begin, runOperation, runUntilComplete, startedCluster } from './testing/drive.ts';
+import { beginOperation, runOperation, runUntilComplete, startedCluster } from './testing/drive.ts';
 
 test.each(['strong', 'relaxed'])('%s: a file can be created, written, appended to and read', (mode) => {
   const cluster = startedCluster({ options: { mode } });
@@ -154,7 +154,7 @@ test('mutations in flight per chunk are bounded, and concurrent long writes all 
   runOperation(cluster, 'create', '/a');
   const size = 2_000_000;
   const writes = ['a', 'b', 'c', 'd'].map((letter, at) =>
-    begin(cluster.client(), 'write', '/a', { offset: at * size, data: letter.repeat(size) }, 20_000),
+    beginOperation(cluster.client(), 'write', '/a', { offset: at * size, data: letter.repeat(size) }, 20_000),
   );
   let most = 0;
   cluster.onArriving = () => {

@@ -8,7 +8,7 @@ import type { ClientEnv, Completion, Message, NodeId } from '../contract.ts';
 import { parseResponse, type Response } from './requests.ts';
 
 /** The base retry delay in ms. The actual delay is random, between one and two times this value. */
-const BACKOFF = 10;
+const BACKOFF_MS = 10;
 
 export class Operation {
   readonly deadline: number;
@@ -72,7 +72,7 @@ export class Operation {
       this.giveUp();
       return;
     }
-    const delay = Math.min(left, BACKOFF * (1 + this.#env.random('backoff')));
+    const delay = Math.min(left, BACKOFF_MS * (1 + this.#env.random('backoff')));
     this.#cancelPause = this.#env.after(delay, () => {
       if (!this.#isOver) step();
     });

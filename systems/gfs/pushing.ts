@@ -10,7 +10,7 @@ import { PIECE_BYTES } from './pieces.ts';
 const MAX_PIECES_IN_FLIGHT = 6;
 
 /** The destination of a push. */
-export interface Target {
+export interface PushTarget {
   readonly handle: number;
   readonly version: number;
   readonly primary: NodeId;
@@ -41,8 +41,8 @@ export class PushLimiter {
 }
 
 /** The push of one mutation's data. It is over when every piece has been acknowledged or has failed. */
-export class Push {
-  readonly #target: Target;
+export class DataPush {
+  readonly #target: PushTarget;
   #missingPieces: number;
   #onDone: (() => void) | undefined;
 
@@ -50,7 +50,7 @@ export class Push {
   constructor(
     operation: Operation,
     limiter: PushLimiter,
-    target: Target,
+    target: PushTarget,
     id: string,
     data: Uint8Array,
     requestTimeout: number,
@@ -76,7 +76,7 @@ export class Push {
     return this.#missingPieces === 0;
   }
 
-  isTo({ handle, version, primary }: Target): boolean {
+  isTo({ handle, version, primary }: PushTarget): boolean {
     const target = this.#target;
     return target.handle === handle && target.version === version && target.primary === primary;
   }

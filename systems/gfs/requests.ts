@@ -79,7 +79,7 @@ export type Location = {
 };
 
 /** A chunkserver's response to a read. */
-export type Piece = {
+export type ReadResponse = {
   readonly data: Uint8Array;
   /** The length of the whole chunk. */ readonly length: number;
 };
@@ -99,7 +99,7 @@ export type Refusal =
   | 'no-such-file'
   | 'exists';
 
-const refusals: { readonly [refusal in Refusal]: true } = {
+const REFUSAL_NAMES: { readonly [refusal in Refusal]: true } = {
   'bad-request': true,
   'not-master': true,
   'not-chunkserver': true,
@@ -131,7 +131,7 @@ export function parseResponse(body: Message): Response | undefined {
 }
 
 function isRefusal(json: Json | undefined): json is Refusal {
-  return typeof json === 'string' && Object.hasOwn(refusals, json);
+  return typeof json === 'string' && Object.hasOwn(REFUSAL_NAMES, json);
 }
 
 export function isLocation(json: Json): json is Location {
@@ -148,7 +148,7 @@ export function isLocation(json: Json): json is Location {
 }
 
 /** Extracts the result of a read. Returns undefined for any other response. */
-export function pieceIn(response: Response | undefined): Piece | undefined {
+export function pieceIn(response: Response | undefined): ReadResponse | undefined {
   if (response === undefined || !('ok' in response) || !('bytes' in response)) return undefined;
   const { ok, bytes: data } = response;
   return isObject(ok) && isCount(ok.length) ? { data, length: ok.length } : undefined;
@@ -179,17 +179,19 @@ export function isMasterRequest(body: Message): body is MasterRequest {
 
 /** Parses a chunkserver request, or returns undefined if it is malformed. The bytes of a push become its `data`. */
 export function chunkRequestIn(body: Message): ChunkRequest | undefined {
-  if (!isArrived(body)) return undefined;
+  if (!isWireRequest(body)) return undefined;
   if (body.f !== 'push') return body;
   const data = bytesOf(body);
   if (data === undefined || !isPieceOf(body.size, body.offset, data.length)) return undefined;
   return extendObject(body, { data });
 }
 
-type Push = ChunkRequest & { readonly f: 'push' };
+type PushRequest = ChunkRequest & { readonly f: 'push' };
 
 /** Validates the JSON part of a chunkserver request. */
-function isArrived(body: Message): body is Exclude<ChunkRequest, Push> | Omit<Push, 'data'> {
+function isWireRequest(
+  body: Message,
+): body is Exclude<ChunkRequest, PushRequest> | Omit<PushRequest, 'data'> {
   if (!isObject(body)) return false;
   switch (body.f) {
     case 'push':

@@ -8,7 +8,13 @@ import type { Completion, Json, NodeId, OptionValues } from '../contract.ts';
 import type { ArrivingMessage, Cluster } from '../testing/cluster.ts';
 import { bugs, type Bug } from './bugs.ts';
 import { parseMessage } from './messages.ts';
-import { begin, runOperation, runUntilComplete, replicasOf, startedCluster } from './testing/drive.ts';
+import {
+  beginOperation,
+  runOperation,
+  runUntilComplete,
+  replicasOf,
+  startedCluster,
+} from './testing/drive.ts';
 
 interface Story {
   readonly options?: OptionValues;
@@ -91,7 +97,9 @@ const stories: { readonly [bug in Bug]: Story } = {
       runOperation(cluster, 'write', '/a', write('---'));
       const { primary, secondaries } = replicasOf(cluster, 1);
       const [swapped = '', other = ''] = secondaries;
-      const writes = ['one', 'two'].map((data) => begin(cluster.client(), 'write', '/a', write(data)));
+      const writes = ['one', 'two'].map((data) =>
+        beginOperation(cluster.client(), 'write', '/a', write(data)),
+      );
       // Reorder two mutations on their way to one secondary.
       const waiting: ArrivingMessage[] = [];
       cluster.holding = true;
@@ -123,7 +131,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       runOperation(cluster, 'records', '/log', {}, reader);
       isolate(cluster, replicasOf(cluster, 1).primary);
       // Use a timeout so short that the client gives up before it would resend the record.
-      const appended = begin(writer, 'append', '/log', { data: 'two' }, 300);
+      const appended = beginOperation(writer, 'append', '/log', { data: 'two' }, 300);
       cluster.queue.run(290);
       const before = runOperation(cluster, 'records', '/log', {}, reader);
       runUntilComplete(cluster, appended);
@@ -137,7 +145,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       const writer = cluster.client();
       runOperation(cluster, 'append', '/log', { data: 'one', create: true }, writer);
       const { primary } = replicasOf(cluster, 1);
-      const second = begin(writer, 'append', '/log', { data: 'two' });
+      const second = beginOperation(writer, 'append', '/log', { data: 'two' });
       // Let the data arrive, and then drop the response to the append.
       cluster.queue.run(8);
       cluster.network.cut([{ from: primary, to: CLIENTS }], 'discard');
@@ -163,7 +171,7 @@ const stories: { readonly [bug in Bug]: Story } = {
     options: { checkpointEvery: 5 },
     tell: (cluster) => {
       const paths = ['/a', '/b', '/c', '/d', '/e', '/f'];
-      const creations = paths.map((path) => begin(cluster.client(), 'create', path));
+      const creations = paths.map((path) => beginOperation(cluster.client(), 'create', path));
       for (const creation of creations) expect(runUntilComplete(cluster, creation).type).toBe('ok');
       cluster.queue.run(20);
       cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));

@@ -4,7 +4,7 @@
  */
 
 /** Sixteen tables of 256 entries: `TABLES[k * 256 + b]` is the CRC of byte `b` followed by `k` zero bytes. */
-const TABLES = makeTables();
+const CRC_TABLES = makeTables();
 /** Minimum length in bytes for which creating an `Int32Array` view pays off. */
 const MIN_WORDWISE_LENGTH = 256;
 const isLittleEndian = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1;
@@ -28,7 +28,7 @@ export function crc32(bytes: Uint8Array, from: number, to: number, before = 0): 
   let sum = ~before;
   let at = from;
   if (isLittleEndian && to - from >= MIN_WORDWISE_LENGTH) {
-    for (; (bytes.byteOffset + at) % 4 !== 0; at++) sum = TABLES[(sum ^ bytes[at]!) & 255]! ^ (sum >>> 8);
+    for (; (bytes.byteOffset + at) % 4 !== 0; at++) sum = CRC_TABLES[(sum ^ bytes[at]!) & 255]! ^ (sum >>> 8);
     const words = new Int32Array(bytes.buffer, bytes.byteOffset + at, ((to - at) >>> 4) * 4);
     sum = updateWithWords(words, sum);
     at += words.length * 4;
@@ -36,16 +36,16 @@ export function crc32(bytes: Uint8Array, from: number, to: number, before = 0): 
   for (; to - at >= 8; at += 8) {
     sum ^= bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
     sum =
-      TABLES[1792 + (sum & 255)]! ^
-      TABLES[1536 + ((sum >>> 8) & 255)]! ^
-      TABLES[1280 + ((sum >>> 16) & 255)]! ^
-      TABLES[1024 + (sum >>> 24)]! ^
-      TABLES[768 + bytes[at + 4]!]! ^
-      TABLES[512 + bytes[at + 5]!]! ^
-      TABLES[256 + bytes[at + 6]!]! ^
-      TABLES[bytes[at + 7]!]!;
+      CRC_TABLES[1792 + (sum & 255)]! ^
+      CRC_TABLES[1536 + ((sum >>> 8) & 255)]! ^
+      CRC_TABLES[1280 + ((sum >>> 16) & 255)]! ^
+      CRC_TABLES[1024 + (sum >>> 24)]! ^
+      CRC_TABLES[768 + bytes[at + 4]!]! ^
+      CRC_TABLES[512 + bytes[at + 5]!]! ^
+      CRC_TABLES[256 + bytes[at + 6]!]! ^
+      CRC_TABLES[bytes[at + 7]!]!;
   }
-  for (; at < to; at++) sum = TABLES[(sum ^ bytes[at]!) & 255]! ^ (sum >>> 8);
+  for (; at < to; at++) sum = CRC_TABLES[(sum ^ bytes[at]!) & 255]! ^ (sum >>> 8);
   return ~sum >>> 0;
 }
 
@@ -58,22 +58,22 @@ function updateWithWords(words: Int32Array, before: number): number {
     const c = words[at + 2]!;
     const d = words[at + 3]!;
     sum =
-      TABLES[3840 + (a & 255)]! ^
-      TABLES[3584 + ((a >>> 8) & 255)]! ^
-      TABLES[3328 + ((a >>> 16) & 255)]! ^
-      TABLES[3072 + (a >>> 24)]! ^
-      TABLES[2816 + (b & 255)]! ^
-      TABLES[2560 + ((b >>> 8) & 255)]! ^
-      TABLES[2304 + ((b >>> 16) & 255)]! ^
-      TABLES[2048 + (b >>> 24)]! ^
-      TABLES[1792 + (c & 255)]! ^
-      TABLES[1536 + ((c >>> 8) & 255)]! ^
-      TABLES[1280 + ((c >>> 16) & 255)]! ^
-      TABLES[1024 + (c >>> 24)]! ^
-      TABLES[768 + (d & 255)]! ^
-      TABLES[512 + ((d >>> 8) & 255)]! ^
-      TABLES[256 + ((d >>> 16) & 255)]! ^
-      TABLES[d >>> 24]!;
+      CRC_TABLES[3840 + (a & 255)]! ^
+      CRC_TABLES[3584 + ((a >>> 8) & 255)]! ^
+      CRC_TABLES[3328 + ((a >>> 16) & 255)]! ^
+      CRC_TABLES[3072 + (a >>> 24)]! ^
+      CRC_TABLES[2816 + (b & 255)]! ^
+      CRC_TABLES[2560 + ((b >>> 8) & 255)]! ^
+      CRC_TABLES[2304 + ((b >>> 16) & 255)]! ^
+      CRC_TABLES[2048 + (b >>> 24)]! ^
+      CRC_TABLES[1792 + (c & 255)]! ^
+      CRC_TABLES[1536 + ((c >>> 8) & 255)]! ^
+      CRC_TABLES[1280 + ((c >>> 16) & 255)]! ^
+      CRC_TABLES[1024 + (c >>> 24)]! ^
+      CRC_TABLES[768 + (d & 255)]! ^
+      CRC_TABLES[512 + ((d >>> 8) & 255)]! ^
+      CRC_TABLES[256 + ((d >>> 16) & 255)]! ^
+      CRC_TABLES[d >>> 24]!;
   }
   return sum;
 }

@@ -13,7 +13,7 @@ export function textHash(text: string, from = FNV_OFFSET): number {
 }
 
 /** Mixes two numbers into a 32-bit hash. */
-export function mix(a: number, b: number): number {
+export function mixHash(a: number, b: number): number {
   let hash = Math.imul(a ^ 0x85ebca6b, 0xc2b2ae35) ^ Math.imul(b, 0x9e3779b1);
   hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);
   return hash ^ (hash >>> 13);
@@ -31,7 +31,7 @@ export class Fingerprint {
   put(key: string, hash: number): void {
     this.remove(key);
     this.#hashes.set(key, hash);
-    this.#total = (this.#total + mix(textHash(key), hash)) | 0;
+    this.#total = (this.#total + mixHash(textHash(key), hash)) | 0;
   }
 
   /** Updates the hash after `text` is appended to the key's value. */
@@ -43,6 +43,6 @@ export class Fingerprint {
     const hash = this.#hashes.get(key);
     if (hash === undefined) return;
     this.#hashes.delete(key);
-    this.#total = (this.#total - mix(textHash(key), hash)) | 0;
+    this.#total = (this.#total - mixHash(textHash(key), hash)) | 0;
   }
 }

@@ -19,7 +19,7 @@ import { encodeRecord, scanRecords } from './records.ts';
 import { recordOf } from './run-record.ts';
 import { allocateBytes } from './slab.ts';
 
-const FILE = 'log';
+const LOG_FILE = 'log';
 /** Entries per record when the file is rewritten. Limits the size of each JSON string in memory. */
 const REWRITE_RUN = 1024;
 
@@ -116,7 +116,7 @@ export class Log<Entry extends LogEntry> {
   write(from: number, entries: readonly Entry[]): void {
     this.#cut(from - 1);
     for (const entry of entries) this.#entries.push(entry);
-    this.#disk.append(FILE, recordOf(from, entries));
+    this.#disk.append(LOG_FILE, recordOf(from, entries));
     this.#dirty = true;
     this.sync();
   }
@@ -130,8 +130,8 @@ export class Log<Entry extends LogEntry> {
     if (this.#flush !== undefined) return;
     if (this.#mustRewrite) this.#rewrite();
     else if (this.#dirty) {
-      this.#disk.append(FILE, SEAL_RECORD);
-      this.#flush = { token: this.#disk.sync(FILE), upTo: this.lastIndex };
+      this.#disk.append(LOG_FILE, SEAL_RECORD);
+      this.#flush = { token: this.#disk.sync(LOG_FILE), upTo: this.lastIndex };
     } else return;
     this.#dirty = false;
   }
@@ -170,17 +170,17 @@ export class Log<Entry extends LogEntry> {
    * `CorruptFile` for any other damage.
    */
   recover(): { readonly offset: number; readonly bytes: number } | undefined {
-    const bytes = this.#disk.read(FILE);
+    const bytes = this.#disk.read(LOG_FILE);
     if (bytes === undefined) return undefined;
     const { records, end, ending } = scanRecords(bytes);
-    if (ending === 'corrupt') throw new CorruptFile(FILE, end, 'damaged record');
+    if (ending === 'corrupt') throw new CorruptFile(LOG_FILE, end, 'damaged record');
     const written = records.filter(({ length }) => length > 0); // an empty record only marks the end of a sync
     const all = parseAll(bytes, written);
     for (const [at, record] of written.entries()) {
       const problem = this.#replay(all?.[at] ?? parseJson(decodeText(record.payload)));
-      if (problem !== undefined) throw new CorruptFile(FILE, record.offset, problem);
+      if (problem !== undefined) throw new CorruptFile(LOG_FILE, record.offset, problem);
     }
-    if (ending === 'torn') this.#disk.truncate(FILE, end);
+    if (ending === 'torn') this.#disk.truncate(LOG_FILE, end);
     // Readable data may not be durable: the process may have crashed between a write and its sync.
     this.#durableIndex = this.#startPosition.index;
     this.#dirty = true;
@@ -229,7 +229,7 @@ export class Log<Entry extends LogEntry> {
     }
     pieces.push(SEAL_RECORD);
     this.#mustRewrite = false;
-    this.#flush = { token: this.#disk.replace(FILE, concatenate(pieces)), upTo: this.lastIndex };
+    this.#flush = { token: this.#disk.replace(LOG_FILE, concatenate(pieces)), upTo: this.lastIndex };
   }
 }
 

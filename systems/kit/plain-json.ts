@@ -17,32 +17,32 @@ const CLOSE_LIST = 93;
 const OPEN_OBJECT = 123;
 const CLOSE_OBJECT = 125;
 
-let memory = new ArrayBuffer(SLAB_BYTES);
-let slab = new Uint8Array(memory);
+let slabBuffer = new ArrayBuffer(SLAB_BYTES);
+let slab = new Uint8Array(slabBuffer);
 let usedBytes = 0;
 
 /** Encodes a record. Returns undefined if it is too long or has a value that needs escaping or conversion. */
 export function plainJsonRecord(json: Json): Uint8Array | undefined {
   // Reserve twice the size limit, because closing brackets are written without a bounds check.
   if (usedBytes + 2 * MAX_RECORD_BYTES > SLAB_BYTES) {
-    memory = new ArrayBuffer(SLAB_BYTES);
-    slab = new Uint8Array(memory);
+    slabBuffer = new ArrayBuffer(SLAB_BYTES);
+    slab = new Uint8Array(slabBuffer);
     usedBytes = 0;
   }
-  const end = put(json, slab, usedBytes + HEADER_BYTES, usedBytes + MAX_RECORD_BYTES);
-  if (end === FAILED || end > usedBytes + MAX_RECORD_BYTES) return undefined;
-  const record = new Uint8Array(memory, usedBytes, end - usedBytes);
+  const end = putJson(json, slab, usedBytes + HEADER_BYTES, usedBytes + MAX_RECORD_BYTES);
+  if (end === DOES_NOT_FIT || end > usedBytes + MAX_RECORD_BYTES) return undefined;
+  const record = new Uint8Array(slabBuffer, usedBytes, end - usedBytes);
   usedBytes = end;
   return writeHeader(record);
 }
 
 /** Returned by the `put` functions on failure. Each writes at `at`, before `end`, and returns the next offset. */
-const FAILED = -1;
+const DOES_NOT_FIT = -1;
 /** Bytes needed for the longest number or keyword, plus a delimiter. */
 const MAX_TOKEN_BYTES = 32;
 
-function put(json: Json | undefined, to: Uint8Array, at: number, end: number): number {
-  if (at + MAX_TOKEN_BYTES > end) return FAILED;
+function putJson(json: Json | undefined, to: Uint8Array, at: number, end: number): number {
+  if (at + MAX_TOKEN_BYTES > end) return DOES_NOT_FIT;
   switch (typeof json) {
     case 'string':
       return putText(json, to, at, end);
@@ -56,7 +56,7 @@ function put(json: Json | undefined, to: Uint8Array, at: number, end: number): n
         ? putList(json, to, at, end)
         : putObject(json as { readonly [key: string]: Json }, to, at, end);
     default:
-      return FAILED;
+      return DOES_NOT_FIT;
   }
 }
 
@@ -64,8 +64,8 @@ function putList(list: readonly Json[], to: Uint8Array, at: number, end: number)
   to[at++] = OPEN_LIST;
   for (let i = 0; i < list.length; i++) {
     if (i > 0) to[at++] = COMMA;
-    at = put(list[i], to, at, end);
-    if (at === FAILED) return FAILED;
+    at = putJson(list[i], to, at, end);
+    if (at === DOES_NOT_FIT) return DOES_NOT_FIT;
   }
   to[at++] = CLOSE_LIST;
   return at;
@@ -83,10 +83,10 @@ function putObject(
     if (!isFirst) to[at++] = COMMA;
     isFirst = false;
     at = putText(key, to, at, end);
-    if (at === FAILED) return FAILED;
+    if (at === DOES_NOT_FIT) return DOES_NOT_FIT;
     to[at++] = COLON;
-    at = put(object[key], to, at, end);
-    if (at === FAILED) return FAILED;
+    at = putJson(object[key], to, at, end);
+    if (at === DOES_NOT_FIT) return DOES_NOT_FIT;
   }
   to[at++] = CLOSE_OBJECT;
   return at;
@@ -94,11 +94,11 @@ function putObject(
 
 function putText(text: string, to: Uint8Array, at: number, end: number): number {
   const { length } = text;
-  if (at + length + MAX_TOKEN_BYTES > end) return FAILED;
+  if (at + length + MAX_TOKEN_BYTES > end) return DOES_NOT_FIT;
   to[at++] = QUOTE;
   for (let i = 0; i < length; i++) {
     const unit = text.charCodeAt(i);
-    if (unit < 32 || unit > 126 || unit === QUOTE || unit === BACKSLASH) return FAILED;
+    if (unit < 32 || unit > 126 || unit === QUOTE || unit === BACKSLASH) return DOES_NOT_FIT;
     to[at++] = unit;
   }
   to[at++] = QUOTE;
@@ -107,7 +107,7 @@ function putText(text: string, to: Uint8Array, at: number, end: number): number 
 
 function putNumber(value: number, to: Uint8Array, at: number): number {
   if (value !== (value | 0) || value < 0)
-    return Number.isFinite(value) ? putAscii(String(value), to, at) : FAILED;
+    return Number.isFinite(value) ? putAscii(String(value), to, at) : DOES_NOT_FIT;
   let digits = 1;
   for (let rest = value; rest >= 10; rest = (rest / 10) | 0) digits++;
   for (let place = at + digits - 1, rest = value | 0; place >= at; place--) {

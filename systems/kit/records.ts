@@ -37,7 +37,7 @@ export class FoundRecord {
   }
 }
 
-export interface Scan {
+export interface ScanResult {
   readonly records: readonly FoundRecord[];
   /** Byte offset of the end of the last valid record. */
   readonly end: number;
@@ -87,7 +87,7 @@ function putUint32(bytes: Uint8Array, at: number, value: number): void {
 }
 
 /** Returns a file's records up to the first invalid one, and how the file ends. */
-export function scanRecords(bytes: Uint8Array): Scan {
+export function scanRecords(bytes: Uint8Array): ScanResult {
   const records: FoundRecord[] = [];
   let end = 0;
   while (end < bytes.length) {

@@ -8,14 +8,17 @@ import { encodeJson } from './json-records.ts';
 
 /** Number of cached runs. The cache is indexed by a run's first index. */
 const CACHE_SIZE = 8;
-const recent: { readonly from: number; readonly entries: readonly Json[]; readonly record: Uint8Array }[] =
-  [];
+const recordCache: {
+  readonly from: number;
+  readonly entries: readonly Json[];
+  readonly record: Uint8Array;
+}[] = [];
 
 export function recordOf(from: number, entries: readonly Json[]): Uint8Array {
-  const last = recent[from % CACHE_SIZE];
+  const last = recordCache[from % CACHE_SIZE];
   if (last !== undefined && last.from === from && areSame(last.entries, entries)) return last.record;
   const record = encodeJson({ from, entries });
-  recent[from % CACHE_SIZE] = { from, entries, record };
+  recordCache[from % CACHE_SIZE] = { from, entries, record };
   return record;
 }
 

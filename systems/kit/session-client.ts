@@ -13,7 +13,7 @@ import type { SessionId } from './sessions.ts';
 /** The `error` recorded in the history for a cas that found a different value. */
 const MISMATCH = 'mismatch';
 /** Retry delay in ms if no leader is known. The actual delay is one to two times this value. */
-const BACKOFF = 10;
+const BACKOFF_MS = 10;
 /** Maximum consecutive redirects without a backoff. Two nodes may each name the other as leader. */
 const MAX_HOPS = 2;
 
@@ -29,7 +29,7 @@ interface Operation {
 }
 
 /** System-specific client configuration. */
-export interface Service {
+export interface ServiceConfig {
   /** The nodes that accept requests, sorted. */
   readonly nodes: readonly NodeId[];
   /** Returns whether an operation is read-only and therefore needs no session. */
@@ -42,7 +42,7 @@ export interface Service {
 
 export class SessionClient implements Client {
   readonly #env: ClientEnv;
-  readonly #service: Service;
+  readonly #service: ServiceConfig;
   #target: NodeId;
   #session: SessionId | undefined;
   #seq = 0;
@@ -51,7 +51,7 @@ export class SessionClient implements Client {
   /** The operation that is waiting to be retried. */
   #paused: Operation | undefined;
 
-  constructor(env: ClientEnv, service: Service) {
+  constructor(env: ClientEnv, service: ServiceConfig) {
     this.#env = env;
     this.#service = service;
     this.#target = service.nodes[Math.floor(env.random('first node') * service.nodes.length)]!;
@@ -168,7 +168,7 @@ export class SessionClient implements Client {
 
   #pause(operation: Operation): void {
     const left = operation.deadline - this.#env.now();
-    const delay = Math.max(0, Math.min(left, BACKOFF * (1 + this.#env.random('backoff'))));
+    const delay = Math.max(0, Math.min(left, BACKOFF_MS * (1 + this.#env.random('backoff'))));
     operation.hops = 0;
     this.#paused = operation;
     this.#cancelBackoff = this.#env.after(delay, this.#resume);

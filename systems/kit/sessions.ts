@@ -3,7 +3,7 @@
  * replicated state, so they survive failover, restarts and snapshots. They change only when commands are applied, so
  * every replica expires the same sessions.
  */
-import { mix } from './fingerprint.ts';
+import { mixHash } from './fingerprint.ts';
 
 /** The log index of the command that registered the session. */
 export type SessionId = number;
@@ -54,7 +54,7 @@ export class Sessions<Outcome> {
       const { id: oldest, seq } = this.#oldest;
       this.#unlink(this.#oldest);
       this.#byId.delete(oldest);
-      this.#sum = (this.#sum - mix(oldest, seq)) | 0;
+      this.#sum = (this.#sum - mixHash(oldest, seq)) | 0;
     }
     this.applied(id, 0, outcome);
     return full;
@@ -68,7 +68,7 @@ export class Sessions<Outcome> {
       this.#byId.set(id, session);
       this.#list(session);
     } else {
-      this.#sum = (this.#sum - mix(id, known.seq)) | 0;
+      this.#sum = (this.#sum - mixHash(id, known.seq)) | 0;
       known.seq = seq;
       known.outcome = outcome;
       if (known !== this.#newest) {
@@ -76,7 +76,7 @@ export class Sessions<Outcome> {
         this.#list(known);
       }
     }
-    this.#sum = (this.#sum + mix(id, seq)) | 0;
+    this.#sum = (this.#sum + mixHash(id, seq)) | 0;
   }
 
   rows(): SessionRows<Outcome> {

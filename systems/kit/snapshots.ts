@@ -8,7 +8,7 @@ import { CorruptFile, decodeText, parseJson } from './json-records.ts';
 import type { Position } from './log.ts';
 import { encodeTextRecord, scanRecords } from './records.ts';
 
-const FILE = 'snapshot';
+const SNAPSHOT_FILE = 'snapshot';
 
 export interface Snapshot {
   readonly position: Position;
@@ -30,7 +30,7 @@ export class Snapshots<State extends Json> {
   readonly #isState: (json: Json | undefined) => json is State;
   #newest: Snapshot | undefined;
   #pendingWrite: (PendingSnapshot<State> & { readonly token: DiskToken }) | undefined;
-  #inbox: Inbox | undefined;
+  #inbox: PartialSnapshot | undefined;
 
   constructor(disk: Disk, isState: (json: Json | undefined) => json is State) {
     this.#disk = disk;
@@ -48,14 +48,15 @@ export class Snapshots<State extends Json> {
 
   /** Reads the file at startup. Throws `CorruptFile`. */
   recover(): { readonly position: Position; readonly state: State } | undefined {
-    const bytes = this.#disk.read(FILE);
+    const bytes = this.#disk.read(SNAPSHOT_FILE);
     if (bytes === undefined) return undefined;
     const { records, end, ending } = scanRecords(bytes);
     // The file is always replaced atomically, so it cannot have a torn write.
-    if (ending !== 'clean' || records.length !== 1) throw new CorruptFile(FILE, end, 'damaged record');
+    if (ending !== 'clean' || records.length !== 1)
+      throw new CorruptFile(SNAPSHOT_FILE, end, 'damaged record');
     const text = decodeText(records[0]!.payload) ?? '';
     const content = decodeSnapshot(text, this.#isState);
-    if (content === undefined) throw new CorruptFile(FILE, 0, 'not a snapshot');
+    if (content === undefined) throw new CorruptFile(SNAPSHOT_FILE, 0, 'not a snapshot');
     this.#newest = { position: content.position, text };
     return content;
   }
@@ -64,7 +65,7 @@ export class Snapshots<State extends Json> {
   write(written: PendingSnapshot<State>): void {
     this.#pendingWrite = {
       ...written,
-      token: this.#disk.replace(FILE, encodeTextRecord(written.snapshot.text)),
+      token: this.#disk.replace(SNAPSHOT_FILE, encodeTextRecord(written.snapshot.text)),
     };
   }
 
@@ -83,7 +84,7 @@ export class Snapshots<State extends Json> {
    * characters buffered.
    */
   receive(from: NodeId, chunk: Chunk): number {
-    if (this.#inbox === undefined || !continues(this.#inbox, from, chunk)) {
+    if (this.#inbox === undefined || !continuesSnapshot(this.#inbox, from, chunk)) {
       this.#inbox = { from, term: chunk.term, index: chunk.index, size: chunk.size, text: '' };
     }
     const { text, size } = this.#inbox;
@@ -115,7 +116,7 @@ interface PendingSnapshot<State> {
 }
 
 /** The part of a leader's snapshot received so far. Only one snapshot is received at a time. */
-interface Inbox {
+interface PartialSnapshot {
   readonly from: NodeId;
   readonly term: number;
   readonly index: number;
@@ -124,7 +125,7 @@ interface Inbox {
 }
 
 /** Whether `chunk` belongs to the buffered snapshot. Two leaders' snapshots of the same index can differ. */
-function continues(inbox: Inbox, from: NodeId, chunk: Chunk): boolean {
+function continuesSnapshot(inbox: PartialSnapshot, from: NodeId, chunk: Chunk): boolean {
   return (
     inbox.from === from &&
     inbox.term === chunk.term &&

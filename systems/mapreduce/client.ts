@@ -7,7 +7,7 @@
  * `sequential` contacts no node. It runs the job locally and returns the result expected of a distributed run.
  */
 import type { Answer, Client, ClientEnv, Completion, Invocation, Json } from '../contract.ts';
-import { decode, encode, sumOf } from './files.ts';
+import { decode, encode, checksumOf } from './files.ts';
 import { sequentialRun } from './jobs/sequential.ts';
 import { parseSpec } from './jobs/spec.ts';
 import { parseResponse, type Response, type Result } from './requests.ts';
@@ -15,7 +15,7 @@ import { runJobCode } from './running-task.ts';
 import type { Settings } from './settings.ts';
 
 /** The base retry delay in ms. The actual delay is random, between one and two times this value. */
-const BACKOFF = 20;
+const BACKOFF_MS = 20;
 
 interface Operation {
   readonly invocation: Invocation;
@@ -42,7 +42,7 @@ export class MapReduceClient implements Client {
     this.#operation = operation;
     if (invocation.f === 'sequential') {
       this.#cancel = this.#env.after(0, () =>
-        this.#finish(operation, sequential(invocation, this.#settings.module)),
+        this.#finish(operation, runSequentially(invocation, this.#settings.module)),
       );
     } else this.#attempt(operation);
   }
@@ -90,7 +90,7 @@ export class MapReduceClient implements Client {
 
   #pause(operation: Operation): void {
     const left = operation.deadline - this.#env.now();
-    const delay = Math.max(0, Math.min(left, BACKOFF * (1 + this.#env.random('backoff'))));
+    const delay = Math.max(0, Math.min(left, BACKOFF_MS * (1 + this.#env.random('backoff'))));
     this.#cancel = this.#env.after(delay, () => {
       if (operation === this.#operation) this.#attempt(operation);
     });
@@ -107,7 +107,7 @@ export class MapReduceClient implements Client {
   }
 }
 
-function sequential({ value }: Invocation, module: string): Completion {
+function runSequentially({ value }: Invocation, module: string): Completion {
   const spec = parseSpec(value, module);
   if (typeof spec === 'string') return { type: 'fail', error: spec };
   const run = runJobCode(() => sequentialRun(spec, () => undefined));
@@ -118,7 +118,7 @@ function sequential({ value }: Invocation, module: string): Completion {
           counters: run.value.counters,
           parts: run.value.output.map((text, partition) => {
             const bytes = encode(text);
-            return { partition, ...sumOf(bytes), text: decode(bytes) };
+            return { partition, ...checksumOf(bytes), text: decode(bytes) };
           }),
         };
   return { type: 'ok', value: result };

@@ -3,10 +3,17 @@ import { describe, expect, test } from 'vitest';
 import type { Json } from '../contract.ts';
 import type { Cluster } from '../testing/cluster.ts';
 import { addModule } from './jobs/module.ts';
-import { runUntilComplete, invoke, JOB, outputs, startJobs, until } from './testing/jobs.ts';
+import {
+  runUntilComplete,
+  beginOperation,
+  JOB,
+  actualAndExpectedOutput,
+  startJobs,
+  runUntilMark,
+} from './testing/jobs.ts';
 
 function expectRight(cluster: Cluster, key = 'j', job: Json = JOB): void {
-  const { found, sequential } = outputs(cluster, key, job);
+  const { found, sequential } = actualAndExpectedOutput(cluster, key, job);
   expect(sequential).not.toBeNull();
   expect(found).toEqual(sequential);
 }
@@ -15,11 +22,11 @@ const COUNT = { kind: 'word-count', reducers: 2, texts: ['a b a\n', 'b a\n'] };
 
 test('a job runs, and its output is returned and can be read', () => {
   const cluster = startJobs();
-  const { type, value, node } = runUntilComplete(cluster, invoke(cluster, 'run', 'j', COUNT));
+  const { type, value, node } = runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', COUNT));
   expect([type, node]).toEqual(['ok', 'n1']);
   const counters = { lines: 2, pairs: 5, keys: 2, out: 2 };
   expect(value).toMatchObject({ counters });
-  const { found } = outputs(cluster, 'j', COUNT);
+  const { found } = actualAndExpectedOutput(cluster, 'j', COUNT);
   const texts = (found as { readonly parts: readonly { readonly text: string }[] }).parts.map(
     ({ text }) => text,
   );
@@ -29,7 +36,7 @@ test('a job runs, and its output is returned and can be read', () => {
 
 test('the output of a job that was never run is null', () => {
   const cluster = startJobs();
-  expect(runUntilComplete(cluster, invoke(cluster, 'output', 'nobody'))).toEqual({
+  expect(runUntilComplete(cluster, beginOperation(cluster, 'output', 'nobody'))).toEqual({
     type: 'ok',
     value: null,
     node: 'n1',
@@ -40,16 +47,16 @@ test('several concurrent jobs of every kind complete', () => {
   const cluster = startJobs();
   const kinds: Json[] = [{ kind: 'word-count' }, { kind: 'inverted-index' }, { kind: 'grep', pattern: 'ka' }];
   const jobs = kinds.map((kind) => ({ ...(JOB as object), ...(kind as object) }) as Json);
-  const pending = jobs.map((job, at) => invoke(cluster, 'run', `j${at}`, job));
+  const pending = jobs.map((job, at) => beginOperation(cluster, 'run', `j${at}`, job));
   for (const one of pending) expect(runUntilComplete(cluster, one).type).toBe('ok');
   for (const [at, job] of jobs.entries()) expectRight(cluster, `j${at}`, job);
 });
 
 test('a job that is submitted repeatedly runs only once', () => {
   const cluster = startJobs();
-  const asked = [invoke(cluster, 'run', 'j', JOB), invoke(cluster, 'run', 'j', JOB)];
+  const asked = [beginOperation(cluster, 'run', 'j', JOB), beginOperation(cluster, 'run', 'j', JOB)];
   const first = asked.map((one) => runUntilComplete(cluster, one).value);
-  const again = runUntilComplete(cluster, invoke(cluster, 'run', 'j', JOB)).value;
+  const again = runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB)).value;
   expect([first[1], again]).toEqual([first[0], first[0]]);
   expect(cluster.marks['job-accepted']).toBe(1);
   expect(cluster.marks['reduce-done']).toBe(3);
@@ -57,8 +64,8 @@ test('a job that is submitted repeatedly runs only once', () => {
 
 test('a different job with the same ID is rejected', () => {
   const cluster = startJobs();
-  runUntilComplete(cluster, invoke(cluster, 'run', 'j', JOB));
-  expect(runUntilComplete(cluster, invoke(cluster, 'run', 'j', COUNT))).toMatchObject({
+  runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
+  expect(runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', COUNT))).toMatchObject({
     type: 'fail',
     error: 'job-differs',
   });
@@ -66,15 +73,15 @@ test('a different job with the same ID is rejected', () => {
 
 test('an invalid job is rejected', () => {
   const cluster = startJobs();
-  const { type, error } = runUntilComplete(cluster, invoke(cluster, 'run', 'j', { kind: 'sort' }));
+  const { type, error } = runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', { kind: 'sort' }));
   expect([type, error]).toEqual(['fail', 'bad-request']);
 });
 
 describe('a worker', () => {
   test('the map tasks of a dead worker are run again elsewhere', () => {
     const cluster = startJobs();
-    const job = invoke(cluster, 'run', 'j', JOB);
-    until(cluster, 'map-done', 5);
+    const job = beginOperation(cluster, 'run', 'j', JOB);
+    runUntilMark(cluster, 'map-done', 5);
     cluster.crashNow('n2', () => ({ operations: 0, torn: 0 }));
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['worker-dead']).toBe(1);
@@ -84,8 +91,8 @@ describe('a worker', () => {
 
   test('a worker that restarts without its files reports their loss', () => {
     const cluster = startJobs();
-    const job = invoke(cluster, 'run', 'j', JOB);
-    until(cluster, 'map-done', 6);
+    const job = beginOperation(cluster, 'run', 'j', JOB);
+    runUntilMark(cluster, 'map-done', 6);
     for (const worker of ['n2', 'n3', 'n4']) {
       cluster.crashNow(worker, () => ({ operations: 0, torn: 0 }));
       cluster.at(worker).start();
@@ -97,8 +104,8 @@ describe('a worker', () => {
 
   test('the coordinator detects a worker that restarts with truncated files', () => {
     const cluster = startJobs();
-    const job = invoke(cluster, 'run', 'j', JOB);
-    until(cluster, 'map-done', 6);
+    const job = beginOperation(cluster, 'run', 'j', JOB);
+    runUntilMark(cluster, 'map-done', 6);
     for (const worker of ['n2', 'n3', 'n4']) {
       cluster.crashNow(worker, () => ({ operations: 0, torn: 20 }));
       cluster.at(worker).start();
@@ -110,10 +117,10 @@ describe('a worker', () => {
 
   test('the map tasks of a worker that only the coordinator can reach are run again', () => {
     const cluster = startJobs();
-    const job = invoke(cluster, 'run', 'j', JOB);
-    until(cluster, 'map-done', 6);
+    const job = beginOperation(cluster, 'run', 'j', JOB);
+    runUntilMark(cluster, 'map-done', 6);
     cluster.part(['n2'], ['n3', 'n4']);
-    until(cluster, 'map-lost', 3);
+    runUntilMark(cluster, 'map-lost', 3);
     cluster.healAll();
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['fetch-timed-out']).toBeGreaterThan(0);
@@ -123,9 +130,9 @@ describe('a worker', () => {
 
   test('a slow worker gets a backup task, and its late result is ignored', () => {
     const cluster = startJobs({ options: { workerTimeout: 60_000 } });
-    const job = invoke(cluster, 'run', 'j', JOB);
-    until(cluster, 'map-done', 6);
-    until(cluster, 'reduce-done', 1);
+    const job = beginOperation(cluster, 'run', 'j', JOB);
+    runUntilMark(cluster, 'map-done', 6);
+    runUntilMark(cluster, 'reduce-done', 1);
     cluster.at('n2').pause();
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['backup']).toBeGreaterThan(0);
@@ -137,7 +144,7 @@ describe('a worker', () => {
 
   test('a worker deletes the files of a finished job', () => {
     const cluster = startJobs();
-    runUntilComplete(cluster, invoke(cluster, 'run', 'j', JOB));
+    runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
     cluster.queue.run(200);
     for (const worker of ['n2', 'n3', 'n4']) expect(cluster.at(worker).disk.list()).toEqual([]);
   });
@@ -148,8 +155,8 @@ describe('the coordinator', () => {
 
   test.each([1, 4, 6])('a coordinator that restarts after %i map tasks keeps the completed ones', (maps) => {
     const cluster = startJobs();
-    const job = invoke(cluster, 'run', 'j', JOB);
-    until(cluster, 'map-done', maps);
+    const job = beginOperation(cluster, 'run', 'j', JOB);
+    runUntilMark(cluster, 'map-done', maps);
     cluster.queue.run(10); // wait until the progress is durable
     cluster.crashNow('n1', loseAll);
     cluster.queue.run(100);
@@ -163,8 +170,8 @@ describe('the coordinator', () => {
 
   test('a coordinator that restarts lets workers finish their running tasks', () => {
     const cluster = startJobs();
-    const job = invoke(cluster, 'run', 'j', JOB);
-    until(cluster, 'map-done', 1);
+    const job = beginOperation(cluster, 'run', 'j', JOB);
+    runUntilMark(cluster, 'map-done', 1);
     cluster.crashNow('n1', loseAll);
     cluster.at('n1').start();
     runUntilComplete(cluster, job);
@@ -175,7 +182,7 @@ describe('the coordinator', () => {
   test('the coordinator remembers finished jobs after any number of restarts and checkpoints', () => {
     const cluster = startJobs({ options: { checkpointEvery: 5 } });
     for (let at = 0; at < 5; at++) {
-      runUntilComplete(cluster, invoke(cluster, 'run', `j${at}`, JOB));
+      runUntilComplete(cluster, beginOperation(cluster, 'run', `j${at}`, JOB));
       cluster.crashNow('n1', loseAll);
       cluster.at('n1').start();
     }
@@ -193,7 +200,7 @@ describe('the coordinator', () => {
 
   test('the coordinator discards an incomplete last record of its log', () => {
     const cluster = startJobs();
-    runUntilComplete(cluster, invoke(cluster, 'run', 'j', JOB));
+    runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
     cluster.at('n1').disk.append('log-0', new Uint8Array(30));
     cluster.crashNow('n1', () => ({ operations: 0, torn: 20 }));
     cluster.at('n1').start();
@@ -206,13 +213,13 @@ describe('the coordinator', () => {
 
   test.each(['log-0', 'out'])('a coordinator with damage in %s does not serve requests', (prefix) => {
     const cluster = startJobs();
-    runUntilComplete(cluster, invoke(cluster, 'run', 'j', JOB));
+    runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
     cluster.crashNow('n1', loseAll);
     const { disk } = cluster.at('n1');
     const file = disk.list().find((name) => name.startsWith(prefix))!;
     disk.flipBit(file, 20, 3);
     cluster.at('n1').start();
-    invoke(cluster, 'output', 'j');
+    beginOperation(cluster, 'output', 'j');
     cluster.queue.run(100);
     expect(cluster.halted('n1')).toBe(`${file}: damaged record at byte 0`);
   });
@@ -220,7 +227,7 @@ describe('the coordinator', () => {
   test('the coordinator halts if its disk fails', async () => {
     const cluster = startJobs();
     await cluster.trouble('n1', { kind: 'fail' });
-    invoke(cluster, 'run', 'j', JOB);
+    beginOperation(cluster, 'run', 'j', JOB);
     cluster.queue.run(100);
     expect(cluster.halted('n1')).toContain('the disk failed');
   });
@@ -237,7 +244,7 @@ describe('a user module', () => {
       reduce: (_key: string, values: readonly Json[], emit: (text: string) => void) => emit(values.join(' ')),
     });
     const cluster = startJobs({ options: { module: 'lengths' } });
-    expect(runUntilComplete(cluster, invoke(cluster, 'run', 'j', job)).type).toBe('ok');
+    expect(runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', job)).type).toBe('ok');
     expectRight(cluster, 'j', job);
   });
 
@@ -264,16 +271,16 @@ describe('a user module', () => {
   ])('a user module that throws in %s fails its job and crashes no worker', (where, module) => {
     addModule(`throws in ${where}`, module);
     const cluster = startJobs({ options: { module: `throws in ${where}` } });
-    expect(runUntilComplete(cluster, invoke(cluster, 'run', 'j', job))).toMatchObject({
+    expect(runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', job))).toMatchObject({
       type: 'ok',
       value: { failed: 'Error: boom' },
     });
-    expect(runUntilComplete(cluster, invoke(cluster, 'run', 'k', JOB)).type).toBe('ok');
+    expect(runUntilComplete(cluster, beginOperation(cluster, 'run', 'k', JOB)).type).toBe('ok');
     expectRight(cluster, 'k');
-    expect(outputs(cluster, 'j', job).sequential).toEqual({ failed: 'Error: boom' });
+    expect(actualAndExpectedOutput(cluster, 'j', job).sequential).toEqual({ failed: 'Error: boom' });
     // The failure is still reported after a restart.
     cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
     cluster.at('n1').start();
-    expect(outputs(cluster, 'j', job).found).toEqual({ failed: 'Error: boom' });
+    expect(actualAndExpectedOutput(cluster, 'j', job).found).toEqual({ failed: 'Error: boom' });
   });
 });

@@ -12,19 +12,19 @@ import { Ledger } from './ledger.ts';
 import type { MarkingEnv } from './marks.ts';
 import {
   parseMessage,
-  type Assign,
-  type Beat,
+  type AssignMessage,
+  type HeartbeatMessage,
   type AttemptFailedMessage,
   type MapDoneMessage,
   type Message,
   type ReduceDoneMessage,
   type TaskName,
   type ToWorker,
-  type Write,
+  type WriteMessage,
 } from './messages.ts';
 import { OutputStore } from './output-store.ts';
 import { Registry } from './registry.ts';
-import { isSame, Scheduler } from './scheduler.ts';
+import { isSameTask, Scheduler } from './scheduler.ts';
 import type { Settings } from './settings.ts';
 
 export class Coordinator implements Node {
@@ -164,7 +164,7 @@ export class Coordinator implements Node {
     }
   }
 
-  #onBeat(worker: NodeId, { life, running, keeps }: Beat): void {
+  #onBeat(worker: NodeId, { life, running, keeps }: HeartbeatMessage): void {
     const scheduler = this.#scheduler;
     const registry = this.#registry;
     if (scheduler.heard(worker, life)) this.#env.reached('worker-restarted');
@@ -180,7 +180,7 @@ export class Coordinator implements Node {
   }
 
   /** Adopts a running attempt that the scheduler does not know, such as one assigned before a coordinator restart. */
-  #adopt(worker: NodeId, { attempt, ...task }: NonNullable<Beat['running']>): void {
+  #adopt(worker: NodeId, { attempt, ...task }: NonNullable<HeartbeatMessage['running']>): void {
     const job = this.#registry.numbered(task.job);
     if (job === undefined || !isTaskOf(job, task) || job.isDone(task.phase, task.task)) {
       this.#sendAttemptOver(worker, attempt);
@@ -204,7 +204,7 @@ export class Coordinator implements Node {
     this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
   }
 
-  #onWrite(worker: NodeId, { attempt, task, offset, text }: Write): void {
+  #onWrite(worker: NodeId, { attempt, task, offset, text }: WriteMessage): void {
     const job = this.#jobOf(task);
     if (job !== undefined && commitCounts(job, attempt, task, this.#bugs)) {
       this.#send(worker, { type: 'wrote', attempt, size: this.#store.write(attempt, task, offset, text) });
@@ -291,7 +291,7 @@ export class Coordinator implements Node {
   /** Cancels the other attempts of a completed task. */
   #cancelOtherAttempts(attempt: number, done: TaskName): void {
     for (const { number, worker, task } of this.#scheduler.running) {
-      if (number === attempt || !isSame(task, done)) continue;
+      if (number === attempt || !isSameTask(task, done)) continue;
       this.#env.reached('backup-lost-race');
       this.#scheduler.end(number);
       this.#sendAttemptOver(worker, number);
@@ -307,7 +307,7 @@ export class Coordinator implements Node {
       const { job, task } = next;
       const attempt = this.#registry.nextNumber();
       const sources = task.phase === 'reduce' ? job.sources(task.task) : [];
-      const told: Assign = { type: 'assign', attempt, task, spec: job.spec.json, sources };
+      const told: AssignMessage = { type: 'assign', attempt, task, spec: job.spec.json, sources };
       this.#scheduler.start(worker, attempt, task, told);
       this.#send(worker, told);
     }

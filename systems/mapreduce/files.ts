@@ -21,7 +21,7 @@ export type FileChecksum = {
   readonly crc: number;
 };
 
-export function sumOf(bytes: Uint8Array): FileChecksum {
+export function checksumOf(bytes: Uint8Array): FileChecksum {
   return { length: bytes.length, crc: crc32(bytes, 0, bytes.length) };
 }
 

@@ -12,7 +12,7 @@ import { scanRecords } from '../kit/records.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
 import { parseRecord, type LogRecord } from './records.ts';
 
-const CHECKPOINT = 'checkpoint';
+const CHECKPOINT_FILE = 'checkpoint';
 const logFile = (number: number): string => `log-${number}`;
 
 export interface LedgerOptions {
@@ -44,7 +44,7 @@ export class Ledger {
   /** Replays the checkpoint and logs. Returns true if a torn tail was truncated. Throws `CorruptFile` on damage. */
   recover(): boolean {
     const { disk } = this.#options;
-    const bytes = disk.read(CHECKPOINT);
+    const bytes = disk.read(CHECKPOINT_FILE);
     if (bytes !== undefined) this.#readCheckpoint(bytes);
     // Old logs can reappear after a crash, because their removal is not synced.
     this.#removeOld();
@@ -102,7 +102,7 @@ export class Ledger {
     this.#log++;
     this.#inLog = 0;
     const content = encodeJson({ log: this.#log, records: state() });
-    this.#pendingCheckpoint = disk.replace(CHECKPOINT, content);
+    this.#pendingCheckpoint = disk.replace(CHECKPOINT_FILE, content);
   }
 
   #removeOld(): void {
@@ -116,12 +116,13 @@ export class Ledger {
   #readCheckpoint(bytes: Uint8Array): void {
     const { records, end, ending } = scanRecords(bytes);
     // The checkpoint is replaced atomically, so it cannot be torn.
-    if (ending !== 'clean' || records.length !== 1) throw new CorruptFile(CHECKPOINT, end, 'damaged record');
+    if (ending !== 'clean' || records.length !== 1)
+      throw new CorruptFile(CHECKPOINT_FILE, end, 'damaged record');
     const json = parseJson(decodeText(records[0]!.payload));
     if (!isObject(json) || !isCount(json.log) || !isList(json.records))
-      throw new CorruptFile(CHECKPOINT, 0, 'not a checkpoint');
+      throw new CorruptFile(CHECKPOINT_FILE, 0, 'not a checkpoint');
     this.#log = json.log;
-    for (const record of json.records) this.#replay(record, CHECKPOINT, 0);
+    for (const record of json.records) this.#replay(record, CHECKPOINT_FILE, 0);
   }
 
   #readLog(number: number): boolean {

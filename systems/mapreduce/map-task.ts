@@ -2,7 +2,7 @@
  * A map task on a worker. Intermediate files are not synced, because they can be regenerated and are usually read
  * within seconds. Data lost in a crash is detected by the lengths and checksums that the coordinator records.
  */
-import { bucketFile, encode, sumOf } from './files.ts';
+import { bucketFile, encode, checksumOf } from './files.ts';
 import { MapRun } from './jobs/map-run.ts';
 import type { JobSpec } from './jobs/spec.ts';
 import type { TaskName } from './messages.ts';
@@ -66,7 +66,7 @@ export class MapTask implements RunningTask {
     }
     const buckets = texts.value.map((text, partition) => {
       const bytes = encode(text);
-      const sum = sumOf(bytes);
+      const sum = checksumOf(bytes);
       if (sum.length > 0) place.env.disk.append(bucketFile(name.job, name.task, attempt, partition), bytes);
       return sum;
     });

@@ -27,7 +27,7 @@ export type MapOutputSource = {
 } & FileChecksum;
 
 /** Worker → coordinator: a heartbeat. `life` identifies the worker process and changes on restart. */
-export type Beat = {
+export type HeartbeatMessage = {
   readonly type: 'beat';
   readonly life: number;
   readonly running: (TaskName & { readonly attempt: number }) | null;
@@ -36,7 +36,7 @@ export type Beat = {
 };
 
 /** Coordinator → worker: run a task. */
-export type Assign = {
+export type AssignMessage = {
   readonly type: 'assign';
   readonly attempt: number;
   readonly task: TaskName;
@@ -56,7 +56,7 @@ export type MapDoneMessage = {
 };
 
 /** Worker → coordinator: a piece of reduce output, starting at byte `offset`. */
-export type Write = {
+export type WriteMessage = {
   readonly type: 'write';
   readonly attempt: number;
   readonly task: TaskName;
@@ -98,7 +98,7 @@ export type AttemptOverMessage = { readonly type: 'over'; readonly attempt: numb
 export type ForgetJobsMessage = { readonly type: 'forget'; readonly jobs: readonly number[] };
 
 /** Worker → worker: requests a piece of an intermediate file for the reduce attempt `reader`. */
-export type Fetch = {
+export type FetchMessage = {
   readonly type: 'fetch';
   readonly reader: number;
   readonly job: number;
@@ -109,7 +109,7 @@ export type Fetch = {
 };
 
 /** Response to `fetch`: the content from `offset` to `next`. `end` is true for the last piece. */
-export type Piece = {
+export type PieceMessage = {
   readonly type: 'piece';
   readonly reader: number;
   readonly map: number;
@@ -128,9 +128,14 @@ export type FileGoneMessage = {
   readonly attempt: number;
 };
 
-export type ToCoordinator = Beat | MapDoneMessage | Write | ReduceDoneMessage | AttemptFailedMessage;
-export type ToWorker = Assign | WriteAckMessage | AttemptOverMessage | ForgetJobsMessage;
-export type Message = ToCoordinator | ToWorker | Fetch | Piece | FileGoneMessage;
+export type ToCoordinator =
+  | HeartbeatMessage
+  | MapDoneMessage
+  | WriteMessage
+  | ReduceDoneMessage
+  | AttemptFailedMessage;
+export type ToWorker = AssignMessage | WriteAckMessage | AttemptOverMessage | ForgetJobsMessage;
+export type Message = ToCoordinator | ToWorker | FetchMessage | PieceMessage | FileGoneMessage;
 
 const MAX_TEXT_LENGTH = 2 * 1024 * 1024;
 
@@ -184,7 +189,7 @@ export function parseMessage(json: AnyMessage): Message | undefined {
   }
 }
 
-function parseBeat({ life, running, keeps }: { readonly [key: string]: Json }): Beat | undefined {
+function parseBeat({ life, running, keeps }: { readonly [key: string]: Json }): HeartbeatMessage | undefined {
   if (!isCount(life) || !areCounts(keeps)) return undefined;
   if (running === null) return { type: 'beat', life, running, keeps };
   const name = parseTask(running);
@@ -195,7 +200,7 @@ function parseBeat({ life, running, keeps }: { readonly [key: string]: Json }): 
 function parseAssign(
   { task, spec, sources }: { readonly [key: string]: Json },
   attempt: number,
-): Assign | undefined {
+): AssignMessage | undefined {
   const name = parseTask(task);
   if (name === undefined || spec === undefined || !isList(sources)) return undefined;
   const parsed = sources.map(parseSource);
@@ -208,7 +213,7 @@ function parseResult(
   type: 'mapped' | 'write' | 'reduced',
   attempt: number,
   json: { readonly [key: string]: Json },
-): MapDoneMessage | Write | ReduceDoneMessage | undefined {
+): MapDoneMessage | WriteMessage | ReduceDoneMessage | undefined {
   const task = parseTask(json.task);
   if (task === undefined) return undefined;
   switch (type) {

@@ -6,13 +6,13 @@
  * worker does not respond, the attempt ends and the map is rerun.
  */
 import type { NodeId } from '../contract.ts';
-import { bucketFile, decode, encode, isSum, concatenate, pieceAt, sumOf } from './files.ts';
+import { bucketFile, decode, encode, isSum, concatenate, pieceAt, checksumOf } from './files.ts';
 import { ReduceRun } from './jobs/reduce-run.ts';
 import type { JobSpec } from './jobs/spec.ts';
-import type { Message, Piece, MapOutputSource, TaskName } from './messages.ts';
+import type { Message, PieceMessage, MapOutputSource, TaskName } from './messages.ts';
 import { runJobCode, RepeatingMessage, type RunningTask, type TaskContext } from './running-task.ts';
 
-type Stage =
+type ReduceStage =
   | { readonly at: 'fetching' }
   | { readonly at: 'reducing'; readonly run: ReduceRun }
   | { readonly at: 'writing'; readonly bytes: Uint8Array; readonly run: ReduceRun }
@@ -32,7 +32,7 @@ export class ReduceTask implements RunningTask {
   #unansweredRetries = 0;
   /** The output size in bytes that the store last reported. */
   #written = -1;
-  #stage: Stage = { at: 'fetching' };
+  #stage: ReduceStage = { at: 'fetching' };
   readonly #fetchRequest: RepeatingMessage;
 
   constructor(
@@ -116,7 +116,7 @@ export class ReduceTask implements RunningTask {
     this.#fetchRequest.send(worker, { type: 'fetch', reader, job, map, attempt, partition, offset });
   }
 
-  #onPiece({ offset, text, next, end }: Piece): boolean {
+  #onPiece({ offset, text, next, end }: PieceMessage): boolean {
     if (offset !== this.#offset) return false;
     this.#unansweredRetries = 0;
     this.#pieces.push(encode(text));
@@ -182,7 +182,7 @@ export class ReduceTask implements RunningTask {
         task,
         keys,
         out,
-        ...sumOf(bytes),
+        ...checksumOf(bytes),
       });
     }
   }

@@ -5,7 +5,7 @@
 import type { NodeId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
 import type { MarkingEnv } from './marks.ts';
-import type { Fetch, Message, TaskName, ToCoordinator } from './messages.ts';
+import type { FetchMessage, Message, TaskName, ToCoordinator } from './messages.ts';
 import type { Settings } from './settings.ts';
 
 export interface RunningTask {
@@ -36,14 +36,14 @@ export interface TaskContext {
 export class RepeatingMessage {
   readonly #env: MarkingEnv;
   #recipient: NodeId = '';
-  #message: ToCoordinator | Fetch | undefined;
+  #message: ToCoordinator | FetchMessage | undefined;
   #isFresh = false;
 
   constructor(env: MarkingEnv) {
     this.#env = env;
   }
 
-  send(to: NodeId, message: ToCoordinator | Fetch): void {
+  send(to: NodeId, message: ToCoordinator | FetchMessage): void {
     this.#recipient = to;
     this.#message = message;
     this.#isFresh = true;

@@ -6,14 +6,14 @@
  */
 import type { NodeId } from '../contract.ts';
 import type { JobState } from './job-state.ts';
-import type { Assign, TaskName } from './messages.ts';
+import type { AssignMessage, TaskName } from './messages.ts';
 
 export interface Attempt {
   readonly number: number;
   readonly worker: NodeId;
   readonly task: TaskName;
   /** The assignment message, kept for resending. Undefined for an adopted attempt. */
-  readonly told: Assign | undefined;
+  readonly told: AssignMessage | undefined;
   /** The number of ticks since the attempt was assigned. */
   age: number;
 }
@@ -86,7 +86,7 @@ export class Scheduler {
     return dead;
   }
 
-  start(id: NodeId, number: number, task: TaskName, told?: Assign): void {
+  start(id: NodeId, number: number, task: TaskName, told?: AssignMessage): void {
     const worker = this.#workers.get(id);
     if (worker !== undefined) worker.attempt = { number, worker: id, task, told, age: 0 };
   }
@@ -103,7 +103,8 @@ export class Scheduler {
    */
   next(worker: NodeId, jobs: readonly JobState[]): NextTask | undefined {
     const running = this.running;
-    const attempts = (name: TaskName): readonly Attempt[] => running.filter(({ task }) => isSame(task, name));
+    const attempts = (name: TaskName): readonly Attempt[] =>
+      running.filter(({ task }) => isSameTask(task, name));
     for (const job of jobs) {
       const task = tasksOf(job).find((name) => attempts(name).length === 0);
       if (task !== undefined) return { job, task, backup: false };
@@ -133,6 +134,6 @@ function tasksOf(job: JobState): readonly TaskName[] {
   return job.isMapped && job.mayReduce ? [...maps, ...left('reduce', spec.reducers)] : maps;
 }
 
-export function isSame(one: TaskName, other: TaskName): boolean {
+export function isSameTask(one: TaskName, other: TaskName): boolean {
   return one.job === other.job && one.phase === other.phase && one.task === other.task;
 }

@@ -12,10 +12,10 @@ import { MapTask } from './map-task.ts';
 import type { MarkingEnv } from './marks.ts';
 import {
   parseMessage,
-  type Assign,
-  type Fetch,
+  type AssignMessage,
+  type FetchMessage,
   type Message,
-  type Piece,
+  type PieceMessage,
   type FileGoneMessage,
 } from './messages.ts';
 import { ReduceTask } from './reduce-task.ts';
@@ -126,7 +126,7 @@ export class Worker implements Node {
     }
   }
 
-  #onAssign({ attempt, task: name, spec: json, sources }: Assign): void {
+  #onAssign({ attempt, task: name, spec: json, sources }: AssignMessage): void {
     if (attempt === this.#task?.attempt) return;
     if (attempt <= this.#lastAttempt) {
       this.#env.send(this.#context.coordinator, { type: 'gave-up', attempt });
@@ -150,7 +150,7 @@ export class Worker implements Node {
     return bytes && decode(bytes);
   }
 
-  #onFetch({ reader, job, map, attempt, partition, offset }: Fetch): Piece | FileGoneMessage {
+  #onFetch({ reader, job, map, attempt, partition, offset }: FetchMessage): PieceMessage | FileGoneMessage {
     const file = bucketFile(job, map, attempt, partition);
     const bytes =
       this.#lastServedFile?.file === file ? this.#lastServedFile.bytes : this.#env.disk.read(file);

@@ -7,7 +7,7 @@ import type { NodeId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
 import type { MarkingEnv } from './marks.ts';
 import type { Ack, StateAck } from './messages.ts';
-import type { Guard } from './output.ts';
+import type { GuardingBackup } from './output.ts';
 import type { Settings } from './settings.ts';
 import type { Store } from './store.ts';
 
@@ -18,7 +18,7 @@ const MAX_BATCH_SIZE = 524_288;
 /** Multiplier for `lagBound` during a state transfer. */
 const TRANSFER_SLACK = 8;
 
-export class BackupFeed implements Guard {
+export class BackupFeed implements GuardingBackup {
   readonly to: NodeId;
   /**
    * `syncing` at first; `asked` once the primary has asked the arbiter to let this follower take over on failure; then

@@ -1,10 +1,10 @@
 /** Fuzzes the correct system. No run may show a violation (`systems/testing/fuzz-tests.ts`). */
 import { expect, test } from 'vitest';
-import { expectNothing, seeds } from '../testing/fuzz-tests.ts';
+import { expectNothing, seedsToRun } from '../testing/fuzz-tests.ts';
 import { marks } from './marks.ts';
 import { fuzz } from './testing/fuzz.ts';
 
-const all = seeds(150);
+const all = seedsToRun(150);
 
 test(
   'under all faults at once, each epoch has one primary, replicas agree, histories are linearizable and the system recovers',

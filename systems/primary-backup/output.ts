@@ -16,7 +16,7 @@ import type { MarkingEnv } from './marks.ts';
 import type { Store } from './store.ts';
 
 /** The backup that can take over, with the last log position that it acknowledged. */
-export interface Guard {
+export interface GuardingBackup {
   readonly acknowledged: number;
 }
 
@@ -28,7 +28,7 @@ interface HeldOutput {
 
 export class Output {
   /** Set while a backup is allowed, or about to be allowed, to take over. */
-  guard: Guard | undefined;
+  guard: GuardingBackup | undefined;
   readonly #env: MarkingEnv;
   readonly #store: Store;
   readonly #bugs: Bugs;

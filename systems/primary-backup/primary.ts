@@ -21,7 +21,7 @@ import type { Store } from './store.ts';
 import type { TurnRecord } from './test-and-set.ts';
 
 /** Dependencies shared by the components of a replica. */
-export interface Parts {
+export interface ReplicaDependencies {
   readonly env: MarkingEnv;
   readonly settings: Settings;
   readonly bugs: Bugs;
@@ -33,7 +33,7 @@ export interface Parts {
 
 export class Primary {
   readonly output: Output;
-  readonly #parts: Parts;
+  readonly #parts: ReplicaDependencies;
   /** Called when the backup stops responding and may be about to take over. */
   readonly #lostBackup: () => void;
   #epoch = 0;
@@ -43,7 +43,7 @@ export class Primary {
   /** Requests waiting to be logged because the backup is too far behind. */
   #queue: { readonly request: RequestId; readonly input: Input }[] = [];
 
-  constructor(parts: Parts, lostBackup: () => void) {
+  constructor(parts: ReplicaDependencies, lostBackup: () => void) {
     this.#parts = parts;
     this.#lostBackup = lostBackup;
     this.output = new Output(parts.env, parts.store, parts.bugs);

@@ -20,7 +20,7 @@ import type { StatusFacts } from './facts.ts';
 import { Follower } from './follower.ts';
 import type { MarkingEnv } from './marks.ts';
 import { arbiterOf, parseMessage, type Message, type Verdict } from './messages.ts';
-import { Primary, type Parts } from './primary.ts';
+import { Primary, type ReplicaDependencies } from './primary.ts';
 import { ArbiterRequest } from './arbiter-request.ts';
 import { parseRequest } from './requests.ts';
 import type { Settings } from './settings.ts';
@@ -35,7 +35,7 @@ const FORMER_PRIMARY_TIMEOUT_FACTOR = 2;
 export class Replica implements Node {
   /** The replica's state. Public so that tests can check the protocol's invariants. */
   readonly store: Store;
-  readonly #parts: Parts;
+  readonly #parts: ReplicaDependencies;
   readonly #env: MarkingEnv;
   readonly #arbiter: NodeId;
   readonly #silence: SilenceDetector;

@@ -7,12 +7,12 @@ import { isInput, type Input } from './input.ts';
 export function parseRequest(body: Json): Input | undefined {
   if (!isObject(body)) return undefined;
   const { f, session, seq, key, value } = body;
-  const input = partsOf([f, session, seq, key, value]).filter((part) => part !== undefined);
+  const input = inputFieldsOf([f, session, seq, key, value]).filter((part) => part !== undefined);
   return isInput(input) ? input : undefined;
 }
 
 /** Selects the fields that an operation needs. A missing field stays undefined and makes the input invalid. */
-function partsOf([f, session, seq, key, value]: readonly (Json | undefined)[]): readonly (
+function inputFieldsOf([f, session, seq, key, value]: readonly (Json | undefined)[]): readonly (
   | Json
   | undefined
 )[] {

@@ -22,7 +22,7 @@ import type { Settings } from './settings.ts';
 import { isState, StateMachine, type State } from './state-machine.ts';
 
 /** `led` is true if this node is or was the primary of the epoch. */
-type Lineage = { readonly epoch: number; readonly led: boolean };
+type EpochRecord = { readonly epoch: number; readonly led: boolean };
 
 export class Store {
   readonly log: Log<Entry>;
@@ -32,7 +32,7 @@ export class Store {
   readonly #settings: Settings;
   readonly #bugs: Bugs;
   readonly #snapshots: Snapshots<State>;
-  readonly #lineage: DurableValue<Lineage>;
+  readonly #lineage: DurableValue<EpochRecord>;
   #currentEpoch = 0;
   #executed = 0;
   /** Last position of the newest snapshot, including one that is still being written. */
@@ -47,7 +47,7 @@ export class Store {
     this.log = new Log(env.disk, entryKind);
     this.machine = new StateMachine(settings.maxSessions, (mark) => env.reached(mark));
     this.#snapshots = new Snapshots(env.disk, isState);
-    this.#lineage = new DurableValue<Lineage>(env.disk, 'lineage', isLineage, { epoch: 0, led: false });
+    this.#lineage = new DurableValue<EpochRecord>(env.disk, 'lineage', isLineage, { epoch: 0, led: false });
   }
 
   get epoch(): number {
@@ -190,6 +190,6 @@ export class Store {
 /** Placeholder outcome that no client sees, because a backup's outputs are discarded. */
 const DISCARDED_OUTCOME: Outcome = { refused: 'stale-request' };
 
-function isLineage(json: Json | undefined): json is Lineage {
+function isLineage(json: Json | undefined): json is EpochRecord {
   return isObject(json) && isCount(json.epoch) && typeof json.led === 'boolean';
 }

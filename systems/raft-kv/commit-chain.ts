@@ -8,32 +8,32 @@
  * a long one for nodes that lag.
  */
 import type { Json } from '../contract.ts';
-import { mix, textHash } from '../kit/fingerprint.ts';
+import { mixHash, textHash } from '../kit/fingerprint.ts';
 import { isList } from '../../history/json.ts';
 import type { Position } from '../kit/log.ts';
 import type { Entry } from './replicated.ts';
 
 /** The intervals, in log entries, at which hashes are kept. Each must divide the next. */
-const STRIDES = [16, 256] as const;
+const HASH_INTERVALS = [16, 256] as const;
 /** Number of positions kept per stride. */
 const POSITIONS_PER_STRIDE = 8;
 
 /** Summary of a committed log prefix: its last index, the term of that entry, and the chain hash. */
-export type Claim = readonly [index: number, term: number, hash: number];
+export type PrefixSummary = readonly [index: number, term: number, hash: number];
 
 export class CommitChain {
   #index = 0;
   #term = 0;
   #hash = 0;
-  readonly #claimsByStride: Claim[][] = STRIDES.map(() => []);
-  #newestSnapshot: Claim | undefined;
+  readonly #claimsByStride: PrefixSummary[][] = HASH_INTERVALS.map(() => []);
+  #newestSnapshot: PrefixSummary | undefined;
 
   get hash(): number {
     return this.#hash;
   }
 
   /** The position and hash recorded in the newest snapshot. */
-  get snapshot(): Claim | undefined {
+  get snapshot(): PrefixSummary | undefined {
     return this.#newestSnapshot;
   }
 
@@ -42,8 +42,8 @@ export class CommitChain {
     this.#index = index;
     this.#term = entry[0];
     this.#hash = hashOf(entry, this.#hash);
-    if (index % STRIDES[0] !== 0) return;
-    STRIDES.forEach((stride, at) => {
+    if (index % HASH_INTERVALS[0] !== 0) return;
+    HASH_INTERVALS.forEach((stride, at) => {
       if (index % stride !== 0) return;
       const passed = this.#claimsByStride[at]!;
       passed.push(this.#claim);
@@ -66,12 +66,12 @@ export class CommitChain {
   }
 
   /** The remembered positions, followed by the current one if any entry is committed. */
-  get claims(): readonly Claim[] {
+  get claims(): readonly PrefixSummary[] {
     const passed = this.#claimsByStride.flat();
     return this.#index > 0 ? [...passed, this.#claim] : passed;
   }
 
-  get #claim(): Claim {
+  get #claim(): PrefixSummary {
     return [this.#index, this.#term, this.#hash];
   }
 }
@@ -82,8 +82,9 @@ export class CommitChain {
  */
 function hashOf(entry: Entry, from: number): number {
   const command = entry[1];
-  let hash = mix(from, entry[0]);
-  if (command !== null) for (let i = 0; i < command.length; i++) hash = mix(hash, hashOfPart(command[i]!));
+  let hash = mixHash(from, entry[0]);
+  if (command !== null)
+    for (let i = 0; i < command.length; i++) hash = mixHash(hash, hashOfPart(command[i]!));
   return hash >>> 0;
 }
 
@@ -91,6 +92,6 @@ function hashOfPart(part: Json): number {
   if (typeof part === 'string') return textHash(part);
   if (typeof part === 'number') return part;
   return isList(part)
-    ? part.reduce<number>((hash, inner) => mix(hash, hashOfPart(inner)), part.length)
+    ? part.reduce<number>((hash, inner) => mixHash(hash, hashOfPart(inner)), part.length)
     : textHash(JSON.stringify(part));
 }

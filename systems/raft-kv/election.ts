@@ -13,7 +13,7 @@
  */
 import type { NodeId, TimerId } from '../contract.ts';
 import type { Member } from './member.ts';
-import type { AskVote, Vote } from './messages.ts';
+import type { AskVote, VoteMessage } from './messages.ts';
 
 /** Slices per election timeout. The sticky period can be up to one slice longer than the timeout. */
 const TIMEOUT_SLICES = 4;
@@ -118,7 +118,7 @@ export class Election {
   }
 
   /** Handles a vote. A granted pre-vote carries the proposed term; other votes, the current or an older term. */
-  onVote(from: NodeId, vote: Vote): void {
+  onVote(from: NodeId, vote: VoteMessage): void {
     const counts = this.#campaign === (vote.pre ? 'pre' : 'real');
     const term = this.#member.term + (vote.pre ? 1 : 0);
     if (!counts || vote.term !== term) return;

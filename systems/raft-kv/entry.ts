@@ -6,7 +6,7 @@ import type { Json } from '../contract.ts';
 import { isCount, isList, isText } from '../../history/json.ts';
 import type { EntryKind } from '../kit/log.ts';
 import type { SessionId } from '../kit/sessions.ts';
-import { areNodes, MEMBERS } from './membership.ts';
+import { areNodes, MEMBERS_COMMAND } from './membership.ts';
 import type { Entry } from './replicated.ts';
 
 export type Command =
@@ -24,7 +24,7 @@ const FIRST_VALUE_INDEX = 4;
 /** Returns the characters in an entry's key and values, which count towards the message size limit. */
 function entrySize(entry: Entry): number {
   const any = entry[1];
-  if (any?.[0] === MEMBERS) return 0;
+  if (any?.[0] === MEMBERS_COMMAND) return 0;
   const command = any as Command | null; // validated by `isEntry`
   if (command === null || command[0] === 'register') return 0;
   let size = command[3].length;
@@ -40,7 +40,7 @@ function isEntry(json: Json): json is Entry {
 }
 
 function isChange(command: Json | undefined): boolean {
-  return isList(command) && command[0] === MEMBERS && areNodes(command.slice(1));
+  return isList(command) && command[0] === MEMBERS_COMMAND && areNodes(command.slice(1));
 }
 
 export function isCommand(json: Json | undefined): json is Command {

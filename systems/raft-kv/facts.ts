@@ -1,27 +1,27 @@
 /** The state a node reports in `NodeStatus.facts` for checking Raft's invariants. */
 import { listAt, memberOf } from '../../history/json.ts';
 import type { Json } from '../contract.ts';
-import type { Claim } from './commit-chain.ts';
+import type { PrefixSummary } from './commit-chain.ts';
 
 export type StatusFacts = {
   /** Terms in which the node was leader. */
   readonly led: readonly number[];
   /** A sample of the node's committed positions. */
-  readonly committed: readonly Claim[];
+  readonly committed: readonly PrefixSummary[];
   /** The last position in the node's snapshot. */
-  readonly snapshot: Claim | null;
+  readonly snapshot: PrefixSummary | null;
 };
 
 /** Cache of the last parsed status, which each invariant reads in turn. */
-let lastParsed = { json: undefined as Json | undefined, facts: read(undefined) };
+let lastParsed = { json: undefined as Json | undefined, facts: parseFacts(undefined) };
 
 /** Parses recorded facts, possibly from another version. Missing or malformed fields are ignored. */
 export function factsIn(json: Json | undefined): StatusFacts {
-  if (json !== lastParsed.json) lastParsed = { json, facts: read(json) };
+  if (json !== lastParsed.json) lastParsed = { json, facts: parseFacts(json) };
   return lastParsed.facts;
 }
 
-function read(json: Json | undefined): StatusFacts {
+function parseFacts(json: Json | undefined): StatusFacts {
   const snapshot = memberOf(json, 'snapshot');
   return {
     led: listAt(json, 'led').filter((term) => typeof term === 'number'),
@@ -30,6 +30,6 @@ function read(json: Json | undefined): StatusFacts {
   };
 }
 
-function isClaim(json: Json): json is Claim {
+function isClaim(json: Json): json is PrefixSummary {
   return Array.isArray(json) && json.length === 3 && json.every((part) => typeof part === 'number');
 }

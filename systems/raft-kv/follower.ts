@@ -7,7 +7,7 @@
  */
 import type { NodeId } from '../contract.ts';
 import type { Member } from './member.ts';
-import type { Ack, Append, SnapshotChunk } from './messages.ts';
+import type { AckMessage, AppendMessage, SnapshotChunk } from './messages.ts';
 import type { Entry } from './replicated.ts';
 
 export class Follower {
@@ -23,7 +23,7 @@ export class Follower {
     this.#member = member;
   }
 
-  onAppend(leader: NodeId, append: Append): void {
+  onAppend(leader: NodeId, append: AppendMessage): void {
     const { log } = this.#member;
     this.#enter(append.term);
     this.#round = Math.max(this.#round, append.round);
@@ -120,7 +120,7 @@ export class Follower {
     this.#ackOwed = member.log.durable < this.#verifiedIndex;
     if (leader === null || leader === member.env.id) return;
     const match = Math.min(this.#verifiedIndex, member.log.durable);
-    const ack: Ack = { type: 'ack', term, match, round: this.#round };
+    const ack: AckMessage = { type: 'ack', term, match, round: this.#round };
     if (member.hard.isSaved) member.send(leader, ack);
     else this.#acknowledgeLater(leader, ack);
   }
@@ -129,7 +129,7 @@ export class Follower {
    * Sends the acknowledgement once the term and vote are durable. This is a separate method so that the common case, in
    * which they already are, does not allocate a closure.
    */
-  #acknowledgeLater(leader: NodeId, ack: Ack): void {
+  #acknowledgeLater(leader: NodeId, ack: AckMessage): void {
     const member = this.#member;
     member.hard.whenSaved(() => {
       if (member.term === ack.term) member.send(leader, ack);

@@ -1,11 +1,11 @@
 /** Fuzzes the correct system. No run may show a violation (`systems/testing/fuzz-tests.ts`). */
 import { expect, test } from 'vitest';
 import type { FuzzResult } from '../testing/fuzz.ts';
-import { expectNothing, seeds } from '../testing/fuzz-tests.ts';
+import { expectNothing, seedsToRun } from '../testing/fuzz-tests.ts';
 import { marks } from './marks.ts';
 import { fuzz, NO_FAULTS, type FuzzOptions } from './testing/fuzz.ts';
 
-const all = seeds(300);
+const all = seedsToRun(300);
 
 const WITH_LEASES: readonly string[] = ['lease-read', 'promise-kept'];
 

@@ -14,7 +14,7 @@
  */
 import type { Broken, Invariant, Json, NodeSample } from '../contract.ts';
 import { FirstReports } from '../kit/first-reports.ts';
-import type { Claim } from './commit-chain.ts';
+import type { PrefixSummary } from './commit-chain.ts';
 import { factsIn } from './facts.ts';
 
 class OneLeaderPerTerm implements Invariant {
@@ -63,7 +63,7 @@ class LogsMatch implements Invariant {
 class CommittedEntriesSurvive implements Invariant {
   readonly name = 'committed-entries-survive';
   readonly about = 'no two nodes commit different entries at the same index';
-  readonly #claims = new FirstReports<number, Claim>();
+  readonly #claims = new FirstReports<number, PrefixSummary>();
 
   get compared(): number {
     return this.#claims.compared;
@@ -100,7 +100,7 @@ function nameNodes(first: string, second: string): string {
 }
 
 /** Returns the committed positions, including the snapshot's: a snapshot contains only committed entries. */
-function claimsIn(json: Json | undefined): readonly Claim[] {
+function claimsIn(json: Json | undefined): readonly PrefixSummary[] {
   const { committed, snapshot } = factsIn(json);
   return snapshot === null ? committed : [...committed, snapshot];
 }

@@ -14,7 +14,7 @@ import type { Message } from './messages.ts';
 import type { Outcome } from '../kit/session-protocol.ts';
 import type { Settings } from './settings.ts';
 import { encodeSnapshot, Snapshots, type Snapshot } from '../kit/snapshots.ts';
-import { areNodes, Membership, MEMBERS } from './membership.ts';
+import { areNodes, Membership, MEMBERS_COMMAND } from './membership.ts';
 import type { Command, Entry, Machine, ReplicatedService, State } from './replicated.ts';
 
 /** Snapshot contents: the state, the chain hash of the entries applied, and the members if they can change. */
@@ -184,7 +184,7 @@ export class Member<M extends Machine = Machine> {
 
   /** Applies a command. Membership changes bypass the state machine. */
   #apply(index: number, command: Command, replay?: boolean): Outcome {
-    return command[0] === MEMBERS ? { ok: null } : this.machine.apply(index, command, replay);
+    return command[0] === MEMBERS_COMMAND ? { ok: null } : this.machine.apply(index, command, replay);
   }
 
   #resumeFrom({ index, term }: Position, state: SnapshotContent): void {

@@ -11,7 +11,7 @@ import { isList } from '../../history/json.ts';
 import type { Entry } from './replicated.ts';
 
 /** Command name of a membership entry. The names of all members follow it. */
-export const MEMBERS = 'members';
+export const MEMBERS_COMMAND = 'members';
 
 interface Configuration {
   /** Log index of the entry that set this configuration. */
@@ -68,7 +68,7 @@ export class Membership {
     const [base, ...changes] = this.#configurations as [Configuration, ...Configuration[]];
     this.#configurations = [base, ...changes.filter(({ index }) => index < from)];
     for (const [at, [, command]] of entries.entries()) {
-      if (command?.[0] !== MEMBERS || from + at <= base.index) continue;
+      if (command?.[0] !== MEMBERS_COMMAND || from + at <= base.index) continue;
       this.#configurations.push({ index: from + at, members: command.slice(1) as NodeId[] });
     }
   }

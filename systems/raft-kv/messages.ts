@@ -16,7 +16,7 @@ export type AskVote = {
 };
 
 /** Reply to RequestVote. `term` is the voter's, except that a granted pre-vote echoes the proposed term. */
-export type Vote = {
+export type VoteMessage = {
   readonly type: 'vote';
   readonly pre: boolean;
   readonly term: number;
@@ -27,7 +27,7 @@ export type Vote = {
  * AppendEntries; a heartbeat if it has no entries. `round` is the leader's newest round of leadership confirmation (see
  * reads.ts). Every reply echoes the newest round that its sender has seen.
  */
-export type Append = {
+export type AppendMessage = {
   readonly type: 'append';
   readonly term: number;
   readonly prevIndex: number;
@@ -38,7 +38,7 @@ export type Append = {
 };
 
 /** The sender's durable log matches the leader's up to index `match`. */
-export type Ack = {
+export type AckMessage = {
   readonly type: 'ack';
   readonly term: number;
   readonly match: number;
@@ -51,7 +51,7 @@ export type Ack = {
  * `conflictIndex` is the first index of that term. This lets the leader back up a whole term at once (extended paper,
  * end of §5.3).
  */
-export type Nack = {
+export type NackMessage = {
   readonly type: 'nack';
   readonly term: number;
   readonly prevIndex: number;
@@ -80,7 +80,14 @@ export type SnapshotAck = {
   readonly round: number;
 };
 
-export type Message = AskVote | Vote | Append | Ack | Nack | SnapshotChunk | SnapshotAck;
+export type Message =
+  | AskVote
+  | VoteMessage
+  | AppendMessage
+  | AckMessage
+  | NackMessage
+  | SnapshotChunk
+  | SnapshotAck;
 
 /** Size limits, above anything that a correct leader sends. */
 const MAX_ENTRIES = 65_536;

@@ -10,7 +10,7 @@ import { Follower } from './follower.ts';
 import { CorruptFile } from '../kit/json-records.ts';
 import type { MarkingEnv } from './marks.ts';
 import { Member } from './member.ts';
-import { MEMBERS, type MemberChange } from './membership.ts';
+import { MEMBERS_COMMAND, type MemberChange } from './membership.ts';
 import { parseMessage, type Message } from './messages.ts';
 import { Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
@@ -120,7 +120,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     const next = isMember ? [...members, node] : members.filter((member) => member !== node);
     this.env.log('changes members', { to: next });
     this.#isChanging = true;
-    this.proposals.add([MEMBERS, ...next], (response) => {
+    this.proposals.add([MEMBERS_COMMAND, ...next], (response) => {
       this.#isChanging = false;
       answer(response);
     });

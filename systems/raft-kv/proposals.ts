@@ -8,22 +8,22 @@ import type { Command, Entry } from './replicated.ts';
 import type { Replication } from './replication.ts';
 
 /** Callback, called once with the command's result. */
-type Answer = (response: Response) => void;
+type ResultCallback = (response: Response) => void;
 
 export class Proposals {
   readonly #member: Member;
   readonly #replication: Replication;
   /** Queued commands that are not in the log yet. */
-  #queuedCommands: { readonly command: Command; readonly answer: Answer }[] = [];
+  #queuedCommands: { readonly command: Command; readonly answer: ResultCallback }[] = [];
   /** Callbacks of this term's uncommitted entries, by log index. */
-  readonly #pending = new Map<number, Answer>();
+  readonly #pending = new Map<number, ResultCallback>();
 
   constructor(member: Member, replication: Replication) {
     this.#member = member;
     this.#replication = replication;
   }
 
-  add(command: Command, answer: Answer): void {
+  add(command: Command, answer: ResultCallback): void {
     const { env, settings, log } = this.#member;
     if (this.#pending.size + this.#queuedCommands.length >= settings.maxPending) {
       env.reached('overloaded');

@@ -15,7 +15,7 @@
 import type { NodeId } from '../contract.ts';
 import { Lease } from './lease.ts';
 import type { Member } from './member.ts';
-import type { Ack, Nack, SnapshotAck } from './messages.ts';
+import type { AckMessage, NackMessage, SnapshotAck } from './messages.ts';
 import type { Snapshot } from '../kit/snapshots.ts';
 
 /** Approximate limit on the characters of keys and values in one append. */
@@ -133,7 +133,7 @@ export class Replication {
     return count >= this.#member.quorum;
   }
 
-  onAck(from: NodeId, ack: Ack): void {
+  onAck(from: NodeId, ack: AckMessage): void {
     const progress = this.#recordResponse(from, ack.round);
     if (progress === undefined) return;
     const match = Math.min(ack.match, this.#member.log.lastIndex);
@@ -152,7 +152,7 @@ export class Replication {
     this.#pushTo(progress);
   }
 
-  onNack(from: NodeId, nack: Nack): void {
+  onNack(from: NodeId, nack: NackMessage): void {
     const progress = this.#recordResponse(from, nack.round);
     if (progress === undefined || progress.mode === 'snapshot') return;
     // If several appends are in flight, only the first rejection carries new information.
@@ -304,7 +304,7 @@ export class Replication {
    * Returns the next index to probe: the one after this log's last entry of the conflicting term, or else the
    * follower's `conflictIndex`.
    */
-  #nextProbeIndex({ conflictTerm, conflictIndex }: Nack): number {
+  #nextProbeIndex({ conflictTerm, conflictIndex }: NackMessage): number {
     if (conflictTerm === null) return conflictIndex;
     const { log } = this.#member;
     const after = log.firstOfTerm(conflictTerm + 1);

@@ -8,7 +8,7 @@ import type { FuzzResult } from './fuzz.ts';
 
 const selectedSeed = process.env['SEED'];
 
-export function seeds(usually: number): readonly number[] {
+export function seedsToRun(usually: number): readonly number[] {
   if (selectedSeed !== undefined) return [Number(selectedSeed)];
   return Array.from({ length: Number(process.env['SEEDS'] ?? draws(usually)) }, (_, seed) => seed);
 }

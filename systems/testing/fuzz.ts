@@ -33,7 +33,7 @@ export interface InvariantMonitor {
 }
 
 /** The workload and fault settings of a fuzz run. */
-export interface Rules {
+export interface FuzzSettings {
   readonly seed: string;
   readonly clients: number;
   /** The relative weight of each operation. */
@@ -56,7 +56,7 @@ const FAULT_PHASE_MS = 3000;
 const KEYS = ['x', 'y'];
 
 /** Random choices from one seeded stream. */
-export class Draws {
+export class RandomChoices {
   readonly next: () => number;
 
   constructor(seed: string) {
@@ -77,9 +77,9 @@ export class Draws {
 }
 
 export abstract class Fuzz {
-  protected readonly draws: Draws;
+  protected readonly draws: RandomChoices;
   protected readonly cluster: Cluster;
-  protected readonly rules: Rules;
+  protected readonly rules: FuzzSettings;
   /** True once the phase with faults is over. Only the final operations run after that. */
   protected stopped = false;
   readonly #monitor: InvariantMonitor;
@@ -90,12 +90,12 @@ export abstract class Fuzz {
   #values = 0;
 
   constructor(
-    rules: Rules,
-    make: (draws: Draws, hooks: Pick<ClusterOptions, 'onLog' | 'onMark'>) => Cluster,
+    rules: FuzzSettings,
+    make: (draws: RandomChoices, hooks: Pick<ClusterOptions, 'onLog' | 'onMark'>) => Cluster,
     watch: (cluster: Cluster) => InvariantMonitor,
   ) {
     this.rules = rules;
-    this.draws = new Draws(rules.seed);
+    this.draws = new RandomChoices(rules.seed);
     this.cluster = make(this.draws, {
       onLog: (node, event, data) => this.note(`${node} ${event} ${JSON.stringify(data)}`),
       onMark: (node, mark) => this.onMark(node, mark),

@@ -13,7 +13,7 @@ export interface ObservedOperation {
   readonly completed: number;
 }
 
-interface Step {
+interface TimedOperation {
   readonly observed: ObservedOperation;
   readonly from: number;
   /** The completion time, or Infinity if the operation may take effect at any time after its invocation, or never. */
@@ -59,7 +59,7 @@ export function isLinearizable(operations: readonly ObservedOperation[]): boolea
  * Removes the writes of unknown outcome whose unique value was never read. That preserves linearizability unless a cas
  * failed, in which case nothing is removed.
  */
-function withoutUnseen(steps: readonly Step[]): Step[] {
+function withoutUnseen(steps: readonly TimedOperation[]): TimedOperation[] {
   if (steps.some(({ observed }) => observed.completion?.type === 'fail')) return [...steps];
   // Collect the values that were read, and the expected value of each cas that may have succeeded.
   const seen: string[] = [];
@@ -75,7 +75,7 @@ function withoutUnseen(steps: readonly Step[]): Step[] {
   });
 }
 
-function stepOf(observed: ObservedOperation): Step[] {
+function stepOf(observed: ObservedOperation): TimedOperation[] {
   const { invocation, invoked, completion, completed } = observed;
   if (completion === undefined || completion.type === 'info') {
     return invocation.f === 'get' ? [] : [{ observed, from: invoked, to: Infinity }];

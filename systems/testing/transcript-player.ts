@@ -95,7 +95,7 @@ export abstract class TranscriptPlayer implements Player {
       nodes,
       seed: 1,
       options: Object.fromEntries(settings.map(settingOf)),
-      onLog: (node, event, data) => this.print(`${node} ${event}${describe(data)}`),
+      onLog: (node, event, data) => this.print(`${node} ${event}${formatFields(data)}`),
       onMark: (node, mark) => this.onMark(node, mark),
     });
     this.#cluster.onArriving = ({ link: { from, to, cut }, parcel }) => {
@@ -120,7 +120,7 @@ function settingOf(setting: string): readonly [string, number | boolean | string
 }
 
 /** Formats an object such as `{"a":1}` as ` a=1`, and any other value as JSON. */
-export function describe(json: Message): string {
+export function formatFields(json: Message): string {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return ` ${JSON.stringify(json)}`;
   return Object.entries(json)
     .map(([name, value]) => ` ${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`)

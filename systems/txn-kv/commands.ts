@@ -10,7 +10,7 @@ import type { Entry } from '../raft-kv/replicated.ts';
 import { areSteps, type Step } from './steps.ts';
 
 /** A commit condition: the key was last written at this log position, or never written if the position is 0. */
-export type Guard = readonly [key: string, position: number];
+export type CommitCondition = readonly [key: string, position: number];
 
 export type Command =
   | readonly ['register']
@@ -20,7 +20,7 @@ export type Command =
       seq: number,
       /** 1 if this is the last attempt, and 0 if the leader will retry the transaction after a conflict. */
       isLast: 0 | 1,
-      guards: readonly Guard[],
+      guards: readonly CommitCondition[],
       steps: readonly Step[],
     ];
 

@@ -11,7 +11,7 @@
 import type { Json } from '../contract.ts';
 import type { SessionId } from '../kit/sessions.ts';
 import type { Bugs } from './bugs.ts';
-import type { Command, Guard } from './commands.ts';
+import type { Command, CommitCondition } from './commands.ts';
 import type { Isolation } from './settings.ts';
 import { valueAfterWrite, type Step } from './steps.ts';
 import type { Store, Version } from './store.ts';
@@ -99,7 +99,7 @@ export class Transaction {
     const { session, seq } = this.#request;
     const guards = [...this.#guards].filter(
       ([, position]) => position > 0 || !this.#bugs.has('new-keys-unchecked'),
-    ) satisfies readonly Guard[];
+    ) satisfies readonly CommitCondition[];
     return ['txn', session, seq, isLast ? 1 : 0, guards, this.#answeredSteps];
   }
 

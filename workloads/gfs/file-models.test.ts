@@ -4,13 +4,13 @@ import { ILLEGAL, type Model } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import { Linearizable } from '../../checkers/linearizable/linearizable.ts';
-import { namespace } from './namespace-model.ts';
+import { namespaceModel } from './namespace-model.ts';
 import { recordLog } from './record-log-model.ts';
-import { snapshots } from './snapshot-model.ts';
+import { snapshotModel } from './snapshot-model.ts';
 import { judge } from '../../checkers/testing/judge.ts';
 import { ops } from '../../checkers/testing/ops.ts';
-import { drawnCalls, simulate, transcript } from '../../checkers/testing/simulate.ts';
-import { hasOrder, inRealTime, operationsOf, type Step } from '../../checkers/testing/some-order.ts';
+import { drawnCalls, simulate, formatHistory } from '../../checkers/testing/simulate.ts';
+import { hasOrder, inRealTime, operationsOf, type StepFunction } from '../../checkers/testing/some-order.ts';
 
 /** Returns each possible result of an operation, with the next state. The first is that of a correct object. */
 type Options<S> = (state: S, f: string, value: Json) => readonly (readonly [answer: Json, after: S])[];
@@ -113,7 +113,7 @@ function suite<S>(name: string, { model, init, options, functions, reads, silent
         schedule,
       ),
     );
-    const step: Step<S> = (state, { f, value = null }, output) => {
+    const step: StepFunction<S> = (state, { f, value = null }, output) => {
       const all = options(state, f, value);
       if (output === undefined || silent.includes(f)) return all[0]![1];
       const told = JSON.stringify(withoutOffsets(output.value ?? null));
@@ -124,7 +124,7 @@ function suite<S>(name: string, { model, init, options, functions, reads, silent
     test('a history of a correct file system is never invalid', async () => {
       await fc.assert(
         fc.asyncProperty(histories, async (history) => {
-          expect(await verdictOf(model(), history), transcript(history)).not.toBe('invalid');
+          expect(await verdictOf(model(), history), formatHistory(history)).not.toBe('invalid');
         }),
         { numRuns: 300 },
       );
@@ -144,7 +144,7 @@ function suite<S>(name: string, { model, init, options, functions, reads, silent
           const verdict = await verdictOf(model(), mutated);
           if (verdict === 'unknown') return; // no operation completed
           counts[expected]++;
-          expect(verdict, transcript(mutated)).toBe(expected);
+          expect(verdict, formatHistory(mutated)).toBe(expected);
         }),
         { numRuns: 1000 },
       );
@@ -159,7 +159,7 @@ function suite<S>(name: string, { model, init, options, functions, reads, silent
 }
 
 suite<Names>('namespace', {
-  model: namespace,
+  model: namespaceModel,
   init: [],
   options: names,
   functions: { create: path, delete: path, rename: twoPaths, snapshot: twoPaths, stat: path, list: nothing },
@@ -169,7 +169,7 @@ suite<Names>('namespace', {
 });
 
 suite<Snapped>('snapshots', {
-  model: snapshots,
+  model: snapshotModel,
   init: { content: null, taken: {} },
   options: snapped,
   functions: {
@@ -204,7 +204,7 @@ suite<Records>('record-log', {
 const cases: readonly [name: string, model: Model, history: string, verdict: string][] = [
   [
     'a file is at both of its places during a rename',
-    namespace(),
+    namespaceModel(),
     `0 0 invoke create "/a"
      1 0 ok     create "done"
      2 0 invoke rename ["/a","/b"]
@@ -215,7 +215,7 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
   ],
   [
     'where both are wrong, either is said',
-    namespace(),
+    namespaceModel(),
     `0 0 invoke create "/b"
      1 0 ok     create "done"
      2 0 invoke rename ["/a","/b"]
@@ -226,7 +226,7 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
   ],
   [
     'a snapshot shows what was written after it',
-    snapshots(),
+    snapshotModel(),
     `0 0 invoke write "1"
      1 0 ok     write "1"
      2 0 invoke snapshot 1
@@ -239,7 +239,7 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
   ],
   [
     'a snapshot beside a write shows one or the other, and the same for ever',
-    snapshots(),
+    snapshotModel(),
     `0 0 invoke write "1"
      1 0 ok     write "1"
      2 0 invoke write "2"
@@ -254,7 +254,7 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
   ],
   [
     'what was written is gone for a snapshot',
-    snapshots(),
+    snapshotModel(),
     `0 0 invoke write "1"
      1 0 ok     write "1"
      2 0 invoke snapshot 1
@@ -298,11 +298,11 @@ test('operations on records and namespaces have readable descriptions', () => {
   expect(recordLog().describeOperation!({ ...input, f: 'append', value: '7' }, { value: 120 })).toBe(
     'append k1 "7" → 120',
   );
-  expect(namespace().describeOperation!({ f: 'rename', value: ['/a', '/b'] }, undefined)).toBe(
+  expect(namespaceModel().describeOperation!({ f: 'rename', value: ['/a', '/b'] }, undefined)).toBe(
     'rename /a /b → ?',
   );
-  expect(namespace().describeState!(namespace().init())).toBe('no files');
-  expect(snapshots().describeOperation!({ f: 'read-snapshot', key: 'k1', value: 3 }, { value: '17' })).toBe(
-    'read-snapshot k1 3 → 17',
-  );
+  expect(namespaceModel().describeState!(namespaceModel().init())).toBe('no files');
+  expect(
+    snapshotModel().describeOperation!({ f: 'read-snapshot', key: 'k1', value: 3 }, { value: '17' }),
+  ).toBe('read-snapshot k1 3 → 17');
 });

@@ -27,7 +27,7 @@ const vocabulary: Vocabulary = {
 };
 
 /** The optional argument of `read`: the extra bytes to read before and after the region. */
-type Margins = { readonly before: number; readonly after: number };
+type ReadMargins = { readonly before: number; readonly after: number };
 
 export const gfsFile: Workload = {
   name: 'gfs-file',
@@ -71,7 +71,7 @@ class RegionGenerator implements Generator {
 }
 
 function toClient({ f, key = '', value }: Invocation): Invocation {
-  const { path, offset } = placeOf(key);
+  const { path, offset } = regionOfKey(key);
   if (f === 'write') {
     return {
       f,
@@ -86,7 +86,7 @@ function toClient({ f, key = '', value }: Invocation): Invocation {
 
 function fromClient({ f, key = '', value }: Invocation, completion: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return withoutValue(completion);
-  const { before } = readRange(placeOf(key).offset, value);
+  const { before } = readRange(regionOfKey(key).offset, value);
   const bytes = completion.value;
   if (typeof bytes !== 'string') return extendObject(completion, { value: { torn: bytes ?? null } });
   const region = bytes.slice(before, before + REGION_BYTES);
@@ -100,7 +100,7 @@ function withoutValue({ value: _, ...completion }: Completion): Completion {
   return completion;
 }
 
-function placeOf(key: string): { readonly path: string; readonly offset: number } {
+function regionOfKey(key: string): { readonly path: string; readonly offset: number } {
   const number = Number(key.slice(1)) - 1;
   return {
     path: `/f${Math.floor(number / REGIONS_PER_FILE)}`,
@@ -109,8 +109,8 @@ function placeOf(key: string): { readonly path: string; readonly offset: number 
 }
 
 /** Returns the start and margins of a read, clamped to the start of the file. */
-function readRange(offset: number, value: Json | undefined): Margins & { readonly from: number } {
-  const margin = (name: keyof Margins): number => {
+function readRange(offset: number, value: Json | undefined): ReadMargins & { readonly from: number } {
+  const margin = (name: keyof ReadMargins): number => {
     const given =
       typeof value === 'object' && value !== null && name in value ? Number(Object(value)[name]) : 0;
     return Number.isSafeInteger(given) && given > 0 ? given : 0;

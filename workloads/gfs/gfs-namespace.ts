@@ -5,7 +5,7 @@
  */
 import { extendObject } from '../../history/extend-object.ts';
 import { isList } from '../../history/json.ts';
-import { DONE, EXISTS, namespace, NO_SUCH_FILE } from './namespace-model.ts';
+import { DONE, EXISTS, namespaceModel, NO_SUCH_FILE } from './namespace-model.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
@@ -21,7 +21,7 @@ export const gfsNamespace: Workload = {
   generator: (options, random) => new NamesGenerator(options, random),
   toClient,
   fromClient,
-  model: namespace(),
+  model: namespaceModel(),
   checks: ['linearizable'],
 };
 

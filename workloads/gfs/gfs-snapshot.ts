@@ -5,7 +5,7 @@
  */
 import { extendObject } from '../../history/extend-object.ts';
 import { DONE, EXISTS, NO_SUCH_FILE } from './namespace-model.ts';
-import { snapshots } from './snapshot-model.ts';
+import { snapshotModel } from './snapshot-model.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
 import { repeatToLength, isEmpty, tokenOf } from './gfs-bytes.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
@@ -25,11 +25,11 @@ export const gfsSnapshot: Workload = {
   generator: (options, random) => new SnapshotGenerator(options, random),
   toClient,
   fromClient,
-  model: snapshots(),
+  model: snapshotModel(),
   checks: ['linearizable'],
 };
 
-interface File {
+interface FileState {
   readonly key: string;
   written: number;
   /** The number of snapshots requested. */
@@ -37,7 +37,7 @@ interface File {
 }
 
 class SnapshotGenerator implements Generator {
-  readonly #files: readonly File[];
+  readonly #files: readonly FileState[];
   readonly #weights: Weights;
   readonly #random: Random;
 

@@ -26,7 +26,7 @@ export interface NamespaceInput {
 /** All paths, sorted and joined by newlines. Paths never contain a newline. */
 export type NamespaceState = string;
 
-export function namespace(): Model<NamespaceState, NamespaceInput, Answer> {
+export function namespaceModel(): Model<NamespaceState, NamespaceInput, Answer> {
   return {
     name: 'namespace',
     init: () => '',
@@ -34,20 +34,25 @@ export function namespace(): Model<NamespaceState, NamespaceInput, Answer> {
       const said = output?.value;
       switch (f) {
         case 'create':
-          return change(said, has(state, value) ? [EXISTS] : [], state, () => withPath(state, value));
+          return applyUnlessRefused(said, hasPath(state, value) ? [EXISTS] : [], state, () =>
+            withPath(state, value),
+          );
         case 'delete':
-          return change(said, has(state, value) ? [] : [NO_SUCH_FILE], state, () =>
+          return applyUnlessRefused(said, hasPath(state, value) ? [] : [NO_SUCH_FILE], state, () =>
             withoutPath(state, value),
           );
         case 'rename':
         case 'snapshot': {
-          const [from, to] = pair(value);
-          const refusals = [...(has(state, from) ? [] : [NO_SUCH_FILE]), ...(has(state, to) ? [EXISTS] : [])];
+          const [from, to] = asPair(value);
+          const refusals = [
+            ...(hasPath(state, from) ? [] : [NO_SUCH_FILE]),
+            ...(hasPath(state, to) ? [EXISTS] : []),
+          ];
           const source = f === 'rename' ? withoutPath(state, from) : state;
-          return change(said, refusals, state, () => withPath(source, to));
+          return applyUnlessRefused(said, refusals, state, () => withPath(source, to));
         }
         case 'stat':
-          return said === undefined || said === has(state, value) ? state : ILLEGAL;
+          return said === undefined || said === hasPath(state, value) ? state : ILLEGAL;
         case 'list':
           return said === undefined || (isList(said) && said.join('\n') === state) ? state : ILLEGAL;
         default:
@@ -66,7 +71,7 @@ export function namespace(): Model<NamespaceState, NamespaceInput, Answer> {
  * Applies a change if `refusals` is empty, and otherwise requires one of those refusals as the result. An unknown
  * result matches either case.
  */
-function change(
+function applyUnlessRefused(
   said: Value | undefined,
   refusals: readonly string[],
   state: NamespaceState,
@@ -76,25 +81,25 @@ function change(
   return said === undefined || refusals.some((refusal) => refusal === said) ? state : ILLEGAL;
 }
 
-function paths(state: NamespaceState): readonly string[] {
+function pathsIn(state: NamespaceState): readonly string[] {
   return state === '' ? [] : state.split('\n');
 }
 
-function has(state: NamespaceState, path: Value): boolean {
-  return paths(state).some((other) => other === path);
+function hasPath(state: NamespaceState, path: Value): boolean {
+  return pathsIn(state).some((other) => other === path);
 }
 
 function withPath(state: NamespaceState, path: Value): NamespaceState {
-  return [...paths(state), String(path)].sort().join('\n');
+  return [...pathsIn(state), String(path)].sort().join('\n');
 }
 
 function withoutPath(state: NamespaceState, path: Value): NamespaceState {
-  return paths(state)
+  return pathsIn(state)
     .filter((other) => other !== path)
     .join('\n');
 }
 
-function pair(value: Value): readonly [Value, Value] {
+function asPair(value: Value): readonly [Value, Value] {
   return isList(value) ? [value[0] ?? null, value[1] ?? null] : [null, null];
 }
 

@@ -25,7 +25,7 @@ export interface SnapshotState {
   readonly text: string;
 }
 
-export function snapshots(): Model<SnapshotState, SnapshotInput, Answer> {
+export function snapshotModel(): Model<SnapshotState, SnapshotInput, Answer> {
   return {
     name: 'snapshots',
     init: () => stateOf(null, new Map()),

@@ -24,7 +24,7 @@ export const kafka: Workload = {
   generator: (options, random) => new LogGenerator(options, random),
 };
 
-interface Consumer {
+interface ConsumerState {
   readonly keys: readonly string[];
   /** Whether a poll has returned messages since the `assign`. Maelstrom never sends an empty commit. */
   hasMessages: boolean;
@@ -40,7 +40,7 @@ class LogGenerator implements Generator {
   /** The keys that receive sends now. */
   readonly #active: { readonly key: string; sends: number }[];
   /** The consumer state of each process. */
-  readonly #consumers = new Map<number, Consumer>();
+  readonly #consumers = new Map<number, ConsumerState>();
   readonly #processOf = new WeakMap<Invocation, number>();
   /** The acknowledged offsets of every key that was sent to. */
   readonly #offsets = new Map<string, Json[]>();
@@ -100,7 +100,7 @@ class LogGenerator implements Generator {
     return invocation;
   }
 
-  #consume(f: string, consumer: Consumer | undefined): Invocation {
+  #consume(f: string, consumer: ConsumerState | undefined): Invocation {
     const keys = this.#activeKeys();
     if (f === 'poll-all') return { f, value: keys };
     if (f === 'commit' && consumer?.hasMessages === true) return { f };

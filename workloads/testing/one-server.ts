@@ -17,7 +17,7 @@ import type {
   System,
 } from '../../systems/contract.ts';
 
-const BUGS = {
+const SEEDED_BUGS = {
   'answers-for-itself': 'clients ask any node, and each answers from what it was told itself',
   forgets: 'every tenth write that was acknowledged is gone a moment later',
   'half-transfers': 'what leaves one account reaches the other a moment later',
@@ -190,7 +190,7 @@ export const system: System = {
     'generate',
     'transfer',
   ],
-  bugs: BUGS,
+  bugs: SEEDED_BUGS,
   options: {
     object: {
       about: 'whose words it understands',

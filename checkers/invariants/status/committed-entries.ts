@@ -6,23 +6,23 @@ import type { Broken } from '../../../systems/contract.ts';
 import { FirstReports } from '../../../systems/kit/first-reports.ts';
 import {
   citeObservation,
-  contradiction,
+  violationFrom,
   type CitedObservation,
   type Observation,
-  type Rule,
+  type GroupRule,
 } from './observation.ts';
 
-interface Entry {
+interface CommittedEntry {
   readonly index: number;
   readonly term: number;
   readonly claim: CitedObservation;
 }
 
-export class CommittedEntries implements Rule {
+export class CommittedEntries implements GroupRule {
   readonly about = 'no two nodes commit different entries at the same index';
   readonly #hashes = new FirstReports<number, CitedObservation>();
   /** The first and the last entry of each term that are known to be committed, in the order of the terms. */
-  readonly #terms: { first: Entry; last: Entry }[] = [];
+  readonly #terms: { first: CommittedEntry; last: CommittedEntry }[] = [];
   #isIdentified = false;
 
   observe(observation: Observation): Broken | undefined {
@@ -46,11 +46,11 @@ export class CommittedEntries implements Rule {
     const first = this.#hashes.say(index, claim.node, claim)?.value;
     if (first === undefined || first.fields['commitHash'] === claim.fields['commitHash']) return undefined;
     const who = first.node === claim.node ? `${claim.node} has` : `${first.node} and ${claim.node} have`;
-    return contradiction(`${who} committed different entries at index ${index}`, first, claim);
+    return violationFrom(`${who} committed different entries at index ${index}`, first, claim);
   }
 
   /** Terms never decrease along a log, so this finds a conflict even if no two statuses have the same index. */
-  #checkTerm(entry: Entry): Broken | undefined {
+  #checkTerm(entry: CommittedEntry): Broken | undefined {
     const terms = this.#terms;
     const place = terms.findLastIndex(({ first }) => first.term < entry.term) + 1;
     if (terms[place]?.first.term !== entry.term) terms.splice(place, 0, { first: entry, last: entry });
@@ -58,15 +58,15 @@ export class CommittedEntries implements Rule {
     if (entry.index < span.first.index) span.first = entry;
     if (entry.index > span.last.index) span.last = entry;
     const [older, newer] = [terms[place - 1]?.last, terms[place + 1]?.first];
-    if (older !== undefined && older.index >= entry.index) return conflict(older, entry);
-    return newer !== undefined && newer.index <= entry.index ? conflict(newer, entry) : undefined;
+    if (older !== undefined && older.index >= entry.index) return conflictBetween(older, entry);
+    return newer !== undefined && newer.index <= entry.index ? conflictBetween(newer, entry) : undefined;
   }
 }
 
-function conflict(earlier: Entry, later: Entry): Broken {
+function conflictBetween(earlier: CommittedEntry, later: CommittedEntry): Broken {
   const { node } = later.claim;
   const first = `${earlier.claim.node} committed an entry of term ${earlier.term} at index ${earlier.index}`;
   const second = `${node === earlier.claim.node ? 'later' : node} one of term ${later.term} at index ${later.index}`;
   const why = earlier.index === later.index ? '' : ', but terms never decrease along a log';
-  return contradiction(`${first}, and ${second}${why}`, earlier.claim, later.claim);
+  return violationFrom(`${first}, and ${second}${why}`, earlier.claim, later.claim);
 }

@@ -5,17 +5,17 @@ import { CommittedEntries } from './committed-entries.ts';
 import { Leaderships } from './leaderships.ts';
 import {
   citeObservation,
-  contradiction,
+  violationFrom,
   sourceOf,
   type CitedObservation,
   type Observation,
-  type Rule,
+  type GroupRule,
 } from './observation.ts';
 
 /** A node in a pre-vote may report the term that it asks for, and then return to its own. */
 const PRE_VOTE = /pre.?(vote|candidate)/i;
 
-class OneLeaderPerTerm implements Rule {
+class OneLeaderPerTerm implements GroupRule {
   readonly about = 'each term has at most one leader';
   readonly #leaderships: Leaderships;
   readonly #leaders = new FirstReports<number, CitedObservation>();
@@ -32,7 +32,7 @@ class OneLeaderPerTerm implements Rule {
     const claim = citeObservation(observation, { role: observation.status.role, term });
     const first = this.#leaders.say(term, claim.node, claim);
     if (first === undefined || first.node === claim.node) return undefined;
-    return contradiction(`${first.node} and ${claim.node} both led term ${term}`, first.value, claim);
+    return violationFrom(`${first.node} and ${claim.node} both led term ${term}`, first.value, claim);
   }
 
   lack(): string | undefined {
@@ -41,7 +41,7 @@ class OneLeaderPerTerm implements Rule {
 }
 
 /** Compares only within one start of a node, which may lose its commit index and a term that it has not synced. */
-class NeverDecreasesUntilRestart implements Rule {
+class NeverDecreasesUntilRestart implements GroupRule {
   readonly about: string;
   readonly #field: 'term' | 'commit';
   readonly #noun: string;
@@ -65,7 +65,7 @@ class NeverDecreasesUntilRestart implements Rule {
     const shown = (one: Observation): CitedObservation =>
       citeObservation(one, { role: one.status.role, term: one.status.term, [field]: one.status[field] });
     const what = `the ${this.#noun} of ${node} fell from ${last.status[field]} to ${value} without a restart`;
-    return contradiction(what, shown(last), shown(observation));
+    return violationFrom(what, shown(last), shown(observation));
   }
 
   lack(): string | undefined {
@@ -99,14 +99,14 @@ class TermNeverDecreases extends NeverDecreasesUntilRestart {
     this.#leaderClaims.set(sourceOf(observation), { term, claim });
     // A single node needs no votes, so it may lead before it has synced the term.
     if (last === undefined || last.term <= term || this.#nodes.size === 1) return undefined;
-    return contradiction(`${claim.node} led term ${last.term}, and later term ${term}`, last.claim, claim);
+    return violationFrom(`${claim.node} led term ${last.term}, and later term ${term}`, last.claim, claim);
   }
 }
 
 /** The names that `raft-kv` also has mean the same there. */
 export const CONSENSUS_RULES = {
-  'one-leader-a-term': (leaderRole: string): Rule => new OneLeaderPerTerm(leaderRole),
-  'term-never-decreases': (leaderRole: string): Rule => new TermNeverDecreases(leaderRole),
-  'commit-never-decreases': (): Rule => new NeverDecreasesUntilRestart('commit', 'commit index'),
-  'committed-entries-survive': (): Rule => new CommittedEntries(),
+  'one-leader-a-term': (leaderRole: string): GroupRule => new OneLeaderPerTerm(leaderRole),
+  'term-never-decreases': (leaderRole: string): GroupRule => new TermNeverDecreases(leaderRole),
+  'commit-never-decreases': (): GroupRule => new NeverDecreasesUntilRestart('commit', 'commit index'),
+  'committed-entries-survive': (): GroupRule => new CommittedEntries(),
 };

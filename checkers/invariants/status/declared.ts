@@ -5,19 +5,19 @@ import type { Broken } from '../../../systems/contract.ts';
 import { FirstReports } from '../../../systems/kit/first-reports.ts';
 import {
   citeObservation,
-  contradiction,
+  violationFrom,
   numberOf,
   sourceOf,
   type CitedObservation,
   type Observation,
-  type Rule,
+  type GroupRule,
 } from './observation.ts';
 
 /** The fields that the plan's `status` translates. Any other name is a path in the response or line. */
 const STATUS_FIELDS = ['role', 'leader', 'term', 'commit', 'commitTerm', 'commitHash', 'group'] as const;
 
 /** Which observations a rule compares. */
-export interface Scope {
+export interface RuleScope {
   /** Only observations that agree on these fields are compared. */
   readonly per: readonly string[];
   /** The values that an observation must have. */
@@ -38,13 +38,13 @@ function textOf(value: Json): string {
   return `{ ${members.sort().join(', ')} }`;
 }
 
-abstract class FieldRule implements Rule {
+abstract class FieldRule implements GroupRule {
   readonly about: string;
   protected readonly field: string;
-  readonly #scope: Scope;
+  readonly #scope: RuleScope;
   #hasSeen = false;
 
-  constructor(field: string, scope: Scope, about: string) {
+  constructor(field: string, scope: RuleScope, about: string) {
     const conditions = Object.entries(scope.when).map(([name, value]) => `\`${name}\` is ${value}`);
     const per = scope.per.map((name) => `\`${name}\``).join(' and ');
     this.about = `${about}${per && ` for the same ${per}`}${conditions.length > 0 ? ` when ${conditions.join(' and ')}` : ''}`;
@@ -109,7 +109,7 @@ export class NeverDecreases extends FieldRule {
   readonly #last = new Map<string, { readonly number: number; readonly claim: CitedObservation }>();
 
   /** A durable field is also compared across restarts. */
-  constructor(field: string, scope: Scope, isDurable: boolean) {
+  constructor(field: string, scope: RuleScope, isDurable: boolean) {
     super(
       field,
       scope,
@@ -139,16 +139,16 @@ export class NeverDecreases extends FieldRule {
       if (last === undefined || last.number <= number) continue;
       if (last.claim.incarnation !== claim.incarnation && !this.#isDurable) continue;
       const what = `${this.field}${path} of ${claim.node} fell from ${last.number} to ${number}${within}`;
-      return contradiction(what, last.claim, claim);
+      return violationFrom(what, last.claim, claim);
     }
     return undefined;
   }
 }
 
-export class Unique extends FieldRule {
+export class UniqueRule extends FieldRule {
   readonly #owners = new FirstReports<string, CitedObservation>();
 
-  constructor(field: string, scope: Scope) {
+  constructor(field: string, scope: RuleScope) {
     super(field, scope, `no two nodes report the same \`${field}\``);
   }
 
@@ -156,14 +156,14 @@ export class Unique extends FieldRule {
     const reported = `${this.field} ${textOf(value)}${within}`;
     const first = this.#owners.say(reported, claim.node, claim);
     if (first === undefined || first.node === claim.node) return undefined;
-    return contradiction(`${first.node} and ${claim.node} both reported ${reported}`, first.value, claim);
+    return violationFrom(`${first.node} and ${claim.node} both reported ${reported}`, first.value, claim);
   }
 }
 
-export class Equal extends FieldRule {
+export class EqualRule extends FieldRule {
   readonly #values = new FirstReports<string, { readonly text: string; readonly claim: CitedObservation }>();
 
-  constructor(field: string, scope: Scope) {
+  constructor(field: string, scope: RuleScope) {
     super(field, scope, `all nodes report the same \`${field}\``);
   }
 
@@ -177,6 +177,6 @@ export class Equal extends FieldRule {
     if (first === undefined || first.value.text === text) return undefined;
     const second = first.node === claim.node ? 'later' : claim.node;
     const what = `${first.node} reported ${this.field} ${first.value.text}${within}, and ${second} ${text}`;
-    return contradiction(what, first.value.claim, claim);
+    return violationFrom(what, first.value.claim, claim);
   }
 }

@@ -2,14 +2,18 @@
 import { isObject } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import type { Broken } from '../../../systems/contract.ts';
-import { citeObservation, contradiction, sourceOf, type Observation, type Rule } from './observation.ts';
+import { citeObservation, violationFrom, sourceOf, type Observation, type GroupRule } from './observation.ts';
 
-type Fields = { readonly [name: string]: Json };
+type StatusFields = { readonly [name: string]: Json };
 
 /** Returns a description of the violation, or nothing. `previous` is undefined after the node has started. */
-export type StatusFunction = (status: Fields, previous: Fields | undefined, node: string) => unknown;
+export type StatusFunction = (
+  status: StatusFields,
+  previous: StatusFields | undefined,
+  node: string,
+) => unknown;
 
-export class FunctionRule implements Rule {
+export class FunctionRule implements GroupRule {
   readonly about: string;
   readonly #check: StatusFunction;
   readonly #last = new Map<string, Observation>();
@@ -34,11 +38,11 @@ export class FunctionRule implements Rule {
       );
     }
     const steps = previous === undefined ? [observation] : [previous, observation];
-    return contradiction(`on ${node}, ${what}`, ...steps.map((one) => citeObservation(one, fieldsOf(one))));
+    return violationFrom(`on ${node}, ${what}`, ...steps.map((one) => citeObservation(one, fieldsOf(one))));
   }
 }
 
-function fieldsOf({ status: { facts, leader, ...translated } }: Observation): Fields {
+function fieldsOf({ status: { facts, leader, ...translated } }: Observation): StatusFields {
   return {
     ...(facts !== undefined && isObject(facts) && facts),
     ...(leader !== null && { leader }),

@@ -1,10 +1,10 @@
 /** Turns a rule into an invariant that compares only the nodes of one replica group. */
 import type { Broken, Invariant, NodeSample } from '../../../systems/contract.ts';
-import { isObservation, type Observation, type Rule } from './observation.ts';
+import { isObservation, type Observation, type GroupRule } from './observation.ts';
 
 export interface GroupedRule {
   readonly name: string;
-  readonly make: () => Rule;
+  readonly make: () => GroupRule;
   /** Returns undefined if the observation names no group, although it should. */
   readonly groupOf: (observation: Observation) => string | undefined;
   /** True if the plan did not ask for the rule. */
@@ -16,7 +16,7 @@ export class InGroups implements Invariant {
   readonly about: string;
   readonly isDefault: boolean;
   readonly #rule: GroupedRule;
-  readonly #groups = new Map<string, Rule>();
+  readonly #groups = new Map<string, GroupRule>();
 
   constructor(rule: GroupedRule) {
     this.name = rule.name;

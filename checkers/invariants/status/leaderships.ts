@@ -8,7 +8,7 @@ import type { Observation } from './observation.ts';
 /** How long a node must claim a term in which it was a follower, in ns. */
 const LONG_CLAIM = 2e9;
 
-interface Responses {
+interface NodeResponses {
   readonly last: Observation;
   /** The first of the consecutive responses that claim to lead the term of `last`. */
   readonly claim: Observation | undefined;
@@ -18,7 +18,7 @@ interface Responses {
 
 export class Leaderships {
   readonly #leaderRole: string;
-  readonly #responses = new Map<string, Responses>();
+  readonly #responses = new Map<string, NodeResponses>();
 
   constructor(leaderRole: string) {
     this.#leaderRole = leaderRole;

@@ -12,7 +12,7 @@ export interface Observation extends NodeSample {
 }
 
 /** An invariant over the observations of one replica group. */
-export interface Rule extends Pick<Invariant, 'about' | 'compared'> {
+export interface GroupRule extends Pick<Invariant, 'about' | 'compared'> {
   observe(observation: Observation): Broken | undefined;
   /** Returns what the statuses lacked, if the rule has had nothing to check. */
   lack?(): string | undefined;
@@ -54,7 +54,7 @@ export function citeObservation(
   };
 }
 
-export function contradiction(what: string, ...observations: readonly CitedObservation[]): Broken {
+export function violationFrom(what: string, ...observations: readonly CitedObservation[]): Broken {
   return { what, nodes: [...new Set(observations.map(({ node }) => node))], evidence: { observations } };
 }
 

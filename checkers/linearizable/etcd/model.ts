@@ -13,7 +13,7 @@ import {
 import { describeExchange } from './describe.ts';
 import {
   nextSnapshot,
-  EMPTY,
+  EMPTY_SNAPSHOT,
   rangeIn,
   sameSnapshots,
   snapshotAt,
@@ -29,15 +29,15 @@ interface State {
   readonly leases: readonly string[];
 }
 
-type Output = { readonly value?: EtcdResponse };
+type EtcdOutput = { readonly value?: EtcdResponse };
 
 const NO_RESULT: EtcdResult = { entries: [], count: 0 };
 
-export function etcd(): Model<State, EtcdRequest, Output> {
+export function etcdModel(): Model<State, EtcdRequest, EtcdOutput> {
   return {
     name: ETCD_MODEL,
-    init: () => ({ snapshot: EMPTY, compacted: -1, leases: [] }),
-    step: (state, request, output) => step(state, request, output?.value),
+    init: () => ({ snapshot: EMPTY_SNAPSHOT, compacted: -1, leases: [] }),
+    step: (state, request, output) => applyRequest(state, request, output?.value),
     equal: (a, b) =>
       a.compacted === b.compacted &&
       sameSnapshots(a.snapshot, b.snapshot) &&
@@ -50,14 +50,18 @@ export function etcd(): Model<State, EtcdRequest, Output> {
   };
 }
 
-function isReadOnly(request: EtcdRequest, output: Output | undefined): boolean {
+function isReadOnly(request: EtcdRequest, output: EtcdOutput | undefined): boolean {
   if (request.f !== 'etcd.txn') return request.f === 'etcd.range';
   const response = output?.value;
   if (response === undefined) return request.value.revisions?.length === 0;
   return request.value[response.failed ? 'else' : 'then'].every((one) => 'get' in one);
 }
 
-function step(state: State, request: EtcdRequest, response: EtcdResponse | undefined): State | Illegal {
+function applyRequest(
+  state: State,
+  request: EtcdRequest,
+  response: EtcdResponse | undefined,
+): State | Illegal {
   const { snapshot, compacted, leases } = state;
   const answering = (next: State, results: readonly EtcdResult[] = []): State | Illegal =>
     response === undefined ||
@@ -76,7 +80,7 @@ function step(state: State, request: EtcdRequest, response: EtcdResponse | undef
     case 'etcd.txn': {
       const { revisions } = request.value;
       if (response === undefined && revisions?.includes(snapshot.revision + 1) === false) return state;
-      const { next, failed, results } = transaction(state, request.value);
+      const { next, failed, results } = applyTransaction(state, request.value);
       return response !== undefined && failed !== (response.failed === true)
         ? ILLEGAL
         : answering(next, results);
@@ -102,7 +106,7 @@ function step(state: State, request: EtcdRequest, response: EtcdResponse | undef
   }
 }
 
-function transaction(state: State, request: EtcdTransaction) {
+function applyTransaction(state: State, request: EtcdTransaction) {
   const { snapshot, leases } = state;
   let { entries } = snapshot;
   const entryOf = (key: string) => entries.find((entry) => entry.key === key);

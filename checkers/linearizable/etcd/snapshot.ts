@@ -12,7 +12,7 @@ export interface Snapshot {
   readonly hash: number;
 }
 
-export const EMPTY: Snapshot = { revision: 1, entries: [], previous: undefined, hash: 0 };
+export const EMPTY_SNAPSHOT: Snapshot = { revision: 1, entries: [], previous: undefined, hash: 0 };
 
 /** Returns the snapshot of the next revision. */
 export function nextSnapshot(previous: Snapshot, entries: readonly StoredEntry[]): Snapshot {

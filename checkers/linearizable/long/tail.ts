@@ -21,7 +21,7 @@ export interface TailOperation extends Operation<Input, Output> {
   id: number;
 }
 
-export interface Retention {
+export interface RetentionLimits {
   /** Index of the oldest invocation that is still expected to complete; `Infinity` if there is none. */
   readonly horizon: number;
   /** Number of operations to keep in addition to those that later operations are likely to reorder. */
@@ -52,7 +52,7 @@ export class Tail {
   advance(
     model: KeyModel,
     open: readonly TailOperation[],
-    retention: Retention,
+    retention: RetentionLimits,
     options: CheckOptions,
   ): { result: CheckedPartition; blocked: TailOperation | undefined; consumed: readonly TailOperation[] } {
     const operations = open.length === 0 ? this.#operations : this.#operations.concat(open);
@@ -89,7 +89,7 @@ export class Tail {
 function prefixLength(
   model: KeyModel,
   order: readonly TailOperation[],
-  { horizon, margin }: Retention,
+  { horizon, margin }: RetentionLimits,
 ): number {
   const anchor = order.findLast(({ input, output, return: end }) => {
     const kind = end < horizon ? model.effect?.(input, output)?.kind : undefined;

@@ -10,7 +10,7 @@ import type { Op } from '../../../history/op.ts';
 import type { OperationReader, Output } from '../operations.ts';
 import type { KeyModel, TailOperation } from './tail.ts';
 
-export interface Entry {
+export interface WindowEntry {
   readonly invocation: Op;
   readonly completion: Op | undefined;
   /** Undefined if the outcome is unknown. */
@@ -23,13 +23,13 @@ export class Window {
   readonly #size: number;
   /** The state that the blocked operation observed, if it observed one. */
   readonly #observedState: { readonly state: unknown } | undefined;
-  readonly #unknown: Entry[] = [];
+  readonly #unknown: WindowEntry[] = [];
   /** Operations of known outcome, in order of completion. */
-  #knownOperations: Entry[] = [];
+  #knownOperations: WindowEntry[] = [];
   /** Index of the last completion that was discarded. */
   #lastDiscardedIndex = -1;
   /** The last discarded write of the observed state, which shows where a stale value came from. */
-  #origin: Entry | undefined;
+  #origin: WindowEntry | undefined;
 
   /** Keeps between `size` and twice `size` operations of known outcome. */
   constructor(model: KeyModel, reader: OperationReader, size: number, blocked: TailOperation | undefined) {
@@ -41,7 +41,7 @@ export class Window {
     else if (effect?.kind === 'cas') this.#observedState = { state: effect.from };
   }
 
-  add(entry: Entry): void {
+  add(entry: WindowEntry): void {
     if (entry.output === undefined) {
       if (!this.#reader.isPure(this.#reader.inputOf(entry.invocation))) this.#unknown.push(entry);
       return;
@@ -52,7 +52,7 @@ export class Window {
   }
 
   /** Returns no entries if operations were discarded and none of the remaining ones is a write to start from. */
-  entries(): readonly Entry[] {
+  entries(): readonly WindowEntry[] {
     if (this.#lastDiscardedIndex < 0) return [...this.#knownOperations, ...this.#unknown];
     const start = this.#knownOperations.find(
       (entry) => entry.invocation.index > this.#lastDiscardedIndex && this.#effectOf(entry)?.kind === 'write',
@@ -61,7 +61,7 @@ export class Window {
     this.#discard(
       this.#knownOperations.findIndex(({ completion }) => completion!.index > start.invocation.index),
     );
-    const known = this.#knownOperations.flatMap((entry): Entry[] => {
+    const known = this.#knownOperations.flatMap((entry): WindowEntry[] => {
       const kind = this.#effectOf(entry)?.kind;
       if (entry.invocation.index > start.completion!.index || kind === 'write') return [entry];
       return kind === 'read' || kind === 'reject' ? [] : [{ ...entry, output: undefined }];
@@ -79,7 +79,7 @@ export class Window {
     this.#knownOperations = this.#knownOperations.slice(count);
   }
 
-  #effectOf({ invocation, output }: Entry): ReturnType<NonNullable<KeyModel['effect']>> {
+  #effectOf({ invocation, output }: WindowEntry): ReturnType<NonNullable<KeyModel['effect']>> {
     return this.#model.effect?.(this.#reader.inputOf(invocation), output);
   }
 }

@@ -10,10 +10,10 @@ import type { Verdict } from './model.ts';
 import { kv } from './models/kv.ts';
 import { online } from './online/online.ts';
 import { draws } from './testing/draws.ts';
-import { mutate, mutations } from './testing/mutate.ts';
+import { mutate, MUTATION_NAMES } from './testing/mutate.ts';
 import { eventsOf } from './testing/events.ts';
 import { Random } from './testing/random.ts';
-import { simulate, type KvOperation, type Simulation } from './testing/simulate.ts';
+import { simulate, type KvOperation, type SimulationSettings } from './testing/simulate.ts';
 
 const SEEDS = 2 * draws(80);
 const MIXES = [
@@ -22,7 +22,7 @@ const MIXES = [
   { get: 4, put: 1, cas: 0, append: 3, delete: 0 },
 ];
 
-function settings(seed: number): Simulation {
+function settings(seed: number): SimulationSettings {
   return {
     seed,
     operations: 30 + (seed % 170),
@@ -50,7 +50,7 @@ function answers(history: readonly KvOperation[]): Answers {
   };
 }
 
-describe.each(['none', ...mutations] as const)('mutation: %s', (change) => {
+describe.each(['none', ...MUTATION_NAMES] as const)('mutation: %s', (change) => {
   test('all algorithms that reach a verdict on a mutated history agree', () => {
     const decided = { auto: 0, zones: 0, jit: 0, general: 0, online: 0 };
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };

@@ -7,7 +7,7 @@ import type { PartitionOperations, Model } from './model.ts';
 import type { Columns } from './rows.ts';
 import type { History, Undecided } from './zones/history.ts';
 
-export type Answer =
+export type AlgorithmResult =
   /** `witness`: ids in linearization order. `course`: the same order by position, which is faster to verify. */
   | {
       readonly kind: 'valid';
@@ -48,7 +48,7 @@ export interface RowLinearization {
 
 export interface Algorithm {
   /** Throws `OutOfBudget`. */
-  run(): Answer;
+  run(): AlgorithmResult;
   /** Returns the progress made. Call after `run` has returned or thrown. */
   progress(): Progress;
 }
@@ -77,7 +77,7 @@ export type MakeAlgorithm = <S, I, O>(
   model: Model<S, I, O>,
   given: PartitionOperations<I, O>,
   budget: Budget,
-  read?: () => Read<S, I, O>,
+  read?: () => HistoryOrUndecided<S, I, O>,
 ) => Algorithm;
 
-export type Read<S, I, O> = History<S, I, O> | Undecided;
+export type HistoryOrUndecided<S, I, O> = History<S, I, O> | Undecided;

@@ -4,11 +4,11 @@
  */
 
 /** Average number of moves per item above which the built-in sort is cheaper. */
-const STEPS = 16;
+const MAX_MOVES_PER_ITEM = 16;
 
 /** Sorts `items` by `time[item]`. The sort is in place and stable. */
 export function sortByTime(items: Int32Array, time: Float64Array): void {
-  let steps = STEPS * items.length;
+  let steps = MAX_MOVES_PER_ITEM * items.length;
   for (let i = 1; i < items.length; i++) {
     const item = items[i]!;
     const at = time[item]!;

@@ -1,11 +1,11 @@
 /** The checker's entry points. Partitions are searched one after another, and each witness is verified. */
-import type { Answer, Progress, Read } from './algorithm.ts';
+import type { AlgorithmResult, Progress, HistoryOrUndecided } from './algorithm.ts';
 import { validateAnnotations } from './annotation.ts';
 import { Budget, OutOfBudget } from './budget.ts';
 import { algorithmsForSubhistory, choose } from './choose.ts';
-import { costliest } from './costly.ts';
+import { costliestOperations } from './costly.ts';
 import { isUnknown } from './jit/compile.ts';
-import { explain } from './counterexample.ts';
+import { buildCounterexample } from './counterexample.ts';
 import { FirstToDecide } from './first-to-decide.ts';
 import { toOperations, type Event } from './events.ts';
 import { CONTRADICTORY } from './kinds.ts';
@@ -26,7 +26,7 @@ import { inMemoryOrder, split, splitBefore, type LazyPartition, type Split } fro
 import { STATE_BYTES } from './states.ts';
 import { inTurns } from './turns.ts';
 import { verifyRowLinearization } from './verify-rows.ts';
-import { faults, verifyWitness } from './verify.ts';
+import { verificationErrors, verifyWitness } from './verify.ts';
 import { BYTES_PER_OPERATION, wrongHintReason, historyFromRows } from './zones/history.ts';
 
 /**
@@ -154,7 +154,7 @@ function checkWithScratch<S, I, O>(
     const result = checkPartition(model, part, rowsOfPart(i), options, share, scratch);
     // Keep an `invalid` verdict, even if a retry of the partition runs out of time before finding the violation again.
     if (results[i]?.verdict !== 'invalid' || result.verdict === 'invalid') results[i] = result;
-    if (isLate(result, options) && share.isOver) return 'late';
+    if (hasTimedOut(result, options) && share.isOver) return 'late';
     progress.decided++;
     return options.exhaustive === false && result.verdict === 'invalid' ? 'enough' : 'decided';
   });
@@ -170,7 +170,7 @@ function checkWithScratch<S, I, O>(
 }
 
 /** Returns whether the partition timed out before its verdict, or its requested counterexample, was found. */
-function isLate({ verdict, reason, counterexample }: CheckedPartition, options: CheckOptions): boolean {
+function hasTimedOut({ verdict, reason, counterexample }: CheckedPartition, options: CheckOptions): boolean {
   if (verdict === 'invalid') return options.counterexample === true && counterexample === undefined;
   return reason?.kind === 'timeout';
 }
@@ -241,7 +241,7 @@ function checkPartition<S, I, O>(
   scratch: Scratch,
 ): CheckedPartition {
   const start = performance.now();
-  const read = rows && ((): Read<S, I, O> => historyFromRows(rows, model, part, scratch));
+  const read = rows && ((): HistoryOrUndecided<S, I, O> => historyFromRows(rows, model, part, scratch));
   const decision = new FirstToDecide(choose(options.algorithm), model, part, budget, read);
   // Avoid `{ ...about, ...more }`: each object would get its own hidden class, and there may be a million objects.
   const result = (
@@ -254,12 +254,14 @@ function checkPartition<S, I, O>(
   };
   try {
     budget.look();
-    if (rows?.unfit === CONTRADICTORY) return result(internal(model, part, wrongHintReason(rows.culprit!)));
+    if (rows?.unfit === CONTRADICTORY)
+      return result(internalErrorResult(model, part, wrongHintReason(rows.culprit!)));
     const answer = decision.run();
     switch (answer.kind) {
       case 'valid': {
         const wrong = whyNotLinearization(model, part, answer, options);
-        if (wrong !== undefined) return result(internal(model, part, invalidWitnessMessage(wrong)));
+        if (wrong !== undefined)
+          return result(internalErrorResult(model, part, invalidWitnessMessage(wrong)));
         return result(options.witness ? { verdict: 'valid', witness: answer.witness } : VALID);
       }
       case 'invalid': {
@@ -279,7 +281,7 @@ function checkPartition<S, I, O>(
       return result({ verdict: 'unknown', reason, longest: progress.longest });
     }
     const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    return result(internal(model, part, message));
+    return result(internalErrorResult(model, part, message));
   }
 }
 
@@ -292,19 +294,19 @@ const VALID = { verdict: 'valid' } as const;
 function whyNotLinearization<S, I, O>(
   model: Model<S, I, O>,
   part: LazyPartition<I, O>,
-  answer: Extract<Answer, { kind: 'valid' }>,
+  answer: Extract<AlgorithmResult, { kind: 'valid' }>,
   options: CheckOptions,
 ): string | undefined {
   if (!answer.course || options.witness) return verifyWitness(model, part.operations, answer.witness);
   const { order, columns, initial } = answer.course;
   const fault = verifyRowLinearization(columns, initial, order);
-  return fault && faults[fault.kind](part.operations[fault.operation]?.id ?? fault.operation);
+  return fault && verificationErrors[fault.kind](part.operations[fault.operation]?.id ?? fault.operation);
 }
 
 const NO_PROGRESS: Progress = { explained: 0, longest: [] };
 
 /** Builds an `unknown` result with no progress, because partial results cannot be trusted after an internal error. */
-function internal<S, I, O>(
+function internalErrorResult<S, I, O>(
   model: Model<S, I, O>,
   part: LazyPartition<I, O>,
   message: string,
@@ -329,14 +331,14 @@ function whyInvalid<S, I, O>(
   try {
     progress = decision.progress();
     const choices = algorithmsForSubhistory(decision.chosen);
-    const decide = (prefix: readonly Operation<I, O>[]): Answer =>
+    const decide = (prefix: readonly Operation<I, O>[]): AlgorithmResult =>
       new FirstToDecide(choices, model, { operations: prefix }, budget).run();
     const violation = firstViolation(model, operations, progress, suspects, decide, budget);
     return {
       verdict: 'invalid',
       longest: violation.longest,
       blocked: violation.blocked.id,
-      ...(options.counterexample && { counterexample: explain(model, violation, budget) }),
+      ...(options.counterexample && { counterexample: buildCounterexample(model, violation, budget) }),
     };
   } catch (error) {
     if (!(error instanceof OutOfBudget)) throw error;
@@ -352,7 +354,7 @@ function reasonOf<S, I, O>(
   { explained, tries }: Progress,
 ): UnknownReason {
   const completions = operations.reduce((count, operation) => count + (isUnknown(operation) ? 0 : 1), 0);
-  return { kind, message, explained, completions, costly: costliest(model, operations, tries) };
+  return { kind, message, explained, completions, costly: costliestOperations(model, operations, tries) };
 }
 
 function worstVerdict(verdicts: readonly Verdict[]): Verdict {

@@ -9,7 +9,7 @@ import { jit } from './jit/jit.ts';
 import { zones } from './zones/zones.ts';
 import type { AlgorithmName, ChosenAlgorithm } from './result.ts';
 
-export interface Choice extends ChosenAlgorithm {
+export interface AlgorithmChoice extends ChosenAlgorithm {
   readonly name: AlgorithmName;
   readonly make: MakeAlgorithm;
   /**
@@ -19,7 +19,7 @@ export interface Choice extends ChosenAlgorithm {
   readonly reads?: boolean;
 }
 
-interface Row extends Choice {
+interface Row extends AlgorithmChoice {
   /** True if `auto` tries the algorithm. */
   readonly auto: boolean;
 }
@@ -33,7 +33,7 @@ const ALGORITHMS: readonly Row[] = [
 ];
 
 /** Returns the algorithms to try, in order. */
-export function choose(asked: AlgorithmName | 'auto' = 'auto'): readonly Choice[] {
+export function choose(asked: AlgorithmName | 'auto' = 'auto'): readonly AlgorithmChoice[] {
   if (asked === 'auto') return ALGORITHMS.filter(({ auto }) => auto);
   const why = 'requested explicitly';
   const found = ALGORITHMS.filter(({ name }) => name === asked).map((row) => ({ ...row, why }));
@@ -41,7 +41,7 @@ export function choose(asked: AlgorithmName | 'auto' = 'auto'): readonly Choice[
 }
 
 /** Returns the algorithms for a sub-history: the same algorithm, then `jit` in case the first does not apply. */
-export function algorithmsForSubhistory({ name, make, why }: Choice): readonly Choice[] {
+export function algorithmsForSubhistory({ name, make, why }: AlgorithmChoice): readonly AlgorithmChoice[] {
   return name === 'jit' ? [{ name, make, why }] : [{ name, make, why }, ...choose('jit')];
 }
 

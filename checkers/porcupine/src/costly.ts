@@ -5,7 +5,7 @@ import type { CostlyOperation } from './result.ts';
 
 const MAX_COSTLY_OPERATIONS = 5;
 
-export function costliest<S, I, O>(
+export function costliestOperations<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   tries: ReadonlyMap<number, number> = new Map(),

@@ -13,7 +13,7 @@ import { rejectsAmong } from './counterexample-rejects.ts';
 import { explainedWith } from './counterexample-search.ts';
 import { isUnknown } from './jit/compile.ts';
 import type { Collection, ElementKey, Model, Operation } from './model.ts';
-import { neighbourhood } from './observed.ts';
+import { reducedHistory } from './observed.ts';
 import type { FirstViolation } from './prefix.ts';
 
 /** Work budget of one trial search: an amount per operation plus a fixed amount. */
@@ -149,7 +149,7 @@ class MinimalSearch<S, I, O> {
     const { operations } = this.#violation;
     const observers = new Set([...kept, ...changes.map(({ id }) => id)]);
     for (const { id } of rejects) observers.delete(id);
-    const near = neighbourhood(this.#model, operations, observers, budget);
+    const near = reducedHistory(this.#model, operations, observers, budget);
     if (near === undefined) return operations;
     const ids = new Set([...near, ...rejects].map(({ id }) => id));
     return operations.filter(({ id }) => ids.has(id));

@@ -110,9 +110,10 @@ class Search<S, I, O> {
     const isNeeded = this.#isNeeded(position);
     for (const configuration of this.#configurations.values()) {
       this.#budget.tick();
-      if (configuration.ahead.includes(position)) add(next, withoutPending(configuration, position));
+      if (configuration.ahead.includes(position))
+        addConfiguration(next, withoutPending(configuration, position));
       else {
-        if (!isNeeded) add(next, configuration);
+        if (!isNeeded) addConfiguration(next, configuration);
         this.#applyAfterPending(configuration, position, next);
       }
     }
@@ -169,7 +170,7 @@ class Search<S, I, O> {
         this.#budget.tick();
         const after = this.#applyOperation(configuration, position);
         if (after === undefined) continue;
-        if (position === last) add(next, withoutPending(after, last));
+        if (position === last) addConfiguration(next, withoutPending(after, last));
         else if (!seen.has(keyOf(after))) {
           seen.set(keyOf(after), after);
           if (!this.#isNeeded(position)) afterOptional.add(after);
@@ -213,7 +214,10 @@ function withoutPending<I, O>(configuration: Configuration<I, O>, position: numb
 }
 
 /** Adds a configuration. Of two equal configurations, keeps the one that used fewer optional operations. */
-function add<I, O>(to: Map<string, Configuration<I, O>>, configuration: Configuration<I, O>): void {
+function addConfiguration<I, O>(
+  to: Map<string, Configuration<I, O>>,
+  configuration: Configuration<I, O>,
+): void {
   const key = keyOf(configuration);
   const known = to.get(key);
   if (known === undefined || configuration.others < known.others) to.set(key, configuration);

@@ -21,7 +21,7 @@ import { minimalCounterexample, type MinimalCounterexample } from './counterexam
 import { describeOperation } from './describe.ts';
 import { compile, isUnknown, operationsOf, type CompiledProblem } from './jit/compile.ts';
 import type { Model, Operation } from './model.ts';
-import { neighbourhood } from './observed.ts';
+import { reducedHistory } from './observed.ts';
 import { withUnknownOutcome, type FirstViolation } from './prefix.ts';
 import type { Counterexample, FinalConfiguration, KeptOperation } from './result.ts';
 import { Search } from './jit/search.ts';
@@ -46,7 +46,7 @@ interface Attempt<S, I, O> {
 class NoCounterexample extends Error {}
 
 /** Builds a counterexample. Does not throw if the budget runs out. */
-export function explain<S, I, O>(
+export function buildCounterexample<S, I, O>(
   model: Model<S, I, O>,
   violation: FirstViolation<I, O>,
   budget: Budget,
@@ -56,7 +56,7 @@ export function explain<S, I, O>(
   if (least !== undefined) {
     const { needed, others, minimal } = least;
     try {
-      return describe(model, [...needed, ...others], new Set(needed), blocked, minimal, budget);
+      return describeCounterexample(model, [...needed, ...others], new Set(needed), blocked, minimal, budget);
     } catch (error) {
       // `NoCounterexample` means that a model hint is wrong. The verdict is unaffected, so fall back to dropping
       // operations and outcomes from the history.
@@ -67,7 +67,7 @@ export function explain<S, I, O>(
   const minimal = weakening.run();
   const { operations } = weakening;
   const known = operations.filter((operation) => !isUnknown(operation));
-  return describe(model, operations, new Set(known), blocked, minimal, budget);
+  return describeCounterexample(model, operations, new Set(known), blocked, minimal, budget);
 }
 
 function minimalWithin<S, I, O>(
@@ -135,7 +135,7 @@ class CounterexampleShrinker<S, I, O> {
   #keepSuspects(): boolean {
     if (this.#suspects.length === 0) return false;
     const kept = new Set([...this.#suspects, this.#blocked.id]);
-    const some = neighbourhood(this.#model, this.#operations, kept, this.#budget);
+    const some = reducedHistory(this.#model, this.#operations, kept, this.#budget);
     if (!some) return false;
     const compiled = this.#invalid(some);
     if (compiled) this.#operations = operationsOf(compiled);
@@ -209,7 +209,7 @@ class CounterexampleShrinker<S, I, O> {
   }
 }
 
-function describe<S, I, O>(
+function describeCounterexample<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   needed: ReadonlySet<Operation<I, O>>,

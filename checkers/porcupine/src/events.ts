@@ -23,11 +23,11 @@ export class MalformedHistory extends Error {
  * Throws `MalformedHistory` unless ids are distinct and no operation returns before its call. Calls `visit` for each
  * operation with valid times, before duplicate ids are detected.
  */
-export function validate<I, O>(
+export function validateOperations<I, O>(
   operations: Operations<I, O>,
   visit: (operation: Operation<I, O>, position: number) => void = () => {},
 ): void {
-  const validator = new Validator(operations);
+  const validator = new OperationValidator(operations);
   for (let i = 0; i < operations.length; i++) {
     const operation = operations.at(i)!;
     validator.look(operation);
@@ -36,8 +36,8 @@ export function validate<I, O>(
   validator.finish();
 }
 
-/** Incremental `validate`, for callers that already iterate over a possibly growing list. Throws `MalformedHistory`. */
-export class Validator {
+/** Incremental `validateOperations`, for callers that already iterate over a possibly growing list. Throws `MalformedHistory`. */
+export class OperationValidator {
   readonly #operations: Operations;
   #count = 0;
   #last = -Infinity;

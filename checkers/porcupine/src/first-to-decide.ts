@@ -1,25 +1,25 @@
 /** Runs algorithms in order until one decides, and records which one was used and why. */
-import type { Algorithm, Answer, Progress, Read } from './algorithm.ts';
+import type { Algorithm, AlgorithmResult, Progress, HistoryOrUndecided } from './algorithm.ts';
 import type { Budget } from './budget.ts';
-import type { Choice } from './choose.ts';
+import type { AlgorithmChoice } from './choose.ts';
 import type { PartitionOperations, Model } from './model.ts';
 
 export class FirstToDecide<S, I, O> implements Algorithm {
-  readonly #choices: readonly Choice[];
+  readonly #choices: readonly AlgorithmChoice[];
   readonly #model: Model<S, I, O>;
   readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
-  readonly #read: (() => Read<S, I, O>) | undefined;
+  readonly #read: (() => HistoryOrUndecided<S, I, O>) | undefined;
   #algorithm: Algorithm | undefined;
   /** The algorithm that decided the partition or, while none has, the last algorithm tried. */
-  chosen: Choice;
+  chosen: AlgorithmChoice;
 
   constructor(
-    choices: readonly Choice[],
+    choices: readonly AlgorithmChoice[],
     model: Model<S, I, O>,
     given: PartitionOperations<I, O>,
     budget: Budget,
-    read?: () => Read<S, I, O>,
+    read?: () => HistoryOrUndecided<S, I, O>,
   ) {
     this.#choices = choices;
     this.#model = model;
@@ -29,7 +29,7 @@ export class FirstToDecide<S, I, O> implements Algorithm {
     this.chosen = choices[0]!;
   }
 
-  run(): Answer {
+  run(): AlgorithmResult {
     const passed: string[] = [];
     for (const { name, make, why } of this.#choices) {
       this.chosen = { name, make, why: [...passed, why].join('; ') };

@@ -18,7 +18,7 @@ export interface Ids {
 export function idsOf(operations: readonly Operation[]): Ids {
   const { lowest, range } = rangeOf(operations);
   if (!(range > 0)) return new MappedIds(operations);
-  if (range <= MAX_ENTRIES_PER_OPERATION * operations.length) return new Table(operations, lowest, range);
+  if (range <= MAX_ENTRIES_PER_OPERATION * operations.length) return new DenseIds(operations, lowest, range);
   return range * operations.length <= Number.MAX_SAFE_INTEGER
     ? new SortedIds(operations, lowest)
     : new MappedIds(operations);
@@ -70,7 +70,7 @@ function areDistinct(ids: Float64Array, lowest: number, range: number): boolean 
   return true;
 }
 
-class Table implements Ids {
+class DenseIds implements Ids {
   readonly #lowest: number;
   /** Position plus 1, or 0 if there is no such operation. */
   readonly #positions: Int32Array;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Keys } from './key.ts';
+import { KeyInterner } from './key.ts';
 
 class Point {
   readonly x = 1;
@@ -17,7 +17,7 @@ describe('the key', () => {
     ['records without a prototype', Object.assign(Object.create(null), { a: 1 }), { a: 1 }],
     ['the same object', point, point],
   ])('two values have the same comparison key if they are %s', (_, a, b) => {
-    const keys = new Keys();
+    const keys = new KeyInterner();
     expect(keys.of(a)).toBe(keys.of(b));
   });
 
@@ -62,7 +62,7 @@ describe('the key', () => {
       (): number => 1,
       new Map(),
     ];
-    const keys = new Keys();
+    const keys = new KeyInterner();
     const numbers = different.map((value) => keys.of(value));
     expect(new Set(numbers).size).toBe(different.length);
     expect(different.map((value) => keys.of(value))).toEqual(numbers);
@@ -75,7 +75,7 @@ describe('the key', () => {
       return list;
     };
     const [a, b] = [circular(), circular()];
-    const keys = new Keys();
+    const keys = new KeyInterner();
     expect(keys.of(a)).toBe(keys.of(a));
     expect(keys.of(a)).not.toBe(keys.of(b));
   });

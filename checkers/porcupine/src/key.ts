@@ -13,7 +13,7 @@ const LIST_TAG = 1;
 const RECORD_TAG = 2;
 const FIRST_FREE_ID = 3;
 
-export class Keys {
+export class KeyInterner {
   #free = FIRST_FREE_ID;
   /** Numbers of primitive values and of objects compared by identity. */
   readonly #primitiveIds = new Map<unknown, number>();
@@ -29,7 +29,7 @@ export class Keys {
       for (let i = 0; i < value.length; i++) path = this.#extend(path, this.of(value[i], depth + 1));
       return path;
     }
-    if (!isPlain(value)) return this.#primitiveId(value);
+    if (!isPlainObject(value)) return this.#primitiveId(value);
     let path = RECORD_TAG;
     // `for in` is faster than `Object.keys`. Inherited properties do no harm, because every plain object has the same
     // ones.
@@ -56,7 +56,7 @@ export class Keys {
   }
 }
 
-function isPlain(value: object): value is Readonly<Record<string, unknown>> {
+function isPlainObject(value: object): value is Readonly<Record<string, unknown>> {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null) return false;
   return Object.getOwnPropertySymbols(value).length === 0;

@@ -20,7 +20,7 @@ interface OperationWithEffect<S, I, O> {
  * Returns the reduced history, in which only operations with an id in `kept` keep their outputs. Returns undefined if
  * the model's hints do not determine which states are observed. Throws `OutOfBudget`.
  */
-export function neighbourhood<S, I, O>(
+export function reducedHistory<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   kept: ReadonlySet<number>,

@@ -2,7 +2,7 @@
  * A hash map from pairs of small integers to integers, for millions of lookups. Uses open addressing in one array, with
  * no allocation per entry.
  */
-const EMPTY = -1;
+const EMPTY_KEY = -1;
 /** Array entries per slot: the two keys and the value. */
 const SLOT_SIZE = 3;
 
@@ -11,7 +11,7 @@ export const NO_ENTRY = -2;
 
 /** Maps pairs of integers to integers. The first number of a pair must not be negative. */
 export class Pairs {
-  #slots = new Int32Array(SLOT_SIZE << 6).fill(EMPTY);
+  #slots = new Int32Array(SLOT_SIZE << 6).fill(EMPTY_KEY);
   #mask = (1 << 6) - 1;
   #count = 0;
 
@@ -24,7 +24,7 @@ export class Pairs {
     for (let slot = hash(a, b) & this.#mask; ; slot = (slot + 1) & this.#mask) {
       const at = slot * SLOT_SIZE;
       if (slots[at] === a && slots[at + 1] === b) return slots[at + 2]!;
-      if (slots[at] === EMPTY) return NO_ENTRY;
+      if (slots[at] === EMPTY_KEY) return NO_ENTRY;
     }
   }
 
@@ -36,7 +36,7 @@ export class Pairs {
 
   #put(a: number, b: number, to: number): void {
     let slot = hash(a, b) & this.#mask;
-    while (this.#slots[slot * SLOT_SIZE] !== EMPTY) slot = (slot + 1) & this.#mask;
+    while (this.#slots[slot * SLOT_SIZE] !== EMPTY_KEY) slot = (slot + 1) & this.#mask;
     this.#slots[slot * SLOT_SIZE] = a;
     this.#slots[slot * SLOT_SIZE + 1] = b;
     this.#slots[slot * SLOT_SIZE + 2] = to;
@@ -44,10 +44,10 @@ export class Pairs {
 
   #grow(): void {
     const old = this.#slots;
-    this.#slots = new Int32Array(old.length * 4).fill(EMPTY);
+    this.#slots = new Int32Array(old.length * 4).fill(EMPTY_KEY);
     this.#mask = (this.#mask + 1) * 4 - 1;
     for (let at = 0; at < old.length; at += SLOT_SIZE)
-      if (old[at] !== EMPTY) this.#put(old[at]!, old[at + 1]!, old[at + 2]!);
+      if (old[at] !== EMPTY_KEY) this.#put(old[at]!, old[at + 1]!, old[at + 2]!);
   }
 }
 

@@ -7,7 +7,7 @@
  * operations called after its end are dropped. A prefix of a linearizable history is linearizable, so bisection finds
  * the first invalid prefix.
  */
-import type { Answer, Progress } from './algorithm.ts';
+import type { AlgorithmResult, Progress } from './algorithm.ts';
 import type { Budget } from './budget.ts';
 import { isUnknown } from './jit/compile.ts';
 import type { Model, Operation } from './model.ts';
@@ -47,7 +47,7 @@ export function firstViolation<S, I, O>(
   operations: readonly Operation<I, O>[],
   progress: Progress,
   suspects: readonly number[],
-  decide: (operations: readonly Operation<I, O>[]) => Answer,
+  decide: (operations: readonly Operation<I, O>[]) => AlgorithmResult,
   budget: Budget,
 ): FirstViolation<I, O> {
   const completed = operations.filter((operation) => !isUnknown(operation));

@@ -7,9 +7,9 @@ import { byKey, keyOf } from './models/observe.ts';
 import { register } from './models/register.ts';
 import { Recording } from './recording.ts';
 import type { CheckedHistory } from './result.ts';
-import { mutate, mutations } from './testing/mutate.ts';
+import { mutate, MUTATION_NAMES } from './testing/mutate.ts';
 import { Random } from './testing/random.ts';
-import { simulate, type KvOperation, type Simulation } from './testing/simulate.ts';
+import { simulate, type KvOperation, type SimulationSettings } from './testing/simulate.ts';
 
 const OPTIONS = { witness: true, counterexample: true };
 
@@ -43,7 +43,7 @@ function judged({ verdict, partitions }: CheckedHistory): unknown {
 
 const WEIGHTS = { get: 4, put: 3, append: 1, cas: 2, delete: 1 };
 
-describe.each<readonly [string, Partial<Simulation>]>([
+describe.each<readonly [string, Partial<SimulationSettings>]>([
   ['unique values', {}],
   ['few values', { values: 3 }],
   ['appends', { operations: 40, weights: { get: 4, put: 0, append: 4, cas: 0, delete: 0 } }],
@@ -65,7 +65,7 @@ describe.each<readonly [string, Partial<Simulation>]>([
           ...some,
         });
         const history =
-          seed % 3 === 0 ? good : mutate(good, mutations[random.int(mutations.length)]!, random);
+          seed % 3 === 0 ? good : mutate(good, MUTATION_NAMES[random.int(MUTATION_NAMES.length)]!, random);
         const expected = checkOperations(kv(), history, OPTIONS);
         verdicts.add(expected.verdict);
         const recording = recorded(history);
@@ -102,7 +102,8 @@ test('operations that are recorded in any order are checked in their real-time o
   const verdicts = new Set<string>();
   for (let seed = 0; seed < 60; seed++) {
     const good = simulate({ seed, operations: 60, clients: 4, keys: 2, weights: WEIGHTS, unknown: 0.05 });
-    const history = seed % 2 === 0 ? good : mutate(good, mutations[random.int(mutations.length)]!, random);
+    const history =
+      seed % 2 === 0 ? good : mutate(good, MUTATION_NAMES[random.int(MUTATION_NAMES.length)]!, random);
     const expected = checkOperations(kv(), history);
     const shuffled = history.map((operation) => ({ operation, at: random.int(1000) }));
     shuffled.sort((a, b) => a.at - b.at);
@@ -255,7 +256,8 @@ test(
         weights: WEIGHTS,
         unknown: 0.05,
       });
-      const history = seed % 2 === 0 ? good : mutate(good, mutations[random.int(mutations.length)]!, random);
+      const history =
+        seed % 2 === 0 ? good : mutate(good, MUTATION_NAMES[random.int(MUTATION_NAMES.length)]!, random);
       const orders = [history, history.toSorted((a, b) => a.return - b.return || 0), history.toReversed()];
       const recording = new Recording(kv(), { replay: true, written: seed % 5 });
       for (const operation of orders[seed % 3]!) recording.add(operation);

@@ -4,11 +4,11 @@
  * partitions (see `MAX_EAGER_PARTITIONS`). Each operation is stored as a numeric *row* of 32 bytes (`rows.ts`). The operation object
  * is retained only if the caller does not store it.
  */
-import { Validator } from './events.ts';
+import { OperationValidator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
 import { Replay } from './replay.ts';
 import { chunkOf, ROW_BYTES, Rows, MAX_EAGER_PARTITIONS, type Chunk } from './rows.ts';
-import { partsOf, type LazyPartition } from './split.ts';
+import { splitByIndex, type LazyPartition } from './split.ts';
 import { stateHasher } from './states.ts';
 
 /** Initial and maximum number of rows per allocation. Most histories are short. */
@@ -48,7 +48,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   #written: number;
   readonly #replay: Replay<S, I, O> | undefined;
   readonly #hash: (state: S) => number;
-  readonly #validator: Validator;
+  readonly #validator: OperationValidator;
   readonly #numbers = new Map<string, number>();
   readonly #labels: string[] = [];
   readonly #rows: (Rows<S, I, O> | undefined)[] = [];
@@ -77,7 +77,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     this.#written = written;
     this.#operations = operations ?? this.#ownOperations!;
     this.#replay = replay && model.collection === undefined ? new Replay(model, this.#operations) : undefined;
-    this.#validator = new Validator(this.#operations);
+    this.#validator = new OperationValidator(this.#operations);
   }
 
   /** Number of operations added. */
@@ -132,7 +132,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     if (this.#read?.length === this.#length) return this.#read;
     this.#validator.finish();
     const partitionOf = this.#partitionOf.subarray(0, this.#length);
-    const { partitions } = partsOf(this.#operations, this.#labels, partitionOf);
+    const { partitions } = splitByIndex(this.#operations, this.#labels, partitionOf);
     return (this.#read = { length: this.#length, partitions, rows: this.#rows, replay: this.#replay });
   }
 

@@ -20,7 +20,7 @@ const CREDIT_PER_OPERATION = 4;
 const INITIAL_CREDIT = 2000;
 
 /** The end of one partition's linearization. */
-class Tail<S> {
+class LinearizationTail<S> {
   state: S;
   /** Ring buffers of the last `depth` operations: their positions, and the states before them. `next` is the free slot. */
   readonly positions = new Array<number>(REORDER_WINDOW);
@@ -41,7 +41,7 @@ export class Replay<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #operations: Operations<I, O>;
   /** The tail of each partition's linearization. Undefined once the replay of the partition has failed. */
-  readonly #tails: (Tail<S> | undefined)[] = [];
+  readonly #tails: (LinearizationTail<S> | undefined)[] = [];
   readonly #credit: StepBudget = { left: INITIAL_CREDIT };
 
   constructor(model: Model<S, I, O>, operations: Operations<I, O>) {
@@ -58,7 +58,7 @@ export class Replay<S, I, O> {
   /** Partitions must first appear in the order of their numbers. Returns false once the partition has failed. */
   add(partition: number, operation: Operation<I, O>, position: number): boolean {
     try {
-      if (partition === this.#tails.length) this.#tails.push(new Tail(this.#model.init()));
+      if (partition === this.#tails.length) this.#tails.push(new LinearizationTail(this.#model.init()));
       const tail = this.#tails[partition];
       if (tail === undefined || this.#add(tail, operation, position)) return tail !== undefined;
     } catch {
@@ -68,7 +68,7 @@ export class Replay<S, I, O> {
     return false;
   }
 
-  #add(tail: Tail<S>, operation: Operation<I, O>, position: number): boolean {
+  #add(tail: LinearizationTail<S>, operation: Operation<I, O>, position: number): boolean {
     this.#credit.left += CREDIT_PER_OPERATION;
     // Give up unless real-time order allows the operation to follow all operations that were added before it.
     if (operation.return < tail.lastCall) return false;
@@ -83,7 +83,7 @@ export class Replay<S, I, O> {
    * Tries to insert the waiting operations by reordering a growing suffix of the linearization. Returns false to give
    * up.
    */
-  #insertWaiting(tail: Tail<S>, waiting: readonly number[]): boolean {
+  #insertWaiting(tail: LinearizationTail<S>, waiting: readonly number[]): boolean {
     const positions = [...waiting];
     const operations = positions.map((position) => this.#operations.at(position)!);
     for (let back = 0; back <= tail.depth && this.#credit.left > 0; back++) {
@@ -108,7 +108,7 @@ export class Replay<S, I, O> {
 
   /** Verifies `order`, independently of the search that found it. */
   #appendAll(
-    tail: Tail<S>,
+    tail: LinearizationTail<S>,
     operations: readonly Operation<I, O>[],
     positions: readonly number[],
     order: readonly number[],
@@ -128,7 +128,12 @@ export class Replay<S, I, O> {
    * Appends an operation if the model and real-time order allow it. `lastCall` is the latest call time among the
    * operations that were added after `operation` but precede it in the linearization.
    */
-  #append(tail: Tail<S>, operation: Operation<I, O>, position: number, lastCall: number): boolean {
+  #append(
+    tail: LinearizationTail<S>,
+    operation: Operation<I, O>,
+    position: number,
+    lastCall: number,
+  ): boolean {
     const after: S | Illegal = this.#model.step(tail.state, operation.input, operation.output);
     if (after === ILLEGAL || operation.return < lastCall) return false;
     const { next } = tail;

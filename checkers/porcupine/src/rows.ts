@@ -209,7 +209,7 @@ export class Rows<S, I, O> {
     };
     let at = 0;
     for (const chunk of this.#chunks) {
-      copy(chunk, columns, at, Math.min(count, at + chunk.floats.length / FLOATS_PER_ROW));
+      copyToColumns(chunk, columns, at, Math.min(count, at + chunk.floats.length / FLOATS_PER_ROW));
       at += chunk.floats.length / FLOATS_PER_ROW;
     }
     return columns;
@@ -327,7 +327,7 @@ export class Rows<S, I, O> {
 
 type NonUpdateEffect<S> = Exclude<Effect<S>, { kind: 'update' }>;
 
-function copy({ floats, ints }: Chunk, columns: Columns, begin: number, end: number): void {
+function copyToColumns({ floats, ints }: Chunk, columns: Columns, begin: number, end: number): void {
   const { kindOf, from, to, call, return: returned } = columns;
   for (let i = begin, float = 0, int = 0; i < end; i++, float += FLOATS_PER_ROW, int += INTS_PER_ROW) {
     call[i] = floats[float]!;

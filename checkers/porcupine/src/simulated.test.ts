@@ -5,15 +5,15 @@
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from './check.ts';
 import { kv } from './models/kv.ts';
-import { simulate, withStaleRead, type Simulation } from './testing/simulate.ts';
-import { measure } from './testing/speed.ts';
+import { simulate, withStaleRead, type SimulationSettings } from './testing/simulate.ts';
+import { measureCheck } from './testing/speed.ts';
 
 const PLAIN = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
 const DELETES = { get: 5, put: 3, cas: 2, append: 0, delete: 1 };
 const APPENDS = { get: 5, put: 2, cas: 1, append: 2, delete: 0 };
 const LIMIT = { timeout: 300_000 };
 
-const CASES: readonly (readonly [name: string, options: Omit<Simulation, 'seed'>])[] = [
+const CASES: readonly (readonly [name: string, options: Omit<SimulationSettings, 'seed'>])[] = [
   ['10 clients, 10 keys', { operations: 20_000, clients: 10, keys: 10, weights: PLAIN, unknown: 0 }],
   [
     '50 clients, 10 keys, unknown outcomes',
@@ -72,7 +72,7 @@ test('the cost of a chain of appends is linear in the appended data', () => {
 
 test('the benchmark line shows the verdict, the times and the memory', () => {
   const history = simulate({ seed: 1, operations: 10, clients: 2, keys: 1, weights: PLAIN, unknown: 0 });
-  expect(measure('tiny', history)).toMatch(
+  expect(measureCheck('tiny', history)).toMatch(
     /^tiny: +10 ops, 0 unknown +valid +\d+ ms +\d+ ms CPU +\+-?\d+ MB peak \d+ MB$/,
   );
 });

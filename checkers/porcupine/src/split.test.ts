@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Operation } from './model.ts';
 import { kv, type KvInput, type KvOutput } from './models/kv.ts';
 import { byKey } from './models/observe.ts';
-import { inMemoryOrder, partsOf, split, splitBefore, type Split } from './split.ts';
+import { inMemoryOrder, splitByIndex, split, splitBefore, type Split } from './split.ts';
 
 type KvOperation = Operation<KvInput, KvOutput>;
 
@@ -76,9 +76,9 @@ test('a history that was partitioned during recording is iterated in recording o
   const labels = ['a', 'b', 'nobody'];
   const partitionOf = Int32Array.of(0, 1, 0);
   const history = ['a', 'b', 'a'].map((key, id) => get(id, key));
-  expect(visited(partsOf(history, labels, partitionOf))).toEqual(history);
+  expect(visited(splitByIndex(history, labels, partitionOf))).toEqual(history);
   const operations = { length: 3, at: (i: number) => ({ ...history[i]! }) };
-  const { partitions } = partsOf(operations, labels, partitionOf);
+  const { partitions } = splitByIndex(operations, labels, partitionOf);
   expect(partitions.map(({ label, operations }) => [label, operations])).toEqual([
     ['a', [history[0], history[2]]],
     ['b', [history[1]]],

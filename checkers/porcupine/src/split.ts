@@ -3,7 +3,7 @@
  * use memory order, because iterating partition by partition misses the cache on every operation and takes three times
  * as long. Operations may be created on access, so they are not retained.
  */
-import { validate, Validator } from './events.ts';
+import { validateOperations, OperationValidator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
 import { byKey, keyOf } from './models/observe.ts';
 
@@ -48,10 +48,10 @@ export class LazyPartition<I, O> implements Partition<I, O> {
 
 /** One validator per partition, or a single validator for all partitions. */
 class Validators {
-  readonly #validators: readonly Validator[];
+  readonly #validators: readonly OperationValidator[];
 
   constructor(partitions: readonly Operations[]) {
-    this.#validators = partitions.map((operations) => new Validator(operations));
+    this.#validators = partitions.map((operations) => new OperationValidator(operations));
   }
 
   /** Throws `MalformedHistory`, as does `finish`. */
@@ -70,10 +70,10 @@ export function split<S, I, O>(model: Model<S, I, O>, operations: Operations<I, 
   if ((model.partition as unknown) === byKey)
     return splitByKey(operations as Operations<{ readonly key?: string } & I, O>);
   if (!model.partition) {
-    const whole = partsOf(operations, [''], new Int32Array(operations.length));
+    const whole = splitByIndex(operations, [''], new Int32Array(operations.length));
     return { ...whole, validators: new Validators([operations]) };
   }
-  validate(operations);
+  validateOperations(operations);
   return interleavedSplit(model.partition(arrayOf(operations)));
 }
 
@@ -83,28 +83,28 @@ export function splitBefore<I, O>(partitions: readonly Partition<I, O>[]): Split
   return { ...interleavedSplit(partitions), validators };
 }
 
-/** Combines `byKey` and `validate` in one pass. */
+/** Combines `byKey` and `validateOperations` in one pass. */
 function splitByKey<I extends { readonly key?: string }, O>(operations: Operations<I, O>): Split<I, O> {
   const partitionOf = new Int32Array(operations.length);
   const labels = new Map<string, number>();
-  validate(operations, ({ input }, i) => {
+  validateOperations(operations, ({ input }, i) => {
     const label = keyOf(input);
     let partition = labels.get(label);
     if (partition === undefined) labels.set(label, (partition = labels.size));
     partitionOf[i] = partition;
   });
-  return partsOf(operations, [...labels.keys()], partitionOf);
+  return splitByIndex(operations, [...labels.keys()], partitionOf);
 }
 
 /** Builds a `Split`. `partitionOf` maps each operation's position to an index into `labels`. */
-export function partsOf<I, O>(
+export function splitByIndex<I, O>(
   operations: Operations<I, O>,
   labels: readonly string[],
   partitionOf: Int32Array,
 ): Split<I, O> {
   const counts = labels.map(() => 0);
   for (let i = 0; i < partitionOf.length; i++) counts[partitionOf[i]!]!++;
-  const first = firstOf(counts);
+  const first = startOffsets(counts);
   let brought: readonly (readonly Operation<I, O>[])[] | undefined;
   let positions: Int32Array | undefined;
   const bring = (partition: number): readonly Operation<I, O>[] => {
@@ -159,7 +159,7 @@ function interleavedSplit<I, O>(given: readonly Partition<I, O>[]): Split<I, O> 
   return { partitions, operations: inOrder, partitionOf };
 }
 
-function firstOf(counts: readonly number[]): Int32Array {
+function startOffsets(counts: readonly number[]): Int32Array {
   const first = new Int32Array(counts.length);
   for (let i = 1; i < first.length; i++) first[i] = first[i - 1]! + counts[i - 1]!;
   return first;

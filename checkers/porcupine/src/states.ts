@@ -3,7 +3,7 @@
  * only finds candidates, and `equal` decides.
  */
 import type { Model } from './model.ts';
-import { EMPTY_HASH, extend, spread } from './models/hash.ts';
+import { EMPTY_HASH, extendHash, scatterHash } from './models/hash.ts';
 import type { Scratch } from './scratch.ts';
 
 /** Returned by `find` if the state is not in the table. */
@@ -74,7 +74,7 @@ export class StateTable<S> {
   /** Returns the slot that holds the state, or the empty slot to insert it in. */
   #slotOf(state: S, hash: number): number {
     const slots = this.#slots;
-    for (let at = spread(hash) & this.#mask; ; at = (at + 1) & this.#mask) {
+    for (let at = scatterHash(hash) & this.#mask; ; at = (at + 1) & this.#mask) {
       const slot = SLOT_SIZE * at;
       const id = slots[slot + 1]! - 1;
       if (id === ABSENT) return slot;
@@ -88,7 +88,7 @@ export class StateTable<S> {
     this.#slots = this.#makeSlots(2 * old.length);
     for (let slot = 0; slot < old.length; slot += SLOT_SIZE) {
       if (old[slot + 1] === 0) continue;
-      let at = spread(old[slot]!) & this.#mask;
+      let at = scatterHash(old[slot]!) & this.#mask;
       while (this.#slots[SLOT_SIZE * at + 1] !== 0) at = (at + 1) & this.#mask;
       this.#slots[SLOT_SIZE * at] = old[slot]!;
       this.#slots[SLOT_SIZE * at + 1] = old[slot + 1]!;
@@ -105,7 +105,7 @@ export function stateHasher<S>(model: Pick<Model<S>, 'equal' | 'hash'>): (state:
   if (given) {
     return (state) => {
       const hash = given(state);
-      return typeof hash === 'number' ? hash | 0 : extend(EMPTY_HASH, hash);
+      return typeof hash === 'number' ? hash | 0 : extendHash(EMPTY_HASH, hash);
     };
   }
   // Put all states in one bucket, so that they are compared one by one.

@@ -4,12 +4,12 @@
  */
 import { ATTEMPT, CAS, NOOP, READ, REJECT, WRITE } from './kinds.ts';
 import type { Columns } from './rows.ts';
-import type { faults } from './verify.ts';
+import type { verificationErrors } from './verify.ts';
 
 /** A verification error. `operation` is the position of the offending operation. */
 export interface Fault {
   readonly operation: number;
-  readonly kind: keyof typeof faults;
+  readonly kind: keyof typeof verificationErrors;
 }
 
 /**

@@ -19,31 +19,31 @@ export function verifyWitness<S, I, O>(
   let state = model.init();
   for (let i = 0; i < order.length; i++) {
     const place = ids.find(order[i]!);
-    if (place === UNKNOWN_ID || isPlaced[place]) return faults.occursTwice(order[i]!);
+    if (place === UNKNOWN_ID || isPlaced[place]) return verificationErrors.occursTwice(order[i]!);
     isPlaced[place] = 1;
     const { input, output, call, return: end } = operations[place]!;
     calls[i] = call;
     returns[i] = end;
     const next = model.step(state, input, output);
-    if (next === ILLEGAL) return faults.illegal(order[i]!);
+    if (next === ILLEGAL) return verificationErrors.illegal(order[i]!);
     state = next;
   }
   for (let place = 0; place < operations.length; place++) {
     if (isPlaced[place]) continue;
     const { id, return: end } = operations[place]!;
-    if (end !== Infinity) return faults.missing(id);
+    if (end !== Infinity) return verificationErrors.missing(id);
   }
   let firstReturn = Infinity;
   for (let i = order.length - 1; i >= 0; i--) {
     // `firstReturn` is the earliest return time among the later operations of the linearization.
-    if (firstReturn < calls[i]!) return faults.tooLate(order[i]!);
+    if (firstReturn < calls[i]!) return verificationErrors.tooLate(order[i]!);
     firstReturn = Math.min(firstReturn, returns[i]!);
   }
   return undefined;
 }
 
 /** Error messages for a failed verification. Each function takes the id of the offending operation. */
-export const faults = {
+export const verificationErrors = {
   occursTwice: (id: number): string => `operation ${id} occurs twice or is not in the history`,
   illegal: (id: number): string => `operation ${id} is not legal in its place`,
   missing: (id: number): string => `operation ${id} is missing`,

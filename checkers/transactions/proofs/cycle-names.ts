@@ -1,9 +1,11 @@
 /** Names a dependency cycle by the kinds of its steps, following Adya and Elle. */
 import { SESSION_EDGE, TIME_EDGE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import type { AnomalyText } from './anomaly-text.ts';
-import { isMiss, type Step } from './cycle-steps.ts';
+import { isMiss, type CycleStep } from './cycle-steps.ts';
 
-export function cycleName(steps: readonly Pick<Step, 'kind' | 'key'>[]): Pick<AnomalyText, 'name' | 'adya'> {
+export function cycleName(
+  steps: readonly Pick<CycleStep, 'kind' | 'key'>[],
+): Pick<AnomalyText, 'name' | 'adya'> {
   const has = (kind: number): boolean => steps.some((step) => (step.kind & kind) !== 0);
   const [suffix, variant] = has(TIME_EDGE)
     ? [', in real time', '-realtime']

@@ -1,10 +1,10 @@
 /** Turns the edges of a cycle in the dependency graph into as few steps between transactions as possible. */
 import type { Dependencies } from '../dependencies.ts';
-import type { Line } from '../edges.ts';
+import type { VersionOrder } from '../edges.ts';
 import { GATE_EDGE, READ_WRITE, SESSION_EDGE, sourceOf, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import type { Recording } from '../recording.ts';
 
-export interface Step {
+export interface CycleStep {
   readonly from: number;
   readonly to: number;
   /** The kind of edge, as in `graph.ts`. */
@@ -15,12 +15,16 @@ export interface Step {
 }
 
 /** Returns whether the step is an anti-dependency: `from` read a key without an append of `to`. */
-export function isMiss({ kind }: Pick<Step, 'kind'>): boolean {
+export function isMiss({ kind }: Pick<CycleStep, 'kind'>): boolean {
   return (kind & (READ_WRITE | GATE_EDGE)) !== 0;
 }
 
 /** A path through auxiliary nodes (gates and points in time) becomes a single step. */
-export function stepsOf(recording: Recording, { graph }: Dependencies, edges: readonly number[]): Step[] {
+export function stepsOf(
+  recording: Recording,
+  { graph }: Dependencies,
+  edges: readonly number[],
+): CycleStep[] {
   const { length, elementKeys } = recording;
   const rows = graph.rows();
   const sources = edges.map((place) => sourceOf(rows, place));
@@ -29,8 +33,8 @@ export function stepsOf(recording: Recording, { graph }: Dependencies, edges: re
     0,
     sources.findIndex((node) => node < length),
   );
-  const steps: Step[] = [];
-  let open: Step | undefined;
+  const steps: CycleStep[] = [];
+  let open: CycleStep | undefined;
   for (let at = 0; at < edges.length; at++) {
     const place = edges[(start + at) % edges.length]!;
     const from = sources[(start + at) % edges.length]!;
@@ -47,10 +51,10 @@ export function stepsOf(recording: Recording, { graph }: Dependencies, edges: re
 export function mergeSteps(
   recording: Recording,
   { lines }: Dependencies,
-  steps: readonly Step[],
-): readonly Step[] {
+  steps: readonly CycleStep[],
+): readonly CycleStep[] {
   const all = [...steps];
-  const areMisses = (one: Step, next: Step): boolean => isMiss(one) && isMiss(next);
+  const areMisses = (one: CycleStep, next: CycleStep): boolean => isMiss(one) && isMiss(next);
   const isAdjacent = steps.some((step, at) => areMisses(step, steps[(at + 1) % steps.length]!));
   for (let at = 0; at + 1 < all.length && all.length > 2;) {
     const step = mergeTwoSteps(recording, lines, all[at]!, all[at + 1]!);
@@ -64,10 +68,10 @@ export function mergeSteps(
 
 function mergeTwoSteps(
   { writers }: Recording,
-  lines: readonly Line[],
-  one: Step,
-  next: Step,
-): Step | undefined {
+  lines: readonly VersionOrder[],
+  one: CycleStep,
+  next: CycleStep,
+): CycleStep | undefined {
   if (one.kind === SESSION_EDGE && next.kind === SESSION_EDGE) return { ...one, to: next.to };
   if (one.key < 0 || one.key !== next.key) return undefined;
   const { elements, unread } = lines[one.key]!;

@@ -7,13 +7,13 @@ import { CYCLE_SENTENCE } from '../words.ts';
 import { LOST_APPEND, type AnomalyText } from './anomaly-text.ts';
 import type { ProofLabels } from './labels.ts';
 import { cycleName } from './cycle-names.ts';
-import { isMiss, mergeSteps, stepsOf, type Step } from './cycle-steps.ts';
-import { lossIn, lossSentences, type Loss } from './lost.ts';
+import { isMiss, mergeSteps, stepsOf, type CycleStep } from './cycle-steps.ts';
+import { lossIn, lossSentences, type LostElements } from './lost.ts';
 
 type CycleProof = Extract<Proof, { kind: 'cycle' | 'lack' }>;
 
 /** Returns the steps of the cycle, and labels its transactions. */
-export function cycleSteps(cast: ProofLabels, proof: CycleProof): readonly Step[] {
+export function cycleSteps(cast: ProofLabels, proof: CycleProof): readonly CycleStep[] {
   const { recording } = cast;
   const { dependencies } = proof;
   const path = stepsOf(recording, dependencies, proof.kind === 'cycle' ? proof.edges : proof.lack.path);
@@ -31,7 +31,7 @@ export function cycleSteps(cast: ProofLabels, proof: CycleProof): readonly Step[
 
 export function cycleAccount(cast: ProofLabels, proof: CycleProof): AnomalyText {
   const steps = cycleSteps(cast, proof);
-  const described = steps.map((step) => describe(cast, proof.dependencies, step));
+  const described = steps.map((step) => describeStep(cast, proof.dependencies, step));
   const lost = underlyingLoss(cast, steps);
   return {
     ...cycleName(steps),
@@ -46,7 +46,7 @@ export function cycleAccount(cast: ProofLabels, proof: CycleProof): AnomalyText 
 }
 
 /** Fills in the element that a read missed. The dependency graph does not store it if no read returned that append. */
-function withMissedElement(cast: ProofLabels, { lines, outside }: Dependencies, step: Step): Step {
+function withMissedElement(cast: ProofLabels, { lines, outside }: Dependencies, step: CycleStep): CycleStep {
   const { from, to } = step;
   const key =
     step.key >= 0
@@ -64,7 +64,11 @@ export interface StepDescription {
   readonly caption: string;
 }
 
-export function describe(cast: ProofLabels, dependencies: Dependencies, step: Step): StepDescription {
+export function describeStep(
+  cast: ProofLabels,
+  dependencies: Dependencies,
+  step: CycleStep,
+): StepDescription {
   const { from, to, kind, element, key } = step;
   const { begins, ends } = cast.recording;
   const [one, other] = [cast.label(from), cast.label(to)];
@@ -98,7 +102,7 @@ export function describe(cast: ProofLabels, dependencies: Dependencies, step: St
 }
 
 /** Cites the read that shows the order of two appends. */
-function appendOrder(cast: ProofLabels, { places }: Dependencies, { from, to, key }: Step): string {
+function appendOrder(cast: ProofLabels, { places }: Dependencies, { from, to, key }: CycleStep): string {
   const position = (element: number): number => (places[element]! < 0 ? Infinity : places[element]!);
   const earlier = cast.writes(from, key).reduce((a, b) => (position(b) < position(a) ? b : a));
   const later = cast.writes(to, key).find((element) => position(element) > position(earlier))!;
@@ -117,8 +121,8 @@ function appendOrder(cast: ProofLabels, { places }: Dependencies, { from, to, ke
  */
 function underlyingLoss(
   cast: ProofLabels,
-  steps: readonly Step[],
-): { loss: Loss; element: number } | undefined {
+  steps: readonly CycleStep[],
+): { loss: LostElements; element: number } | undefined {
   const [miss, ...others] = steps.filter(isMiss);
   if (miss === undefined || others.length > 0) return undefined;
   const { begins, ends } = cast.recording;

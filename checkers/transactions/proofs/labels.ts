@@ -5,11 +5,11 @@
 import type { Fault } from '../../run/faults.ts';
 import { OK, type Recording } from '../recording.ts';
 import type { Timing, Timings } from '../timings.ts';
-import { shown } from '../words.ts';
+import { displayValue } from '../words.ts';
 import type { PredicateHistory } from '../predicates.ts';
 
 /** Everything that a proof may refer to. */
-export interface Evidence {
+export interface ProofEvidence {
   readonly recording: Recording;
   readonly timings: Timings;
   readonly faults: readonly Fault[];
@@ -29,11 +29,11 @@ export type ProofTransaction = Partial<Timing> & {
 };
 
 /** A step of a transaction. A read of a register has one element, or none if it returned null. */
-export type Access =
+export type KeyAccess =
   | { readonly isRead: true; readonly key: number; readonly elements: readonly number[] }
   | { readonly isRead: false; readonly key: number; readonly element: number };
 
-export interface Read {
+export interface ListRead {
   readonly reader: number;
   readonly elements: readonly number[];
 }
@@ -42,12 +42,12 @@ export interface Read {
 const SHOWN_LIST_TAIL = 8;
 
 export class ProofLabels {
-  readonly evidence: Evidence;
+  readonly evidence: ProofEvidence;
   readonly recording: Recording;
   readonly #labelledTransactions: number[] = [];
   readonly #mentionedElements = new Set<number>();
 
-  constructor(evidence: Evidence) {
+  constructor(evidence: ProofEvidence) {
     this.evidence = evidence;
     this.recording = evidence.recording;
   }
@@ -77,9 +77,9 @@ export class ProofLabels {
   }
 
   /** Returns the steps of a transaction, optionally only those on one key. Only committed transactions have reads. */
-  accesses(transaction: number, onKey?: number): readonly Access[] {
+  accesses(transaction: number, onKey?: number): readonly KeyAccess[] {
     const { firsts, stepKeys, stepValues } = this.recording;
-    const accesses: Access[] = [];
+    const accesses: KeyAccess[] = [];
     for (let step = firsts.at(transaction); stepKeys.at(step) >= 0; step++) {
       const [key, value] = [stepKeys.at(step), stepValues.at(step)];
       if (onKey !== undefined && key !== onKey) continue;
@@ -97,7 +97,7 @@ export class ProofLabels {
     return this.accesses(transaction, key).flatMap((access) => (access.isRead ? [] : [access.element]));
   }
 
-  reads(reader: number, key: number): readonly Read[] {
+  reads(reader: number, key: number): readonly ListRead[] {
     if (this.recording.outcomes.at(reader) !== OK) return [];
     return this.accesses(reader, key).flatMap((access) =>
       access.isRead ? [{ reader, elements: access.elements }] : [],
@@ -105,7 +105,7 @@ export class ProofLabels {
   }
 
   /** Returns a committed read of `key` that satisfies `fits`. Prefers transactions that are already in the table. */
-  findRead(key: number, fits: (read: Read) => boolean): Read | undefined {
+  findRead(key: number, fits: (read: ListRead) => boolean): ListRead | undefined {
     const listed = this.#labelledTransactions.flatMap((reader) => this.reads(reader, key)).find(fits);
     if (listed !== undefined) return listed;
     for (let reader = 0; reader < this.recording.length; reader++) {
@@ -162,6 +162,6 @@ export class ProofLabels {
   }
 
   #text(element: number): string {
-    return shown(this.recording.values[element]!);
+    return displayValue(this.recording.values[element]!);
   }
 }

@@ -2,12 +2,12 @@
 import { counted } from '../../listed.ts';
 import { joinWithAnd, seconds } from '../../wording.ts';
 import { OK } from '../recording.ts';
-import type { ProofLabels, Read } from './labels.ts';
+import type { ProofLabels, ListRead } from './labels.ts';
 
-export interface Loss {
+export interface LostElements {
   readonly key: number;
   /** The read of the key that began last. */
-  readonly last: Read;
+  readonly last: ListRead;
   /** Elements that were acknowledged before `last` began and that `last` lacks. */
   readonly elements: readonly number[];
 }
@@ -15,9 +15,9 @@ export interface Loss {
 /** The writers of at most this many lost elements are listed. */
 const MAX_LISTED_WRITERS = 4;
 
-export function lossIn(cast: ProofLabels, key: number): Loss | undefined {
+export function lossIn(cast: ProofLabels, key: number): LostElements | undefined {
   const { recording } = cast;
-  let last: Read | undefined;
+  let last: ListRead | undefined;
   // Transactions are numbered in the order in which they began.
   for (let reader = recording.length - 1; reader >= 0 && last === undefined; reader--)
     last = cast.reads(reader, key).at(-1);
@@ -35,9 +35,9 @@ export function lossIn(cast: ProofLabels, key: number): Loss | undefined {
 /** `first` is listed before the other lost elements. `earlier` is a read that returned it. */
 export function lossSentences(
   cast: ProofLabels,
-  loss: Loss,
+  loss: LostElements,
   first: number,
-  earlier?: Read,
+  earlier?: ListRead,
 ): readonly string[] {
   const { key, last, elements } = loss;
   const listed = [first, ...elements.filter((element) => element !== first)].slice(0, MAX_LISTED_WRITERS);

@@ -4,9 +4,9 @@ import type { Json } from '../../../history/op.ts';
 import { formatTimes } from '../../wording.ts';
 import type { ReadAnomaly } from '../read-anomaly.ts';
 import { FAILED } from '../recording.ts';
-import { shown } from '../words.ts';
+import { displayValue } from '../words.ts';
 import { LOST_APPEND, type AnomalyText } from './anomaly-text.ts';
-import type { ProofLabels, Read } from './labels.ts';
+import type { ProofLabels, ListRead } from './labels.ts';
 import { lossIn, lossSentences } from './lost.ts';
 import { ownAccount } from './own.ts';
 
@@ -15,16 +15,16 @@ type UnnamedAnomalyText = Omit<AnomalyText, 'name'>;
 const TIMEOUT_HINT = 'If a transaction that timed out was recorded as fail, record it as info.';
 
 export function misreadAccount(cast: ProofLabels, misread: ReadAnomaly): AnomalyText {
-  return { name: misread.name, ...DESCRIBERS[misread.name](cast, misread) };
+  return { name: misread.name, ...DESCRIBE_BY_ANOMALY[misread.name](cast, misread) };
 }
 
-const DESCRIBERS: {
+const DESCRIBE_BY_ANOMALY: {
   readonly [name in ReadAnomaly['name']]: (cast: ProofLabels, misread: ReadAnomaly) => UnnamedAnomalyText;
 } = {
   'garbage read'(cast, { reader, key, element }) {
     const found =
       reader >= 0 ? reader : cast.findRead(key, ({ elements }) => elements.includes(element))!.reader;
-    const sentence = `${cast.label(found)} read ${cast.value(element)} from ${cast.key(key)}, and no transaction ${wrote(cast)} that value to ${cast.key(key)}.`;
+    const sentence = `${cast.label(found)} read ${cast.value(element)} from ${cast.key(key)}, and no transaction ${writeVerb(cast)} that value to ${cast.key(key)}.`;
     // A zero or empty value may come from the client: a lookup in a Go map or a default dictionary returns one for a
     // missing key.
     const isDefault = cast.recording.isOfRegisters && ['0', '-1', '""', '[]'].includes(cast.value(element));
@@ -34,12 +34,12 @@ const DESCRIBERS: {
 
   'initial value lost': (cast, { reader, key }) => ({
     sentences: [
-      `${cast.label(reader)} read a list from ${cast.key(key)} that does not start with the initial value ${shown(cast.recording.keys[key]!.initialValue)}.`,
+      `${cast.label(reader)} read a list from ${cast.key(key)} that does not start with the initial value ${displayValue(cast.recording.keys[key]!.initialValue)}.`,
     ],
   }),
 
   'duplicate element'(cast, { key, element }) {
-    const countIn = ({ elements }: Read): number => elements.filter((other) => other === element).length;
+    const countIn = ({ elements }: ListRead): number => elements.filter((other) => other === element).length;
     const read = cast.findRead(key, (one) => countIn(one) > 1)!;
     const seen = `${cast.label(read.reader)} read ${cast.value(element)} from ${cast.key(key)} ${formatTimes(countIn(read))}`;
     const writer = cast.recording.writers.at(element);
@@ -53,7 +53,7 @@ const DESCRIBERS: {
   'aborted read': (cast, { reader, key, element, other }) => ({
     adya: 'G1a',
     sentences: [
-      `${cast.label(reader)} read ${cast.value(element)} from ${cast.key(key)}, which ${cast.label(other)} ${wrote(cast)}, and ${cast.label(other)} failed.`,
+      `${cast.label(reader)} read ${cast.value(element)} from ${cast.key(key)}, which ${cast.label(other)} ${writeVerb(cast)}, and ${cast.label(other)} failed.`,
       TIMEOUT_HINT,
     ],
   }),
@@ -70,7 +70,7 @@ const DESCRIBERS: {
 
   'future read': (cast, { reader, key, element }) => ({
     sentences: [
-      `${cast.label(reader)} read ${cast.value(element)} from ${cast.key(key)} before it ${wrote(cast)} that value itself.`,
+      `${cast.label(reader)} read ${cast.value(element)} from ${cast.key(key)} before it ${writeVerb(cast)} that value itself.`,
     ],
   }),
 
@@ -95,11 +95,11 @@ const DESCRIBERS: {
   'non-monotonic view'(cast, { reader, key, element, other, seen = element }) {
     const { elementKeys, isOfRegisters } = cast.recording;
     const [who, writer, at] = [cast.label(reader), cast.label(other), cast.key(key)];
-    const source = `${writer} ${wrote(cast)}${seen === element ? '' : ' too'}`;
+    const source = `${writer} ${writeVerb(cast)}${seen === element ? '' : ' too'}`;
     return {
       adya: 'OTV',
       sentences: [
-        `${who} read ${cast.value(seen)} from ${cast.key(elementKeys.at(seen))}, which ${writer} ${wrote(cast)}.`,
+        `${who} read ${cast.value(seen)} from ${cast.key(elementKeys.at(seen))}, which ${writer} ${writeVerb(cast)}.`,
         isOfRegisters
           ? `Later, ${who} read a value of ${at} from before ${cast.value(element)}, which ${source}.`
           : `Later, ${who} read ${at} without ${cast.value(element)}, which ${source}.`,
@@ -116,7 +116,7 @@ const DESCRIBERS: {
   },
 };
 
-function wrote({ recording }: ProofLabels): string {
+function writeVerb({ recording }: ProofLabels): string {
   return recording.isOfRegisters ? 'wrote' : 'appended';
 }
 
@@ -141,21 +141,21 @@ function reorderedAppends(
 function divergentReads(cast: ProofLabels, { reader, key }: ReadAnomaly): UnnamedAnomalyText {
   const { writers, outcomes } = cast.recording;
   // Elements of failed transactions are a separate anomaly, and do not count towards the order.
-  const ordered = ({ elements }: Read): readonly number[] =>
+  const ordered = ({ elements }: ListRead): readonly number[] =>
     elements.filter((element) => writers.at(element) < 0 || outcomes.at(writers.at(element)) !== FAILED);
-  const forkOf = (one: Read, other: Read): readonly [number, number] | undefined => {
+  const forkOf = (one: ListRead, other: ListRead): readonly [number, number] | undefined => {
     const [a, b] = [ordered(one), ordered(other)];
     const at = a.findIndex((element, place) => place < b.length && element !== b[place]);
     return at < 0 ? undefined : [a[at]!, b[at]!];
   };
-  const fork = (one: Read, other: Read): string => {
+  const fork = (one: ListRead, other: ListRead): string => {
     const [a, b] = forkOf(one, other)!;
     return `${cast.label(one.reader)} read ${cast.value(a)} at the position in ${cast.key(key)} where ${cast.label(other.reader)} read ${cast.value(b)}. Appends never change earlier elements, so both reads cannot be right.`;
   };
   const loss = lossIn(cast, key);
   if (loss !== undefined) {
     const lost = new Set(loss.elements);
-    const lostIn = (read: Read): number | undefined => read.elements.find((element) => lost.has(element));
+    const lostIn = (read: ListRead): number | undefined => read.elements.find((element) => lost.has(element));
     const earlier = cast.findRead(
       key,
       (read) => lostIn(read) !== undefined && forkOf(read, loss.last) !== undefined,
@@ -182,7 +182,7 @@ function typeHint(cast: ProofLabels, key: number, element: number): readonly str
   );
   if (twin < 0) return [];
   return [
-    `${cast.label(writers.at(twin))} ${wrote(cast)} ${cast.value(twin)}, which is ${typeOf(values[twin]!)} and not ${typeOf(read)}. If they are meant to be equal, the client must return the type that it wrote.`,
+    `${cast.label(writers.at(twin))} ${writeVerb(cast)} ${cast.value(twin)}, which is ${typeOf(values[twin]!)} and not ${typeOf(read)}. If they are meant to be equal, the client must return the type that it wrote.`,
   ];
 }
 

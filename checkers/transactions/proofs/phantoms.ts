@@ -7,7 +7,7 @@ import { CYCLE_SENTENCE } from '../words.ts';
 import type { AnomalyText } from './anomaly-text.ts';
 import type { ProofLabels } from './labels.ts';
 import { cycleName } from './cycle-names.ts';
-import { cycleSteps, describe } from './cycles.ts';
+import { cycleSteps, describeStep } from './cycles.ts';
 import { formatTimes } from '../../wording.ts';
 
 export function predicateAccount(cast: ProofLabels, proof: Proof): AnomalyText {
@@ -17,7 +17,7 @@ export function predicateAccount(cast: ProofLabels, proof: Proof): AnomalyText {
   const steps = cycleSteps(cast, proof);
   const described = steps.map((step) => {
     if (step.kind === SESSION_EDGE || step.kind === TIME_EDGE)
-      return describe(cast, proof.dependencies, step);
+      return describeStep(cast, proof.dependencies, step);
     const [one, other] = [cast.label(step.from), cast.label(step.to)];
     const [group, row] = rowNamed(cast.key(step.key));
     return step.kind === WRITE_READ
@@ -83,7 +83,7 @@ function misreadWords(
       const sizes = accesses.map((access) => (access.isRead ? access.elements.length : 1));
       const change = sizes.findIndex((size, at) => at > 0 && accesses[at]!.isRead && size !== sizes[at - 1]);
       if (change < 0 || sizes.some((size) => size > 1))
-        return { title: 'duplicate row', sentences: [duplicate(cast, key)] };
+        return { title: 'duplicate row', sentences: [describeDuplicateRow(cast, key)] };
       if (!accesses[change - 1]!.isRead)
         return {
           title: 'own write not seen',
@@ -94,7 +94,7 @@ function misreadWords(
         : { title: 'vanished row', sentences: [`${withRow}, and later without that row.`] };
     }
     case 'duplicate element':
-      return { title: 'duplicate row', sentences: [duplicate(cast, key)] };
+      return { title: 'duplicate row', sentences: [describeDuplicateRow(cast, key)] };
     default: {
       const [, , isOutside] = rowNamed(cast.key(key));
       return {
@@ -106,7 +106,7 @@ function misreadWords(
   }
 }
 
-function duplicate(cast: ProofLabels, key: number): string {
+function describeDuplicateRow(cast: ProofLabels, key: number): string {
   const { reader, elements } =
     cast.findRead(key, (read) => read.elements.length > 1) ?? cast.findRead(key, () => true)!;
   return `${describeSelect(cast, reader, key, 'with')} ${formatTimes(elements.length)}.`;

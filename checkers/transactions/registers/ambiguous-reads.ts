@@ -6,8 +6,8 @@
 import type { Budget } from '../../budget.ts';
 import { combinations } from '../combinations.ts';
 import { OK } from '../recording.ts';
-import type { Isolation, Order } from './constraints.ts';
-import { decide, type Decision } from './decide.ts';
+import type { Isolation, OrderConstraint } from './constraints.ts';
+import { decide, type LevelDecision } from './decide.ts';
 import { RegisterHistory } from './history.ts';
 import { countBelow } from './visibility.ts';
 
@@ -18,9 +18,9 @@ const MAX_COMBINATIONS = 1024;
 export function decideBySources(
   history: RegisterHistory,
   isolation: Isolation,
-  order: Order,
+  order: OrderConstraint,
   budget: Budget,
-): Decision | undefined {
+): LevelDecision | undefined {
   const relaxed = decide(history, isolation, order, budget);
   if (relaxed !== 'holds') return relaxed;
   const { recording, writers } = history;

@@ -6,9 +6,9 @@
 import type { Budget } from '../../budget.ts';
 import { OK } from '../recording.ts';
 import type { Constraints } from './constraints.ts';
-import { conflicts, sortedChains } from './pruning.ts';
+import { chainsConflict, sortedChains } from './pruning.ts';
 import type { Choice, ChoiceSource } from './solver/solver.ts';
-import type { AmbiguousRead, Pair } from './versions.ts';
+import type { AmbiguousRead, VersionPair } from './versions.ts';
 import { countBelow } from './visibility.ts';
 
 export interface RegisterChoice extends Choice {
@@ -19,7 +19,7 @@ export interface RegisterChoice extends Choice {
    * The two chains of versions (`chains.ts`) to order. Undefined if the choice is about which write an ambiguous read
    * saw.
    */
-  readonly pair?: Pair;
+  readonly pair?: VersionPair;
 }
 
 export class Choices implements ChoiceSource<RegisterChoice> {
@@ -58,7 +58,7 @@ export class Choices implements ChoiceSource<RegisterChoice> {
       const heads = sortedChains(this.#constraints, positions, key);
       this.#budget.spend(10 + 20 * heads.length);
       for (let at = 1; at < heads.length; at++) {
-        if (conflicts(this.#constraints, positions, heads[at - 1]!, heads[at]!))
+        if (chainsConflict(this.#constraints, positions, heads[at - 1]!, heads[at]!))
           found.push(this.#orderOf(key, heads[at - 1]!, heads[at]!));
       }
       if (this.#ambiguous.has(key)) this.#findWrongReads(key, positions, found);

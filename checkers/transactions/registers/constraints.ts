@@ -9,10 +9,10 @@ import { addSessions, addTime } from '../edges.ts';
 import { GATE_EDGE, Graph, READ_WRITE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import { Integers } from '../integers.ts';
 import type { RegisterHistory } from './history.ts';
-import type { Pair, Versions } from './versions.ts';
+import type { VersionPair, Versions } from './versions.ts';
 
 export type Isolation = 'committed' | 'atomic' | 'causal' | 'parallel' | 'snapshot' | 'serial';
-export type Order = 'none' | 'session' | 'time';
+export type OrderConstraint = 'none' | 'session' | 'time';
 
 /** The kind of the edge from a transaction's begin to its commit. */
 export const BEGIN_COMMIT_EDGE = 64;
@@ -25,14 +25,14 @@ export const RULE_OVERLAP = 1;
 export const RULE_NEXT = 2;
 /** One case of a case split. */
 export const RULE_ASSUMED = 3;
-export type Rule = typeof RULE_SEEN | typeof RULE_OVERLAP | typeof RULE_NEXT | typeof RULE_ASSUMED;
+export type EdgeRule = typeof RULE_SEEN | typeof RULE_OVERLAP | typeof RULE_NEXT | typeof RULE_ASSUMED;
 
 export class Constraints {
   readonly history: RegisterHistory;
   readonly versions: Versions;
   readonly graph: Graph;
   readonly isolation: Isolation;
-  readonly order: Order;
+  readonly order: OrderConstraint;
   /** Nodes per transaction. */
   readonly scale: number;
   readonly transactions: number;
@@ -46,7 +46,12 @@ export class Constraints {
   readonly #orderedPairs: Set<number>;
 
   /** If `original` is given, the new graph is a copy of `original`. */
-  constructor(history: RegisterHistory, isolation: Isolation, order: Order, original?: Constraints) {
+  constructor(
+    history: RegisterHistory,
+    isolation: Isolation,
+    order: OrderConstraint,
+    original?: Constraints,
+  ) {
     const { recording, versions } = history;
     this.history = history;
     this.versions = versions;
@@ -113,12 +118,12 @@ export class Constraints {
     return this.commit(this.history.writers[version]!);
   }
 
-  ruleOf(edge: number): Rule {
-    return this.#rules.at(edge - this.given) as Rule;
+  ruleOf(edge: number): EdgeRule {
+    return this.#rules.at(edge - this.given) as EdgeRule;
   }
 
   /** Returns a copy in which the chain `one` precedes the chain `other`. */
-  assuming([one, other]: Pair): Constraints {
+  assuming([one, other]: VersionPair): Constraints {
     const copy = new Constraints(this.history, this.isolation, this.order, this);
     copy.orderChains(one, other, RULE_ASSUMED);
     return copy;
@@ -130,7 +135,7 @@ export class Constraints {
   }
 
   /** Records that the version `one` was written before the version `other`. */
-  orderVersions(one: number, other: number, rule: Rule): void {
+  orderVersions(one: number, other: number, rule: EdgeRule): void {
     this.#deduce(this.commitOf(one), this.beginOf(other), WRITE_WRITE, other, rule);
   }
 
@@ -139,7 +144,7 @@ export class Constraints {
    * version of `one` before the last version of `other` (the first, for an assumption). The orderings of the remaining
    * versions follow from that, and each gets its own edge so that the proof can cite it.
    */
-  orderChains(one: number, other: number, rule: Rule): void {
+  orderChains(one: number, other: number, rule: EdgeRule): void {
     const { previous, tail } = this.history.chains;
     this.#orderedPairs.add(one * this.versions.all.length + other);
     const last = rule === RULE_ASSUMED ? other : tail[other]!;
@@ -170,7 +175,7 @@ export class Constraints {
     this.#deduce(this.behind(key), this.commitOf(version), GATE_EDGE, version, RULE_NEXT);
   }
 
-  #deduce(from: number, to: number, kind: number, version: number, rule: Rule): void {
+  #deduce(from: number, to: number, kind: number, version: number, rule: EdgeRule): void {
     this.graph.add(from, to, kind, version);
     if (this.given + this.#rules.length < this.graph.edges) this.#rules.push(rule);
   }

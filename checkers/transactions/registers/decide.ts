@@ -1,24 +1,24 @@
 /** Decides one isolation level for a register history. Every answer of a search is verified before it is returned. */
 import { type Budget, OutOfBudget, withinBudget } from '../../budget.ts';
-import { components, shortCycle } from '../graph.ts';
+import { stronglyConnectedComponents, shortCycle } from '../graph.ts';
 import { Integers } from '../integers.ts';
 import type { Proof } from '../judge.ts';
 import { Choices, type RegisterChoice } from './choices.ts';
-import { Constraints, type Isolation, type Order } from './constraints.ts';
+import { Constraints, type Isolation, type OrderConstraint } from './constraints.ts';
 import type { RegisterHistory } from './history.ts';
-import { likelyOrder, type Ordering } from './order.ts';
+import { likelyOrder, type NodeOrder } from './order.ts';
 import { suspectPairs } from './parallel.ts';
 import { verifyCycle, verifyPaths } from './proof-check.ts';
-import { COMPARED_SUCCESSORS, orderInitialChains, prune } from './pruning.ts';
+import { COMPARED_SUCCESSORS, orderInitialChains, pruneRound } from './pruning.ts';
 import { pathTo } from './reasons.ts';
 import { verifyRefutation } from './solver/refutation.ts';
 import { solve } from './solver/solver.ts';
-import type { Pair } from './versions.ts';
+import type { VersionPair } from './versions.ts';
 import { deduceFromVisibility, type MissedWrite } from './visibility.ts';
 import { isExecution } from './witness.ts';
 
 /** `holds`, or the proof that the level is broken. */
-export type Decision = 'holds' | Proof;
+export type LevelDecision = 'holds' | Proof;
 
 /** The solver's first attempt, before any pruning, gets this much work per node and edge. */
 const FIRST_ATTEMPT_WORK = 40;
@@ -32,9 +32,9 @@ const MAX_CASES = 6;
 export function decide(
   history: RegisterHistory,
   isolation: Isolation,
-  order: Order,
+  order: OrderConstraint,
   budget: Budget,
-): Decision {
+): LevelDecision {
   const { stepKeys } = history.recording;
   budget.hold(100 * stepKeys.length);
   budget.spend(10 * stepKeys.length);
@@ -42,7 +42,7 @@ export function decide(
   if (isolation === 'committed')
     return likelyOrder(constraints, budget) ? 'holds' : cycleIn(constraints, budget);
   if (isolation === 'atomic' || isolation === 'causal') {
-    const found = saturate(constraints, budget);
+    const found = applyVisibilityToFixpoint(constraints, budget);
     return 'kind' in found ? found : 'holds';
   }
   orderInitialChains(constraints, budget);
@@ -50,7 +50,7 @@ export function decide(
 }
 
 /** Snapshot isolation and serializability. */
-function decideStrong(constraints: Constraints, budget: Budget): Decision {
+function decideStrong(constraints: Constraints, budget: Budget): LevelDecision {
   const first = likelyOrder(constraints, budget);
   if (first === undefined) return cycleIn(constraints, budget);
   // If the history has real timestamps, the first order is usually almost right. Let the solver try to repair it, which
@@ -75,7 +75,7 @@ function decideStrong(constraints: Constraints, budget: Budget): Decision {
   return explainRefutation(constraints, choices, rest);
 }
 
-function verifyWitness(constraints: Constraints, { nodes }: Ordering): 'holds' {
+function verifyWitness(constraints: Constraints, { nodes }: NodeOrder): 'holds' {
   const { history, versions, scale, order } = constraints;
   const events = new Integers(2 * constraints.transactions);
   for (const node of nodes) {
@@ -92,19 +92,23 @@ function verifyWitness(constraints: Constraints, { nodes }: Ordering): 'holds' {
  * Deduces write orders (`pruning.ts`) until no new edge follows. Returns the last topological order, or a proof of a
  * violation if a cycle appears.
  */
-function pruneFully(constraints: Constraints, first: Ordering | undefined, budget: Budget): Ordering | Proof {
+function pruneFully(
+  constraints: Constraints,
+  first: NodeOrder | undefined,
+  budget: Budget,
+): NodeOrder | Proof {
   // If the history has real timestamps, first examine only the pairs of writes that the current order violates. They
   // are few, and show most anomalies.
   let neighbours = constraints.history.isTimed ? 0 : COMPARED_SUCCESSORS;
   for (let ordering = first; ordering !== undefined; ordering = likelyOrder(constraints, budget)) {
-    if (prune(constraints, ordering, budget, neighbours) === 0 && neighbours > 0) return ordering;
+    if (pruneRound(constraints, ordering, budget, neighbours) === 0 && neighbours > 0) return ordering;
     neighbours = COMPARED_SUCCESSORS;
   }
   return cycleIn(constraints, budget);
 }
 
 /** Applies the visibility rule until nothing more follows. Returns the last order, or a proof. */
-function saturate(constraints: Constraints, budget: Budget): Ordering | Proof {
+function applyVisibilityToFixpoint(constraints: Constraints, budget: Budget): NodeOrder | Proof {
   for (let isComplete = false; ;) {
     const ordering = likelyOrder(constraints, budget);
     if (ordering === undefined) return cycleIn(constraints, budget);
@@ -120,32 +124,32 @@ function saturate(constraints: Constraints, budget: Budget): Ordering | Proof {
  * Decides parallel snapshot isolation by case splits. The solver does not apply, because this level requires more than
  * an acyclic graph.
  */
-function decideParallel(constraints: Constraints, budget: Budget): Decision {
-  let ordering: Ordering | Proof;
+function decideParallel(constraints: Constraints, budget: Budget): LevelDecision {
+  let ordering: NodeOrder | Proof;
   do {
-    ordering = saturate(constraints, budget);
+    ordering = applyVisibilityToFixpoint(constraints, budget);
     if ('kind' in ordering) return ordering;
-  } while (prune(constraints, ordering, budget) > 0);
+  } while (pruneRound(constraints, ordering, budget) > 0);
   const suspects = suspectPairs(constraints, ordering, budget);
   if (suspects === undefined) return 'holds';
   const { head } = constraints.history.chains;
-  const pairs = suspects.map(([one, other]): Pair => [head[one]!, head[other]!]);
-  const pair = pairs.find((chains) => isOpen(constraints, chains));
+  const pairs = suspects.map(([one, other]): VersionPair => [head[one]!, head[other]!]);
+  const pair = pairs.find((chains) => isUnorderedPair(constraints, chains));
   if (pair === undefined) throw new OutOfBudget('work');
-  return split(constraints, pair, budget, decideParallel);
+  return splitOnChainOrder(constraints, pair, budget, decideParallel);
 }
 
-function isOpen(constraints: Constraints, [one, other]: Pair): boolean {
+function isUnorderedPair(constraints: Constraints, [one, other]: VersionPair): boolean {
   return one !== other && !constraints.precedes(one, other) && !constraints.precedes(other, one);
 }
 
 /** Splits into two cases, one for each order of two version chains (`chains.ts`). Tries `other` before `one` first. */
-function split(
+function splitOnChainOrder(
   constraints: Constraints,
-  [one, other]: Pair,
+  [one, other]: VersionPair,
   budget: Budget,
-  decideCase: (assumed: Constraints, budget: Budget) => Decision,
-): Decision {
+  decideCase: (assumed: Constraints, budget: Budget) => LevelDecision,
+): LevelDecision {
   const proofs: Proof[] = [];
   for (const pair of [[other, one] as const, [one, other] as const]) {
     budget.spend(10 * constraints.size);
@@ -169,11 +173,11 @@ function explainRefutation(
   budget: Budget,
 ): Proof {
   const pairs = choices.flatMap(({ pair }) => (pair === undefined ? [] : [pair]));
-  const byCases = (assumed: Constraints, part: Budget): Decision => {
+  const byCases = (assumed: Constraints, part: Budget): LevelDecision => {
     const pruned = pruneFully(assumed, likelyOrder(assumed, part), part);
     if ('kind' in pruned) return pruned;
-    const pair = pairs.find((chains) => isOpen(assumed, chains));
-    return pair === undefined ? 'holds' : split(assumed, pair, part, byCases);
+    const pair = pairs.find((chains) => isUnorderedPair(assumed, chains));
+    return pair === undefined ? 'holds' : splitOnChainOrder(assumed, pair, part, byCases);
   };
   if (pairs.length === choices.length && pairs.length <= MAX_CASES) {
     const proof = withinBudget(() => byCases(constraints, budget));
@@ -192,7 +196,7 @@ function cycleIn(constraints: Constraints, budget: Budget): Proof {
   const { graph, transactions, scale } = constraints;
   budget.spend(10 * constraints.size);
   const rule = { kinds: -1 };
-  const edges = shortCycle(graph, rule, components(graph, rule), transactions * scale);
+  const edges = shortCycle(graph, rule, stronglyConnectedComponents(graph, rule), transactions * scale);
   verifyCycle(constraints, edges, budget);
   return { kind: 'forced', constraints, edges };
 }

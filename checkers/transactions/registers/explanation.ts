@@ -2,7 +2,7 @@
  * Describes a proof on registers. Reads do not show the order of writes, so each deduced step is stated after its
  * premises.
  */
-import { CYCLE_SENTENCE, shown } from '../words.ts';
+import { CYCLE_SENTENCE, displayValue } from '../words.ts';
 import { joinWithAnd } from '../../wording.ts';
 import {
   GATE_EDGE,
@@ -64,7 +64,7 @@ function exhaustedAccount(
 }
 
 /** The anomaly name for a cycle at each level, given that all weaker levels hold. */
-const NAMES: { readonly [isolation in Isolation]: Pick<AnomalyText, 'name' | 'adya'> } = {
+const CYCLE_NAME_BY_LEVEL: { readonly [isolation in Isolation]: Pick<AnomalyText, 'name' | 'adya'> } = {
   committed: { name: 'circular information flow', adya: 'G1c' },
   atomic: { name: 'fractured read' },
   causal: { name: 'causality violation' },
@@ -91,7 +91,7 @@ function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<Anoma
   if (mayBreakWeaker && !kinds.includes(TIME_EDGE))
     return cycleName(steps.map((step, key) => ({ ...step, key })));
   const { order, isolation } = constraints;
-  if (order === 'none') return NAMES[isolation];
+  if (order === 'none') return CYCLE_NAME_BY_LEVEL[isolation];
   return { name: order === 'time' ? 'stale read, in real time' : 'stale read, within sessions' };
 }
 
@@ -233,7 +233,7 @@ class CycleExplainer {
 
   #value(version: number): string {
     const { element } = this.#constraints.versions.all[version]!;
-    return element < 0 ? 'null' : shown(this.#recording.values[element]!);
+    return element < 0 ? 'null' : displayValue(this.#recording.values[element]!);
   }
 
   #key(version: number): string {

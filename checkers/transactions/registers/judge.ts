@@ -3,12 +3,12 @@
  * separately (`decide.ts`), which can take exponential time from parallel snapshot isolation up. This file divides the budget:
  * the requested level comes first, and the other levels get what is left.
  */
-import { type Budget, OutOfBudget, type Resource, WORK_PER_MS, withinBudget } from '../../budget.ts';
+import { type Budget, OutOfBudget, type LimitedResource, WORK_PER_MS, withinBudget } from '../../budget.ts';
 import { type JudgedTransactions, countSimilarMisreads, type Proof, LEVEL_RULED_OUT } from '../judge.ts';
 import { implies, LEVELS, type Level } from '../levels.ts';
 import type { Recording } from '../recording.ts';
 import { decideBySources } from './ambiguous-reads.ts';
-import type { Isolation, Order } from './constraints.ts';
+import type { Isolation, OrderConstraint } from './constraints.ts';
 import { decide } from './decide.ts';
 import { RegisterHistory } from './history.ts';
 
@@ -21,9 +21,9 @@ export interface JudgeLimits {
   readonly onDecided?: ((judged: JudgedTransactions) => void) | undefined;
 }
 
-type Decidable = Exclude<Level, 'read-uncommitted'>;
+type DecidableLevel = Exclude<Level, 'read-uncommitted'>;
 
-const LEVEL_DEFINITIONS: { readonly [level in Decidable]: readonly [Isolation, Order] } = {
+const LEVEL_DEFINITIONS: { readonly [level in DecidableLevel]: readonly [Isolation, OrderConstraint] } = {
   'read-committed': ['committed', 'none'],
   'read-atomic': ['atomic', 'none'],
   causal: ['causal', 'none'],
@@ -38,7 +38,7 @@ const LEVEL_DEFINITIONS: { readonly [level in Decidable]: readonly [Isolation, O
 };
 
 /** Stronger levels are often easier to decide, because sessions and real time leave fewer orders to try. */
-const EASIER_STRONGER_LEVEL: { readonly [level in Decidable]?: readonly Decidable[] } = {
+const EASIER_STRONGER_LEVEL: { readonly [level in DecidableLevel]?: readonly DecidableLevel[] } = {
   causal: ['session-causal'],
   'parallel-snapshot-isolation': [
     'strong-snapshot-isolation',
@@ -52,7 +52,7 @@ const EASIER_STRONGER_LEVEL: { readonly [level in Decidable]?: readonly Decidabl
 };
 
 /** The order in which to check the levels that were not requested. Cheap levels that decide many others come first. */
-const OTHER_LEVELS_ORDER: readonly Decidable[] = [
+const OTHER_LEVELS_ORDER: readonly DecidableLevel[] = [
   'strict-serializable',
   'strong-snapshot-isolation',
   'session-causal',
@@ -91,7 +91,7 @@ class RegisterJudge {
   readonly #proofs = new Map<Level, Proof>();
   readonly #satisfiedLevels = new Set<Level>();
   /** Levels that more work would not decide, with the resource that ran out, if any. */
-  readonly #abandonedLevels = new Map<Level, Resource | undefined>();
+  readonly #abandonedLevels = new Map<Level, LimitedResource | undefined>();
   readonly #attempt: number;
   #isOutOfTime = false;
 
@@ -120,7 +120,7 @@ class RegisterJudge {
     return this.#buildResult(requested);
   }
 
-  #decideRequested(requested: Decidable, budget: Budget): void {
+  #decideRequested(requested: DecidableLevel, budget: Budget): void {
     const easier = (EASIER_STRONGER_LEVEL[requested] ?? []).filter(
       (level) => this.#history.isTimed || LEVEL_DEFINITIONS[level][1] !== 'time',
     );
@@ -140,7 +140,7 @@ class RegisterJudge {
 
   /** Tries each level in turn with a growing share of the budget, so that a hard level does not starve the others. */
   #decideInRounds(
-    levels: readonly Decidable[],
+    levels: readonly DecidableLevel[],
     budget: Budget,
     isNeeded: () => boolean,
     favoured?: Level,
@@ -158,7 +158,7 @@ class RegisterJudge {
     }
   }
 
-  #tryLevel(level: Decidable, budget: Budget): void {
+  #tryLevel(level: DecidableLevel, budget: Budget): void {
     if (this.#isOutOfTime || !this.#isOpen(level)) return;
     const [isolation, order] = LEVEL_DEFINITIONS[level];
     const isBySources = this.#history.versions.ambiguous.length > 0 && !implies(level, 'snapshot-isolation');

@@ -3,7 +3,7 @@ import type { Budget } from '../../budget.ts';
 import type { Constraints } from './constraints.ts';
 import { Heap } from './heap.ts';
 
-export interface Ordering {
+export interface NodeOrder {
   /** The nodes in order, and the position of each node. */
   readonly nodes: Int32Array;
   readonly positions: Int32Array;
@@ -18,7 +18,7 @@ const MAX_WAITS = 32;
  * Returns an order that is likely to be a valid execution, or undefined if the graph has a cycle. Also updates
  * `constraints.positions`.
  */
-export function likelyOrder(constraints: Constraints, budget: Budget): Ordering | undefined {
+export function likelyOrder(constraints: Constraints, budget: Budget): NodeOrder | undefined {
   budget.hold(constraints.bytes);
   budget.spend(SORT_WORK * constraints.size);
   const { isTimed, due } = constraints.history;

@@ -5,8 +5,8 @@ import { addLines, addMisses, edgesOf, type OutsideRead } from '../edges.ts';
 import { Graph, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import { findMissedAppend } from '../missed-appends.ts';
 import type { Constraints } from './constraints.ts';
-import type { Ordering } from './order.ts';
-import type { Pair } from './versions.ts';
+import type { NodeOrder } from './order.ts';
+import type { VersionPair } from './versions.ts';
 
 /**
  * Returns undefined if no transaction misses a write that it depends on. Otherwise returns pairs of versions, in their current
@@ -14,9 +14,9 @@ import type { Pair } from './versions.ts';
  */
 export function suspectPairs(
   constraints: Constraints,
-  { positions }: Ordering,
+  { positions }: NodeOrder,
   budget: Budget,
-): readonly Pair[] | undefined {
+): readonly VersionPair[] | undefined {
   const { history, versions, size, transactions } = constraints;
   const { all, ofKey, read } = versions;
   // The check makes one pass per 32 readers.
@@ -30,7 +30,10 @@ export function suspectPairs(
     writes[history.recording.elementKeys.at(element)]![lists.places[element]! + offset]!;
   const overwrites = lack.path
     .filter((place) => lists.graph.kind(place) === WRITE_WRITE)
-    .map((place): Pair => [versionOf(lists.graph.element(place), -1), versionOf(lists.graph.element(place))]);
+    .map((place): VersionPair => [
+      versionOf(lists.graph.element(place), -1),
+      versionOf(lists.graph.element(place)),
+    ]);
   const stale = read[lack.reader]!.find((version) => all[version]!.key === lack.key)!;
   return [[stale, versionOf(lack.element)], ...overwrites];
 }

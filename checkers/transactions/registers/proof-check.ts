@@ -24,7 +24,7 @@ export function verifyCycle(constraints: Constraints, edges: readonly number[], 
   const rows = constraints.graph.rows();
   const start = edges.findIndex((place) => constraints.transactionOf(sourceOf(rows, place)) >= 0);
   const cycle = [...edges.slice(start), ...edges.slice(0, start)];
-  ensure(start >= 0 && sourceOf(rows, cycle[0]!) === constraints.graph.to(cycle.at(-1)!));
+  assertProofStep(start >= 0 && sourceOf(rows, cycle[0]!) === constraints.graph.to(cycle.at(-1)!));
   verifyPaths(constraints, [cycle], budget);
 }
 
@@ -34,14 +34,14 @@ export function verifyPaths(
   paths: readonly (readonly number[])[],
   budget: Budget,
 ): void {
-  new Verifier(constraints, budget).verify(paths);
+  new ProofVerifier(constraints, budget).verify(paths);
 }
 
-function ensure(condition: boolean): void {
+function assertProofStep(condition: boolean): void {
   if (!condition) throw new Error('the proof that a level is broken failed verification');
 }
 
-class Verifier {
+class ProofVerifier {
   readonly #constraints: Constraints;
   readonly #budget: Budget;
   /** The edges that the proof uses, as indexes into the adjacency arrays. */
@@ -55,7 +55,7 @@ class Verifier {
   verify(paths: readonly (readonly number[])[]): void {
     for (const path of paths) this.#follow(path);
     // Iterating over a set also visits the entries added meanwhile.
-    for (const place of this.#usedEdges) ensure(this.#isJustified(place));
+    for (const place of this.#usedEdges) assertProofStep(this.#isJustified(place));
   }
 
   /**
@@ -72,11 +72,11 @@ class Verifier {
       this.#budget.spend(100);
       this.#usedEdges.add(place);
       const [from, to] = [sourceOf(graph.rows(), place), graph.to(place)];
-      ensure(at === 0 || graph.to(path[at - 1]!) === from);
+      assertProofStep(at === 0 || graph.to(path[at - 1]!) === from);
       if (constraints.transactionOf(from) >= 0) left = constraints.transactionOf(from);
       const entered = constraints.transactionOf(to);
       if (graph.kind(place) === TIME_EDGE && entered >= 0)
-        ensure(outcomes.at(left) === OK && ends.at(left) < begins.at(entered));
+        assertProofStep(outcomes.at(left) === OK && ends.at(left) < begins.at(entered));
     }
   }
 

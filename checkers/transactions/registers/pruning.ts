@@ -7,7 +7,7 @@
 import type { Budget } from '../../budget.ts';
 import { Integers } from '../integers.ts';
 import { type Constraints, RULE_OVERLAP, RULE_SEEN } from './constraints.ts';
-import type { Ordering } from './order.ts';
+import type { NodeOrder } from './order.ts';
 import { Reachability } from './reachability.ts';
 
 /** Each chain is compared with this many successors, and with up to `MAX_VIOLATED` that conflict with it. */
@@ -40,7 +40,7 @@ export function sortedChains(
 }
 
 /** Whether the chain `later` starts before the chain `earlier` has been written and read. */
-export function conflicts(
+export function chainsConflict(
   constraints: Constraints,
   positions: Int32Array,
   earlier: number,
@@ -55,9 +55,9 @@ export function conflicts(
 }
 
 /** Runs one round, and returns the number of pairs that it ordered. */
-export function prune(
+export function pruneRound(
   constraints: Constraints,
-  ordering: Ordering,
+  ordering: NodeOrder,
   budget: Budget,
   neighbours = COMPARED_SUCCESSORS,
 ): number {
@@ -93,7 +93,7 @@ export function prune(
       const horizon = positions[constraints.commitOf(one)]! + MAX_PAIR_DISTANCE;
       for (let distance = 1; distance <= MAX_VIOLATED && at + distance < heads.length; distance++) {
         const other = heads[at + distance]!;
-        const isViolated = conflicts(constraints, positions, one, other);
+        const isViolated = chainsConflict(constraints, positions, one, other);
         if (!isViolated && (distance > neighbours || positions[constraints.commitOf(other)]! > horizon))
           break;
         add(one, other, distance);

@@ -2,14 +2,14 @@
 import type { Budget } from '../../budget.ts';
 import { Integers } from '../integers.ts';
 import type { Constraints } from './constraints.ts';
-import type { Ordering } from './order.ts';
+import type { NodeOrder } from './order.ts';
 
 const BITS_PER_WORD = 32;
 
 /** All nodes are given by their positions in the ordering, so every edge leads forward. */
 export class Reachability {
   readonly #constraints: Constraints;
-  readonly #ordering: Ordering;
+  readonly #ordering: NodeOrder;
   readonly #budget: Budget;
   /** By position: where its edges start in `#targets`. */
   readonly #rows: Int32Array;
@@ -19,7 +19,7 @@ export class Reachability {
   readonly #queryTargets = new Integers();
 
   /** Paths use only edges of `kinds`. */
-  constructor(constraints: Constraints, ordering: Ordering, kinds: number, budget: Budget) {
+  constructor(constraints: Constraints, ordering: NodeOrder, kinds: number, budget: Budget) {
     const { graph } = constraints;
     const { nodes, positions } = ordering;
     budget.spend(3 * constraints.size);
@@ -106,7 +106,11 @@ export class Reachability {
     return answers;
   }
 
-  #answerBatch({ sources, start, end }: Batch, { first, next }: Groups, answers: Uint8Array): void {
+  #answerBatch(
+    { sources, start, end }: SourceBatch,
+    { first, next }: QueryGroups,
+    answers: Uint8Array,
+  ): void {
     const [rows, targets, labels] = [this.#rows, this.#targets, this.#labels];
     this.#budget.spend(end - start + rows[end]! - rows[start]!);
     labels.fill(0, start, end + 1);
@@ -122,8 +126,8 @@ export class Reachability {
     }
   }
 
-  #batchesOf({ first, next }: Groups): readonly Batch[] {
-    const batches: Batch[] = [];
+  #batchesOf({ first, next }: QueryGroups): readonly SourceBatch[] {
+    const batches: SourceBatch[] = [];
     for (let source = 0; source < first.length; source++) {
       if (first[source]! < 0) continue;
       if ((batches.at(-1)?.sources.length ?? BITS_PER_WORD) === BITS_PER_WORD)
@@ -137,7 +141,7 @@ export class Reachability {
   }
 
   /** Omits queries that lead backward, since those have no path. */
-  #groupQueries(groupOf: (from: number) => number, groups: number): Groups {
+  #groupQueries(groupOf: (from: number) => number, groups: number): QueryGroups {
     const first = new Int32Array(groups).fill(-1);
     const next = new Int32Array(this.#sources.length);
     for (let query = 0; query < next.length; query++) {
@@ -151,12 +155,12 @@ export class Reachability {
 }
 
 /** A linked list of queries per group. */
-interface Groups {
+interface QueryGroups {
   readonly first: Int32Array;
   readonly next: Int32Array;
 }
 
-interface Batch {
+interface SourceBatch {
   readonly sources: number[];
   readonly start: number;
   end: number;

@@ -19,7 +19,7 @@ export interface Version {
 }
 
 /** Two versions of one register. */
-export type Pair = readonly [one: number, other: number];
+export type VersionPair = readonly [one: number, other: number];
 
 /** A read of a value that several versions have. */
 export interface AmbiguousRead {
@@ -51,14 +51,14 @@ interface MutableVersion extends Version {
 }
 
 /** Shared by millions of versions to save memory; never modified. */
-const NONE: number[] = [];
+const EMPTY_LIST: number[] = [];
 
 /** `sources` assigns a version to each ambiguous read, in the order of `ambiguous`. */
 export function versionsOf(recording: Recording, sources?: readonly number[]): Versions {
-  return new Indexer(recording, sources).index();
+  return new VersionIndexer(recording, sources).index();
 }
 
-class Indexer {
+class VersionIndexer {
   readonly #recording: Recording;
   readonly #sources: Iterator<number, undefined> | undefined;
   readonly #live: Uint8Array;
@@ -74,13 +74,13 @@ class Indexer {
   constructor(recording: Recording, sources: readonly number[] | undefined) {
     this.#recording = recording;
     this.#sources = sources?.values();
-    this.#live = liveOf(recording);
+    this.#live = effectiveTransactions(recording);
     this.#allVersions = recording.keys.map(({ initial }, key) => ({
       key,
       element: initial,
       writer: -1,
-      readers: NONE,
-      updaters: NONE,
+      readers: EMPTY_LIST,
+      updaters: EMPTY_LIST,
     }));
     this.#versionsByKey = recording.keys.map(() => []);
     this.#versionOf = new Int32Array(recording.values.length).fill(-1);
@@ -124,11 +124,11 @@ class Indexer {
         } else {
           own[count++] = latest[key] = all.length;
           this.#versionsByKey[key]!.push(all.length);
-          all.push({ key, element, writer, readers: NONE, updaters: NONE });
+          all.push({ key, element, writer, readers: EMPTY_LIST, updaters: EMPTY_LIST });
         }
         this.#versionOf[element] = latest[key]!;
       }
-      written.push(count === 0 ? NONE : own.slice(0, count));
+      written.push(count === 0 ? EMPTY_LIST : own.slice(0, count));
     }
     return written;
   }
@@ -161,7 +161,7 @@ class Indexer {
         if (writtenBy[key] !== reader) version.readers = withItem(version.readers, reader);
         else if (version.updaters.at(-1) !== reader) version.updaters = withItem(version.updaters, reader);
       }
-      read.push(count === 0 ? NONE : own.slice(0, count));
+      read.push(count === 0 ? EMPTY_LIST : own.slice(0, count));
     }
     return read;
   }
@@ -225,7 +225,7 @@ class Indexer {
 }
 
 function withItem(list: number[], item: number): number[] {
-  if (list === NONE) return [item];
+  if (list === EMPTY_LIST) return [item];
   list.push(item);
   return list;
 }
@@ -234,7 +234,7 @@ function withItem(list: number[], item: number): number[] {
  * Including a transaction of unknown outcome never breaks a level by itself: it has no reads and no end, so it can be
  * ordered last.
  */
-function liveOf({ length, outcomes, writers, reads, repeats, values }: Recording): Uint8Array {
+function effectiveTransactions({ length, outcomes, writers, reads, repeats, values }: Recording): Uint8Array {
   const live = new Uint8Array(length);
   for (let one = 0; one < length; one++) if (outcomes.at(one) === OK) live[one] = 1;
   const wasRead = new Uint8Array(values.length);

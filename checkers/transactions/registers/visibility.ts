@@ -7,7 +7,7 @@ import type { Budget } from '../../budget.ts';
 import { READ_WRITE, SESSION_EDGE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import { Integers } from '../integers.ts';
 import { type Constraints, RULE_SEEN } from './constraints.ts';
-import type { Ordering } from './order.ts';
+import type { NodeOrder } from './order.ts';
 import { Reachability, sessionsOf } from './reachability.ts';
 
 /** A transaction that read the initial version of a key, although it sees the writer of `version`. */
@@ -29,7 +29,7 @@ export function visibleKinds({ isolation }: Constraints): number {
 
 export function deduceFromVisibility(
   constraints: Constraints,
-  ordering: Ordering,
+  ordering: NodeOrder,
   budget: Budget,
 ): DeductionStatus {
   if (constraints.isolation === 'atomic') return fromSources(constraints, budget);
@@ -82,7 +82,7 @@ function fromSources(constraints: Constraints, budget: Budget): DeductionStatus 
 }
 
 /** The reads of each key, as positions. All plain readers of a version count as one observation. */
-interface Observations {
+interface ReadsByKey {
   /** By key: its first observation. */
   readonly rows: Int32Array;
   readonly versions: Integers;
@@ -91,7 +91,7 @@ interface Observations {
   readonly readAt: Integers;
 }
 
-function observationsOf(constraints: Constraints, { positions }: Ordering, budget: Budget): Observations {
+function observationsOf(constraints: Constraints, { positions }: NodeOrder, budget: Budget): ReadsByKey {
   const { all, ofKey } = constraints.versions;
   budget.spend(10 * all.length);
   const rows = new Int32Array(ofKey.length + 1);
@@ -117,9 +117,9 @@ function observationsOf(constraints: Constraints, { positions }: Ordering, budge
 /** Causal consistency with sessions: for each read and each session, only the last visible write of the key matters. */
 function fromClocks(
   constraints: Constraints,
-  { positions }: Ordering,
+  { positions }: NodeOrder,
   paths: Reachability,
-  { rows, versions, writtenAt, readAt }: Observations,
+  { rows, versions, writtenAt, readAt }: ReadsByKey,
   sessions: readonly (readonly number[])[],
   budget: Budget,
 ): DeductionStatus {
@@ -156,9 +156,9 @@ function fromClocks(
 /** Applies the rule only to writes that the order places between a version and one of its readers. */
 function fromViolations(
   constraints: Constraints,
-  { positions }: Ordering,
+  { positions }: NodeOrder,
   paths: Reachability,
-  { rows, versions, writtenAt, readAt }: Observations,
+  { rows, versions, writtenAt, readAt }: ReadsByKey,
   budget: Budget,
 ): DeductionStatus {
   const { all, ofKey } = constraints.versions;

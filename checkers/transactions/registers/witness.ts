@@ -3,13 +3,13 @@
  * none of the indexes or deductions that produced the order.
  */
 import { FAILED, OK, type Recording } from '../recording.ts';
-import type { Order } from './constraints.ts';
+import type { OrderConstraint } from './constraints.ts';
 
 /**
  * `events` has `2 * transaction` for a begin and `2 * transaction + 1` for a commit. Returns whether each transaction reads
  * its snapshot, no two writers of a key overlap, and `order` is respected.
  */
-export function isExecution(recording: Recording, events: Iterable<number>, order: Order): boolean {
+export function isExecution(recording: Recording, events: Iterable<number>, order: OrderConstraint): boolean {
   const { length, keys, outcomes, begins, ends, processes, finished, reads, firsts, stepKeys, stepValues } =
     recording;
   const values = Int32Array.from(keys, ({ initial }) => initial);

@@ -15,9 +15,9 @@ interface Transaction {
 }
 
 type State = ReadonlyMap<string, readonly Json[]>;
-type Order = 'none' | 'session' | 'time';
+type OrderConstraint = 'none' | 'session' | 'time';
 
-const ORDERS: readonly (readonly [Order, serializable: Level, snapshot: Level])[] = [
+const LEVELS_BY_ORDER: readonly (readonly [OrderConstraint, serializable: Level, snapshot: Level])[] = [
   ['none', 'serializable', 'snapshot-isolation'],
   ['session', 'session-serializable', 'session-snapshot-isolation'],
   ['time', 'strict-serializable', 'strong-snapshot-isolation'],
@@ -45,7 +45,7 @@ export function holdsByDefinition(ops: readonly Op[], initial: Json = null): Rea
       .map(([, key]) => [key, [initialValueOf(initial, key) ?? []].flat()]),
   );
   const holds = new Map<Level, boolean>();
-  for (const [order, serializable, snapshot] of ORDERS) {
+  for (const [order, serializable, snapshot] of LEVELS_BY_ORDER) {
     for (const [level, isSerial] of [
       [serializable, true],
       [snapshot, false],
@@ -64,7 +64,12 @@ export function holdsByDefinition(ops: readonly Op[], initial: Json = null): Rea
   return holds;
 }
 
-function hasSchedule(all: readonly Transaction[], order: Order, isSerial: boolean, start: State): boolean {
+function hasSchedule(
+  all: readonly Transaction[],
+  order: OrderConstraint,
+  isSerial: boolean,
+  start: State,
+): boolean {
   const comesBefore = (one: Transaction, other: Transaction): boolean =>
     one.end < other.begin && (order === 'time' || (order === 'session' && one.process === other.process));
   const search = (
@@ -74,7 +79,7 @@ function hasSchedule(all: readonly Transaction[], order: Order, isSerial: boolea
   ): boolean => {
     if (waiting.length === 0 && running.size === 0) return true;
     for (const [one, snapshot] of running) {
-      const after = commit(one, snapshot, committed);
+      const after = tryCommit(one, snapshot, committed);
       if (after === undefined) continue;
       const rest = new Map(running);
       rest.delete(one);
@@ -83,7 +88,7 @@ function hasSchedule(all: readonly Transaction[], order: Order, isSerial: boolea
     if (isSerial && running.size > 0) return false;
     return waiting.some((one) => {
       const isTooEarly = [...waiting, ...running.keys()].some((other) => comesBefore(other, one));
-      if (isTooEarly || !reads(one, committed)) return false;
+      if (isTooEarly || !readsMatchSnapshot(one, committed)) return false;
       const rest = waiting.filter((other) => other !== one);
       return search(rest, new Map(running).set(one, committed), committed);
     });
@@ -92,7 +97,7 @@ function hasSchedule(all: readonly Transaction[], order: Order, isSerial: boolea
 }
 
 /** Whether the transaction's reads match this snapshot plus its own appends. */
-function reads({ steps, end }: Transaction, snapshot: State): boolean {
+function readsMatchSnapshot({ steps, end }: Transaction, snapshot: State): boolean {
   const state = new Map(snapshot);
   return steps.every(([f, key, value]) => {
     const list = state.get(key) ?? [];
@@ -106,7 +111,7 @@ function reads({ steps, end }: Transaction, snapshot: State): boolean {
 }
 
 /** First committer wins: returns undefined if another transaction appended to the same list since the snapshot. */
-function commit({ steps }: Transaction, snapshot: State, committed: State): State | undefined {
+function tryCommit({ steps }: Transaction, snapshot: State, committed: State): State | undefined {
   const after = new Map(committed);
   for (const [f, key, value] of steps) {
     if (f === 'r') continue;

@@ -4,7 +4,7 @@ import type { Json, Op } from '../../../history/op.ts';
 const KEYS = ['x', 'y'];
 
 /** A linear congruential generator, sufficient for small ranges. */
-function chooser(seed: number): (bound: number) => number {
+function seededChooser(seed: number): (bound: number) => number {
   let state = Math.imul(seed, 2_654_435_761) >>> 0;
   return (bound) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -24,7 +24,7 @@ export function randomTransactions(
   on: 'lists' | 'registers' = 'lists',
   most = 4,
 ): readonly Op[] {
-  const choose = chooser(seed);
+  const choose = seededChooser(seed);
   const lists: { readonly [key: string]: number[] } = { x: [], y: [] };
   const transactions: Transaction[] = Array.from({ length: 2 + choose(most - 1) }, (_, at) => ({
     process: choose(3) === 0 ? 0 : at,

@@ -7,26 +7,26 @@ import { compareWithBruteForce, differenceIn } from './compare.ts';
 import { randomTransactions } from './random-transactions.ts';
 import { findWrongVerdict } from './known.ts';
 
-const histories = Number(process.env['HISTORIES'] ?? 100_000);
+const historyCount = Number(process.env['HISTORIES'] ?? 100_000);
 const seed = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
-console.log(`transactions: seed ${seed}, ${histories} histories`);
+console.log(`transactions: seed ${seed}, ${historyCount} histories`);
 let undecidedCount = 0;
-for (let at = 0; at < histories; at++) {
+for (let at = 0; at < historyCount; at++) {
   const on = at % 4 === 3 ? 'registers' : 'lists';
   // Brute force is slow for six transactions, so few histories are that long.
   const ops = randomTransactions(seed + at, on, at % 10 === 0 ? 6 : 4);
   const found = compareWithBruteForce(ops, on);
   const wrong = differenceIn(ops, found);
-  if (wrong !== undefined) fail(`seed ${seed + at}, ${on}: ${wrong}`);
+  if (wrong !== undefined) exitWithError(`seed ${seed + at}, ${on}: ${wrong}`);
   undecidedCount += found.filter((one) => one.found === 'undecided').length;
 }
-for (let at = 0; at < histories / 10_000; at++) {
+for (let at = 0; at < historyCount / 10_000; at++) {
   const wrong = findWrongVerdict(seed + at);
-  if (wrong !== undefined) fail(wrong);
+  if (wrong !== undefined) exitWithError(wrong);
 }
 console.log(`no difference; ${undecidedCount} levels undecided`);
 
-function fail(text: string): never {
+function exitWithError(text: string): never {
   console.error(text);
   process.exit(1);
 }

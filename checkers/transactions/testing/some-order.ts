@@ -6,7 +6,7 @@ import type { Json, Op } from '../../../history/op.ts';
 import { implies, type Level, LEVELS } from '../levels.ts';
 import { Transactions, type TransactionsDetails } from '../transactions.ts';
 
-type Step = readonly [f: string, key: string, value: Json];
+type MicroOp = readonly [f: string, key: string, value: Json];
 
 /**
  * Returns whether each level holds, omitting levels that unread appends leave undecided. Returns undefined if there are
@@ -17,7 +17,7 @@ export function holdsInSomeOrder(ops: readonly Op[], limit: number): ReadonlyMap
   for (const { type, value } of ops) {
     if (type !== 'invoke') continue;
     const mine = new Map<string, number[]>();
-    for (const [f, key, element] of value as unknown as readonly Step[]) {
+    for (const [f, key, element] of value as unknown as readonly MicroOp[]) {
       if (f === 'w') mine.set(key, [...(mine.get(key) ?? []), Number(element)]);
     }
     for (const [key, elements] of mine) writes.set(key, [...(writes.get(key) ?? []), elements]);
@@ -57,9 +57,9 @@ function permutations<T>(items: readonly T[]): readonly (readonly T[])[] {
   );
 }
 
-function asLists(op: Op, order: ReadonlyMap<string, readonly number[]>): readonly Step[] {
+function asLists(op: Op, order: ReadonlyMap<string, readonly number[]>): readonly MicroOp[] {
   const own = new Map<string, Json>();
-  return (op.value as unknown as readonly Step[]).map(([f, key, value]): Step => {
+  return (op.value as unknown as readonly MicroOp[]).map(([f, key, value]): MicroOp => {
     if (f === 'w') {
       own.set(key, value);
       return ['append', key, value];

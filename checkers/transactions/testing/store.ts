@@ -5,7 +5,7 @@ import type { Level } from '../levels.ts';
 export interface TrafficSettings {
   readonly transactions: number;
   readonly on: 'lists' | 'registers';
-  readonly isolation: keyof typeof STORES;
+  readonly isolation: keyof typeof STORES_BY_LEVEL;
   /** The number of keys in use at one time. */
   readonly hot?: number;
   readonly seed?: number;
@@ -25,7 +25,7 @@ interface Store {
 type RandomInteger = (bound: number) => number;
 
 /** The stores, keyed by the strongest level that each satisfies. */
-const STORES = {
+const STORES_BY_LEVEL = {
   'strict-serializable': { reads: ({ now }) => now, isOneState: true, refuses: false },
   'strong-snapshot-isolation': { reads: ({ began }) => began, isOneState: true, refuses: true },
   // A read-only transaction may see any past state.
@@ -70,7 +70,7 @@ export function simulate({
   seed = 1,
 }: TrafficSettings): readonly Op[] {
   const draw = seededRandom(seed);
-  const store: Store = STORES[isolation];
+  const store: Store = STORES_BY_LEVEL[isolation];
   const ops: Op[] = [];
   const open: (OpenTransaction | undefined)[] = Array.from({ length: CLIENTS }, () => undefined);
   let named = 0;

@@ -51,7 +51,7 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
     await checks.close();
   }
   if (options.json) stdout.json(reports.length === 1 ? reportAsJson(reports[0]!) : reports.map(reportAsJson));
-  else if (reports.length > 1) stdout.line(tally(reports));
+  else if (reports.length > 1) stdout.line(verdictCountsText(reports));
   if (options.witness !== undefined) writeKeys(options.witness, reports, 'valid');
   if (options.counterexample !== undefined) writeKeys(options.counterexample, reports, 'invalid');
   return worstExit(
@@ -94,7 +94,7 @@ function writeKeys(file: string, reports: readonly Report[], verdict: Verdict): 
   writeFileSync(file, lines.join(''));
 }
 
-function tally(reports: readonly Report[]): string {
+function verdictCountsText(reports: readonly Report[]): string {
   const counts = (['valid', 'invalid', 'unknown'] as const).map(
     (verdict) => `${reports.filter(({ judged }) => judged.verdict === verdict).length} ${verdict}`,
   );

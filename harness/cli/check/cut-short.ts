@@ -23,9 +23,9 @@ export function reportAtLimit(
   const name =
     limit === 'timeout'
       ? `the time limit of ${formatDuration(checkRequest.timeout)}`
-      : `the memory limit of ${megabytes(checkRequest.memory)}`;
+      : `the memory limit of ${formatMegabytes(checkRequest.memory)}`;
   const advice = `allow more with faultline check --${limit}`;
-  const read = judged === undefined && bytes >= 2 ** 20 ? `, after reading ${megabytes(bytes)}` : '';
+  const read = judged === undefined && bytes >= 2 ** 20 ? `, after reading ${formatMegabytes(bytes)}` : '';
   const summary = `no verdict within ${name}${read}; ${advice}`;
   const checks = [
     ...pending.map((checker) => ({ checker, verdict: 'unknown' as const, summary, details: null })),
@@ -46,6 +46,6 @@ export function reportAtLimit(
   };
 }
 
-function megabytes(bytes: number): string {
+function formatMegabytes(bytes: number): string {
   return bytes < 2 ** 20 ? `${Math.round(bytes / 2 ** 10)} KB` : `${count(Math.round(bytes / 2 ** 20))} MB`;
 }

@@ -9,7 +9,7 @@ export interface WorkerSetup {
   readonly needsAllKeys: boolean;
 }
 
-export interface Task {
+export interface CheckTask {
   readonly kind: 'validate' | 'check';
   readonly path: string;
   /** A copy of a history that can be read only once, such as standard input. */

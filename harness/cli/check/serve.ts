@@ -3,7 +3,7 @@ import { adoptCopy } from '../../../history/read-once.ts';
 import type { JudgeResult } from '../../judge/judge.ts';
 import type { HistorySupervisor } from '../../judge/judged.ts';
 import { interpretationOf, isUsageError, LocalChecks } from './local.ts';
-import type { PartialReport, Task, WorkerMessage, WorkerSetup } from './protocol.ts';
+import type { PartialReport, CheckTask, WorkerMessage, WorkerSetup } from './protocol.ts';
 import { keysOf, type Report } from './report.ts';
 
 export function serve(): void {
@@ -18,7 +18,7 @@ export function serve(): void {
     clear: () => {},
   });
 
-  const check = async ({ path, timeLeft, memory }: Task): Promise<Report> => {
+  const check = async ({ path, timeLeft, memory }: CheckTask): Promise<Report> => {
     const supervisor: HistorySupervisor = {
       deadline: timeLeft === undefined ? undefined : performance.now() + timeLeft,
       spareMemory: memory === undefined ? undefined : () => memory - process.memoryUsage.rss(),
@@ -37,7 +37,7 @@ export function serve(): void {
   };
 
   // Any other error is an unhandled rejection, which Node passes to the supervisor.
-  const perform = async (task: Task): Promise<void> => {
+  const perform = async (task: CheckTask): Promise<void> => {
     if (task.copy !== undefined) adoptCopy(task.copy.path, task.copy.fd);
     try {
       if (task.kind === 'validate') await checks.validate(task.path);
@@ -47,7 +47,7 @@ export function serve(): void {
       post({ kind: 'refused', message: error.message });
     }
   };
-  parentPort!.on('message', (task: Task) => void perform(task));
+  parentPort!.on('message', (task: CheckTask) => void perform(task));
   post({ kind: 'ready' });
 }
 

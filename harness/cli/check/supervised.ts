@@ -13,7 +13,7 @@ import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.t
 import type { Progress } from '../../judge/check-progress.ts';
 import { reportAtLimit, type CutShort } from './cut-short.ts';
 import type { HistoryChecks } from './local.ts';
-import type { PartialReport, Task, WorkerMessage, WorkerSetup } from './protocol.ts';
+import type { PartialReport, CheckTask, WorkerMessage, WorkerSetup } from './protocol.ts';
 import type { Report } from './report.ts';
 
 const MB = 2 ** 20;
@@ -61,7 +61,7 @@ export class SupervisedChecks implements HistoryChecks {
     this.#worker = undefined;
   }
 
-  async #perform(kind: Task['kind'], path: string, spent: number): Promise<Report | undefined> {
+  async #perform(kind: CheckTask['kind'], path: string, spent: number): Promise<Report | undefined> {
     const { checkRequest } = this.#options;
     const history = historyAt(path);
     const worker = (this.#worker ??= await this.#start());
@@ -77,7 +77,7 @@ export class SupervisedChecks implements HistoryChecks {
       const isStream = isReadOnce(history) && !statSync(history).isDirectory();
       const copy = isStream ? { path: history, fd: await keptCopy(history, abort.signal) } : undefined;
       const timeLeft = deadline && deadline - performance.now();
-      worker.postMessage({ kind, path, copy, timeLeft, memory: this.#memory } satisfies Task);
+      worker.postMessage({ kind, path, copy, timeLeft, memory: this.#memory } satisfies CheckTask);
       return this.#answer(worker, history, known);
     };
     try {

@@ -22,19 +22,19 @@ const COMPLETE_FILES = [':0'];
 const NO_FILES = [':4'];
 
 /** One output line: a completion and its description, or only the final directive. */
-type Line = readonly string[];
+type CompletionLine = readonly string[];
 
 interface Suggestion {
   readonly value: string;
   readonly about: string;
 }
-type Suggest = () => readonly Suggestion[] | Promise<readonly Suggestion[]>;
+type SuggestionSource = () => readonly Suggestion[] | Promise<readonly Suggestion[]>;
 
 /** Returns the completions for the last of `words`. For `--option=…`, completes the value. */
 export async function completeWords(
   commands: (name: string | undefined) => Promise<readonly Command[]>,
   words: readonly string[],
-): Promise<readonly Line[]> {
+): Promise<readonly CompletionLine[]> {
   const [name = '', ...after] = withoutRedirections(words);
   if (after.length === 0) return matchingLines((await commands(undefined)).map(toSuggestion), name);
   const [command] = await commands(name);
@@ -73,7 +73,7 @@ function withoutRedirections(words: readonly string[]): readonly string[] {
   return words.filter((word, i) => !/^\d*[<>]/.test(word) && !isOperator(words[i - 1]));
 }
 
-function matchingLines(all: readonly Suggestion[], typed: string): readonly Line[] {
+function matchingLines(all: readonly Suggestion[], typed: string): readonly CompletionLine[] {
   const fitting = all.filter(({ value }) => value.startsWith(typed));
   return [...fitting.map(({ value, about }) => [value, about.split('\n')[0]!]), NO_FILES];
 }
@@ -83,11 +83,11 @@ function toSuggestion(command: Command): Suggestion {
 }
 
 const suggestWords =
-  (values: readonly string[]): Suggest =>
+  (values: readonly string[]): SuggestionSource =>
   () =>
     values.map((value) => ({ value, about: '' }));
 
-function forArgument(command: string, { argChoices, variadic }: Argument, typed: string): Suggest {
+function forArgument(command: string, { argChoices, variadic }: Argument, typed: string): SuggestionSource {
   if (argChoices) return suggestWords(argChoices);
   switch (command) {
     case 'complete':
@@ -112,7 +112,7 @@ function forArgument(command: string, { argChoices, variadic }: Argument, typed:
   }
 }
 
-function forOption({ long, argChoices = [] }: Option): Suggest {
+function forOption({ long, argChoices = [] }: Option): SuggestionSource {
   if (argChoices.length > 0) return suggestWords(argChoices);
   switch (long) {
     case '--model':
@@ -123,7 +123,7 @@ function forOption({ long, argChoices = [] }: Option): Suggest {
     case '--host':
       return suggestWords(HOSTS);
     case '--set':
-      return settings;
+      return settingSuggestions;
     case '--reporter':
       return suggestWords(['junit=results/junit.xml', 'github']);
     case '--key':
@@ -147,7 +147,7 @@ async function optionChoices(option: string): Promise<readonly Suggestion[]> {
   return known[option]!.map((value) => ({ value, about: '' }));
 }
 
-async function settings(): Promise<readonly Suggestion[]> {
+async function settingSuggestions(): Promise<readonly Suggestion[]> {
   const [{ loadCatalogue }, { faults }] = await Promise.all([
     import('../../plan/index.ts'),
     import('../../../nemesis/index.ts'),

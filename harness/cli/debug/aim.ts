@@ -32,7 +32,7 @@ export interface Aim {
   readonly seeksSignal?: boolean;
 }
 
-interface Place extends Omit<Aim, 'target'> {
+interface AimedPlace extends Omit<Aim, 'target'> {
   readonly node?: string | undefined;
 }
 
@@ -51,7 +51,8 @@ export function aimOf(recording: Recording, options: AimOptions): Aim {
     };
   }
   const asked = askedPlace(recording, options);
-  const failure = (): Place | undefined => (dump === undefined ? failingOperation(folder) : dumpPlace(dump));
+  const failure = (): AimedPlace | undefined =>
+    dump === undefined ? failingOperation(folder) : dumpPlace(dump);
   const place = asked ??
     failure() ?? { moment: { time: 0 }, about: 'the start, since no operation has failed' };
   const known = (name: string | undefined): string | undefined => nodes.find((each) => each === name);
@@ -68,7 +69,7 @@ export function aimOf(recording: Recording, options: AimOptions): Aim {
   };
 }
 
-function askedPlace({ folder, summary }: Recording, { at, step, op }: AimOptions): Place | undefined {
+function askedPlace({ folder, summary }: Recording, { at, step, op }: AimOptions): AimedPlace | undefined {
   if (op !== undefined) {
     const place = operationAt(folder, ({ index }) => index === op);
     if (place === undefined) throw new SetupError(`the run has no op ${op}`);
@@ -85,7 +86,7 @@ function askedPlace({ folder, summary }: Recording, { at, step, op }: AimOptions
   return { moment: { time: at }, about: timeText(at) };
 }
 
-function dumpPlace({ cause, node, step, signal }: Dump): Place {
+function dumpPlace({ cause, node, step, signal }: Dump): AimedPlace {
   return {
     node,
     moment: cause === 'spin' ? AT_END : { step },
@@ -94,7 +95,7 @@ function dumpPlace({ cause, node, step, signal }: Dump): Place {
   };
 }
 
-function failingOperation(folder: string): Place | undefined {
+function failingOperation(folder: string): AimedPlace | undefined {
   const read = readVerdict(new RunFolder(folder).verdict);
   if (!('verdict' in read) || read.verdict.verdict === 'valid') return undefined;
   const { checks, explanation, seen } = read.verdict;
@@ -106,7 +107,7 @@ function failingOperation(folder: string): Place | undefined {
 }
 
 /** Returns the start of the first operation that has a wanted invocation or completion. */
-function operationAt(folder: string, isWanted: (op: Op) => boolean): Place | undefined {
+function operationAt(folder: string, isWanted: (op: Op) => boolean): AimedPlace | undefined {
   const open = new Map<Op['process'], Op>();
   let first: Op | undefined;
   for (const op of readHistory(new RunFolder(folder).history)) {
@@ -118,7 +119,7 @@ function operationAt(folder: string, isWanted: (op: Op) => boolean): Place | und
   return first && operationPlace(first, first);
 }
 
-function operationPlace({ index, time, f, key, node }: Op, completion: Op): Place {
+function operationPlace({ index, time, f, key, node }: Op, completion: Op): AimedPlace {
   const about = `the start of op ${index} (${key === undefined ? f : `${f} ${key}`}) at ${timeText(time / 1e6)}`;
   return { moment: { time: time / 1e6 }, about, node: completion.node ?? node };
 }

@@ -69,7 +69,7 @@ async function runSession(
   };
   for (const name of SIGNALS) process.on(name, onSignal);
   try {
-    await reach(session, aim);
+    await runToAim(session, aim);
     const commands = [`target remote ${resolve(socket)}`, ...(await symbolCommands(session))];
     if (gdbArguments === undefined)
       stderr.lines(['waiting for a debugger; in gdb:', ...commands.map((command) => `  ${command}`)]);
@@ -87,7 +87,7 @@ async function runSession(
     server.close();
     await serveGdb(client, session);
     await gdb;
-    return await finish(session);
+    return await finishSession(session);
   } catch (error) {
     if (stop.signal.aborted) return EXIT.interrupted;
     throw error;
@@ -119,7 +119,7 @@ async function listen(path: string): Promise<Server> {
   return server;
 }
 
-async function reach(session: Session, { target, moment, about, seeksSignal }: Aim): Promise<void> {
+async function runToAim(session: Session, { target, moment, about, seeksSignal }: Aim): Promise<void> {
   stderr.line(printableLine(`replaying to ${about}`));
   const failure = await session.open(moment).then(
     () => undefined,
@@ -144,7 +144,7 @@ async function reach(session: Session, { target, moment, about, seeksSignal }: A
     );
 }
 
-async function finish(session: Session): Promise<ExitCode> {
+async function finishSession(session: Session): Promise<ExitCode> {
   if (session.end === undefined) stderr.line('replaying the rest of the run');
   const comparison = await session.finish();
   if (comparison === undefined) throw new Error('the replay has left no summary');

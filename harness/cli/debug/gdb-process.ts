@@ -9,7 +9,7 @@ import { readSurroundings } from '../../store/surroundings.ts';
 import { locateProject } from '../../store/project.ts';
 
 /** With these, gdb itself says that the run cannot be changed. */
-const SETTINGS = [
+const READ_ONLY_SETTINGS = [
   'may-call-functions off',
   'may-write-registers off',
   'may-write-memory off',
@@ -27,7 +27,7 @@ export async function gdbSettings({ replay, stop, recording }: Session): Promise
   const project = readSurroundings(recording.folder)?.project;
   const root = project && locateProject(project, recording.folder);
   return [
-    ...SETTINGS,
+    ...READ_ONLY_SETTINGS,
     // By default, gdb reads them through the socket, which is slower.
     ...(areLocal ? ['sysroot /'] : []),
     ...(project !== undefined && root !== project.shownAs

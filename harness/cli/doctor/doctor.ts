@@ -38,7 +38,7 @@ export async function doctor({
   for (const [title, look, needed] of looks) {
     const section = { title, findings: await runDiagnostic(title, look, needed) };
     sections.push(section);
-    if (!json) stdout.lines(linesOf(section));
+    if (!json) stdout.lines(sectionLines(section));
   }
   const findings = sections.flatMap((section) => section.findings);
   const broken = findings.filter(({ needed, state }) => needed === true && state === 'missing');
@@ -55,7 +55,7 @@ export async function doctor({
   return works ? EXIT.met : EXIT.harness;
 }
 
-function linesOf({ title, findings }: Section): readonly string[] {
+function sectionLines({ title, findings }: Section): readonly string[] {
   const width = Math.max(...findings.map(({ name }) => name.length));
   return [
     '',

@@ -26,7 +26,7 @@ import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { SHRINK_BUDGET, shrunkLines } from '../shared/hold-shrinking.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
 import { repeatCommand, type SeedOptions } from '../shared/seed-options.ts';
-import { conclude, listedFindings, prepareVerdict, type TestSubject } from '../shared/seed-verdict.ts';
+import { finishCampaign, listedFindings, prepareVerdict, type TestSubject } from '../shared/seed-verdict.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 import { shrinkSeed, type ShrunkSeed } from './shrink-holds.ts';
 import {
@@ -112,7 +112,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
   output.lines((isCampaign ? campaignLines : singleLines)(results, campaign, subject));
   const [first] = decisiveSeeds(results, campaign);
   const stacks = first && (await showStacks(dirname(first.output!), options));
-  const shrunk = first && (await explain(first, subject, context, options));
+  const shrunk = first && (await explainSeedHolds(first, subject, context, options));
   const { mistake, lines: notes } = engine.runs.notes;
   output.lines(notes);
   if (mistake !== undefined) printError(mistake);
@@ -135,7 +135,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
       notes,
     });
   }
-  const code = conclude(campaign, subject, options);
+  const code = finishCampaign(campaign, subject, options);
   return code === EXIT.met && mistake !== undefined ? EXIT.usage : code;
 }
 
@@ -147,7 +147,7 @@ async function showStacks(folder: string, { json }: ExecOptions): Promise<readon
 }
 
 /** Prints the holds of a seed, after shrinking them in a campaign, and how to look into the seed. */
-async function explain(
+async function explainSeedHolds(
   run: CommandRun,
   subject: TestSubject,
   { engine, traced, signal }: Context,

@@ -39,7 +39,7 @@ export function singleLines(
     const facts = `${milliseconds(virtualMs)} of virtual time, ${plural(steps, 'step')}`;
     return [
       '',
-      `${headOf(campaign)} seed ${seed} · ${reason} · ${facts}`,
+      `${verdictHeading(campaign)} seed ${seed} · ${reason} · ${facts}`,
       ...(earlier === undefined ? [] : comparisonLines(earlier, "this seed's last failure")),
       ...findingLines(campaign),
       ...caveatLines(campaign, subject),
@@ -60,7 +60,7 @@ export function campaignLines(
   if (first === undefined) {
     const seeds =
       untested === 0 ? plural(runs, 'seed') : `${count(runs - untested)} of ${plural(runs, 'seed')}`;
-    return [...caveatLines(campaign, subject), `${headOf(campaign)} ${seeds} · ${times}`];
+    return [...caveatLines(campaign, subject), `${verdictHeading(campaign)} ${seeds} · ${times}`];
   }
   const seeds = seedList(
     shown.map(({ seed }) => seed),
@@ -68,7 +68,7 @@ export function campaignLines(
   );
   return [
     '',
-    `${headOf(campaign)} ${count(shown.length)} of ${plural(runs, 'seed')}: ${seeds} · ${times}`,
+    `${verdictHeading(campaign)} ${count(shown.length)} of ${plural(runs, 'seed')}: ${seeds} · ${times}`,
     ...findingLines(campaign),
     ...caveatLines(campaign, subject),
     `seed ${first.seed}: ${first.reason}`,
@@ -96,7 +96,7 @@ export function skipNotes(results: readonly SeedResult[]): readonly string[] {
   return [`The runner skipped ${tests} in ${plural(counts.length, 'seed')}.`];
 }
 
-function headOf({ verdict, interrupted }: Campaign<CommandRun>): string {
+function verdictHeading({ verdict, interrupted }: Campaign<CommandRun>): string {
   if (verdict === 'invalid') return chalk.red('FAILED');
   return interrupted
     ? chalk.yellow('INTERRUPTED')

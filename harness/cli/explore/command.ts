@@ -6,7 +6,7 @@ import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import { formatDuration } from '../../fields/units.ts';
 import { addOptionsOfAnyHost } from '../options/overrides.ts';
 import { addShardOption } from '../options/shard-option.ts';
-import { PLAN } from '../options/plan-argument.ts';
+import { PLAN_HELP } from '../options/plan-argument.ts';
 import { reporterOption } from '../options/reporter-option.ts';
 import { queueOption } from '../worker/command.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
@@ -16,7 +16,7 @@ import { toCount, toDuration } from '../options/parsers.ts';
 export function exploreCommand(): Command {
   const command = new Command('explore')
     .description('run random variations of a plan until one fails')
-    .argument('[plan]', `${PLAN}`)
+    .argument('[plan]', `${PLAN_HELP}`)
     .option(
       '--seeds <count>',
       `maximum number of seeds; without --for, defaults to ${DEFAULTS.thread.seeds} for a simulation and ${DEFAULTS.processes.seeds} for an external program`,

@@ -26,11 +26,11 @@ export function explorationLines(
   { verbose = false }: VerboseOptions,
 ): readonly string[] {
   const { failures, tally } = report;
-  if (tally.seeds === 0) return [headline(report), chalk.yellow('no seed ran, so nothing was tested')];
+  if (tally.seeds === 0) return [resultHeadline(report), chalk.yellow('no seed ran, so nothing was tested')];
   const hasMarks = report.marks.length > 0;
   const groups = failures.slice(0, MAX_GROUPS);
   return [
-    headline(report),
+    resultHeadline(report),
     ...(verbose ? [speedText(report), ...mutatorLines(report)] : []),
     ...resultLines(report),
     ...unknownLines(report),
@@ -77,7 +77,7 @@ function coverageLine({ marks }: ExplorationReport): string {
   return chalk.dim(`${reached} of ${plural(marks.length, 'mark')} reached; --verbose prints the coverage`);
 }
 
-function headline({ tally, expect, interrupted }: ExplorationReport): string {
+function resultHeadline({ tally, expect, interrupted }: ExplorationReport): string {
   const { seeds, valid, invalid, unknown, crashed, hung, known = 0 } = tally;
   const found = invalid > 0 ? (expect === 'invalid' ? chalk.green : chalk.red) : (text: string) => text;
   const parts = [

@@ -1,7 +1,7 @@
 /** Progress output for an exploration: a line updated in place on a terminal, otherwise a line every few seconds. */
 import type { ExplorationResult } from '../../explore/explore.ts';
 import { speedOf } from '../../explore/report.ts';
-import { statusLine, type StatusOptions, type Terminal } from '../../words/status-line.ts';
+import { statusLine, type StatusOptions, type StatusOutput } from '../../words/status-line.ts';
 import { count, plural } from '../../words/text.ts';
 
 export interface ExploreProgress {
@@ -21,7 +21,7 @@ export interface ProgressOptions extends Pick<StatusOptions, 'live' | 'now'> {
 }
 
 export function exploreProgress(
-  terminal: Terminal,
+  terminal: StatusOutput,
   { earlier = 0, ...options }: ProgressOptions = {},
 ): ExploreProgress {
   const status = statusLine(terminal, { ...options, logEveryMs: LOG_EVERY_MS });

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
-import { faultlineIn, type Answer } from '../testing/in-process.ts';
+import { faultlineIn, type CommandResult } from '../testing/in-process.ts';
 
 const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
@@ -20,8 +20,8 @@ afterEach(() => rmSync(folder, { recursive: true }));
 /** Runs the CLI in a separate process. */
 const start = (...args: string[]) =>
   execa(process.execPath, [program, ...args], { cwd: folder, reject: false, env: { NO_COLOR: '1' } });
-const faultline = (...args: string[]): Promise<Answer> => faultlineIn(folder, ...args);
-const reportOf = (run: Pick<Answer, 'stdout' | 'stderr'>): ExplorationReport => {
+const faultline = (...args: string[]): Promise<CommandResult> => faultlineIn(folder, ...args);
+const reportOf = (run: Pick<CommandResult, 'stdout' | 'stderr'>): ExplorationReport => {
   expect(run.stdout, run.stderr).toMatch(/^\{/);
   return JSON.parse(run.stdout) as ExplorationReport;
 };

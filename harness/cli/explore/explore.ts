@@ -68,7 +68,7 @@ export async function exploreFile(
     journal === undefined
       ? new ExplorationFolder(options.out, plan.name, plan.seed, started)
       : ExplorationFolder.at(journal.folder);
-  for (const line of header(campaign, options)) write(line);
+  for (const line of campaignHeader(campaign, options)) write(line);
   let executor: Executor | undefined;
   let isOver = false;
   try {
@@ -93,7 +93,7 @@ export async function exploreFile(
       write(
         `${chalk.red('✗')} seed ${seed}, ${printableLine(checker)}: ${printableLine(elidedSummary(summary))}`,
       );
-      if (saved !== undefined && hasVerdict(checker)) explain?.(reload(saved, catalogue));
+      if (saved !== undefined && hasVerdict(checker)) explain?.(loadSavedPlan(saved, catalogue));
     });
     const tellKnown = newKinds(({ checker, summary, failures }) =>
       write(
@@ -141,7 +141,7 @@ export async function exploreFile(
         if (verbose) for (const line of [...lines, '']) write(line);
         else deferred.set(resolve(event.folder), lines);
       },
-      planOf: (saved) => reload(saved, catalogue),
+      planOf: (saved) => loadSavedPlan(saved, catalogue),
       run: executor.record,
       reproduce: (run, saved) => [
         `faultline replay ${shellWord(relative(process.cwd(), run) || '.')}`,
@@ -220,7 +220,7 @@ export async function exploreFile(
   }
 }
 
-interface Callbacks extends Required<
+interface ExploreCallbacks extends Required<
   Pick<ExploreOptions, 'signal' | 'save' | 'onFallback' | 'onFailedStart'>
 > {
   readonly surveyed: SurveyResult | undefined;
@@ -231,7 +231,7 @@ async function exploreWith(
   { runner, jobs, lag, withdraw }: Executor,
   { plan, space, trial, catalogue, seeds, known }: Campaign,
   options: ExploreCliOptions,
-  { tell, surveyed, ...callbacks }: Callbacks,
+  { tell, surveyed, ...callbacks }: ExploreCallbacks,
 ): Promise<{ explored: ExplorationResult; elapsed: number; peakMemory: number }> {
   const { steer, keepGoing = false, for: duration = Infinity } = options;
   const begin = performance.now();
@@ -286,13 +286,13 @@ function shardExit(report: ExplorationReport, isEmpty: boolean): ExitCode {
 }
 
 /** Loads a plan that this exploration saved. Throws if it is invalid. */
-function reload(file: string, catalogue: Catalogue): Plan {
+function loadSavedPlan(file: string, catalogue: Catalogue): Plan {
   const loaded = loadPlan(file, {}, catalogue);
   if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
   return loaded.plan;
 }
 
-function header(
+function campaignHeader(
   { plan, trial, seeds, whyRealTime }: Campaign,
   { jobs, steer, shard, queue, verbose }: ExploreCliOptions,
 ): readonly string[] {

@@ -13,7 +13,10 @@ export interface SeedSelectionOptions {
 }
 
 /** Builds the journal header, which identifies the campaign. */
-export function headOf(plan: Plan, { steer, shard, variant }: SeedSelectionOptions): Omit<JournalHead, 'id'> {
+export function journalHeaderOf(
+  plan: Plan,
+  { steer, shard, variant }: SeedSelectionOptions,
+): Omit<JournalHead, 'id'> {
   const { seed, system, host } = plan;
   return {
     faultline: programVersion(),
@@ -38,7 +41,7 @@ export function campaignMismatch(
   plan: Plan,
   options: SeedSelectionOptions,
 ): string | undefined {
-  const now = headOf(plan, options);
+  const now = journalHeaderOf(plan, options);
   const was = journal.head;
   const differs = (what: string, field: keyof typeof now): readonly string[] =>
     now[field] === was[field]

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { planFrom, SMALL } from '../../explore/fixtures/plans.ts';
 import { Journal } from '../../explore/journal.ts';
 import type { Plan } from '../../plan/index.ts';
-import { campaignMismatch, headOf } from './journal-head.ts';
+import { campaignMismatch, journalHeaderOf } from './journal-head.ts';
 import { howToJoin } from './queue-executor.ts';
 
 test.each(['redis://queue:6379', 'rediss://queue:6380/2'])(
@@ -31,7 +31,7 @@ describe('resuming a campaign', () => {
     writeFileSync(join(folder, 'index.js'), 'export const system = 1;');
     const small = planFrom(SMALL);
     plan = { ...small, system: { ...small.system, name: folder } };
-    journal = Journal.begin(folder, { id: 'x', ...headOf(plan, options) });
+    journal = Journal.begin(folder, { id: 'x', ...journalHeaderOf(plan, options) });
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 

@@ -30,7 +30,7 @@ import { replayCommandFor as replay } from '../shared/commands.ts';
 import type { Campaign } from './campaign.ts';
 import type { Executor, ShrinkRun } from './executor.ts';
 import { shrinkLines } from '../shrink/shrink-report.ts';
-import { headOf, type SeedSelectionOptions } from './journal-head.ts';
+import { journalHeaderOf, type SeedSelectionOptions } from './journal-head.ts';
 
 export interface QueueExecutorOptions extends SeedSelectionOptions {
   readonly out: string;
@@ -71,7 +71,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   try {
     journal =
       campaign.journal ??
-      Journal.begin(folder.make(), { id: randomUUID().slice(0, 8), ...headOf(plan, options) });
+      Journal.begin(folder.make(), { id: randomUUID().slice(0, 8), ...journalHeaderOf(plan, options) });
   } catch (error) {
     server.close();
     throw error;

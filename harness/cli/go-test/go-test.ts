@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
 import type { KnownSignatures } from '../../findings/known.ts';
-import { splitPattern, type Skip } from '../../go-test/engine.ts';
+import { splitPattern, type SkippedTest } from '../../go-test/engine.ts';
 import { openPackage } from '../../go-test/go-package.ts';
 import { KeptFailures, type Recurrence } from '../../go-test/kept-failures.ts';
 import { openEngine, type OpenEngine } from '../../go-test/open-engine.ts';
@@ -20,7 +20,7 @@ import { SHRINK_BUDGET, withShrinkStatus } from '../shared/hold-shrinking.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
 import { repeatCommand, type SeedDefaults, type SeedOptions } from '../shared/seed-options.ts';
 import {
-  conclude,
+  finishCampaign,
   findingText,
   listedFindings,
   prepareVerdict,
@@ -101,7 +101,7 @@ async function runAll(
   const { tests, leftOut } = engine;
   const output = humanOutput(options.json);
   const earlierFailures: (TestCase & { now: Recurrence })[] = [];
-  const skips = new Map<string, Skip & { runs: number }>();
+  const skips = new Map<string, SkippedTest & { runs: number }>();
   output.line(`running ${plural(tests.length, 'test')} with ${plural(seeds, 'seed')}, ${jobs} at a time`);
   const campaign = await runCampaign(engine, options, {
     unit: 'run',
@@ -171,7 +171,7 @@ async function runAll(
   };
   output.lines(summaryLines(summary, campaign, subject));
   if (options.json === true) stdout.json(summary);
-  const [code, mistake] = [conclude(campaign, subject, options), engine.holds?.notes.mistake];
+  const [code, mistake] = [finishCampaign(campaign, subject, options), engine.holds?.notes.mistake];
   if (mistake !== undefined) printError(mistake);
   return code === EXIT.met && mistake !== undefined ? EXIT.usage : code;
 }

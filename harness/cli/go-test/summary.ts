@@ -2,7 +2,7 @@
 import chalk from 'chalk';
 import type { Verdict } from '../../../checkers/types.ts';
 import { quotedSignature } from '../../findings/finding.ts';
-import type { GoEngine, Skip, TestRun } from '../../go-test/engine.ts';
+import type { GoEngine, SkippedTest, TestRun } from '../../go-test/engine.ts';
 import type { Failure } from '../../go-test/failure.ts';
 import type { Recurrence } from '../../go-test/kept-failures.ts';
 import type { TestCase } from '../../seeds/engine.ts';
@@ -44,7 +44,7 @@ export interface Summary {
   /** Runs that were not started because the test hung with an earlier seed. */
   readonly skipped: number;
   /** The tests and subtests that skipped themselves. */
-  readonly skippedTests: readonly (Skip & { readonly runs: number })[];
+  readonly skippedTests: readonly (SkippedTest & { readonly runs: number })[];
   /** The files whose tests build constraints exclude. */
   readonly leftOut: readonly string[];
   readonly interrupted: boolean;

@@ -12,7 +12,10 @@ interface InitOptions {
   readonly json?: boolean;
 }
 
-const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
+const collectValues = (value: string, earlier: readonly string[] = []): readonly string[] => [
+  ...earlier,
+  value,
+];
 
 export function initCommand(): Command {
   return new Command('init')
@@ -33,18 +36,18 @@ export function initCommand(): Command {
         '--from <path>',
         'a compose file to write a plan for (repeat it for override files), or a directory with a Go lab solution to copy into the project',
       )
-        .argParser(collect)
+        .argParser(collectValues)
         .conflicts('program'),
     )
     .option(
       '--service <name>',
       'with a compose file: test this service, and run only it and its dependencies (repeatable)',
-      collect,
+      collectValues,
     )
     .option(
       '--profile <name>',
       'with a compose file: also run the services of this profile (repeatable)',
-      collect,
+      collectValues,
     )
     .option('--json', 'with a compose file: print the choices and guesses as JSON')
     .addHelpText(

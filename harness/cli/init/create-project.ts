@@ -6,7 +6,7 @@ import { makeFolder } from '../../store/make-folder.ts';
 import { printError } from '../output.ts';
 
 /** Replaced with the project name in plans and READMEs. */
-const PLACEHOLDER = 'NAME';
+const NAME_PLACEHOLDER = 'NAME';
 
 /** `files` maps paths in the project to template files. Returns false after printing why nothing was created. */
 export async function createProject(path: string, files: ReadonlyMap<string, string>): Promise<boolean> {
@@ -31,7 +31,7 @@ export async function createProject(path: string, files: ReadonlyMap<string, str
       makeFolder(dirname(join(folder, file)));
       writeFileSync(
         join(folder, file),
-        /\.(yaml|md)$/.test(file) ? text.replaceAll(PLACEHOLDER, name) : text,
+        /\.(yaml|md)$/.test(file) ? text.replaceAll(NAME_PLACEHOLDER, name) : text,
       );
     }
     const schema = planJsonSchema(await loadCatalogue());

@@ -14,7 +14,7 @@ import { execaSync } from 'execa';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { faultlineIn, type Answer } from '../testing/in-process.ts';
+import { faultlineIn, type CommandResult } from '../testing/in-process.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -23,7 +23,8 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Runs the CLI in the subfolder `at` of the test's folder. */
-const faultline = (at: string, ...args: string[]): Promise<Answer> => faultlineIn(join(folder, at), ...args);
+const faultline = (at: string, ...args: string[]): Promise<CommandResult> =>
+  faultlineIn(join(folder, at), ...args);
 
 async function made(): Promise<void> {
   const init = await faultline('', 'init', 'demo');

@@ -31,7 +31,7 @@ interface Kind {
   readonly lines: (folder: string) => readonly string[];
 }
 
-const PROGRAM: Kind = {
+const PROGRAM_PROJECT: Kind = {
   template: 'program',
   lines: (folder) => [
     `created ${folder}: a replicated key-value server in Python, with test plans`,
@@ -74,7 +74,7 @@ const GO_LAB: Kind = {
 /** The starter projects: a JavaScript system, a Python server, and Go lab code. */
 const KINDS: { readonly [kind in InitKind]: Kind } = {
   system: SYSTEM_PROJECT,
-  program: PROGRAM,
+  program: PROGRAM_PROJECT,
   'go-lab': GO_LAB,
 };
 

@@ -1,7 +1,7 @@
 /** Converts the filter options of `inspect` to the filter expression that the inspector accepts after `/`. */
-import { FIELDS, parseFilter, type Field } from '../../tui/inspect/filter.ts';
+import { FILTER_FIELDS, parseFilter, type FilterField } from '../../tui/inspect/filter.ts';
 
-export type FilterOptions = { readonly filter?: string } & { readonly [field in Field]?: string };
+export type FilterOptions = { readonly filter?: string } & { readonly [field in FilterField]?: string };
 
 export const FILTER_OPTIONS: readonly (readonly [flags: string, about: string])[] = [
   ['--process <process>', 'filter by client process'],
@@ -21,7 +21,7 @@ export class BadFilterError extends Error {
 
 /** Returns '' if no filter was given. Throws `BadFilterError` if a filter is invalid. */
 export function filterText(options: FilterOptions): string {
-  const parts = FIELDS.flatMap((field) => {
+  const parts = FILTER_FIELDS.flatMap((field) => {
     const value = options[field];
     if (value === undefined) return [];
     const written = /\s/.test(value) && !value.includes('"') ? `"${value}"` : value;

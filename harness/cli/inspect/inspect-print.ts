@@ -20,7 +20,7 @@ import type { Row } from '../../tui/inspect/rows.ts';
 import { summaryLines } from '../../tui/inspect/summary.ts';
 import { expectationSpan, verdictSpan } from '../../tui/inspect/words.ts';
 import { span, type Line } from '../../tui/spans.ts';
-import { ansi } from '../../tui/theme.ts';
+import { toAnsi } from '../../tui/theme.ts';
 import { BadFilterError } from './inspect-filter.ts';
 import { printError, stderr, stdout } from '../output.ts';
 import { count } from '../../words/text.ts';
@@ -85,7 +85,7 @@ export async function printOps(run: Run, filter: string, json: boolean): Promise
   let rows: { readonly row: Row; readonly at: number }[] = [];
   const flush = (): void => {
     if (json) stdout.jsonLines(rows.map(({ row, at }) => jsonOf(row, at)));
-    else stdout.lines(rows.map(({ row, at }) => ansi(lineOf(row, at)).trimEnd()));
+    else stdout.lines(rows.map(({ row, at }) => toAnsi(lineOf(row, at)).trimEnd()));
     rows = [];
   };
   let matches = 0;
@@ -163,5 +163,5 @@ function jsonOf(row: Row, at: number): object {
 }
 
 function write(line: Line): void {
-  stdout.line(ansi(line).trimEnd());
+  stdout.line(toAnsi(line).trimEnd());
 }

@@ -31,7 +31,7 @@ export async function inspect(path: string | undefined, options: InspectCliOptio
     const filter = filterText(options);
     const isPrinted = options.json === true || options.ops === true || options.messages !== undefined;
     if (isPrinted || !hasScreen()) {
-      await print(path, filter, options);
+      await printInspection(path, filter, options);
       return EXIT.met;
     }
     const signal = await openInspector((host) => firstPane(path, filter, options, host));
@@ -49,7 +49,7 @@ export async function inspectRun(folder: string): Promise<void> {
   await openInspector((host) => new RunPane(openRun(folder), host));
 }
 
-async function print(
+async function printInspection(
   path: string | undefined,
   filter: string,
   { out, ops = false, messages, diff, json = false, ...options }: InspectCliOptions,

@@ -25,7 +25,7 @@ export interface ListCliOptions {
   readonly json?: boolean;
 }
 
-interface Item {
+interface ListItem {
   readonly name: string;
   readonly about: string;
   /** For a bug, the plan file that demonstrates it. */
@@ -68,7 +68,7 @@ async function ownSystem(path: string): Promise<SystemTraits | 'none'> {
   return 'none';
 }
 
-async function catalogue(own: SystemTraits | undefined): Promise<Record<Kind, readonly Item[]>> {
+async function catalogue(own: SystemTraits | undefined): Promise<Record<Kind, readonly ListItem[]>> {
   const loaded = own
     ? [own]
     : await Promise.all(Object.values(systems).map(async (load) => (await load()).system));

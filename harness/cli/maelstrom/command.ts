@@ -23,7 +23,7 @@ const WORKLOADS = [
   'txn-rw-register',
 ];
 /** Maelstrom's names for faults. */
-const NEMESES = ['partition', 'kill', 'pause'];
+const NEMESIS_NAMES = ['partition', 'kill', 'pause'];
 
 export function maelstromCommand(): Command {
   return new Command('maelstrom')
@@ -43,15 +43,15 @@ export function maelstromCommand(): Command {
     .option('--node-count <n>', 'number of nodes, named n0, n1, …', integerAtLeast(1))
     .option('--nodes <names>', 'comma-separated node names, such as a,b,c; defaults to n1 to n5')
     .option('--time-limit <seconds>', 'duration of the workload', seconds, 60)
-    .option('--rate <n>', 'total requests per second across all clients', amount, 5)
-    .option('--concurrency <n>', 'number of clients; 4n means four per node', clients, '1n')
+    .option('--rate <n>', 'total requests per second across all clients', parsePositive, 5)
+    .option('--concurrency <n>', 'number of clients; 4n means four per node', parseConcurrency, '1n')
     .option('--latency <ms>', 'mean latency of messages between nodes', milliseconds, 0)
     .addOption(
       new Option('--latency-dist <name>', 'latency distribution')
         .choices(LATENCY_DISTRIBUTIONS)
         .default('constant'),
     )
-    .option('--nemesis <faults>', `faults to inject: ${NEMESES.join(', ')}`, nemeses)
+    .option('--nemesis <faults>', `faults to inject: ${NEMESIS_NAMES.join(', ')}`, parseNemeses)
     .option(
       '--nemesis-interval <seconds>',
       'duration of each fault and of the gap between faults; defaults to 10, or to a quarter of --time-limit if that is under 40 seconds',
@@ -73,7 +73,7 @@ export function maelstromCommand(): Command {
     .option(
       '--availability <share>',
       'fraction of requests that must succeed: total, or a number from 0 to 1',
-      availability,
+      parseAvailability,
     )
     .option(
       '--settle <seconds>',
@@ -151,7 +151,7 @@ function notNegative(text: string): number {
   throw new InvalidArgumentError('expected a non-negative number');
 }
 
-function amount(text: string): number {
+function parsePositive(text: string): number {
   const value = notNegative(text);
   if (value > 0) return value;
   throw new InvalidArgumentError('expected a number greater than 0');
@@ -165,23 +165,23 @@ function milliseconds(text: string): number {
 
 function seconds(text: string): number {
   const parsed = parseDuration(text, { positive: true });
-  return 'value' in parsed ? parsed.value / 1000 : amount(text);
+  return 'value' in parsed ? parsed.value / 1000 : parsePositive(text);
 }
 
-function availability(text: string): number {
+function parseAvailability(text: string): number {
   if (text === 'total') return 1;
   const value = notNegative(text);
   if (value <= 1) return value;
   throw new InvalidArgumentError('expected total, or a number from 0 to 1');
 }
 
-function clients(text: string): string {
+function parseConcurrency(text: string): string {
   if (/^[1-9]\d*n?$/.test(text)) return text;
   throw new InvalidArgumentError('expected a number such as 10, or 4n for four per node');
 }
 
-function nemeses(text: string): string {
-  const unknown = text.split(/[\s,]+/).find((name) => name !== '' && !NEMESES.includes(name));
+function parseNemeses(text: string): string {
+  const unknown = text.split(/[\s,]+/).find((name) => name !== '' && !NEMESIS_NAMES.includes(name));
   if (unknown === undefined) return text;
-  throw new InvalidArgumentError(`expected one or more of ${NEMESES.join(', ')}`);
+  throw new InvalidArgumentError(`expected one or more of ${NEMESIS_NAMES.join(', ')}`);
 }

@@ -1,6 +1,6 @@
 /** Converts Maelstrom's command-line options to a plan. */
 import { resolve } from 'node:path';
-import { LEVELS, strongest } from '../../../checkers/transactions/levels.ts';
+import { LEVELS, strongestLevels } from '../../../checkers/transactions/levels.ts';
 
 export interface MaelstromOptions {
   readonly workload: string;
@@ -98,13 +98,13 @@ function isolationIn(models: string): string {
   const names = models.split(/[\s,]+/).filter((name) => name !== '');
   const asked = names.map((name) => LEVEL_NAMES[name] ?? name);
   const levels = LEVELS.filter((level) => asked.includes(level));
-  const [strong, ...more] = strongest(levels);
+  const [strong, ...more] = strongestLevels(levels);
   if (strong === undefined || more.length > 0 || levels.length < new Set(asked).size) return asked.join(' ');
   return strong;
 }
 
 /** Nemesis entries, keyed by Maelstrom's fault names. */
-const NEMESES: { readonly [name: string]: object } = {
+const FAULTS_BY_NEMESIS: { readonly [name: string]: object } = {
   partition: { fault: 'partition', shape: 'random-halves' },
   kill: { fault: 'crash', target: 'random' },
   pause: { fault: 'pause', target: 'random' },
@@ -118,7 +118,7 @@ const NEMESIS_INTERVAL = 10;
  * is at most a quarter of the run, so that even a short run has a fault.
  */
 function nemesisOf(fault: string, { nemesisInterval, timeLimit }: MaelstromOptions): object[] {
-  const entry = NEMESES[fault];
+  const entry = FAULTS_BY_NEMESIS[fault];
   if (entry === undefined) return [];
   const interval = Math.round(1000 * (nemesisInterval ?? Math.min(NEMESIS_INTERVAL, timeLimit / 4)));
   return [{ ...entry, after: `${interval}ms`, every: `${2 * interval}ms`, for: `${interval}ms` }];

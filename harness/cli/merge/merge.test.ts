@@ -12,10 +12,10 @@ import type { MarkSearchResult } from '../../explore/reach.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { readTrend } from '../../explore/trend.ts';
 import type { ReportedRun } from '../../report/outcome.ts';
-import { faultlineIn, type Answer } from '../testing/in-process.ts';
+import { faultlineIn, type CommandResult } from '../testing/in-process.ts';
 
 let folder: string;
-const faultline = (...args: string[]): Promise<Answer> => faultlineIn(folder, ...args);
+const faultline = (...args: string[]): Promise<CommandResult> => faultlineIn(folder, ...args);
 
 /** A plan whose bug counts two of five nodes as a majority. About every second seed fails. */
 const BUGGY = `
@@ -63,7 +63,7 @@ interface Merged {
   readonly exploration?: ExplorationReport;
   readonly runs?: readonly ReportedRun[];
 }
-const answer = (run: Answer): Merged => {
+const answer = (run: CommandResult): Merged => {
   expect(run.stdout, run.stderr).toMatch(/^\[/);
   return (JSON.parse(run.stdout) as Merged[])[0]!;
 };

@@ -87,7 +87,7 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
       campaign.campaign.command === 'run'
         ? mergedRuns(campaign, options)
         : mergedExploration(campaign, options);
-    out.lines([headline(campaign), ...whole.lines, ...missingShardLines(campaign), '']);
+    out.lines([mergeHeadline(campaign), ...whole.lines, ...missingShardLines(campaign), '']);
     return { ...campaign, ...whole };
   });
   if (options.json)
@@ -113,7 +113,7 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   return worstExit(wholes.map(({ exit }) => exit));
 }
 
-function headline({ campaign: { command, of, plans }, missing }: MergedCampaign): string {
+function mergeHeadline({ campaign: { command, of, plans }, missing }: MergedCampaign): string {
   const names = plans.length === 1 ? plans[0]!.name : plural(plans.length, 'plan');
   return chalk.bold(`${command} of ${names}: ${of - missing.length} of ${plural(of, 'shard')}`);
 }

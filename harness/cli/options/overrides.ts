@@ -40,7 +40,7 @@ export function addOptionsOfAnyHost(command: Command, seed: string): Command {
 
 export function setOption(): Option {
   const about = 'override a plan field, such as workload.rate=100/s; can be repeated';
-  return new Option('--set <path=value>', about).argParser(collect);
+  return new Option('--set <path=value>', about).argParser(collectAssignment);
 }
 
 export function binOption(): Option {
@@ -50,7 +50,7 @@ export function binOption(): Option {
   );
 }
 
-function collect(value: string, previous: readonly string[] = []): readonly string[] {
+function collectAssignment(value: string, previous: readonly string[] = []): readonly string[] {
   if (!value.includes('=')) throw new InvalidArgumentError('expected path=value, e.g. workload.rate=100/s');
   return [...previous, value];
 }

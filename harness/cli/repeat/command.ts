@@ -1,13 +1,13 @@
 /** `faultline repeat PLAN`: verifies that a run is deterministic. */
 import { Command } from 'commander';
 import { addOverrideOptions } from '../options/overrides.ts';
-import { PLAN } from '../options/plan-argument.ts';
+import { PLAN_HELP } from '../options/plan-argument.ts';
 import type { RepeatOptions } from './repeat.ts';
 
 export function repeatCommand(): Command {
   const command = new Command('repeat')
     .description('verify that a simulation or lockstep run is deterministic by comparing several runs')
-    .argument('[plan]', PLAN)
+    .argument('[plan]', PLAN_HELP)
     .option('--times <n>', 'number of runs, each in a separate process', '2')
     .option('--json', 'print the result as JSON');
   return addOverrideOptions(command)

@@ -29,7 +29,7 @@ export interface RepeatOptions extends OverrideOptions {
 }
 
 /** The output of one run. */
-interface Repetition {
+interface RepeatedRun {
   readonly sha256: string;
   readonly bytes: number;
   readonly trace: string;
@@ -65,7 +65,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     // Save the resolved plan, so that all runs use the same seed even if it was random.
     const planFile = join(scratch, 'plan.yaml');
     writeFileSync(planFile, stringifyPlan(plan));
-    const runs: Repetition[] = [];
+    const runs: RepeatedRun[] = [];
     for (let n = 0; n < times; n++) {
       const out = join(scratch, String(n));
       const args = ['run', planFile, ...(isSimulator(plan.host) ? ['--trace'] : []), '--out', out];
@@ -91,7 +91,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
       runs.push({ sha256, bytes, trace: folder.trace, history: folder.history, folder: folder.path });
       stderr.line(`run ${n + 1} of ${times}: ${count(bytes)} bytes, sha256 ${sha256}`);
     }
-    const [first, ...others] = runs as [Repetition, ...Repetition[]];
+    const [first, ...others] = runs as [RepeatedRun, ...RepeatedRun[]];
     const other = others.find(({ sha256 }) => sha256 !== first.sha256);
     const where =
       other &&
@@ -100,7 +100,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     const schedule = others
       .map(({ folder }) => compareRuns(first.folder, folder))
       .find((each) => each?.isExact === false);
-    report(first, times, { where, schedule }, options.json === true);
+    printComparison(first, times, { where, schedule }, options.json === true);
     return other === undefined && schedule === undefined ? EXIT.met : EXIT.violated;
   } finally {
     interrupt.dispose();
@@ -108,13 +108,18 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
   }
 }
 
-interface Differences {
+interface RunDifferences {
   readonly where: Divergence | undefined;
   /** Set if runs under the tracer differ in their schedules or in the bytes written. */
   readonly schedule: Comparison | undefined;
 }
 
-function report(first: Repetition, times: number, { where, schedule }: Differences, json: boolean): void {
+function printComparison(
+  first: RepeatedRun,
+  times: number,
+  { where, schedule }: RunDifferences,
+  json: boolean,
+): void {
   const identical = where === undefined && schedule === undefined;
   if (json) {
     stdout.json({

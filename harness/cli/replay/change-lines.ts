@@ -11,7 +11,7 @@ import { count } from '../../words/text.ts';
 const MAX_SHOWN_CHANGES = 8;
 const SUGGESTED_RUNS = 20;
 
-export interface Aftermath {
+export interface ReplayComparison {
   readonly changed: readonly ChangedInput[];
   /** The recording's first finding, and whether the replay has it. */
   readonly finding: { readonly signature: string; readonly outcome: Observation['outcome'] } | null;
@@ -21,7 +21,7 @@ export function aftermathOf(
   changed: readonly ChangedInput[],
   [finding]: readonly Finding[],
   outcomeOf: (finding: Finding) => Observation['outcome'],
-): Aftermath {
+): ReplayComparison {
   return {
     changed,
     finding: finding ? { signature: signatureOf(finding), outcome: outcomeOf(finding) } : null,
@@ -41,7 +41,7 @@ export function changedLines(changed: readonly ChangedInput[]): readonly string[
 
 /** For a replay that is not identical. `known` are the changes that were shown before it. */
 export function aftermathLines(
-  { changed, finding }: Aftermath,
+  { changed, finding }: ReplayComparison,
   known: readonly ChangedInput[],
   command: readonly string[],
 ): readonly string[] {

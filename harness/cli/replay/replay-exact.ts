@@ -18,7 +18,7 @@ import { rememberingFolder } from '../failure.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { OpenedPlan } from '../shared/recording.ts';
-import { aftermathLines, aftermathOf, changedLines, type Aftermath } from './change-lines.ts';
+import { aftermathLines, aftermathOf, changedLines, type ReplayComparison } from './change-lines.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elided } from '../../words/text.ts';
 import { stdout } from '../output.ts';
@@ -33,7 +33,7 @@ export interface ExactOptions extends VerboseOptions {
   readonly words: readonly string[];
 }
 
-interface Difference {
+interface LineDifference {
   /** The number of the first line that differs, starting at 1. */
   readonly line: number;
   /** The recorded line, or null if the recorded history ended earlier. */
@@ -41,25 +41,28 @@ interface Difference {
   readonly now: string | null;
 }
 
-interface Replayed extends RunOutcome {
-  readonly difference: Difference | null;
+interface ReplayOutcome extends RunOutcome {
+  readonly difference: LineDifference | null;
   readonly schedule: Comparison | undefined;
   /** Whether the recording lacks the tracer's summary, as after a full disk. */
   readonly isPartial: boolean;
   readonly identical: boolean;
 }
 
-export function planAftermath({ run, findings }: OpenedPlan, { folder, verdict }: RunOutcome): Aftermath {
+export function planAftermath(
+  { run, findings }: OpenedPlan,
+  { folder, verdict }: RunOutcome,
+): ReplayComparison {
   return aftermathOf(changedBetween(run.path, folder), findings, (finding) =>
     planOutcome({ ...verdict, history: [...readHistory(new RunFolder(folder).history)] }, finding),
   );
 }
 
-async function replayed(
+async function replayAndCompare(
   { run, plan }: OpenedPlan,
   usesOwnVariables: boolean,
   options: ExactOptions,
-): Promise<Replayed> {
+): Promise<ReplayOutcome> {
   const { folder, verdict } = await runPlan(plan, {
     out: options.out,
     signal: options.signal,
@@ -76,15 +79,15 @@ async function replayed(
 }
 
 /** Stand-ins for variables keep a run exact, unless a program reads one. It then needs this machine's values. */
-async function withStandInsFirst(opened: OpenedPlan, options: ExactOptions): Promise<Replayed> {
-  const first = await replayed(opened, false, options).catch((error: unknown) => {
+async function withStandInsFirst(opened: OpenedPlan, options: ExactOptions): Promise<ReplayOutcome> {
+  const first = await replayAndCompare(opened, false, options).catch((error: unknown) => {
     if (!(error instanceof Error) || error.name !== 'SetupError') throw error;
   });
   if (first && (first.identical || options.signal.aborted)) return first;
   options.write(
     "not identical with stand-ins for the variables that differ here; trying this machine's values",
   );
-  return replayed(opened, true, options);
+  return replayAndCompare(opened, true, options);
 }
 
 export async function replayExactly(opened: OpenedPlan, options: ExactOptions): Promise<ExitCode> {
@@ -93,7 +96,7 @@ export async function replayExactly(opened: OpenedPlan, options: ExactOptions): 
   for (const line of changedLines(known)) write(line);
   const result = await (known.length === 0 && hasStandIns(opened.run.path)
     ? withStandInsFirst(opened, options)
-    : replayed(opened, true, options));
+    : replayAndCompare(opened, true, options));
   if (signal.aborted) return EXIT.interrupted;
   const { folder, verdict, difference, schedule, isPartial, identical } = result;
   const aftermath = planAftermath(opened, result);
@@ -137,7 +140,7 @@ export async function replayExactly(opened: OpenedPlan, options: ExactOptions): 
   return EXIT.harness;
 }
 
-function differenceLines(difference: Difference | null): readonly string[] {
+function differenceLines(difference: LineDifference | null): readonly string[] {
   if (difference === null) return ['the histories are the same'];
   const side = (line: string | null): string => (line === null ? 'the history has ended' : elided(line));
   return [
@@ -147,7 +150,7 @@ function differenceLines(difference: Difference | null): readonly string[] {
   ];
 }
 
-async function firstDifference(recorded: string, now: string): Promise<Difference | null> {
+async function firstDifference(recorded: string, now: string): Promise<LineDifference | null> {
   const found = await firstDivergence(recorded, now);
   return found ? { line: found.line, recorded: found.first ?? null, now: found.second ?? null } : null;
 }

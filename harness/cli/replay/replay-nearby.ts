@@ -24,24 +24,24 @@ import { changedLines } from './change-lines.ts';
 import { rerunSeed } from './replay-command.ts';
 import type { ExactOptions } from './replay-exact.ts';
 
-interface Neighbour {
+interface NearbyRun {
   readonly folder: string;
   readonly outcome: Observation['outcome'];
 }
 
-export interface Neighbourhood {
+export interface NearbyRuns {
   readonly recording: string;
   readonly finding: Finding;
   /** The time of the failure in ms, or 0 if no prefix can be kept. */
   readonly end: number;
-  run(branch: Branch, options: ExactOptions): Promise<Neighbour>;
+  run(branch: Branch, options: ExactOptions): Promise<NearbyRun>;
 }
 
 /** Only the first folders of runs that did not pass are kept. */
 const MAX_KEPT_FOLDERS = 3;
 const LOG_EVERY_MS = 10_000;
 
-export function planNeighbourhood({ run, plan }: OpenedPlan, finding: Finding): Neighbourhood {
+export function planNeighbourhood({ run, plan }: OpenedPlan, finding: Finding): NearbyRuns {
   const ops = [...readHistory(run.history)];
   const last = ops.find(({ f }) => f === 'final-reads') ?? ops.at(-1);
   return {
@@ -64,10 +64,7 @@ export function planNeighbourhood({ run, plan }: OpenedPlan, finding: Finding): 
   };
 }
 
-export function seedNeighbourhood(
-  { folder, command, summary }: OpenedCommand,
-  finding: Finding,
-): Neighbourhood {
+export function seedNeighbourhood({ folder, command, summary }: OpenedCommand, finding: Finding): NearbyRuns {
   return {
     recording: folder,
     finding,
@@ -86,7 +83,7 @@ export function seedNeighbourhood(
 
 /** Each run keeps the recording's choices until some time, mostly shortly before the failure, and draws the rest anew. */
 export async function replayNearby(
-  near: Neighbourhood,
+  near: NearbyRuns,
   count: number,
   options: ExactOptions,
 ): Promise<ExitCode> {
@@ -95,7 +92,7 @@ export async function replayNearby(
   const anchor = readWhy(near.recording)?.timeline?.interval?.from.at ?? near.end;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
   const counts = { failed: 0, passed: 0, undecided: 0 };
-  const kept: Neighbour[] = [];
+  const kept: NearbyRun[] = [];
   const releaseTracers = keepTracers();
   try {
     for (let seed = 1; seed <= count && !signal.aborted; seed++) {

@@ -55,7 +55,7 @@ export async function replayTimes(run: RunFolder, plan: Plan, options: TimesOpti
       ],
     });
     if (signal.aborted) break;
-    const judged = judge(outcome, sought);
+    const judged = classifyRun(outcome, sought);
     outcomes.push(judged);
     const mark = judged.shown ? '✗' : judged.verdict === 'unknown' ? '?' : '✓';
     const path = relative(process.cwd(), judged.folder);
@@ -80,7 +80,7 @@ export async function replayTimes(run: RunFolder, plan: Plan, options: TimesOpti
   return shown > 0 ? EXIT.met : EXIT.violated;
 }
 
-function judge({ folder, verdict }: RunOutcome, sought: Finding | undefined): Outcome {
+function classifyRun({ folder, verdict }: RunOutcome, sought: Finding | undefined): Outcome {
   const found = verdict.checks.find((check) => check.verdict === verdict.verdict) ?? verdict.checks[0];
   return {
     folder,

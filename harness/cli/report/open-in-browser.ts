@@ -11,7 +11,7 @@ const OPEN_COMMANDS: { readonly [platform: string]: readonly string[] } = {
 
 /** The browser outlives this process. A missing browser prints a warning and is not an error. */
 export function openInBrowser(file: string): Promise<void> {
-  const [program = '', ...args] = browser();
+  const [program = '', ...args] = browserCommand();
   const url = pathToFileURL(resolve(file)).href;
   return new Promise((resolve) => {
     const child = spawn(program, [...args, url], { detached: true, stdio: 'ignore' });
@@ -26,7 +26,7 @@ export function openInBrowser(file: string): Promise<void> {
   });
 }
 
-function browser(): readonly string[] {
+function browserCommand(): readonly string[] {
   const named = process.env['BROWSER']?.split(':')[0]?.trim().split(/\s+/) ?? [];
   return named[0] ? named : (OPEN_COMMANDS[process.platform] ?? ['xdg-open']);
 }

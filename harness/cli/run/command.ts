@@ -22,7 +22,7 @@ export function runCommand(): Command {
     .option(
       '--jobs <n>',
       "number of parallel runs, each in its own process; runs in real time need spare cores or they disturb each other's timing",
-      jobs,
+      parseJobs,
       1,
     )
     .option('--known <file>', 'YAML file with the signatures of known findings, which do not fail a run')
@@ -33,7 +33,7 @@ export function runCommand(): Command {
         '--budget <duration>',
         'total time limit; runs that would exceed it are skipped, and a plan that never ran does not pass',
       )
-        .argParser(budget)
+        .argParser(parseBudget)
         .default(Infinity, 'none'),
     )
     .addOption(
@@ -78,13 +78,13 @@ function parseRepeatCount(text: string): number {
   throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_REPEAT}`);
 }
 
-function jobs(text: string): number {
+function parseJobs(text: string): number {
   const count = Number(text);
   if (/^\d+$/.test(text) && count >= 1 && count <= MAX_JOBS) return count;
   throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_JOBS}`);
 }
 
-function budget(text: string): number {
+function parseBudget(text: string): number {
   const parsed = parseDuration(text, { positive: true });
   if ('value' in parsed) return parsed.value;
   throw new InvalidArgumentError(`expected ${parsed.expected}, such as 10m`);

@@ -3,13 +3,13 @@ import type { RunEvent } from '../../runner/events.ts';
 import { openDashboard, type OpenDashboard } from '../../tui/dashboard/open.ts';
 import { printableLine } from '../../words/printable.ts';
 import { plainPrinter } from '../shared/plain.ts';
-import type { RunView, Write } from './run-view.ts';
+import type { RunView, WriteLine } from './run-view.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
 /** `turn` is the 1-based number of this run out of `turns`. */
 export function dashboardView(
   { turn, turns }: { readonly turn: number; readonly turns: number },
-  write: Write,
+  write: WriteLine,
   format: VerboseOptions,
 ): RunView {
   const print = plainPrinter(write, format);

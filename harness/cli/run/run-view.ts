@@ -22,16 +22,16 @@ export interface RunView {
   close(): boolean;
 }
 
-export type Write = (line: string) => void;
+export type WriteLine = (line: string) => void;
 
-export interface Terminal {
+export interface TerminalInfo {
   readonly stdin: { readonly isTTY?: boolean };
   readonly stdout: { readonly isTTY?: boolean };
   readonly env: NodeJS.ProcessEnv;
 }
 
 /** Returns whether the dashboard can be used, which requires an interactive terminal and a run in real time. */
-export function canDashboard(plan: Plan, { stdin, stdout, env }: Terminal): boolean {
+export function canDashboard(plan: Plan, { stdin, stdout, env }: TerminalInfo): boolean {
   if (stdin.isTTY !== true || stdout.isTTY !== true || executionOf(plan).isVirtual) return false;
   return !isCi(env) && env['TERM'] !== 'dumb';
 }
@@ -41,13 +41,13 @@ export function isCi(env: NodeJS.ProcessEnv): boolean {
 }
 
 /** A view that prints no events. The caller prints the outcome afterwards. */
-export function quietView(write: Write): RunView {
+export function quietView(write: WriteLine): RunView {
   return { onEvent: () => undefined, live: undefined, say: write, close: () => false };
 }
 
-export function plainView(write: Write, format: VerboseOptions): RunView {
+export function plainView(write: WriteLine, format: VerboseOptions): RunView {
   const progress = runProgress(statusLine(stderr));
-  const say: Write = (line) => {
+  const say: WriteLine = (line) => {
     progress.clear();
     write(line);
   };

@@ -17,7 +17,7 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
   if (files === undefined) return EXIT.usage;
   const stop = new AbortController();
   const { signal } = stop;
-  let current: Run | undefined;
+  let current: WatchedRun | undefined;
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     process.on(name, () => {
       // Do not forward Ctrl-C from a terminal: the child already receives it, and a second SIGINT would skip its
@@ -46,7 +46,7 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
   return EXIT.interrupted;
 }
 
-interface Run {
+interface WatchedRun {
   /** Resolves to the exit code. */
   readonly ended: Promise<number>;
   /** Stops the run cleanly: kills the nodes and checks the partial history. */
@@ -54,7 +54,7 @@ interface Run {
 }
 
 /** Starts this command without `--watch`. `--job` makes the child exit when this process does. */
-function startRun(): Run {
+function startRun(): WatchedRun {
   const [file = '', ...args] = process.argv.slice(1);
   const own = args.filter((arg) => arg !== '--watch');
   const child = execa(process.execPath, [...process.execArgv, file, ...own, '--job'], {

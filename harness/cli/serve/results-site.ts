@@ -18,7 +18,7 @@ import { findRunFolder } from '../../store/run-folder.ts';
 import { findRuns, type RunPlace } from '../../tui/inspect/runs.ts';
 import { campaignRow, runRow } from './result-rows.ts';
 
-export type Resource = { readonly page: string } | { readonly file: string };
+export type SiteResource = { readonly page: string } | { readonly file: string };
 
 /** The results at the time of one request. */
 export class ResultsSite {
@@ -43,9 +43,9 @@ export class ResultsSite {
   }
 
   /** `address` is the path of a URL. Returns undefined if nothing has that address. */
-  async get(address: string): Promise<Resource | undefined> {
+  async get(address: string): Promise<SiteResource | undefined> {
     if (address === '/') return { page: this.#list() };
-    const [, kind, name = ''] = /^\/(\w+)\/(.+)$/s.exec(decoded(address)) ?? [];
+    const [, kind, name = ''] = /^\/(\w+)\/(.+)$/s.exec(decodePath(address)) ?? [];
     const path = resolve(this.#root, name);
     if (kind === 'files') return this.#files(path);
     if (kind === 'campaigns' && this.#campaigns.includes(path))
@@ -77,7 +77,7 @@ export class ResultsSite {
     );
   }
 
-  #files(path: string): Resource | undefined {
+  #files(path: string): SiteResource | undefined {
     const owner = [...this.#runs.map((run) => run.path), ...this.#campaigns].find((each) =>
       isInside(each, path),
     );
@@ -115,7 +115,7 @@ function isWithin(folder: string, path: string): boolean {
   }
 }
 
-function decoded(address: string): string {
+function decodePath(address: string): string {
   try {
     return decodeURIComponent(address);
   } catch {

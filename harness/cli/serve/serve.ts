@@ -9,7 +9,7 @@ import { interruption } from '../interruption.ts';
 import { printError, stdout } from '../output.ts';
 import { ResultsSite } from './results-site.ts';
 
-const TEXT = 'text/plain; charset=utf-8';
+const PLAIN_TEXT_TYPE = 'text/plain; charset=utf-8';
 /** A file with a zero byte among this many bytes at its start is offered as a download. */
 const SNIFFED_BYTES = 4096;
 
@@ -40,15 +40,15 @@ export function resultsServer(out: string): Server {
     const send = (status: number, type: string, body: string): void =>
       void response.writeHead(status, { 'content-type': type }).end(body);
     if (!LOCAL_HOST.test(headers.host ?? ''))
-      return send(403, TEXT, 'open this page at 127.0.0.1 or localhost');
+      return send(403, PLAIN_TEXT_TYPE, 'open this page at 127.0.0.1 or localhost');
     const respond = async (): Promise<void> => {
       const found = await new ResultsSite(out).get(url.split('?', 1)[0]!);
-      if (found === undefined) send(404, TEXT, 'no such run, campaign or file');
+      if (found === undefined) send(404, PLAIN_TEXT_TYPE, 'no such run, campaign or file');
       else if ('page' in found) send(200, 'text/html; charset=utf-8', found.page);
       else await sendFile(found.file, response);
     };
     respond().catch((error: unknown) =>
-      send(500, TEXT, error instanceof Error ? error.message : String(error)),
+      send(500, PLAIN_TEXT_TYPE, error instanceof Error ? error.message : String(error)),
     );
   });
 }
@@ -58,6 +58,6 @@ async function sendFile(path: string, response: ServerResponse): Promise<void> {
   const file = await open(path);
   const { buffer, bytesRead } = await file.read(Buffer.alloc(SNIFFED_BYTES), 0, SNIFFED_BYTES, 0);
   const isBinary = buffer.subarray(0, bytesRead).includes(0);
-  response.writeHead(200, { 'content-type': isBinary ? 'application/octet-stream' : TEXT });
+  response.writeHead(200, { 'content-type': isBinary ? 'application/octet-stream' : PLAIN_TEXT_TYPE });
   pipeline(file.createReadStream({ start: 0 }), response, () => undefined);
 }

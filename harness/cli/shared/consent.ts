@@ -4,7 +4,7 @@
  */
 import { machinesOf } from '../../hosts/settings/machines.ts';
 import type { Plan } from '../../plan/index.ts';
-import type { Extension } from '../../programs/extended.ts';
+import type { PlanProgramFields } from '../../programs/extended.ts';
 import { printableLine } from '../../words/printable.ts';
 import { printError, stderr } from '../output.ts';
 
@@ -23,7 +23,7 @@ export async function mayConnect({ system }: Plan, isAllowed: boolean | undefine
   return false;
 }
 
-function effectsOf(fields: Extension): readonly string[] {
+function effectsOf(fields: PlanProgramFields): readonly string[] {
   const { at, login = {}, faults = {}, client = {}, ssh, upload = [] } = fields;
   const variables = Object.values(login).filter((text) => text?.startsWith('${'));
   const nodes = [fields, ...Object.values(fields.kinds ?? {})];

@@ -23,11 +23,12 @@ export async function loadOnBestHost(
   overrides: Overrides,
   whyUnfit: (plan: Plan, catalogue: Catalogue) => string | undefined = () => undefined,
 ): Promise<HostedPlan | undefined> {
-  if (overrides.host !== undefined) return load(file, overrides);
+  if (overrides.host !== undefined) return loadHostedPlan(file, overrides);
   const simulated = { ...overrides, host: 'sim' };
   const result = loadPlan(file, simulated, await loadCatalogue([file], simulated));
-  if ('plan' in result || !result.problems.some(({ path }) => path === 'host')) return load(file, simulated);
-  const own = await load(file, overrides);
+  if ('plan' in result || !result.problems.some(({ path }) => path === 'host'))
+    return loadHostedPlan(file, simulated);
+  const own = await loadHostedPlan(file, overrides);
   if (own === undefined || trialOf(own.plan).isDeterministic) return own;
   const { plan, catalogue } = own;
   // Keep the plan's host if it is not the default one, because the user then chose that host deliberately.
@@ -55,7 +56,7 @@ export async function withLockstepMessages(
   if (trialOf(plan).isDeterministic || hosts[plan.host].runs !== 'maelstrom') return hosted;
   if (process.platform !== 'linux') return hosted;
   const set = [...(overrides.set ?? []), 'network.lockstep=true'];
-  return load(file, { ...overrides, set, seed: plan.seed });
+  return loadHostedPlan(file, { ...overrides, set, seed: plan.seed });
 }
 
 /** Adds lockstep mode to the overrides of a Maelstrom plan, unless the user has chosen or the tracer is unavailable. */
@@ -72,7 +73,7 @@ export async function preferringLockstep(file: string, overrides: Overrides): Pr
   return { ...overrides, set: [...(overrides.set ?? []), 'network.lockstep=true'] };
 }
 
-async function load(file: string, overrides: Overrides): Promise<HostedPlan | undefined> {
+async function loadHostedPlan(file: string, overrides: Overrides): Promise<HostedPlan | undefined> {
   const loaded = await loadPlans([file], overrides);
   return loaded && { ...loaded.plans[0]!, catalogue: loaded.catalogue };
 }

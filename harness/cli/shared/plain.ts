@@ -43,7 +43,7 @@ export function plainPrinter(
     switch (event.kind) {
       case 'started':
         isRealTime = !executionOf(event.plan).isVirtual;
-        for (const line of verbose ? header(event) : shortHeader(event)) write(line);
+        for (const line of verbose ? runHeader(event) : shortHeader(event)) write(line);
         return;
       case 'programs':
         for (const { name, version, path } of event.programs)
@@ -134,7 +134,7 @@ function shortHeader({ plan, nodes }: StartedEvent): readonly string[] {
   ];
 }
 
-function header(event: StartedEvent): readonly string[] {
+function runHeader(event: StartedEvent): readonly string[] {
   const { plan, folder } = event;
   const { workload } = plan;
   const rate = workload.rate === Infinity ? 'as fast as possible' : `${count(workload.rate)} ops/s`;

@@ -38,7 +38,7 @@ export interface OpenedCommand extends Omit<RecordedCommand, 'finding'> {
 export async function openPlanRun(path: string, options: OpenOptions): Promise<OpenedPlan | undefined> {
   const found = findRunFolder(path);
   if (found === undefined || !existsSync(found.plan) || !existsSync(found.schedule))
-    return refuse(
+    return printRefusal(
       `${path} cannot be replayed: expected a run folder with plan.yaml, history.jsonl and schedule.json`,
     );
   const { host, bin, lockstep = false } = options;
@@ -59,7 +59,7 @@ export async function openPlanRun(path: string, options: OpenOptions): Promise<O
     return undefined;
   }
   const recorded = parseSchedule(readFileSync(found.schedule, 'utf8'));
-  if ('problem' in recorded) return refuse(`${found.schedule}: ${recorded.problem}`);
+  if ('problem' in recorded) return printRefusal(`${found.schedule}: ${recorded.problem}`);
   if (!(await mayConnect(loaded.plan, options.yes))) return undefined;
   // The path may be the link `latest`, which will point to the next run.
   const run = new RunFolder(realpathSync(found.path));
@@ -75,11 +75,11 @@ export async function openCommandSeed(path: string): Promise<OpenedCommand | und
     readSummary(folder),
     await lockstepAvailability(),
   ];
-  if (!availability.available) return refuse(`exec is not available: ${availability.why}`);
-  if (command === undefined) return refuse(`${path}: command.json is damaged`);
-  if (summary === undefined) return refuse(`${path}: lockstep.json is missing or damaged`);
+  if (!availability.available) return printRefusal(`exec is not available: ${availability.why}`);
+  if (command === undefined) return printRefusal(`${path}: command.json is damaged`);
+  if (summary === undefined) return printRefusal(`${path}: lockstep.json is missing or damaged`);
   if (!existsSync(command.cwd))
-    return refuse(
+    return printRefusal(
       `${path}: its command ran in ${command.cwd}, which is gone; run this command inside a copy of that project`,
     );
   const ended = { end: summary.end, folder, outputFile: join(folder, OUTPUT_FILE) };
@@ -92,11 +92,12 @@ export function chosenFinding(
   findings: readonly Finding[],
   asked?: string,
 ): Finding | undefined {
-  if (findings.length === 0) return refuse(`${path} has no finding; pass the folder of a run that failed`);
+  if (findings.length === 0)
+    return printRefusal(`${path} has no finding; pass the folder of a run that failed`);
   const signatures = findings.map(signatureOf);
   return (
     findings[asked === undefined ? 0 : signatures.indexOf(asked)] ??
-    refuse(`--finding: the run has no such finding; it has ${signatures.map(shellWord).join(', ')}`)
+    printRefusal(`--finding: the run has no such finding; it has ${signatures.map(shellWord).join(', ')}`)
   );
 }
 
@@ -108,7 +109,7 @@ function verdictOf(run: RunFolder): RunVerdict | undefined {
   }
 }
 
-function refuse(problem: string): undefined {
+function printRefusal(problem: string): undefined {
   printError(problem);
   return undefined;
 }

@@ -27,10 +27,10 @@ export interface SeedOptions extends RunSettings {
 export type SeedDefaults = RunSettings & Pick<SeedOptions, 'jobs'>;
 
 /** The descriptions that differ between the commands. */
-type Help = Readonly<Record<'seed' | 'seeds' | 'jobs' | 'timeout' | 'limit' | 'holds', string>>;
+type SeedOptionHelp = Readonly<Record<'seed' | 'seeds' | 'jobs' | 'timeout' | 'limit' | 'holds', string>>;
 
 interface SettingOption<Value> {
-  option(help: Help): Option;
+  option(help: SeedOptionHelp): Option;
   /** Returns the value as it is typed on the command line. */
   format(value: Value): string;
 }
@@ -55,7 +55,7 @@ const SETTING_OPTIONS: {
 const SETTING_NAMES = Object.keys(SETTING_OPTIONS) as (keyof RunSettings)[];
 const DEFAULT_OUT = 'results';
 
-export function addSeedOptions(command: Command, defaults: SeedDefaults, help: Help): Command {
+export function addSeedOptions(command: Command, defaults: SeedDefaults, help: SeedOptionHelp): Command {
   command
     .option('--seed <number>', help.seed, toSeed)
     .option('--seeds <count>', help.seeds, toCount)

@@ -90,10 +90,14 @@ export function caveatLines(campaign: Campaign<SeedRun>, { notes }: TestSubject)
 }
 
 /** Writes the reports and the file of known findings, and returns the exit code. */
-export function conclude(campaign: Campaign<SeedRun>, subject: TestSubject, options: SeedOptions): ExitCode {
+export function finishCampaign(
+  campaign: Campaign<SeedRun>,
+  subject: TestSubject,
+  options: SeedOptions,
+): ExitCode {
   const output = humanOutput(options.json);
   if (options.updateKnown === true && options.known !== undefined) {
-    const findings = distinct(campaign).filter(({ isKnown }) => !isKnown);
+    const findings = uniqueBySignature(campaign).filter(({ isKnown }) => !isKnown);
     const added = addKnown(
       options.known,
       findings.map(({ finding }) => finding),
@@ -107,7 +111,7 @@ export function conclude(campaign: Campaign<SeedRun>, subject: TestSubject, opti
 }
 
 /** Returns one group for each signature. */
-function distinct({ groups }: Campaign<SeedRun>): Campaign<SeedRun>['groups'] {
+function uniqueBySignature({ groups }: Campaign<SeedRun>): Campaign<SeedRun>['groups'] {
   const seen = new Set<string>();
   return groups.filter(({ finding }) => !seen.has(signatureOf(finding)) && seen.add(signatureOf(finding)));
 }
@@ -116,7 +120,7 @@ function distinct({ groups }: Campaign<SeedRun>): Campaign<SeedRun>['groups'] {
 function reportedCases(campaign: Campaign<SeedRun>, subject: TestSubject): readonly ReportedCase[] {
   const { runs, passed, unit, interrupted, inconclusive, elapsedMs } = campaign;
   const place = { file: subject.name, suite: subject.name };
-  const findings = distinct(campaign).map(({ finding, first, seeds, isKnown }) => {
+  const findings = uniqueBySignature(campaign).map(({ finding, first, seeds, isKnown }) => {
     const file = subject.outputOf(first);
     const failure = {
       reasons: [findingText(finding), `in ${plural(seeds.length, 'seed')}: ${seedList(seeds, 10)}`],

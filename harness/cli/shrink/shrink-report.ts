@@ -3,7 +3,7 @@ import chalk from 'chalk';
 import { momentText } from '../../../nemesis/moments/moment.ts';
 import { holdLines } from '../../hosts/lockstep/holds/hold-text.ts';
 import { formatDuration, type Plan } from '../../plan/index.ts';
-import type { Size } from '../../shrink/failing.ts';
+import type { PlanSize } from '../../shrink/failing.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
 import { printableLine } from '../../words/printable.ts';
 import { count, milliseconds, plural } from '../../words/text.ts';
@@ -19,7 +19,7 @@ const COLUMNS = [
   'faults',
   'ops',
   'time',
-] as const satisfies readonly (keyof Size)[];
+] as const satisfies readonly (keyof PlanSize)[];
 
 /** The maximum number of operations and faults to list. A longer list would push the verdict off the screen. */
 const MAX_LISTED = 30;
@@ -40,7 +40,7 @@ export function shrinkLines(
   { verbose, expect = 'invalid' }: VerboseOptions & { readonly expect?: Plan['expect'] },
 ): readonly string[] {
   const { violation, signature, changedFrom, from, to, minimal, tried, elapsed } = report;
-  const size = ({ nodes, ops, faults }: Size): string =>
+  const size = ({ nodes, ops, faults }: PlanSize): string =>
     `${plural(nodes, 'node')}, ${plural(ops, 'operation')}, ${plural(faults, 'fault')}`;
   const effort = `still ${printableLine(violation)}, after ${plural(tried, 'run')} in ${milliseconds(elapsed)}`;
   return [
@@ -74,11 +74,11 @@ function confirmationLines({ confirmation }: ShrinkReport): readonly string[] {
 }
 
 function stepTable({ from, to, steps }: ShrinkReport): readonly string[] {
-  return table([
+  return alignRows([
     ['', 'tried', ...COLUMNS],
-    ['original', '', ...cells(from)],
-    ...steps.map((step) => [step.pass, count(step.tried), ...cells(step.to, step.from)]),
-    ['result', '', ...cells(to)],
+    ['original', '', ...changedCells(from)],
+    ...steps.map((step) => [step.pass, count(step.tried), ...changedCells(step.to, step.from)]),
+    ['result', '', ...changedCells(to)],
   ]);
 }
 
@@ -112,14 +112,14 @@ function planLines({ workload, schedule = [] }: Plan, isMinimal: boolean): reado
 }
 
 /** Formats one table row. Values that are unchanged from `before` are left blank. */
-function cells(size: Size, before?: Size): readonly string[] {
+function changedCells(size: PlanSize, before?: PlanSize): readonly string[] {
   return COLUMNS.map((column) => {
     if (before !== undefined && before[column] === size[column]) return '';
     return column === 'time' ? milliseconds(size.time) : count(size[column]);
   });
 }
 
-function table(rows: readonly (readonly string[])[]): readonly string[] {
+function alignRows(rows: readonly (readonly string[])[]): readonly string[] {
   const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]!.length)));
   return rows.map((row, index) => {
     const line = `  ${row.map((cell, i) => (i === 0 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join('  ')}`;

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileS
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { faultlineIn, type Answer } from '../testing/in-process.ts';
+import { faultlineIn, type CommandResult } from '../testing/in-process.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const faultline = (...args: string[]): Promise<Answer> => faultlineIn(folder, ...args);
+const faultline = (...args: string[]): Promise<CommandResult> => faultlineIn(folder, ...args);
 
 function plan(text: string, name = 'small.yaml'): string {
   writeFileSync(join(folder, name), text);

@@ -116,7 +116,7 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     if (result === undefined) {
       if (interrupt.signal.aborted) return EXIT.interrupted;
       printError(
-        `${file} does not fail ${plans.map(placeOf).join(' or ')} with seed ${plan.seed}; other seeds may: faultline explore ${shellWord(file)}`,
+        `${file} does not fail ${plans.map(hostPhrase).join(' or ')} with seed ${plan.seed}; other seeds may: faultline explore ${shellWord(file)}`,
       );
       return EXIT.unknown;
     }
@@ -222,9 +222,9 @@ async function shrinkFirstFailing(
     if (signal.aborted) break;
     if (index > 0)
       write(
-        `${signature === undefined ? 'no violation' : 'the finding did not occur'} ${placeOf(plans[index - 1]!)}; trying ${placeOf(plan)}`,
+        `${signature === undefined ? 'no violation' : 'the finding did not occur'} ${hostPhrase(plans[index - 1]!)}; trying ${hostPhrase(plan)}`,
       );
-    const reproduce = (folder: string): readonly string[] => commands(folder, plan, catalogue);
+    const reproduce = (folder: string): readonly string[] => followUpLines(folder, plan, catalogue);
     const shrunk = await shrinkRun(
       signature === undefined ? plan : { ...plan, expectedFindings: [signature] },
       { ...options, isStrict: index < plans.length - 1, keep: { out, reproduce } },
@@ -238,7 +238,7 @@ async function shrinkFirstFailing(
   return undefined;
 }
 
-function placeOf(plan: Plan): string {
+function hostPhrase(plan: Plan): string {
   return isSimulator(plan.host)
     ? 'in simulation'
     : executionOf(plan).ordersMessages
@@ -250,7 +250,7 @@ function interruptedLine(folder: string): string {
   return `interrupted; to run the smallest plan so far: faultline run ${pathOf(folder)}/plan.yaml`;
 }
 
-function commands(folder: string, plan: Plan, catalogue: Catalogue): readonly string[] {
+function followUpLines(folder: string, plan: Plan, catalogue: Catalogue): readonly string[] {
   const path = pathOf(folder);
   const real = defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts);
   return [

@@ -1,13 +1,17 @@
 /** Implements `faultline isolation`. */
 import chalk from 'chalk';
-import { PROBES, type Cell, type LevelRow } from '../../sql/isolation.ts';
+import { ANOMALY_PROBES, type ProbeResult, type LevelRow } from '../../sql/isolation.ts';
 import { scriptLines } from '../../sql/script.ts';
 import { printableLine } from '../../words/printable.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
 import { performOn, planOfDatabase, type SqlCliOptions } from './database.ts';
 
-const SYMBOLS: { readonly [cell in Cell]: string } = { prevented: '✓', allowed: '✗', 'read-only': 'R/O' };
+const CELL_SYMBOLS: { readonly [cell in ProbeResult]: string } = {
+  prevented: '✓',
+  allowed: '✗',
+  'read-only': 'R/O',
+};
 
 export async function isolation(database: string, options: SqlCliOptions): Promise<ExitCode> {
   const plan = await planOfDatabase(database, options);
@@ -20,11 +24,11 @@ export async function isolation(database: string, options: SqlCliOptions): Promi
 }
 
 function tableLines(release: string, levels: readonly LevelRow[]): readonly string[] {
-  const about = new Map(PROBES.map((probe) => [probe.anomaly, probe.about]));
+  const about = new Map(ANOMALY_PROBES.map((probe) => [probe.anomaly, probe.about]));
   const header = [printableLine(release), ...about.keys()];
   const rows = levels.map(({ level, anomalies }) => [
     level,
-    ...[...about.keys()].map((name) => SYMBOLS[anomalies[name]!]),
+    ...[...about.keys()].map((name) => CELL_SYMBOLS[anomalies[name]!]),
   ]);
   const widths = header.map((_, column) => Math.max(...[header, ...rows].map((row) => row[column]!.length)));
   const line = (row: readonly string[]): string =>

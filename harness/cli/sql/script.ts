@@ -1,7 +1,13 @@
 /** Implements `faultline script`. */
 import chalk from 'chalk';
 import { errorText } from '../../../systems/programs/kit/outcome.ts';
-import { meets, parseScript, scriptLines, ScriptMistake, type ScriptStep } from '../../sql/script.ts';
+import {
+  meetsExpectation,
+  parseScript,
+  scriptLines,
+  ScriptMistake,
+  type ScriptStep,
+} from '../../sql/script.ts';
 import { readTextFile, TextEncodingError } from '../../text-file.ts';
 import { printableLine } from '../../words/printable.ts';
 import { plural } from '../../words/text.ts';
@@ -38,7 +44,7 @@ export async function script(database: string, file: string, options: SqlCliOpti
     return {
       ...step,
       actual,
-      differs: step.expected === undefined ? isFailure : !meets(actual, step.expected),
+      differs: step.expected === undefined ? isFailure : !meetsExpectation(actual, step.expected),
     };
   });
   const differences = compared.filter(({ differs }) => differs).length;

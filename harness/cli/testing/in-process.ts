@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { failureOf } from '../failure.ts';
 import { main } from '../program.ts';
 
-export interface Answer {
+export interface CommandResult {
   readonly exitCode: number;
   /** The standard output, without the trailing newline. */
   readonly stdout: string;
@@ -21,13 +21,13 @@ const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', impo
 let previousCommand: Promise<unknown> = Promise.resolve();
 
 /** Runs `faultline ARGS` in `cwd`. */
-export function faultlineIn(cwd: string, ...args: readonly string[]): Promise<Answer> {
+export function faultlineIn(cwd: string, ...args: readonly string[]): Promise<CommandResult> {
   const answer = previousCommand.then(() => answerOf(cwd, args));
   previousCommand = answer.catch(() => undefined);
   return answer;
 }
 
-async function answerOf(cwd: string, args: readonly string[]): Promise<Answer> {
+async function answerOf(cwd: string, args: readonly string[]): Promise<CommandResult> {
   const before = { cwd: process.cwd(), argv: process.argv, exitCode: process.exitCode };
   const stdout = captureWrites(process.stdout);
   const stderr = captureWrites(process.stderr);

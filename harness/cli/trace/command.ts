@@ -10,13 +10,13 @@ export function traceCommand(): Command {
     .argument('[run]', 'run folder, or folder of a failing seed of exec', 'results/latest')
     .option('--node <names>', 'only these nodes, separated by commas', (text, earlier: string[] = []) => [
       ...earlier,
-      ...listed(text),
+      ...splitList(text),
     ])
     .option('--time <span>', 'only this time: 1.5s..1.6s, 1.5s.. or ..1.6s', toSpan)
     .option(
       '--kind <kinds>',
       `only these kinds, separated by commas: ${KINDS.join(', ')}`,
-      (text, earlier: Kind[] = []) => [...earlier, ...listed(text).map(toKind)],
+      (text, earlier: Kind[] = []) => [...earlier, ...splitList(text).map(toKind)],
     )
     .option('--syscalls', 'add the system calls, with their threads, arguments and results')
     .option('--json', 'print one JSON object per event')
@@ -42,7 +42,7 @@ run not found.`,
     });
 }
 
-const listed = (text: string): string[] => text.split(',').map((word) => word.trim());
+const splitList = (text: string): string[] => text.split(',').map((word) => word.trim());
 
 function toKind(word: string): Kind {
   const kind = KINDS.find((each) => word === each || word === `${each}s`);

@@ -30,8 +30,8 @@ export interface TraceOptions {
   readonly json?: boolean;
 }
 
-const BATCH = 500;
-const COLOURS: Partial<Record<Kind, (text: string) => string>> = {
+const LINES_PER_WRITE = 500;
+const COLOUR_BY_KIND: Partial<Record<Kind, (text: string) => string>> = {
   fault: chalk.yellow,
   hold: chalk.magenta,
   event: chalk.red,
@@ -128,7 +128,7 @@ async function printEvents(
       : stdout.program(
           batch
             .splice(0)
-            .map((event) => lineOf(event, width))
+            .map((event) => formatEvent(event, width))
             .join('\n'),
         );
   let shown = 0;
@@ -141,7 +141,7 @@ async function printEvents(
     if (!isOfNode || !kind!.includes(event.kind) || event.time < from * 1e6 || event.time > until * 1e6)
       continue;
     shown++;
-    if (batch.push(event) < BATCH) continue;
+    if (batch.push(event) < LINES_PER_WRITE) continue;
     flush();
     await setImmediate();
     if (stdout.isLeft || signal?.aborted === true) return;
@@ -150,7 +150,7 @@ async function printEvents(
   if (shown === 0) stderr.line('no event matches');
 }
 
-function lineOf({ time, kind, nodes, text, step }: TraceEvent, width: number): string {
+function formatEvent({ time, kind, nodes, text, step }: TraceEvent, width: number): string {
   const columns = [
     `${(time / 1e9).toFixed(6)} s`.padStart(12),
     ...(width === 0 ? [] : [(nodes.length === 1 ? nodes[0]! : '').padEnd(width)]),
@@ -159,5 +159,5 @@ function lineOf({ time, kind, nodes, text, step }: TraceEvent, width: number): s
   const line = printableLine(
     `${columns.join('  ')}  ${step === undefined ? '' : `step ${step}, `}${text.replaceAll('\t', '  ')}`,
   );
-  return COLOURS[kind]?.(line) ?? line;
+  return COLOUR_BY_KIND[kind]?.(line) ?? line;
 }

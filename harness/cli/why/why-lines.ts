@@ -16,8 +16,8 @@ import { count, elided, elidedSummary, milliseconds, plural } from '../../words/
 const MAX_FUNCTIONS = 12;
 const MAX_LISTED = 6;
 
-const ratio = ({ runs, failed }: Tally): string => `${count(failed)} of ${count(runs)}`;
-const safe = (text: string): string => printableLine(elided(text));
+const formatFailureRatio = ({ runs, failed }: Tally): string => `${count(failed)} of ${count(runs)}`;
+const safeText = (text: string): string => printableLine(elided(text));
 
 export function whyLines(why: Why): readonly string[] {
   const { finding, timeline, factors, functions, notes, runs, undecided, elapsedMs } = why;
@@ -25,10 +25,10 @@ export function whyLines(why: Why): readonly string[] {
     ? []
     : ['Times and functions need a run that repeats exactly, on host sim or lockstep.'];
   return [
-    `${chalk.bold(safe(finding.signature))}: ${printableLine(elidedSummary(finding.summary))}`,
-    ...(timeline === undefined ? [] : section('When', timelineLines(timeline))),
-    ...section('What it needs', factorLines(factors)),
-    ...(timeline === undefined ? [] : section('Functions', functionLines(functions))),
+    `${chalk.bold(safeText(finding.signature))}: ${printableLine(elidedSummary(finding.summary))}`,
+    ...(timeline === undefined ? [] : sectionLines('When', timelineLines(timeline))),
+    ...sectionLines('What it needs', factorLines(factors)),
+    ...(timeline === undefined ? [] : sectionLines('Functions', functionLines(functions))),
     '',
     ...notes,
     ...realTime,
@@ -39,16 +39,17 @@ export function whyLines(why: Why): readonly string[] {
   ];
 }
 
-function section(title: string, lines: readonly string[]): readonly string[] {
+function sectionLines(title: string, lines: readonly string[]): readonly string[] {
   return ['', chalk.bold(title), ...lines.map((line) => `  ${line}`)];
 }
 
 function timelineLines(timeline: WhyTimeline): readonly string[] {
   const { end, horizon, points, interval, rises = [] } = timeline;
   const time = (ms: number): string => (end < 1000 ? `${ms.toFixed(3)} ms` : `${(ms / 1000).toFixed(4)} s`);
-  const kept = (point: WhyPoint): string => `kept until ${time(point.at)}, ${ratio(point)} runs failed`;
+  const kept = (point: WhyPoint): string =>
+    `kept until ${time(point.at)}, ${formatFailureRatio(point)} runs failed`;
   const eventLine = ({ at, node, text }: WhyEvent): string =>
-    `  ${time(at)}  ${safe(node === undefined ? text : `${node}  ${text}`)}`;
+    `  ${time(at)}  ${safeText(node === undefined ? text : `${node}  ${text}`)}`;
   const eventLines = ({ events, omitted, preceding = [] }: WhySpan): readonly string[] => [
     ...(preceding.length === 0
       ? []
@@ -67,7 +68,7 @@ function timelineLines(timeline: WhyTimeline): readonly string[] {
     const [start] = points;
     const isAlways = start?.at === 0 && start.runs >= 5 && start.failed >= start.runs * 0.75;
     const verdict = isAlways
-      ? `No moment stands out: drawn anew from the start, ${ratio(start)} runs failed.`
+      ? `No moment stands out: drawn anew from the start, ${formatFailureRatio(start)} runs failed.`
       : 'Undecided: the runs show no interval. A larger --budget may.';
     return [verdict, ...method.map((line) => chalk.dim(line))];
   }
@@ -92,9 +93,9 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
   const counts = (factor: WhyFactor): string =>
     factor.without.failed > 0 && factor.with.runs === 0
       ? 'a run without it failed'
-      : `runs that failed: ${ratio(factor.with)} with it, ${ratio(factor.without)} without`;
+      : `runs that failed: ${formatFailureRatio(factor.with)} with it, ${formatFailureRatio(factor.without)} without`;
   const line = (label: string, factor: WhyFactor): string =>
-    `${label}  ${safe(factor.name)}  ${chalk.dim(`(${counts(factor)})`)}`;
+    `${label}  ${safeText(factor.name)}  ${chalk.dim(`(${counts(factor)})`)}`;
   const [unnecessary, undecided] = [having('unnecessary'), having('undecided')];
   const untested = undecided.filter((factor) => factor.with.runs === 0);
   return [
@@ -125,7 +126,7 @@ function namesOf(factors: readonly WhyFactor[]): string {
   return Object.entries(nouns)
     .flatMap(([kind, noun]) => {
       const ofKind = factors.filter((factor) => factor.kind === kind);
-      return ofKind.length > 2 ? plural(ofKind.length, noun) : ofKind.map(({ name }) => safe(name));
+      return ofKind.length > 2 ? plural(ofKind.length, noun) : ofKind.map(({ name }) => safeText(name));
     })
     .join('; ');
 }
@@ -142,7 +143,7 @@ function functionLines(functions: WhyFunctions | undefined): readonly string[] {
       .slice(0, MAX_FUNCTIONS)
       .map(
         ({ name, file, at, node }) =>
-          `  ${safe(name)}  ${chalk.dim(safe([file, node, at === undefined ? '' : milliseconds(at)].filter(Boolean).join(', ')))}`,
+          `  ${safeText(name)}  ${chalk.dim(safeText([file, node, at === undefined ? '' : milliseconds(at)].filter(Boolean).join(', ')))}`,
       ),
     ...(only.length > MAX_FUNCTIONS ? [`  and ${count(only.length - MAX_FUNCTIONS)} more in why.json`] : []),
   ];

@@ -40,12 +40,14 @@ export async function why(path: string, options: WhyOptions): Promise<ExitCode> 
     if (options.bin !== undefined) printError('--bin does not apply to a seed of exec');
     const opened = options.bin === undefined ? await openCommandSeed(path) : undefined;
     const finding = opened && chosenFinding(path, opened.findings, options.finding);
-    return finding ? explain(commandSubject({ ...opened, finding }), opened.folder, request) : EXIT.usage;
+    return finding
+      ? explainFailure(commandSubject({ ...opened, finding }), opened.folder, request)
+      : EXIT.usage;
   }
   const opened = await openPlanRun(path, options);
   const finding = opened && chosenFinding(path, opened.findings, options.finding);
   if (!finding) return EXIT.usage;
-  return explain(
+  return explainFailure(
     await planSubject({ ...opened, verdict: opened.verdict!, finding }),
     opened.run.path,
     request,
@@ -59,7 +61,7 @@ interface Request {
   readonly json: boolean;
 }
 
-async function explain<Case extends Branchable>(
+async function explainFailure<Case extends Branchable>(
   subject: Subject<Case>,
   folder: string,
   request: Request,

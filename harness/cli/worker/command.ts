@@ -7,7 +7,7 @@ import type { WorkerCliOptions } from './worker.ts';
 import { toDuration } from '../options/parsers.ts';
 
 const MAX_JOBS = 1024;
-const QUEUE = 'FAULTLINE_QUEUE';
+const QUEUE_VARIABLE = 'FAULTLINE_QUEUE';
 
 export function queueOption(): Option {
   const option = new Option(
@@ -15,7 +15,7 @@ export function queueOption(): Option {
     'Redis server for a distributed campaign: redis://HOST:PORT, or rediss://HOST:PORT for TLS; defaults to $FAULTLINE_QUEUE',
   ).argParser(toServer);
   // Treat an empty variable as unset.
-  return process.env[QUEUE] ? option.env(QUEUE) : option;
+  return process.env[QUEUE_VARIABLE] ? option.env(QUEUE_VARIABLE) : option;
 }
 
 export function workerCommand(): Command {
@@ -56,7 +56,7 @@ function toServer(text: string): string {
   const expected = 'expected redis://HOST:PORT[/DATABASE], or rediss://… for TLS';
   const advice = text.includes('@') ? '; in a password write / ? # % as %2F %3F %23 %25' : '';
   // Report the error directly: Commander would print the invalid argument, which may contain a password.
-  printError(`--queue or ${QUEUE}: ${expected}${advice}`);
+  printError(`--queue or ${QUEUE_VARIABLE}: ${expected}${advice}`);
   throw new CommanderError(EXIT.usage, 'faultline.queue', expected);
 }
 

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { THREAD_MEMORY } from '../../explore/threads.ts';
 import { programVersion } from '../../queue/identity.ts';
 import { openServer, QueueUnusable, type Server } from '../../queue/redis.ts';
-import { work, type WorkerEvent } from '../../queue/worker.ts';
+import { runWorker, type WorkerEvent } from '../../queue/worker.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
@@ -38,7 +38,7 @@ export async function worker({
     stdout.line(
       `worker of Faultline ${able.faultline} on ${plural(jobs, 'thread')}, at Redis on ${server.shown}`,
     );
-    await work({
+    await runWorker({
       server,
       able,
       idle,
@@ -48,7 +48,7 @@ export async function worker({
       name: `${hostname()}-${process.pid}`,
       onEvent: (event) => {
         if (event.kind === 'done') seeds += event.seeds;
-        else stdout.line(lineOf(event));
+        else stdout.line(formatWorkerEvent(event));
       },
     });
     stdout.line(`${plural(seeds, 'seed')} run`);
@@ -63,7 +63,7 @@ export async function worker({
   }
 }
 
-function lineOf(event: Exclude<WorkerEvent, { kind: 'done' }>): string {
+function formatWorkerEvent(event: Exclude<WorkerEvent, { kind: 'done' }>): string {
   const { plan, seed, id } = event.campaign;
   const campaign = `campaign ${id} (${plan}, from seed ${seed})`;
   if (event.kind === 'refused') return `${campaign}: skipped: ${event.why}`;

@@ -7,7 +7,7 @@ import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
-import { capital, firstInvalidObject, type Topic } from './topic.ts';
+import { capitalize, firstInvalidObject, type Topic } from './topic.ts';
 
 const totalOf = ({ result }: ObservedOperation): number =>
   Object.values(result as Record<string, number>).reduce((sum, balance) => sum + balance, 0);
@@ -31,7 +31,7 @@ export function bankTopic(check: CheckResult): Topic {
     explain(acts) {
       const read = acts.find(({ op }) => op === wrong.invoked)!;
       const sentences = [
-        `${capital(describeResponse(read))}, returned a total of ${wrong.total}: ${displayValue(read.result)}.`,
+        `${capitalize(describeResponse(read))}, returned a total of ${wrong.total}: ${displayValue(read.result)}.`,
       ];
       if (previous === undefined) {
         sentences.push(

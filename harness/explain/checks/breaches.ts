@@ -3,9 +3,9 @@ import type { BreachDetails } from '../../../checkers/breaches.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { completedAt, invokedAt } from '../phrases.ts';
-import { capital, type Topic } from './topic.ts';
+import { capitalize, type Topic } from './topic.ts';
 
-const RULES: { readonly [kind: string]: string } = {
+const RULE_TEXTS: { readonly [kind: string]: string } = {
   'position went back': 'A write that is invoked after another was acknowledged must get a higher position.',
   'position reused': 'Each write must get a unique position.',
   'conflicting event': 'Writers and all watchers must agree on the change at each position.',
@@ -42,13 +42,17 @@ export function breachTopic({ details }: CheckResult): Topic {
     keep: (act) => (ops.includes(act.op) ? act : undefined),
     explain: (cited) => ({
       pattern: kind,
-      sentences: [`${/^h\d/.test(what) ? what : capital(what)}.`, ...cited.map(identify), RULES[kind]!],
+      sentences: [
+        `${/^h\d/.test(what) ? what : capitalize(what)}.`,
+        ...cited.map(describeWithOrigin),
+        RULE_TEXTS[kind]!,
+      ],
       cited,
     }),
   };
 }
 
-function identify(act: ObservedOperation): string {
+function describeWithOrigin(act: ObservedOperation): string {
   const { op, process, f, key, outcome, node } = act;
   const ended = `${OUTCOME_PHRASES[outcome]}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}`;
   return `Op ${op} is process ${process}'s ${f}${key === undefined ? '' : ` of ${key}`}${invokedAt(act)}; it ${ended}.`;

@@ -3,7 +3,7 @@ import { checkersByName, type CheckerName } from '../../../checkers/catalogue.ts
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isList, memberOf } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { capital, outcomeSentence, type Topic } from './topic.ts';
+import { capitalize, outcomeSentence, type Topic } from './topic.ts';
 
 const MAX_CITED_OPS = 6;
 
@@ -42,7 +42,7 @@ export function citedTopic(check: CheckResult): Topic {
           `${checker} violation`,
         sentences: [
           ...(rule === undefined ? [] : [`The check \`${checker}\` requires: ${rule}.`]),
-          `${capital(`result: ${summary}`)}.`,
+          `${capitalize(`result: ${summary}`)}.`,
           ...cited.map(outcomeSentence),
         ],
         cited,

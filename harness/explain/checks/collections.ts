@@ -7,9 +7,9 @@ import { isList, memberOf } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { invokedAt, describeFailedWithEffect, typeHint, describeOperation } from '../phrases.ts';
-import { isSame, displayValue } from '../value.ts';
+import { isSameValue, displayValue } from '../value.ts';
 import { describeResponse, lossSentences } from './loss.ts';
-import { capital, firstInvalidObject, type CheckExplanation, type Topic } from './topic.ts';
+import { capitalize, firstInvalidObject, type CheckExplanation, type Topic } from './topic.ts';
 
 const SUSPECT_KINDS = ['unexpected', 'phantom', 'early', 'refused', 'duplicated'];
 
@@ -42,8 +42,9 @@ export function setTopic(check: CheckResult): Topic {
       if (act.f === 'add') return act;
       if (act.outcome !== 'ok') return undefined;
       if (last === undefined || act.op > last.op) last = act;
-      if (vanished !== undefined && elementsOf(act).some((one) => isSame(one, vanished))) witness ??= act;
-      const copies = suspect === undefined ? [] : elementsOf(act).filter((one) => isSame(one, suspect));
+      if (vanished !== undefined && elementsOf(act).some((one) => isSameValue(one, vanished)))
+        witness ??= act;
+      const copies = suspect === undefined ? [] : elementsOf(act).filter((one) => isSameValue(one, suspect));
       if (copies.length > ((holders.at(-1)?.result as Json[] | undefined) ?? []).length)
         holders.push({ ...act, result: copies });
       return undefined;
@@ -74,7 +75,7 @@ export function setTopic(check: CheckResult): Topic {
       if (suspect === undefined || holders.length === 0) return undefined;
       const most = holders.at(-1)!;
       const copies = elementsOf(most).length;
-      const sentence = `${capital(describeResponse(most))}, contains ${displayValue(suspect)} ${formatTimes(copies)}, but a set cannot contain duplicates.`;
+      const sentence = `${capitalize(describeResponse(most))}, contains ${displayValue(suspect)} ${formatTimes(copies)}, but a set cannot contain duplicates.`;
       return (
         wrongOrigin(suspect, holders[0]!, adds, 'added') ??
         (copies > 1 ? { pattern: 'duplicate element', sentences: [sentence], cited: [most] } : undefined)
@@ -95,9 +96,9 @@ export function queueTopic(check: CheckResult): Topic {
       const suspect = firstSuspectElement(details, check.summary);
       if (suspect === undefined) return undefined;
       const takes = acts
-        .flatMap((act) => elementsOf(act).flatMap((one) => (isSame(one, suspect) ? [act] : [])))
+        .flatMap((act) => elementsOf(act).flatMap((one) => (isSameValue(one, suspect) ? [act] : [])))
         .sort((a, b) => a.end - b.end);
-      const puts = enqueues.filter((act) => isSame(act.value, suspect) && mayTakeEffect(act));
+      const puts = enqueues.filter((act) => isSameValue(act.value, suspect) && mayTakeEffect(act));
       const sentences = [
         `${displayValue(suspect)} was dequeued ${formatTimes(takes.length)}, but enqueued at most ${formatTimes(puts.length)}.`,
         ...takes.slice(0, 3).map((take) => `It was returned to ${describeResponse(take)}.`),
@@ -152,7 +153,7 @@ function wrongOrigin(
   writes: readonly ObservedOperation[],
   verb: string,
 ): CheckExplanation | undefined {
-  const attempts = writes.filter(({ value }) => isSame(value, element));
+  const attempts = writes.filter(({ value }) => isSameValue(value, element));
   const inTime = attempts.filter(({ op }) => op < read.end);
   if (inTime.some(mayTakeEffect)) return undefined;
   const seen = `${displayValue(element)} was returned to ${describeResponse(read)}.`;

@@ -6,12 +6,12 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
 import { describeResponse } from './loss.ts';
-import { capital, firstInvalidObject, type CheckExplanation, type Topic } from './topic.ts';
+import { capitalize, firstInvalidObject, type CheckExplanation, type Topic } from './topic.ts';
 
 const MAX_READS = 3;
 
 /** Sums the additions that were acknowledged before op `from`, and those that may have taken effect by op `until`. */
-class Additions {
+class AdditionSums {
   readonly #from: number;
   readonly #until: number;
   readonly #certainAdds = { count: 0, sum: 0 };
@@ -50,16 +50,16 @@ class Additions {
   }
 }
 
-function accountOf(
+function explainCounterReads(
   pattern: string,
   reads: readonly ObservedOperation[],
-  additions: Additions,
+  additions: AdditionSums,
   rest: readonly string[],
 ): CheckExplanation {
   return {
     pattern,
     sentences: [
-      ...reads.map((read) => `${capital(describeResponse(read))}, returned ${Number(read.result)}.`),
+      ...reads.map((read) => `${capitalize(describeResponse(read))}, returned ${Number(read.result)}.`),
       ...rest,
     ],
     cited: [...(additions.latest ? [additions.latest] : []), ...reads],
@@ -69,7 +69,7 @@ function accountOf(
 export function counterTopic(check: CheckResult): Topic {
   const { key, details } = firstInvalidObject<CounterDetails>(check);
   const { invoked, completed, lower, upper } = details.errors.first[0]!;
-  const additions = new Additions(invoked, completed);
+  const additions = new AdditionSums(invoked, completed);
   const range = lower === upper ? `exactly ${lower}` : `between ${lower} and ${upper}`;
   return {
     keep(act) {
@@ -77,7 +77,7 @@ export function counterTopic(check: CheckResult): Topic {
       return act.op === invoked ? act : undefined;
     },
     explain: (reads) =>
-      accountOf('impossible count', reads, additions, [
+      explainCounterReads('impossible count', reads, additions, [
         ...additions.sentences('before the read began'),
         `The counter was therefore ${range} throughout the read.`,
       ]),
@@ -87,14 +87,14 @@ export function counterTopic(check: CheckResult): Topic {
 export function finalSumTopic({ details }: CheckResult): Topic {
   const { wrong, nodes } = details as FinalSumDetails;
   const wanted = new Set(wrong.slice(0, MAX_READS).map((node) => nodes[node]!.index));
-  const additions = new Additions(Infinity, Infinity);
+  const additions = new AdditionSums(Infinity, Infinity);
   return {
     keep(act) {
       additions.add(act);
       return wanted.has(act.end) ? act : undefined;
     },
     explain: (reads) =>
-      accountOf('wrong final sum', reads, additions, [
+      explainCounterReads('wrong final sum', reads, additions, [
         ...additions.sentences('in the run'),
         'A final read must include every acknowledged addition, and each of the others entirely or not at all.',
       ]),

@@ -4,7 +4,7 @@ import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isClientOp, type Op, type ProcessId } from '../../../history/op.ts';
 import { observedOperationOf, type ObservedOperation } from '../operation.ts';
-import { periodOf, WHOLE_RUN, type Period } from '../power-losses.ts';
+import { periodOf, WHOLE_RUN, type ProofPeriod } from '../power-losses.ts';
 import type { ViolationText } from '../phrases.ts';
 import { bankTopic } from './bank.ts';
 import { breachTopic } from './breaches.ts';
@@ -17,7 +17,7 @@ import { drawsTopic, sequentialTopic } from './orders.ts';
 import { echoTopic, ticksTopic, uniqueIdsTopic } from './responses.ts';
 import type { CheckExplanation, Topic } from './topic.ts';
 
-const TOPICS: { readonly [checker: string]: (check: CheckResult) => Topic } = {
+const TOPIC_BY_CHECKER: { readonly [checker: string]: (check: CheckResult) => Topic } = {
   set: setTopic,
   'set-full': setTopic,
   'total-queue': queueTopic,
@@ -42,10 +42,10 @@ export class CheckExplainer {
   readonly #open = new Map<ProcessId, Op>();
   readonly #faults = new FaultLog();
   /** The time span of the operations that the explanation cites. Set by `finish`. */
-  period: Period = WHOLE_RUN;
+  period: ProofPeriod = WHOLE_RUN;
 
   constructor(check: CheckResult) {
-    const specific = TOPICS[check.checker]?.(check);
+    const specific = TOPIC_BY_CHECKER[check.checker]?.(check);
     this.#topics = [...(specific ? [specific] : []), citedTopic(check)].map((topic) => ({ topic, acts: [] }));
   }
 

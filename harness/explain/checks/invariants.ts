@@ -5,7 +5,7 @@ import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.t
 import type { CheckResult } from '../../../checkers/types.ts';
 import { listAt } from '../../../history/json.ts';
 import { elided } from '../../words/text.ts';
-import { capital, type Topic } from './topic.ts';
+import { capitalize, type Topic } from './topic.ts';
 
 const MAX_FIELDS_TEXT = 300;
 const NOT_CONSENSUS =
@@ -28,7 +28,7 @@ export function invariantsTopic({ details }: CheckResult): Topic {
           `The invariant \`${first.name}\` requires: ${first.about}.`,
           ...observations.map(observationSentence),
           ...(isRestarted ? [`${one.node} was restarted in between.`] : []),
-          `${capital(`so ${first.what}`)}.`,
+          `${capitalize(`so ${first.what}`)}.`,
           ...(Object.hasOwn(CONSENSUS_RULES, first.name) ? [NOT_CONSENSUS] : []),
         ],
         cited: [],

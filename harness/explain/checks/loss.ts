@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { completedAt, describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
-import { capital, type Topic } from './topic.ts';
+import { capitalize, type Topic } from './topic.ts';
 
 const MAX_NODES = 3;
 
@@ -29,7 +29,7 @@ export function lossSentences(
   const acknowledgements = [...byNode].slice(0, MAX_NODES).map(([node, writes]) => {
     const [first, last, by] = [writes[0]!, writes.at(-1)!, node === undefined ? '' : ` by ${node}`];
     if (writes.length === 1)
-      return `${capital(describeOperation(first))} was acknowledged${by}${completedAt(first)}.`;
+      return `${capitalize(describeOperation(first))} was acknowledged${by}${completedAt(first)}.`;
     const period = last.completed ? ` from ${seconds(first.completed!)} to ${seconds(last.completed)}` : '';
     const subject = writes.length === total ? 'They' : `${writes.length} of ${among}`;
     return `${subject} were acknowledged${by}${period}, starting with ${describeOperation(first)}.`;

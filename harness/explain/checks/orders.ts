@@ -6,14 +6,14 @@ import { isList } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
-import { isSame, displayValue } from '../value.ts';
+import { isSameValue, displayValue } from '../value.ts';
 import { outcomeSentence, type Topic } from './topic.ts';
 
 const MAX_CITED_OPS = 6;
-const READS = ['read', 'get'];
-const WRITES = ['write', 'put', 'cas'];
+const READ_FUNCTIONS = ['read', 'get'];
+const WRITE_FUNCTIONS = ['write', 'put', 'cas'];
 
-const writtenBy = ({ f, value }: ObservedOperation): Json =>
+const valueWrittenBy = ({ f, value }: ObservedOperation): Json =>
   f === 'cas' && isList(value) ? value[1]! : value;
 const onKey = ({ key }: ObservedOperation): string =>
   key === undefined ? '' : ` to key ${displayValue(key)}`;
@@ -28,9 +28,10 @@ export function sequentialTopic({ details }: CheckResult): Topic {
       const results = acts.filter(({ op }) => wanted.has(op));
       if (results.length === 0 || results.length > MAX_CITED_OPS) return undefined;
       const hasPlainWrites =
-        ['kv', 'register'].includes(model) && acts.every(({ f }) => READS.includes(f) || WRITES.includes(f));
+        ['kv', 'register'].includes(model) &&
+        acts.every(({ f }) => READ_FUNCTIONS.includes(f) || WRITE_FUNCTIONS.includes(f));
       const writes = hasPlainWrites
-        ? acts.filter((act) => WRITES.includes(act.f) && mayTakeEffect(act))
+        ? acts.filter((act) => WRITE_FUNCTIONS.includes(act.f) && mayTakeEffect(act))
         : undefined;
       const sentences = results.flatMap((act, index) => {
         const earlier = results.slice(0, index).findLast(({ process }) => process === act.process);
@@ -38,7 +39,7 @@ export function sequentialTopic({ details }: CheckResult): Topic {
         const sentence = outcomeSentence(act);
         return [
           act.key === undefined ? sentence : `Key ${displayValue(act.key)}: ${sentence.replace(/^P/, 'p')}`,
-          ...(writes === undefined ? [] : originOf(act, writes)),
+          ...(writes === undefined ? [] : describeWriteOfRead(act, writes)),
           ...(earlier === undefined ? [] : [`It comes after op ${earlier.op} of the same process.`]),
           ...(ownWrite === undefined || ownWrite.op < (earlier?.op ?? -1)
             ? []
@@ -53,10 +54,13 @@ export function sequentialTopic({ details }: CheckResult): Topic {
 }
 
 /** Names the write whose value a read returned, if there is exactly one. */
-function originOf(read: ObservedOperation, writes: readonly ObservedOperation[]): readonly string[] {
-  if (!READS.includes(read.f) || read.result === null) return [];
+function describeWriteOfRead(
+  read: ObservedOperation,
+  writes: readonly ObservedOperation[],
+): readonly string[] {
+  if (!READ_FUNCTIONS.includes(read.f) || read.result === null) return [];
   const [write, ...more] = writes.filter(
-    (one) => one.key === read.key && isSame(writtenBy(one), read.result),
+    (one) => one.key === read.key && isSameValue(valueWrittenBy(one), read.result),
   );
   const value = `${displayValue(read.result)}${onKey(read)}`;
   if (write === undefined) return [`No operation wrote ${value}.`];
@@ -72,7 +76,7 @@ export function drawsTopic({ details }: CheckResult): Topic {
       const read = acts.find(({ op, f }) => op === proof?.blocked && f === 'read');
       if (read === undefined) return undefined;
       const draws = acts.filter(({ f, outcome }) => f === 'draw' && outcome === 'ok');
-      const old = draws.find(({ result }) => isSame(result, read.result));
+      const old = draws.find(({ result }) => isSameValue(result, read.result));
       if (old === undefined && read.result !== null) return undefined;
       const newer = draws.findLast(
         (draw) => isBefore(draw, read) && (old === undefined || isBefore(old, draw)),

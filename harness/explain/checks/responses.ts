@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { isBefore, type ObservedOperation } from '../operation.ts';
 import { isAlike, kindOf, displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
-import { capital, outcomeSentence, firstInvalidObject, type Topic } from './topic.ts';
+import { capitalize, outcomeSentence, firstInvalidObject, type Topic } from './topic.ts';
 
 /**
  * Returns a `Topic` that passes the successful operations with the completion indices `ends` to `explain`, in order.
@@ -50,7 +50,7 @@ export function uniqueIdsTopic(check: CheckResult): Topic {
 export function echoTopic(check: CheckResult): Topic {
   const { index, said, answered: got } = firstInvalidObject<EchoDetails>(check).details.wrong.first[0]!;
   return topicForOperations('wrong echo', [index], ([act]) => [
-    `${capital(describeResponse(act!))}, returned ${displayValue(got)} instead of its argument.`,
+    `${capitalize(describeResponse(act!))}, returned ${displayValue(got)} instead of its argument.`,
     ...(isAlike(said, got) ? [`The argument was ${kindOf(said)}, and the result is ${kindOf(got)}.`] : []),
   ]);
 }

@@ -4,7 +4,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json } from '../../../history/op.ts';
 import type { ObservedOperation } from '../operation.ts';
 import { completedAt, describeOperation, type ViolationText } from '../phrases.ts';
-import { isSame, displayValue } from '../value.ts';
+import { isSameValue, displayValue } from '../value.ts';
 
 export interface CheckExplanation extends ViolationText {
   /** The operations that the sentences cite. Faults between the first and the last of them are reported. */
@@ -32,16 +32,16 @@ export function firstInvalidObject<Details extends Json>({
 /** Describes an operation's result, such as `Process 2's read (op 9) returned 7 on n2 at 1.200 s.` */
 export function outcomeSentence(act: ObservedOperation): string {
   const { outcome, result, value, node, error } = act;
-  const hasResult = value === null || (result !== null && !isSame(result, value));
+  const hasResult = value === null || (result !== null && !isSameValue(result, value));
   const ended =
     outcome === 'ok'
       ? hasResult
         ? `returned ${displayValue(result)}`
         : 'was acknowledged'
       : `${outcome === 'unknown' ? 'ended with an unknown outcome' : 'failed'}${error === undefined ? '' : ` (${error})`}`;
-  return `${capital(describeOperation(act))} ${ended}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}.`;
+  return `${capitalize(describeOperation(act))} ${ended}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}.`;
 }
 
-export function capital(text: string): string {
+export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -1,9 +1,9 @@
 /** Verifies every sentence about the violations of `watch` and `lease`, against random broken histories. */
 import { expect, test } from 'vitest';
 import { checkersByName } from '../../../checkers/catalogue.ts';
-import { GUARDS } from '../../../checkers/leases/guard.ts';
+import { GUARD_KINDS } from '../../../checkers/leases/guard.ts';
 import type { ChangeEvent } from '../../../checkers/streams/items.ts';
-import { DELIVERIES } from '../../../checkers/streams/stream.ts';
+import { DELIVERY_GUARANTEES } from '../../../checkers/streams/stream.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
 import { draws } from '../../../testing/same-draws.ts';
@@ -11,7 +11,7 @@ import { workloads } from '../../../workloads/index.ts';
 import type { Completion, Invocation } from '../../../systems/contract.ts';
 import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unverifiedSentences, type Claim, type Record } from './records.ts';
+import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
 
 type Int = (bound: number) => number;
 /** Performs an operation. Returns undefined if the operation fails. */
@@ -136,7 +136,7 @@ const CHANGE = String.raw`((?:the deletion of \w+)|\w+="\w+")`;
 const RECEIVED = String.raw`^Op (\d+) received ${CHANGE} at position (\d+), `;
 const pattern = (...parts: readonly string[]): RegExp => new RegExp(parts.join(''));
 
-const WATCH_CLAIMS: readonly Claim<Context>[] = [
+const WATCH_CLAIMS: readonly SentenceCheck<Context>[] = [
   [
     /^Op (\d+) got (?:position|token) (\d+), although op (\d+) had already got (\d+)\.$/,
     ([late, low, early, high], context) =>
@@ -248,7 +248,7 @@ const isOk = (record: Record, f: string, holder: string | undefined): boolean =>
 const acquireOf = (holder: string | undefined, { records }: Context): Record =>
   records.find((one) => isOk(one, 'acquire', holder))!;
 
-const LEASE_CLAIMS: readonly Claim<Context>[] = [
+const LEASE_CLAIMS: readonly SentenceCheck<Context>[] = [
   [
     /^(h\d+) got (\w+) by (\S+) s \(op (\d+)\), but .*?(h\d+)(?: lasted| then)/,
     ([holder, key, time, op, old], context) => {
@@ -296,7 +296,7 @@ const LEASE_CLAIMS: readonly Claim<Context>[] = [
 
 const ENDINGS = { ok: 'was answered', fail: 'failed', info: 'ended with an unknown outcome' };
 
-const CLAIMS: readonly Claim<Context>[] = [
+const CLAIMS: readonly SentenceCheck<Context>[] = [
   ...FAULT_CLAIMS.filter(([claim]) => !claim.source.startsWith(String.raw`^(n\d), which`)),
   ...WATCH_CLAIMS,
   ...LEASE_CLAIMS,
@@ -329,8 +329,8 @@ test.for([
       const options = {
         model: undefined,
         timeout: 10_000,
-        delivery: DELIVERIES[seed % 3],
-        guard: GUARDS[seed % 3],
+        delivery: DELIVERY_GUARANTEES[seed % 3],
+        guard: GUARD_KINDS[seed % 3],
       };
       const checker = checkersByName[name].make(options);
       for (const op of ops) checker.push(op);

@@ -7,7 +7,7 @@ import { randomOf } from '../../../nemesis/random.ts';
 import { draws } from '../../../testing/same-draws.ts';
 import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unverifiedSentences, type Claim, type Record } from './records.ts';
+import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
 
 type Int = (bound: number) => number;
 /** Returns an operation, and a function that performs it on the server and returns the result. */
@@ -144,7 +144,7 @@ function hasOrder(records: readonly Record[], reads: readonly Record[]): boolean
   );
 }
 
-const CLAIMS: readonly Claim<Context & { readonly cited: readonly Record[] }>[] = [
+const CLAIMS: readonly SentenceCheck<Context & { readonly cited: readonly Record[] }>[] = [
   ...FAULT_CLAIMS,
   [
     /\(op (\d+)\) returned (\S+) on (n\d) at (\S+) s\.$/,

@@ -1,7 +1,7 @@
 /** Adds random nodes and faults to a history, and verifies the sentences about faults. */
 import type { Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
-import { secondsOf, type Claim } from './records.ts';
+import { secondsOf, type SentenceCheck } from './records.ts';
 
 const FAULTS = ['crash', 'crash', 'power-loss', 'shutdown', 'partition', 'pause', 'do'];
 
@@ -64,7 +64,7 @@ function wasActive(
 
 const NODE_PREFIX = String.raw`^(n\d)(?:, which gave this answer,)?`;
 
-export const FAULT_CLAIMS: readonly Claim<FaultContext>[] = [
+export const FAULT_CLAIMS: readonly SentenceCheck<FaultContext>[] = [
   [
     new RegExp(
       String.raw`${NODE_PREFIX} had (been killed|lost power|been shut down) by (\S+) s(?: and was started again at (\S+) s)?\.$`,

@@ -49,12 +49,15 @@ export function recordsOf(ops: readonly Op[]): readonly Record[] {
  * A pattern for one form of sentence, and a test that such a sentence is true. The test receives the pattern's groups
  * in `found`.
  */
-export type Claim<Context> = readonly [RegExp, (found: readonly string[], context: Context) => boolean];
+export type SentenceCheck<Context> = readonly [
+  RegExp,
+  (found: readonly string[], context: Context) => boolean,
+];
 
 /** Returns the sentences that are false, and those that no claim covers, so that a new sentence needs a new claim. */
 export function unverifiedSentences<Context>(
   sentences: readonly string[],
-  claims: readonly Claim<Context>[],
+  claims: readonly SentenceCheck<Context>[],
   context: Context,
 ): readonly string[] {
   return sentences.flatMap((sentence) => {

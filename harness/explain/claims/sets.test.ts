@@ -6,7 +6,7 @@ import { randomOf } from '../../../nemesis/random.ts';
 import { draws } from '../../../testing/same-draws.ts';
 import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unverifiedSentences, type Claim, type Record } from './records.ts';
+import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
 
 const OPERATIONS = 10;
 
@@ -59,7 +59,7 @@ const copies = ({ result }: Record, element: Json): number =>
 const addsOf = (element: string | undefined, { records }: Context): readonly Record[] =>
   records.filter(({ f, value }) => f === 'add' && value === Number(element));
 
-const CLAIMS: readonly Claim<Context>[] = [
+const CLAIMS: readonly SentenceCheck<Context>[] = [
   ...FAULT_CLAIMS,
   [
     /^(\d+) acknowledged elements? (?:is|are) lost: (.*?)(?: and \d+ more)?\.$/,

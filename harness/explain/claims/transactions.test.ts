@@ -8,7 +8,7 @@ import type { Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
 import { draws } from '../../../testing/same-draws.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unverifiedSentences, type Claim, type Record } from './records.ts';
+import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
 
 type Step = readonly [f: string, key: string, value: number | readonly number[] | null];
 
@@ -79,7 +79,7 @@ function lostIn(context: Context, key: string | undefined): readonly string[] {
     .filter((value) => !reads(last, key).at(-1)!.includes(value));
 }
 
-const CLAIMS: readonly Claim<Context>[] = [
+const CLAIMS: readonly SentenceCheck<Context>[] = [
   ...FAULT_CLAIMS,
   [
     /^If these keys had values before the first transaction, pass --init '(.*)'\.$/,

@@ -12,7 +12,7 @@ import { displayValue } from '../value.ts';
 /** Maximum number of lost updates to describe. */
 const MAX_DESCRIBED = 3;
 
-interface Access {
+interface ServiceAccess {
   readonly node: string;
   readonly service: string;
   readonly key: Json;
@@ -46,15 +46,15 @@ export class LostUpdates {
 
 /** State of a key in a service: each node's last read, and the last write. */
 interface KeyAccesses {
-  readonly reads: Map<string, Access>;
-  last: Access | undefined;
+  readonly reads: Map<string, ServiceAccess>;
+  last: ServiceAccess | undefined;
 }
 
 /** Returns the nodes' reads and writes of services, in the order in which the services received them. */
-async function accessesIn(file: string): Promise<readonly Access[]> {
-  const accesses: Access[] = [];
+async function accessesIn(file: string): Promise<readonly ServiceAccess[]> {
+  const accesses: ServiceAccess[] = [];
   const answers = new Map<string, Json>();
-  const reads = new Map<string, Access>();
+  const reads = new Map<string, ServiceAccess>();
   for await (const { fate, at, message } of readMessages(file)) {
     const { src, dest, body } = message;
     if (fate !== 'ok' || !isObject(body)) continue;
@@ -70,7 +70,7 @@ async function accessesIn(file: string): Promise<readonly Access[]> {
   return accesses;
 }
 
-function findLostUpdates(accesses: readonly Access[]): readonly string[] {
+function findLostUpdates(accesses: readonly ServiceAccess[]): readonly string[] {
   const lost: string[] = [];
   const places = new Map<string, KeyAccesses>();
   for (const access of accesses) {

@@ -2,22 +2,22 @@
 import { ILLEGAL, models } from 'porcupine-ts';
 import { MISMATCH, type Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
-import { modelDomains, type Answer, type Step } from './model-domains.ts';
+import { modelDomains, type DomainAnswer, type DomainStep } from './model-domains.ts';
 
-const PROCESSES = 3;
+const PROCESS_COUNT = 3;
 const OPERATIONS = 9;
-const COMPLETION_ANSWERS: readonly Answer[] = [{}, {}, {}, { ok: false }];
+const COMPLETION_ANSWERS: readonly DomainAnswer[] = [{}, {}, {}, { ok: false }];
 
 interface PendingStep {
-  readonly input: Step;
-  answer: Answer | undefined;
+  readonly input: DomainStep;
+  answer: DomainAnswer | undefined;
 }
 
 /** Returns a random history, determined by `seed`. */
 export function randomOps(name: string, seed: number): readonly Op[] {
   const { int } = randomOf(seed);
   const world = modelDomains[name]!;
-  const answers = ({ f }: Step): readonly Answer[] => world.answers[f] ?? COMPLETION_ANSWERS;
+  const answers = ({ f }: DomainStep): readonly DomainAnswer[] => world.answers[f] ?? COMPLETION_ANSWERS;
   const model = models[name]!.make();
   const ops: Op[] = [];
   const doing = new Map<number, PendingStep>();
@@ -35,9 +35,9 @@ export function randomOps(name: string, seed: number): readonly Op[] {
     if (next !== ILLEGAL) state = next;
   };
   for (let started = 0; started < OPERATIONS || doing.size > 0;) {
-    const process = int(PROCESSES);
+    const process = int(PROCESS_COUNT);
     if (gone.has(process)) {
-      if (gone.size === PROCESSES) break;
+      if (gone.size === PROCESS_COUNT) break;
       continue;
     }
     const one = doing.get(process);

@@ -31,7 +31,7 @@ export function historyOf(lines: readonly string[]): Op[] {
 }
 
 /** Returns undefined if the history is valid. */
-export async function explain(
+export async function explainHistory(
   model: string,
   ops: readonly Op[],
   options: ModelOptions = {},

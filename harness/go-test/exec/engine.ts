@@ -50,11 +50,11 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
   const timeout = settings.timeout + TIMEOUT_MARGIN_MS;
   const runs = tracedRuns({ ...settings, timeout }, { parent: scratch, cwd: scratch });
   const execute = (args: readonly string[], seed: number, signal: AbortSignal | undefined) =>
-    runs.run([...command, ...args], seed, signal, read);
+    runs.run([...command, ...args], seed, signal, readRunOutput);
 
   async function listTests(): Promise<readonly string[]> {
     const argv = [...command, ...listArguments(options)];
-    const { end, output } = await runs.runWith(argv, 1, undefined, goPackage.context.signal, read);
+    const { end, output } = await runs.runWith(argv, 1, undefined, goPackage.context.signal, readRunOutput);
     if (end.kind === 'unsupported')
       throw new GoTestError(`these tests cannot run in virtual time: ${end.reason}`);
     if (statusOf(end) !== 'exited') throw new GoTestError(`cannot list the tests:\n${output.trim()}`);
@@ -98,7 +98,7 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
   };
 }
 
-async function read(run: TracedRun) {
+async function readRunOutput(run: TracedRun) {
   const output = new OutputBuffer();
   for await (const chunk of createReadStream(run.outputFile)) output.append(chunk as Buffer);
   return { ...run, output: output.toString(), assertions: assertionFindingsIn(run.folder) };

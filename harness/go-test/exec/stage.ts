@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { GoPackage } from '../go-package.ts';
-import { go } from '../toolchain.ts';
+import { runGo } from '../toolchain.ts';
 
 export interface Stage {
   /** The copy of the package's root directory. */
@@ -30,10 +30,10 @@ export async function stageTests(goPackage: GoPackage, scratch: string): Promise
   cpSync(source, root, { recursive: true, dereference: true, filter: isCopied });
 
   const testBinary = join(scratch, 'package.test');
-  await go(['test', '-c', '-vet=off', ...buildFlags, '-o', testBinary, '.'], context);
+  await runGo(['test', '-c', '-vet=off', ...buildFlags, '-o', testBinary, '.'], context);
   const hash = createHash('sha256').update(readFileSync(testBinary));
   for (const { file, output, flags } of programsOf(goPackage)) {
-    await go(['build', ...buildFlags, ...flags, '-o', join(root, output), join(source, file)], context);
+    await runGo(['build', ...buildFlags, ...flags, '-o', join(root, output), join(source, file)], context);
     hash.update(readFileSync(join(root, output)));
   }
   return { root, testBinary, build: hash.digest('hex') };
@@ -56,20 +56,20 @@ function singleProcessorOverlay(root: string, scratch: string): string {
   return overlay;
 }
 
-interface Program {
+interface HelperProgram {
   readonly file: string;
   readonly output: string;
   readonly flags: readonly string[];
 }
 
 /** Returns what the course's Makefile builds before it runs the package's tests. */
-function programsOf({ root, folder }: GoPackage): readonly Program[] {
+function programsOf({ root, folder }: GoPackage): readonly HelperProgram[] {
   const matching = (directory: string, pattern: RegExp): string[] =>
     (existsSync(join(root, directory)) ? readdirSync(join(root, directory)) : [])
       .filter((name) => pattern.test(name))
       .map((name) => join(directory, name));
-  const command = (file: string): Program => ({ file, output: file.replace(/\.go$/, ''), flags: [] });
-  const plugin = (file: string): Program => ({
+  const command = (file: string): HelperProgram => ({ file, output: file.replace(/\.go$/, ''), flags: [] });
+  const plugin = (file: string): HelperProgram => ({
     file,
     output: file.replace(/\.go$/, '.so'),
     flags: ['-buildmode=plugin'],

@@ -2,7 +2,7 @@
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import type { GoPackage } from '../go-package.ts';
-import { GoTestError, go, type Toolchain } from '../toolchain.ts';
+import { GoTestError, runGo, type Toolchain } from '../toolchain.ts';
 import { writeOverlay, type PatchSet } from './overlay.ts';
 import { RUNTIME_PATCHES } from './runtime-patches.ts';
 import { SPEED_PATCHES } from './speed-patches.ts';
@@ -30,7 +30,7 @@ async function compile(
   const linked = root !== toolchain.root;
   const binary = join(scratch, 'test.wasm');
   const overlay = writeOverlay(patches, { ...toolchain, root }, scratch);
-  await go(
+  await runGo(
     ['test', '-c', '-vet=off', '-race=false', ...buildFlags, `-overlay=${overlay}`, '-o', binary, '.'],
     {
       ...context,

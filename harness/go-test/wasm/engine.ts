@@ -20,7 +20,7 @@ const RUNTIME_ENV = { GOGC: 'off', GOMEMLIMIT: '2GiB', GOMAXPROCS: '1' };
  */
 const THROUGHPUT_TEST = /Speed|Mem(?![a-z])|Memory/;
 
-type Invocation = Pick<InstanceTask, 'args' | 'seed' | 'throttles' | 'stopAt'>;
+type TestInvocation = Pick<InstanceTask, 'args' | 'seed' | 'throttles' | 'stopAt'>;
 
 interface Outcome extends InstanceResult {
   readonly steps: number;
@@ -51,7 +51,7 @@ export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): 
     return { signal: controller.signal, stop: () => clearInterval(timer) };
   }
 
-  async function execute(invocation: Invocation, signal?: AbortSignal): Promise<Outcome> {
+  async function execute(invocation: TestInvocation, signal?: AbortSignal): Promise<Outcome> {
     const steps = new Float64Array(new SharedArrayBuffer(8));
     const task: InstanceTask = { ...invocation, module, env, folder: goPackage.folder, steps };
     const watchdog = watch(steps);

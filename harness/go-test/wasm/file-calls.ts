@@ -1,6 +1,6 @@
 /** The file functions of WASI preview 1, as far as Go's `os` package uses them. */
 import { posix } from 'node:path';
-import { MemoryFile, type Entry, type FileSystem } from './file-system.ts';
+import { MemoryFile, type FileSystemEntry, type FileSystem } from './file-system.ts';
 import type { GuestMemory } from './guest-memory.ts';
 
 const ERRNO = { ok: 0, badf: 8, exist: 20, inval: 28, isdir: 31, noent: 44, notdir: 54, notempty: 55 };
@@ -13,7 +13,7 @@ const ROOT_FD = 3;
 
 interface OpenFile {
   readonly path: string;
-  readonly entry: Entry;
+  readonly entry: FileSystemEntry;
   readonly appends: boolean;
   position: number;
 }
@@ -29,9 +29,9 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
 
   const pathAt = (fd: number, address: number, length: number): string =>
     posix.resolve(open.get(fd)?.path ?? '/', memory.bytes(address, length).toString());
-  const typeOf = (entry: Entry | undefined): number =>
+  const typeOf = (entry: FileSystemEntry | undefined): number =>
     entry === undefined ? FILETYPE.character : entry === 'directory' ? FILETYPE.directory : FILETYPE.regular;
-  const stat = (entry: Entry | undefined, address: number): number => {
+  const stat = (entry: FileSystemEntry | undefined, address: number): number => {
     memory.bytes(address, 64).fill(0).writeUInt8(typeOf(entry), 16);
     return memory.result64(address + 32, entry instanceof MemoryFile ? entry.size : 0);
   };
@@ -54,7 +54,7 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
       if (offset === undefined) handle.position = start + bytes.length;
       return memory.result32(result, bytes.length);
     });
-  const create = (path: string, entry: Entry): number => {
+  const create = (path: string, entry: FileSystemEntry): number => {
     if (files.get(posix.dirname(path)) !== 'directory') return ERRNO.noent;
     files.set(path, entry);
     return ERRNO.ok;

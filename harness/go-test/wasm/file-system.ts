@@ -30,12 +30,12 @@ export class MemoryFile {
   }
 }
 
-export type Entry = MemoryFile | 'directory';
+export type FileSystemEntry = MemoryFile | 'directory';
 
 /** Paths are absolute and use forward slashes. */
 export class FileSystem {
   /** The entries that the test has changed, by path. Undefined marks a deleted entry. */
-  readonly #changedEntries = new Map<string, Entry | undefined>([
+  readonly #changedEntries = new Map<string, FileSystemEntry | undefined>([
     ['/tmp', 'directory'],
     ['/dev/null', new MemoryFile()],
   ]);
@@ -46,7 +46,7 @@ export class FileSystem {
     this.#root = root;
   }
 
-  get(path: string): Entry | undefined {
+  get(path: string): FileSystemEntry | undefined {
     if (this.#changedEntries.has(path)) return this.#changedEntries.get(path);
     if (this.#isNewDirectory(posix.dirname(path))) return undefined;
     try {
@@ -58,7 +58,7 @@ export class FileSystem {
     }
   }
 
-  set(path: string, entry: Entry | undefined): void {
+  set(path: string, entry: FileSystemEntry | undefined): void {
     this.#changedEntries.set(path, entry);
   }
 

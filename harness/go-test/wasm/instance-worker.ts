@@ -35,7 +35,7 @@ export interface InstanceResult {
 const ENOSYS = 52;
 const SDK_OUTPUT = '/tmp/assertions.jsonl';
 
-class Exit extends Error {
+class ProcessExit extends Error {
   readonly code: number;
 
   constructor(code: number) {
@@ -77,7 +77,7 @@ export default function runInstance(task: InstanceTask): InstanceResult {
     poll_oneoff: (_in: number, _out: number, _count: number, result: number) => memory.result32(result, 0),
     sched_yield: () => 0,
     proc_exit(code: number) {
-      throw new Exit(code);
+      throw new ProcessExit(code);
     },
   };
   const wasi = WebAssembly.Module.imports(module).map(({ name }) => [name, calls[name] ?? (() => ENOSYS)]);
@@ -97,8 +97,8 @@ export default function runInstance(task: InstanceTask): InstanceResult {
   try {
     (instance.exports['_start'] as () => void)();
   } catch (error) {
-    if (!(error instanceof Exit)) output.append(Buffer.from(`fatal error: ${trapText(error)}\n`));
-    exitCode = error instanceof Exit ? error.code : 2;
+    if (!(error instanceof ProcessExit)) output.append(Buffer.from(`fatal error: ${trapText(error)}\n`));
+    exitCode = error instanceof ProcessExit ? error.code : 2;
   }
   const written = files.written();
   return {

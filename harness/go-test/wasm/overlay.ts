@@ -7,16 +7,16 @@ import { GoTestError, type Toolchain } from '../toolchain.ts';
 const NEWEST_TESTED = 'go1.26.3';
 
 /** A file below `GOROOT/src`, a pattern that must occur in it, and the replacement. */
-export type Patch = readonly [file: string, pattern: RegExp, replacement: string];
+export type SourcePatch = readonly [file: string, pattern: RegExp, replacement: string];
 
 export interface PatchSet {
-  readonly patches: readonly Patch[];
+  readonly patches: readonly SourcePatch[];
   /** Maps new files below `GOROOT/src` to their names in `templates/go-test`. */
   readonly added: { readonly [file: string]: string };
 }
 
 /** Inserts code at the start of a function, on the same line so that stack traces keep their line numbers. */
-export const atStart = (file: string, name: string, code: string): Patch => [
+export const atStart = (file: string, name: string, code: string): SourcePatch => [
   file,
   new RegExp(`^func ${name}\\(.*\\{$`, 'm'),
   `$& ${code};`,

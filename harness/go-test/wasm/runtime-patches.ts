@@ -1,11 +1,11 @@
 /** Connects `templates/go-test/scheduler.go` to the Go runtime. */
-import { atStart, type Patch, type PatchSet } from './overlay.ts';
+import { atStart, type SourcePatch, type PatchSet } from './overlay.ts';
 
 /** Declares a function that the scheduler implements. */
-const declare = (file: string, name: string): Patch => [file, /$/, `\nfunc ${name}()\n`];
+const declareImport = (file: string, name: string): SourcePatch => [file, /$/, `\nfunc ${name}()\n`];
 
 /** A plain load is atomic in WebAssembly, which has one thread. */
-const atomicLoad = (type: string): readonly Patch[] => [
+const atomicLoad = (type: string): readonly SourcePatch[] => [
   ['sync/atomic/asm.s', new RegExp(`^TEXT ·Load${type}\\(SB\\).*\\n.*`, 'm'), '\n'],
   [
     'sync/atomic/doc.go',
@@ -14,7 +14,7 @@ const atomicLoad = (type: string): readonly Patch[] => [
   ],
 ];
 
-const PATCHES: readonly Patch[] = [
+const SCHEDULER_PATCHES: readonly SourcePatch[] = [
   // Patches that hand goroutine scheduling to the virtual-time scheduler.
   atStart('runtime/proc.go', 'runqput', 'if faultlineEnqueue(gp) { return }'),
   atStart('runtime/proc.go', 'globrunqput', 'if faultlineEnqueue(gp) { return }'),
@@ -26,7 +26,7 @@ const PATCHES: readonly Patch[] = [
   atStart('runtime/os_wasip1.go', 'nanotime1', 'return faultlineNow'),
   atStart('runtime/os_wasip1.go', 'walltime1', 'return faultlineWalltime()'),
   atStart('time/time.go', 'Now', 'faultlineBeforeNow()'),
-  declare('time/time.go', 'faultlineBeforeNow'),
+  declareImport('time/time.go', 'faultlineBeforeNow'),
   // Patches that derive random numbers from the seed.
   atStart('runtime/rand.go', 'rand', 'return faultlineRuntimeStream.next()'),
   ['runtime/select.go', /cheaprandn\(/, 'faultlineBelow('],
@@ -40,12 +40,12 @@ const PATCHES: readonly Patch[] = [
   atStart('time/time.go', 'Since', 'faultlineBeforeNow()'),
   atStart('sync/mutex.go', '\\(m \\*Mutex\\) Lock', 'faultlineBeforeLock()'),
   atStart('sync/rwmutex.go', '\\(rw \\*RWMutex\\) RLock', 'faultlineBeforeLock()'),
-  declare('sync/mutex.go', 'faultlineBeforeLock'),
+  declareImport('sync/mutex.go', 'faultlineBeforeLock'),
   ...atomicLoad('Int32'),
-  declare('sync/atomic/doc.go', 'faultlineBeforeLoad'),
+  declareImport('sync/atomic/doc.go', 'faultlineBeforeLoad'),
 ];
 
 export const RUNTIME_PATCHES: PatchSet = {
-  patches: PATCHES,
+  patches: SCHEDULER_PATCHES,
   added: { 'runtime/faultline.go': 'scheduler.go' },
 };

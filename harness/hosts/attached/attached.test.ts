@@ -7,7 +7,7 @@ import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
 import { stateOf } from '../os/process-table.ts';
 import { withArgument } from '../os/testing/proc.ts';
-import { SECRET, Site, untilListening, POLL_OPTIONS } from './testing/site.ts';
+import { TEST_SECRET, Site, untilListening, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
 
 const STORE = join(import.meta.dirname, 'fixtures', 'store.mjs');
@@ -25,7 +25,7 @@ async function store() {
   const site = new Site();
   const port = await freePort();
   const start = `'${process.execPath}' '${STORE}' '${site.folder}' ${port} "$SECRET" >/dev/null 2>&1 &`;
-  execaSync('sh', ['-c', start], { env: { SECRET } });
+  execaSync('sh', ['-c', start], { env: { SECRET: TEST_SECRET } });
   onTestFinished(() =>
     withArgument(`${STORE}\0${site.folder}`).forEach((pid) => process.kill(pid, 'SIGKILL')),
   );
@@ -54,7 +54,7 @@ test(
     const [, prefix = ''] = /"prefix":"(\w+)"/.exec(site.recorded()) ?? [];
     expect(site.read('data')).toContain(`/${prefix}k1`);
     expect(site.recorded()).toContain('exits of nodes are not visible');
-    expect(site.recorded()).not.toContain(SECRET);
+    expect(site.recorded()).not.toContain(TEST_SECRET);
 
     const stored = site.read('data');
     const refused = await site.faultline(['replay', 'out/latest', '--out', 'out']);

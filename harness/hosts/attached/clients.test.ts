@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { sendOnce } from '../../../systems/programs/kit/http.ts';
 import { findExecutable } from '../executables.ts';
-import { SECRET, Site, POLL_OPTIONS } from './testing/site.ts';
+import { TEST_SECRET, Site, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
 
 const isInstalled = (name: string): boolean => findExecutable(name, process.env['PATH'] ?? '') !== undefined;
@@ -33,7 +33,7 @@ async function check(
       { workload: { name: workload, clients: 2, rate: '50/s', opTimeout: '5s' }, time: '2s', ...level },
     );
     expect(exitCode, all).toBe(0);
-    expect(site.recorded()).not.toContain(SECRET);
+    expect(site.recorded()).not.toContain(TEST_SECRET);
   }
   const quick = { ...system, ready: { port, within: '100ms' } };
   expect((await site.run(quick, {}, { SECRET: 'wrong' })).all).toMatch(refusal);
@@ -50,7 +50,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
     const flags = `--listen-client-urls ${url} --advertise-client-urls ${url} --listen-peer-urls ${peer} --cert-file cert.pem --key-file key.pem --bcrypt-cost 4`;
     await site.serve(port, ['etcd', ...flags.split(' ')]);
     const steps = {
-      'user/add': { name: 'root', password: SECRET },
+      'user/add': { name: 'root', password: TEST_SECRET },
       'role/add': { name: 'root' },
       'user/grant': { user: 'root', role: 'root' },
       enable: {},
@@ -71,7 +71,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
     async () => {
       const site = new Site();
       const port = await freePort();
-      const flags = `--bind 127.0.0.1 --port 0 --tls-port ${port} --tls-cert-file cert.pem --tls-key-file key.pem --tls-auth-clients no --requirepass ${SECRET}`;
+      const flags = `--bind 127.0.0.1 --port 0 --tls-port ${port} --tls-cert-file cert.pem --tls-key-file key.pem --tls-auth-clients no --requirepass ${TEST_SECRET}`;
       await site.serve(port, ['redis-server', ...flags.split(' ')]);
       await check(site, 'redis', port, 'default', 'bank', /WRONGPASS/);
     },
@@ -83,7 +83,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
       const site = new Site();
       const port = await freePort();
       const bin = join(POSTGRES, readdirSync(POSTGRES)[0]!, 'bin');
-      writeFileSync(join(site.folder, 'password'), SECRET);
+      writeFileSync(join(site.folder, 'password'), TEST_SECRET);
       const user = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : {};
       if (user.uid !== undefined) execaSync('chown', ['-hR', '65534', site.folder]);
       execaSync(`${bin}/initdb`, '-D pg -U tester -A scram-sha-256 --pwfile password --no-sync'.split(' '), {
@@ -117,7 +117,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
       execaSync('mariadb-install-db', [...common, '--skip-test-db']);
       writeFileSync(
         join(site.folder, 'init.sql'),
-        `create user tester@'127.0.0.1' identified by '${SECRET}' require ssl;\ngrant all on *.* to tester@'127.0.0.1';\n`,
+        `create user tester@'127.0.0.1' identified by '${TEST_SECRET}' require ssl;\ngrant all on *.* to tester@'127.0.0.1';\n`,
       );
       const files = Object.entries({
         'ssl-cert': 'cert.pem',

@@ -12,9 +12,9 @@ import { GuardedFault, type GuardedFaultOptions } from './guarded-fault.ts';
 const BEGIN_TIMEOUT = 3000;
 const COMMAND_TIMEOUT = 10_000;
 const END_TIMEOUT = 15_000;
-const INTERVAL = 100;
+const POLL_INTERVAL_MS = 100;
 
-export interface Injection extends GuardedFaultOptions {
+export interface FaultInjection extends GuardedFaultOptions {
   /** Identifies the fault in messages, such as `the crash of n1`. */
   readonly name: string;
   /** Returns whether the fault is in effect. */
@@ -30,7 +30,7 @@ interface CheckStart {
 }
 
 interface ActiveFault {
-  readonly injection: Injection;
+  readonly injection: FaultInjection;
   readonly guard: GuardedFault;
   /** The first check that saw the fault. Such a check is slow, because it waits for a timeout. */
   seenBy?: CheckStart;
@@ -57,7 +57,7 @@ export class CommandFaults {
   }
 
   /** Resolves when the fault is seen. Otherwise runs `stop` and rejects. */
-  async begin(injection: Injection): Promise<void> {
+  async begin(injection: FaultInjection): Promise<void> {
     const { name, isSeen, sign, start } = injection;
     if (this.isActive(name)) return;
     if (!(await waitUntilObserved(false, isSeen, BEGIN_TIMEOUT)))
@@ -124,7 +124,7 @@ async function waitUntilObserved(
   const deadline = performance.now() + timeout;
   while ((await isSeen()) !== wanted) {
     if (performance.now() > deadline) return false;
-    await sleep(INTERVAL);
+    await sleep(POLL_INTERVAL_MS);
   }
   return true;
 }

@@ -17,6 +17,6 @@ export const attached: HostDefinition = {
       // Secrets, proxies and the settings of tools such as `kubectl` all come from the user's environment.
       return { argv: beside(argv), env: sandboxEnvironment() };
     },
-    attach: async (options) => (await import('./host.ts')).attach(options),
+    attach: async (options) => (await import('./host.ts')).attachToServers(options),
   },
 };

@@ -11,7 +11,7 @@ import type { Topology } from '../../fields/topology.ts';
 import { withAbsoluteFiles } from '../executables.ts';
 import type { HostStatus, Host } from '../host.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
-import { uniform } from '../os/random.ts';
+import { uniformRandom } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
 import { SetupError } from '../prepare.ts';
 import { runCommand } from '../sandbox/run-command.ts';
@@ -26,10 +26,10 @@ import type { COMMAND_FAULTS } from '../settings/attach.ts';
 const READY_TIMEOUT = 5000;
 const SILENCE_TIMEOUT_MS = 1500;
 const COMMAND_TIMEOUT = 5000;
-const INTERVAL = 250;
+const POLL_INTERVAL_MS = 250;
 
 /** Resolves when every node answers and the plan's preparation is done. */
-export async function attach(options: AttachOptions): Promise<Host> {
+export async function attachToServers(options: AttachOptions): Promise<Host> {
   const host = new AttachedHost(options);
   await host.start();
   return host;
@@ -210,7 +210,7 @@ class AttachedHost implements Host {
       if (problem === undefined) return;
       if (performance.now() > deadline)
         throw new Error(`cannot use ${node} at ${settings.at?.[node]}: ${problem}`);
-      await sleep(INTERVAL, undefined, { signal });
+      await sleep(POLL_INTERVAL_MS, undefined, { signal });
     }
   }
 
@@ -262,7 +262,7 @@ class AttachedHost implements Host {
     runCommand(argv, { cwd: this.#options.settings.folder, env, timeout: COMMAND_TIMEOUT, isTethered: true });
 
   #env(seed: number): ProgramEnv {
-    const draw = uniform(seed);
+    const draw = uniformRandom(seed);
     const { nodes, options, settings } = this.#options;
     const addressOf = (node: NodeId): string => this.#reach(node, 0).host;
     return {

@@ -18,8 +18,9 @@ export function redactorOf(settings: Login): (text: string) => string {
       .reduce((hidden, form) => hidden.replaceAll(form, REDACTED_TEXT), text)
       .split(ELLIPSIS);
     const withoutPieces = parts.map((part, index) => {
-      const head = index === 0 ? 0 : longest(forms, (form) => overlap(form, part));
-      const tail = index === parts.length - 1 ? 0 : longest(forms, (form) => overlap(part, form));
+      const head = index === 0 ? 0 : longestMatchLength(forms, (form) => overlapLength(form, part));
+      const tail =
+        index === parts.length - 1 ? 0 : longestMatchLength(forms, (form) => overlapLength(part, form));
       const rest = tail < MIN_PIECE ? part : part.slice(0, -tail) + REDACTED_TEXT;
       return head < MIN_PIECE ? rest : REDACTED_TEXT + rest.slice(head);
     });
@@ -33,7 +34,7 @@ export function streamRedactorOf(settings: Login): (chunk: string) => string {
   let held = '';
   return (chunk) => {
     const text = redact(held + chunk);
-    const end = text.length - longest(forms, (form) => overlap(text, form));
+    const end = text.length - longestMatchLength(forms, (form) => overlapLength(text, form));
     held = text.slice(end);
     return text.slice(0, end);
   };
@@ -64,12 +65,12 @@ function formsOf({ login = {}, kinds }: Login): readonly string[] {
     .sort((a, b) => b.length - a.length);
 }
 
-function longest(forms: readonly string[], lengthOf: (form: string) => number): number {
+function longestMatchLength(forms: readonly string[], lengthOf: (form: string) => number): number {
   return Math.max(0, ...forms.map(lengthOf));
 }
 
 /** Returns the length of the longest end of `left` that is also the start of `right`. */
-function overlap(left: string, right: string): number {
+function overlapLength(left: string, right: string): number {
   let length = Math.min(left.length, right.length);
   while (length > 0 && !right.startsWith(left.slice(-length))) length--;
   return length;

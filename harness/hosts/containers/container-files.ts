@@ -26,14 +26,14 @@ export interface ContainerFilesOptions {
   /** Returns the file or folder behind a volume or bind mount of the container. */
   readonly sourceOf: (mount: Mount) => string;
   /** Folders of the sandbox that the container sees too. */
-  readonly exposed: readonly Bind[];
+  readonly exposed: readonly BindSpec[];
   /** The folder for the output of an Antithesis SDK. */
   readonly sdkOutput: string | undefined;
   /** Called with every mounted folder, in the order of mounting, before each start. */
   readonly onMounted: (root: string, mounts: readonly MountPoint[]) => void;
 }
 
-export interface Bind {
+export interface BindSpec {
   readonly source: string;
   readonly target: string;
   readonly isReadOnly: boolean;
@@ -90,7 +90,7 @@ export class ContainerFiles {
     await mount('--rbind', this.#base, root);
     this.#isMounted = true;
     const sdk = sdkOutput === undefined ? [] : [{ source: sdkOutput, target: SDK_FOLDER, isReadOnly: false }];
-    const mounts: readonly (Mount | Bind)[] = [
+    const mounts: readonly (Mount | BindSpec)[] = [
       { type: 'tmpfs', target: '/dev/shm', options: [] },
       ...container.mounts,
       ...exposed,
@@ -116,7 +116,7 @@ export class ContainerFiles {
     );
   }
 
-  async #mountOne(one: Mount | Bind, index: number): Promise<MountPoint> {
+  async #mountOne(one: Mount | BindSpec, index: number): Promise<MountPoint> {
     if ('type' in one && one.type === 'tmpfs') {
       const path = folderBelow(this.root, one.target);
       await mount('-t', 'tmpfs', '-o', ['mode=1777', ...one.options].join(','), 'tmpfs', path);
@@ -135,7 +135,7 @@ export class ContainerFiles {
     return { path, source };
   }
 
-  #bindOf(one: Exclude<Mount, { type: 'tmpfs' }> | Bind, index: number): Omit<Bind, 'target'> {
+  #bindOf(one: Exclude<Mount, { type: 'tmpfs' }> | BindSpec, index: number): Omit<BindSpec, 'target'> {
     if (!('type' in one)) return one;
     if (one.type !== 'text') return { source: this.#options.sourceOf(one), isReadOnly: one.isReadOnly };
     const source = join(this.#options.folder, `text-${index}`);

@@ -7,13 +7,13 @@ import { errorText } from '../../../nemesis/holds.ts';
 import type { Container } from '../../../systems/container.ts';
 import type { Job } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
-import { locate } from '../executables.ts';
+import { locateExecutables } from '../executables.ts';
 import { CLIENTS_ADDRESS } from '../sandbox/addresses.ts';
 import { killGroup } from '../os/tether.ts';
 import { SetupError } from '../prepare.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import type { BindCopy } from './bind-copies.ts';
-import type { Bind, ContainerFilesOptions } from './container-files.ts';
+import type { BindSpec, ContainerFilesOptions } from './container-files.ts';
 import { NodeContainer, type NodeContainerOptions } from './node-container.ts';
 import { OutputPipe } from './output-pipe.ts';
 import { isBelow, resolveBelow } from './paths.ts';
@@ -59,7 +59,7 @@ export class Containers {
   /** Rejects with `SetupError`. */
   async create(): Promise<void> {
     const { support, nodes, jobs, addressOf, runFolder, onCopy } = this.#options;
-    locate([{ name: 'perl', package: 'perl-base' }], sandboxEnvironment()['PATH'] ?? '');
+    locateExecutables([{ name: 'perl', package: 'perl-base' }], sandboxEnvironment()['PATH'] ?? '');
     // The folders that are created for a container must be accessible to all its users.
     process.umask(0o022);
     const system = join(support.folder, 'system');
@@ -129,7 +129,7 @@ export class Containers {
     throw new SetupError(describeFailure(`the job ${name} ${how}`, readFileSync(log, 'utf8').split('\n')));
   }
 
-  #bindsFor({ container, data }: ContainerNode): readonly Bind[] {
+  #bindsFor({ container, data }: ContainerNode): readonly BindSpec[] {
     const { support, planFolder } = this.#options;
     const writable = [...support.needed, ...(data === undefined ? [] : [data])];
     const readOnly = planFolder !== undefined && isFree(planFolder, container) ? [planFolder] : [];

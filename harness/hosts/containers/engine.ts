@@ -5,11 +5,11 @@ import { outputTail } from '../../words/failure-cause.ts';
 import { findExecutable } from '../executables.ts';
 import { SetupError } from '../prepare.ts';
 
-const CLIENTS = ['docker', 'podman'] as const;
+const ENGINE_COMMANDS = ['docker', 'podman'] as const;
 const INFO_TIMEOUT = 20_000;
 
 export interface Engine {
-  readonly client: (typeof CLIENTS)[number];
+  readonly client: (typeof ENGINE_COMMANDS)[number];
   /** The release of the kernel on which containers run. */
   readonly kernel: string;
 }
@@ -20,7 +20,7 @@ let cachedEngine: Engine | undefined;
 export async function findEngine(): Promise<Engine | { readonly why: string }> {
   if (cachedEngine !== undefined) return cachedEngine;
   const problems: string[] = [];
-  for (const client of CLIENTS.filter((name) => findExecutable(name, process.env['PATH'] ?? ''))) {
+  for (const client of ENGINE_COMMANDS.filter((name) => findExecutable(name, process.env['PATH'] ?? ''))) {
     const { stdout, stderr } = await execa(client, ['info', '--format', '{{json .}}'], {
       reject: false,
       stdin: 'ignore',

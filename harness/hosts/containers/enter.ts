@@ -9,7 +9,7 @@ import type { Account } from './account.ts';
 export const SDK_FOLDER = '/dev/assertions';
 
 /** The numbers of `unshare`, `sethostname` and `prctl`. */
-const SYSCALLS: { readonly [arch: string]: readonly number[] } = {
+const SYSCALL_NUMBERS: { readonly [arch: string]: readonly number[] } = {
   x64: [272, 170, 157],
   arm64: [97, 161, 167],
 };
@@ -18,7 +18,7 @@ const SYSCALLS: { readonly [arch: string]: readonly number[] } = {
  * Docker's default capabilities, by number, except MKNOD: no control group keeps a container from opening a new device
  * file.
  */
-const CAPABILITIES = [0, 1, 3, 4, 5, 6, 7, 8, 10, 13, 18, 29, 31];
+const DEFAULT_CAPABILITIES = [0, 1, 3, 4, 5, 6, 7, 8, 10, 13, 18, 29, 31];
 
 /** Variables are passed as `FAULTLINE_ENV_0=name=value`, because shells drop names such as `discovery.type`. */
 const WRAPPER_SCRIPT = String.raw`
@@ -34,7 +34,7 @@ const WRAPPER_SCRIPT = String.raw`
   syscall($unshare + 0, 0x04000000) == 0 or die "cannot create a UTS namespace: $!\n";
   syscall($sethostname + 0, $hostname, length($hostname)) == 0 or die "cannot set the host name: $!\n";
   chroot($root) && chdir($cwd) or die "cannot enter $cwd: $!\n";
-  my %kept = map { $_ => 1 } (${CAPABILITIES.join(',')});
+  my %kept = map { $_ => 1 } (${DEFAULT_CAPABILITIES.join(',')});
   for my $capability (0 .. 63) { syscall($prctl + 0, 24, $capability + 0, 0, 0, 0) unless $kept{$capability} }
   umask(022);
   $) = "$gid $gid $groups";
@@ -45,7 +45,7 @@ const WRAPPER_SCRIPT = String.raw`
   print STDERR "cannot run $ARGV[0] in the image: $!\n";
   exit 127;`;
 
-export interface Entry {
+export interface EnterOptions {
   readonly root: string;
   readonly workingDir: string;
   readonly hostname: string;
@@ -54,10 +54,10 @@ export interface Entry {
 
 /** The program receives only the variables in `env`. */
 export function enterContainerCommand(
-  { root, workingDir, hostname, account: { uid, gid, groups } }: Entry,
+  { root, workingDir, hostname, account: { uid, gid, groups } }: EnterOptions,
   { argv, env = {} }: Command,
 ): Required<Pick<Command, 'argv' | 'env'>> {
-  const syscalls = SYSCALLS[process.arch];
+  const syscalls = SYSCALL_NUMBERS[process.arch];
   if (syscalls === undefined) throw new Error(`images are not supported on ${process.arch}`);
   const settings = [...syscalls, root, workingDir, hostname, uid, gid, groups.join(' ')].map(String);
   const variables = Object.entries(env).map(([name, value], n) => [`FAULTLINE_ENV_${n}`, `${name}=${value}`]);

@@ -9,7 +9,7 @@ import { ContainerFiles, type ContainerFilesOptions } from './container-files.ts
 import { enterContainerCommand } from './enter.ts';
 
 /** Docker lets every user bind every port. */
-const SYSCTLS = { 'net.ipv4.ip_unprivileged_port_start': '0' };
+const DEFAULT_SYSCTLS = { 'net.ipv4.ip_unprivileged_port_start': '0' };
 
 export interface NodeContainerOptions extends Omit<ContainerFilesOptions, 'etc'> {
   readonly name: string;
@@ -54,7 +54,7 @@ export class NodeContainer {
     }
     await this.files.create();
     await runCommand(['mkfifo', '-m', '666', ...outputs.map((output) => join(folder, output))]);
-    const writes = Object.entries({ ...SYSCTLS, ...container.sysctls }).flatMap(([name, value]) => [
+    const writes = Object.entries({ ...DEFAULT_SYSCTLS, ...container.sysctls }).flatMap(([name, value]) => [
       `/proc/sys/${name.replaceAll('.', '/')}`,
       value,
     ]);

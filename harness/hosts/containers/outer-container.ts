@@ -28,13 +28,13 @@ export interface OuterContainer {
   readonly files: 'machine' | 'image';
 }
 
-const PRIVILEGES = [
+const PRIVILEGE_FLAGS = [
   ...['SYS_ADMIN', 'NET_ADMIN', 'SYS_PTRACE'].map((name) => `--cap-add=${name}`),
   // The default AppArmor, seccomp and SELinux profiles forbid mounts and ptrace.
   ...['apparmor=unconfined', 'seccomp=unconfined', 'label=disable'].map((name) => `--security-opt=${name}`),
 ];
 
-function dockerfile(): string {
+function dockerfileText(): string {
   const base = process.env[BASE_VARIABLE] || `node:${Number.parseInt(process.versions.node)}-bookworm-slim`;
   return `FROM ${base}
 USER root
@@ -45,7 +45,7 @@ RUN for tool in ip nft perl; do command -v $tool || missing=1; done; [ -z "$miss
 
 function imageOf({ files }: OuterContainer): string {
   const tag =
-    files === 'machine' ? 'empty' : createHash('sha256').update(dockerfile()).digest('hex').slice(0, 12);
+    files === 'machine' ? 'empty' : createHash('sha256').update(dockerfileText()).digest('hex').slice(0, 12);
   return `localhost/faultline-sandbox:${tag}`;
 }
 
@@ -65,7 +65,7 @@ export async function ensureImage(
   }
   onBuild();
   await runEngine(what, [client, 'build', '--force-rm', '--tag', image, '-'], {
-    input: dockerfile(),
+    input: dockerfileText(),
     signal,
   });
 }
@@ -85,7 +85,7 @@ export function inOuterContainer(
     '--network=none',
     '--user=0:0',
     '--log-driver=none',
-    ...PRIVILEGES,
+    ...PRIVILEGE_FLAGS,
     engine.client === 'docker' ? '--security-opt=systempaths=unconfined' : '--security-opt=unmask=ALL',
     '--device=/dev/fuse',
     '--device=/dev/net/tun',

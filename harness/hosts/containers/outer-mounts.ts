@@ -33,7 +33,7 @@ export function mountOptions(
 ): readonly string[] {
   const machine = files === 'machine' ? topFolders() : [];
   const programs = files === 'machine' ? [process.execPath, ...(process.env['PATH'] ?? '').split(':')] : [];
-  const wanted = [...readOnly.filter((path) => path !== process.execPath), ...programs, installation()]
+  const wanted = [...readOnly.filter((path) => path !== process.execPath), ...programs, installationFolder()]
     .filter((path) => isAbsolute(path) && existsSync(path))
     .flatMap((path) => [path, realpathSync(path)])
     .filter(
@@ -62,7 +62,7 @@ function topFolders(): readonly string[] {
 }
 
 /** Returns the folder that holds Faultline and its dependencies. */
-function installation(): string {
+function installationFolder(): string {
   const file = fileURLToPath(import.meta.url);
   const modules = file.indexOf(`${sep}node_modules${sep}`);
   if (modules >= 0) return `${file.slice(0, modules)}${sep}node_modules`;

@@ -11,7 +11,7 @@ import { tryContainer, type OuterContainer } from './outer-container.ts';
 import { sandboxAvailability } from '../sandbox/support.ts';
 
 /** Overrides the choice: `container` or `namespaces`. */
-const VARIABLE = 'FAULTLINE_SANDBOX';
+const PLACE_VARIABLE = 'FAULTLINE_SANDBOX';
 
 export type SandboxPlace =
   | { readonly kind: 'namespaces' }
@@ -22,9 +22,9 @@ export type SandboxPlace =
 const workingPlaces = new Map<string, SandboxPlace>();
 
 export async function sandboxPlace({ hasImages }: Needs): Promise<SandboxPlace> {
-  const choice = process.env[VARIABLE] ?? '';
+  const choice = process.env[PLACE_VARIABLE] ?? '';
   const key = JSON.stringify([choice, hasImages]);
-  const place = workingPlaces.get(key) ?? (await choose(choice, hasImages));
+  const place = workingPlaces.get(key) ?? (await choosePlace(choice, hasImages));
   if (place.kind !== 'none') workingPlaces.set(key, place);
   return place;
 }
@@ -34,10 +34,11 @@ export async function placeAvailability(needs: Needs): Promise<Availability> {
   return place.kind === 'none' ? { available: false, why: place.why } : { available: true };
 }
 
-async function choose(choice: string, hasImages: boolean): Promise<SandboxPlace> {
+async function choosePlace(choice: string, hasImages: boolean): Promise<SandboxPlace> {
   if (!['', 'container', 'namespaces'].includes(choice))
-    return { kind: 'none', why: `${VARIABLE} must be \`container\` or \`namespaces\`` };
-  const reason = choice === 'container' ? `${VARIABLE} is \`container\`` : await whyNotDirect(hasImages);
+    return { kind: 'none', why: `${PLACE_VARIABLE} must be \`container\` or \`namespaces\`` };
+  const reason =
+    choice === 'container' ? `${PLACE_VARIABLE} is \`container\`` : await whyNotDirect(hasImages);
   if (reason === undefined) return { kind: 'namespaces' };
   const canShareFiles = process.platform === 'linux' && hasTools();
   if (choice === 'namespaces' || !(hasImages || canShareFiles)) return { kind: 'none', why: reason };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { runCommand } from '../sandbox/run-command.ts';
 import { SDK_FOLDER } from './enter.ts';
 
-const DEVICES = ['null', 'zero', 'full', 'random', 'urandom', 'tty'];
+const DEVICE_NAMES = ['null', 'zero', 'full', 'random', 'urandom', 'tty'];
 const DEVICE_LINKS = {
   fd: '/proc/self/fd',
   stdin: '/proc/self/fd/0',
@@ -25,7 +25,7 @@ export async function createSystemMounts(folder: string): Promise<void> {
   for (const path of [proc, join(dev, 'pts'), join(dev, 'shm'), join(folder, SDK_FOLDER)])
     mkdirSync(path, { recursive: true });
   for (const [name, target] of Object.entries(DEVICE_LINKS)) symlinkSync(target, join(dev, name));
-  for (const name of DEVICES) {
+  for (const name of DEVICE_NAMES) {
     writeFileSync(join(dev, name), '');
     await mount('--bind', `/dev/${name}`, join(dev, name));
   }

@@ -1,6 +1,6 @@
 /** The backend of host `netns`: nftables cuts links, a helper process delays packets, and FUSE provides the disks. */
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../nemesis/host.ts';
-import { locate } from '../executables.ts';
+import { locateExecutables } from '../executables.ts';
 import type { Backend } from '../program/backend.ts';
 import { Disk, type DiskOptions } from '../program/disk/disk.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
@@ -33,7 +33,7 @@ export class Namespaces extends NodeNamespaces implements Backend {
   }
 
   override async up(): Promise<void> {
-    locate([{ name: 'nft', package: 'nftables' }], sandboxEnvironment()['PATH'] ?? '');
+    locateExecutables([{ name: 'nft', package: 'nftables' }], sandboxEnvironment()['PATH'] ?? '');
     await super.up();
     await this.#network.up();
     if (this.#isShaped) await this.#startShaper();

@@ -4,7 +4,7 @@ import { addressOf, type AddressedNodes } from '../sandbox/addresses.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import { FIREWALL_MARK, SHAPER_DEVICE } from './shaper.ts';
 
-const TABLE = 'ip faultline';
+const NFT_TABLE = 'ip faultline';
 /** Name of the nftables set that holds the cut links of each mode. */
 const NFT_SET_NAMES = { stall: 'stalled', reset: 'refused' } as const;
 type SetOf = (typeof NFT_SET_NAMES)[keyof typeof NFT_SET_NAMES];
@@ -19,7 +19,7 @@ const ADDRESS_PAIR_TYPE = 'type ipv4_addr . ipv4_addr';
  */
 const PASS_RESETS = `tcp flags & rst == rst ip saddr . ip daddr @${NFT_SET_NAMES.reset} accept
     tcp flags & rst == rst ip daddr . ip saddr @${NFT_SET_NAMES.reset} accept`;
-const RULES = `table ${TABLE} {
+const NFT_RULES = `table ${NFT_TABLE} {
   set offered { ${ADDRESS_PAIR_TYPE}; size 65535; flags dynamic; counter; }
   set delivered { ${ADDRESS_PAIR_TYPE}; size 65535; flags dynamic; counter; }
   set ${NFT_SET_NAMES.stall} { ${ADDRESS_PAIR_TYPE}; }
@@ -67,7 +67,7 @@ export class Network {
   }
 
   async up(): Promise<void> {
-    await runCommand(['nft', '-f', '-'], { input: RULES });
+    await runCommand(['nft', '-f', '-'], { input: NFT_RULES });
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
@@ -75,7 +75,7 @@ export class Network {
     const set = NFT_SET_NAMES[mode];
     const again = links.filter((link) => this.#cuts.has(this.#pair(link)));
     // Use one transaction, so that no packet passes while a link changes mode.
-    await this.#change([...this.#removals(again), ...elements('add', set, links.map(this.#pair))]);
+    await this.#change([...this.#removals(again), ...setElementCommands('add', set, links.map(this.#pair))]);
     for (const link of links) this.#cuts.set(this.#pair(link), set);
   }
 
@@ -86,7 +86,7 @@ export class Network {
   }
 
   async counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
-    const text = await runCommand(['nft', '-j', 'list', 'table', ...TABLE.split(' ')]);
+    const text = await runCommand(['nft', '-j', 'list', 'table', ...NFT_TABLE.split(' ')]);
     const bytes = new Map<string, number>();
     for (const { set } of (JSON.parse(text) as NftListOutput).nftables) {
       for (const { elem } of set?.elem ?? []) {
@@ -100,7 +100,7 @@ export class Network {
   #removals(links: readonly Link[]): readonly string[] {
     const pairs = links.map(this.#pair);
     return Object.values(NFT_SET_NAMES).flatMap((set) =>
-      elements(
+      setElementCommands(
         'delete',
         set,
         pairs.filter((pair) => this.#cuts.get(pair) === set),
@@ -116,7 +116,7 @@ export class Network {
     `${addressOf(from, this.#nodes)} . ${addressOf(to, this.#nodes)}`;
 }
 
-function elements(verb: 'add' | 'delete', set: SetOf, pairs: readonly string[]): readonly string[] {
+function setElementCommands(verb: 'add' | 'delete', set: SetOf, pairs: readonly string[]): readonly string[] {
   const once = [...new Set(pairs)];
-  return once.length === 0 ? [] : [`${verb} element ${TABLE} ${set} { ${once.join(', ')} }`];
+  return once.length === 0 ? [] : [`${verb} element ${NFT_TABLE} ${set} { ${once.join(', ')} }`];
 }

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
-import { locate } from '../executables.ts';
+import { locateExecutables } from '../executables.ts';
 import { Processes, processesIn } from '../os/processes.ts';
 import type { Backend, NodeBoot, NodeSandbox } from '../program/backend.ts';
 import { isInSandbox, sandboxEnvironment } from '../sandbox/enter.ts';
@@ -20,7 +20,7 @@ import {
   type NodeIdentities,
 } from '../sandbox/addresses.ts';
 import type { TcpTuning } from './setup-script.ts';
-import { namespaceFile, wire } from './wiring.ts';
+import { namespaceFile, connectNamespaces } from './wiring.ts';
 import { bind, mayHide, nameNodes, ownFolder, ownSharedMemory, SHARED_MEMORY } from './mounts.ts';
 import { bootNode } from './node-boot.ts';
 
@@ -48,12 +48,12 @@ export class NodeNamespaces {
     if (!isInSandbox()) throw new Error('refusing to create node networks outside a sandbox');
     if (nodes.length > MAX_NODES) throw new Error(`host netns supports at most ${MAX_NODES} nodes`);
     checkAddresses(this);
-    locate([{ name: 'ip', package: 'iproute2' }], sandboxEnvironment()['PATH'] ?? '');
+    locateExecutables([{ name: 'ip', package: 'iproute2' }], sandboxEnvironment()['PATH'] ?? '');
     this.#folder = await ownFolder(this.#needed);
     await Promise.all([
       nameNodes(this, this.#folder),
       ownSharedMemory(this.#needed),
-      wire(this, this.#folder, this.#tuning),
+      connectNamespaces(this, this.#folder, this.#tuning),
     ]);
   }
 

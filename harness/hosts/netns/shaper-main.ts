@@ -9,12 +9,12 @@ import { constants } from 'node:os';
 import { errnoOf } from '../program/disk/errno.ts';
 import { serveHost } from '../program/helper-side.ts';
 import { PacketLink } from './packet-link.ts';
-import type { Addresses, ShaperCalls } from './shaper-protocol.ts';
+import type { EndpointAddresses, ShaperCalls } from './shaper-protocol.ts';
 
 const [json = '{}', device = ''] = process.argv.slice(2);
-const file = Number(device);
+const tunDescriptor = Number(device);
 const endpoints = new Map(
-  Object.entries(JSON.parse(json) as Addresses).map(([end, address]) => [address, end]),
+  Object.entries(JSON.parse(json) as EndpointAddresses).map(([end, address]) => [address, end]),
 );
 const links = new Map<string, PacketLink>();
 
@@ -24,11 +24,11 @@ const { ready } = serveHost<ShaperCalls>({
   },
   mangled: (links) => links.map(({ from, to }) => linkOf(from, to).mangled),
 });
-serve(Buffer.alloc(65_536));
+readPackets(Buffer.alloc(65_536));
 ready();
 
-function serve(buffer: Buffer): void {
-  read(file, buffer, 0, buffer.length, null, (error, length) => {
+function readPackets(buffer: Buffer): void {
+  read(tunDescriptor, buffer, 0, buffer.length, null, (error, length) => {
     if (error !== null) throw error;
     const packet = Uint8Array.prototype.slice.call(buffer, 0, length);
     const [from, to] = [
@@ -36,20 +36,20 @@ function serve(buffer: Buffer): void {
       endpoints.get(packet.slice(16, 20).join('.')),
     ];
     if (from !== undefined && to !== undefined) linkOf(from, to).take(packet);
-    serve(buffer);
+    readPackets(buffer);
   });
 }
 
 function linkOf(from: string, to: string): PacketLink {
   const key = `${from} ${to}`;
-  const link = links.get(key) ?? new PacketLink(from, to, deliver);
+  const link = links.get(key) ?? new PacketLink(from, to, writePacket);
   links.set(key, link);
   return link;
 }
 
-function deliver(packet: Uint8Array): void {
+function writePacket(packet: Uint8Array): void {
   try {
-    writeSync(file, packet);
+    writeSync(tunDescriptor, packet);
   } catch (error) {
     // Drop the packet if buffers are full, as a real network would.
     const { EAGAIN, ENOBUFS } = constants.errno;

@@ -2,7 +2,7 @@
 import type { Endpoint, Link, Shape } from '../../../nemesis/host.ts';
 
 /** IPv4 address of each endpoint. */
-export type Addresses = { readonly [endpoint: Endpoint]: string };
+export type EndpointAddresses = { readonly [endpoint: Endpoint]: string };
 
 export interface ShaperCalls {
   shape(links: readonly Link[], shape: Shape | null): void;

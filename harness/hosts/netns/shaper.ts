@@ -11,9 +11,9 @@ import { errorText } from '../../../nemesis/holds.ts';
 import type { Endpoint, Link, Shape } from '../../../nemesis/host.ts';
 import { builtModule } from '../../built.ts';
 import { Helper } from '../program/helper.ts';
-import type { Addresses, ShaperCalls } from './shaper-protocol.ts';
+import type { EndpointAddresses, ShaperCalls } from './shaper-protocol.ts';
 
-const TUN = '/dev/net/tun';
+const TUN_DEVICE = '/dev/net/tun';
 /** Name of the device that packets of shaped links are sent to, and come back from. */
 export const SHAPER_DEVICE = 'faultline';
 /** Firewall mark of packets bound for the shaper device. */
@@ -22,7 +22,7 @@ export const FIREWALL_MARK = '0x666c';
 /** Node has no `ioctl`, so Perl creates the TUN device and then executes Node with the device open. */
 const OPEN_DEVICE = `
   $^F = 255;
-  open(my $tun, '+<', '${TUN}') or die "${TUN}: $!";
+  open(my $tun, '+<', '${TUN_DEVICE}') or die "${TUN_DEVICE}: $!";
   my $request = pack('a16 S x22', '${SHAPER_DEVICE}', 0x1001);
   ioctl($tun, 0x400454ca, $request) or die "TUNSETIFF: $!";
   exec(@ARGV, fileno($tun)) or die "$ARGV[0]: $!";`;
@@ -53,27 +53,27 @@ END`;
 
 export class Shaper {
   readonly #helper: Helper<ShaperCalls>;
-  readonly #addresses: Addresses;
+  readonly #addresses: EndpointAddresses;
   readonly #within: readonly string[];
   readonly #shapedLinks = new Set<string>();
 
-  private constructor(helper: Helper<ShaperCalls>, addresses: Addresses, within: readonly string[]) {
+  private constructor(helper: Helper<ShaperCalls>, addresses: EndpointAddresses, within: readonly string[]) {
     this.#helper = helper;
     this.#addresses = addresses;
     this.#within = within;
   }
 
   /** Starts the shaper. `within` is prepended to every command that the shaper runs. */
-  static async start(addresses: Addresses, within: readonly string[] = []): Promise<Shaper> {
+  static async start(addresses: EndpointAddresses, within: readonly string[] = []): Promise<Shaper> {
     const main = fileURLToPath(builtModule(import.meta.url, 'shaper-main'));
     const program = [process.execPath, main, JSON.stringify(addresses)];
     const command = [...within, 'perl', '-e', OPEN_DEVICE, ...program];
     let helper: Helper<ShaperCalls>;
     try {
-      closeSync(openSync(TUN, 'r+')); // check here, because Perl's error message would not be shown
+      closeSync(openSync(TUN_DEVICE, 'r+')); // check here, because Perl's error message would not be shown
       helper = await Helper.start<ShaperCalls>('the traffic shaper', command);
     } catch (error) {
-      const why = `\`delay\` and \`packet\` need ${TUN} and perl on this host: ${errorText(error)}`;
+      const why = `\`delay\` and \`packet\` need ${TUN_DEVICE} and perl on this host: ${errorText(error)}`;
       throw new Error(`${why}; host proxies supports \`delay\` without them`, { cause: error });
     }
     const shaper = new Shaper(helper, addresses, within);

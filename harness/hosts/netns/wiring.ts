@@ -11,7 +11,7 @@ import {
   addressOf,
   BLACKHOLE_ADDRESS,
   CLIENTS_ADDRESS,
-  GATEWAY,
+  GATEWAY_ADDRESS,
   WATCH_ADDRESS,
   type AddressedNodes,
 } from '../sandbox/addresses.ts';
@@ -26,7 +26,11 @@ export function namespaceFile(folder: string, node: NodeId): string {
 }
 
 /** `folder` receives the namespace files. */
-export async function wire(run: AddressedNodes, folder: string, tuning: TcpTuning): Promise<void> {
+export async function connectNamespaces(
+  run: AddressedNodes,
+  folder: string,
+  tuning: TcpTuning,
+): Promise<void> {
   const { routeOptions } = tuning;
   const cables = run.nodes.map((node, index) => ({
     file: namespaceFile(folder, node),
@@ -45,7 +49,7 @@ export async function wire(run: AddressedNodes, folder: string, tuning: TcpTunin
     ...cables.flatMap(({ file, address, device, deviceIndex, near, far }) => [
       `link add ${device} index ${deviceIndex} address ${near} type veth peer name eth0 address ${far} netns ${file}`,
       `link set ${device} up`,
-      `addr add ${GATEWAY}/32 dev ${device}`,
+      `addr add ${GATEWAY_ADDRESS}/32 dev ${device}`,
       `neighbor add ${address} lladdr ${far} dev ${device}`,
       `route add ${address} dev ${device} src ${CLIENTS_ADDRESS} ${routeOptions}`,
     ]),
@@ -60,9 +64,9 @@ export async function wire(run: AddressedNodes, folder: string, tuning: TcpTunin
       const input = setupScript(tuning, [
         `addr add ${address}/32 dev eth0`,
         'link set eth0 up',
-        `neighbor add ${GATEWAY} lladdr ${near} dev eth0`,
-        `route add ${GATEWAY} dev eth0 scope link`,
-        `route add default via ${GATEWAY} src ${address} ${routeOptions}`,
+        `neighbor add ${GATEWAY_ADDRESS} lladdr ${near} dev eth0`,
+        `route add ${GATEWAY_ADDRESS} dev eth0 scope link`,
+        `route add default via ${GATEWAY_ADDRESS} src ${address} ${routeOptions}`,
         `route replace local ${address} dev eth0 table local src ${address} ${routeOptions}`,
       ]);
       return runSetup(['nsenter', `--net=${file}`, 'sh'], input);

@@ -22,7 +22,7 @@ export function flipBit(directory: string, where: number): FlippedBit | undefine
   let offset = Math.floor(bit / 8);
   for (const { file, size } of files) {
     if (offset < size) {
-      flip(`${directory}/${file}`, offset, bit % 8);
+      flipBitInFile(`${directory}/${file}`, offset, bit % 8);
       return { file, offset };
     }
     offset -= size;
@@ -30,7 +30,7 @@ export function flipBit(directory: string, where: number): FlippedBit | undefine
   return undefined;
 }
 
-export function flip(path: string, offset: number, bit: number): void {
+export function flipBitInFile(path: string, offset: number, bit: number): void {
   const file = openSync(path, 'r+');
   try {
     const byte = Buffer.alloc(1);

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** Timeout for a signal to take effect, in ms, generous for loaded machines. */
 const SIGNAL_TIMEOUT_MS = 10_000;
 
-const STOPPED = 'TtZX';
+const STOPPED_STATES = 'TtZX';
 const ENDED_STATES = 'ZX';
 
 /** Returns a function that lists the processes in the network namespace of `file` (`network.ts`). */
@@ -29,12 +29,12 @@ export class Processes {
 
   /** Returns the running and stopped processes, excluding zombies. */
   list(): readonly number[] {
-    return this.#find().filter((pid) => !isAll(pid, ENDED_STATES));
+    return this.#find().filter((pid) => !areAllThreadsIn(pid, ENDED_STATES));
   }
 
   /** Resolves when every thread of every process has stopped. */
   stop(): Promise<void> {
-    return this.#signal('SIGSTOP', (pid) => isAll(pid, STOPPED));
+    return this.#signal('SIGSTOP', (pid) => areAllThreadsIn(pid, STOPPED_STATES));
   }
 
   resume(): Promise<void> {
@@ -43,7 +43,7 @@ export class Processes {
 
   /** Kills all processes and resolves when none is left. */
   kill(): Promise<void> {
-    return this.#signal('SIGKILL', (pid) => isAll(pid, ENDED_STATES));
+    return this.#signal('SIGKILL', (pid) => areAllThreadsIn(pid, ENDED_STATES));
   }
 
   /** Repeats the signal until it has taken effect on every process, because processes may fork meanwhile. */
@@ -71,7 +71,7 @@ function send(pid: number, signal: NodeJS.Signals): void {
   }
 }
 
-function isAll(pid: number, states: string): boolean {
+function areAllThreadsIn(pid: number, states: string): boolean {
   return threadStates(pid).every((state) => states.includes(state));
 }
 

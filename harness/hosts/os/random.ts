@@ -3,7 +3,7 @@ import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64';
 import type { Branching } from '../../../nemesis/branching.ts';
 import { generatorOf } from '../../../nemesis/random.ts';
 
-export function uniform(seed: number, branching?: Branching): () => number {
+export function uniformRandom(seed: number, branching?: Branching): () => number {
   const generator = generatorOf(seed, branching);
   return () => uniformFloat64(generator);
 }

@@ -19,14 +19,16 @@ const EXIT_TIMEOUT_MS = 10_000;
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
 
 /** Maps each process group to its leader's start time, or '' if unknown. */
-const groups = new Map<number, string>();
-const folders: string[] = [];
+const processGroups = new Map<number, string>();
+const foldersToRemove: string[] = [];
 
-const lines = createInterface({ input: process.stdin });
-process.argv.slice(2).forEach(register);
-lines.on('line', register);
-lines.on('close', async () => {
-  const left = [...groups].flatMap(([group, started]) => (isStill(group, started) ? [group] : []));
+const inputLines = createInterface({ input: process.stdin });
+process.argv.slice(2).forEach(handleRegistration);
+inputLines.on('line', handleRegistration);
+inputLines.on('close', async () => {
+  const left = [...processGroups].flatMap(([group, started]) =>
+    isSameProcess(group, started) ? [group] : [],
+  );
   const mark = process.env[RUN_MARK];
   // List descendants before killing their parents, which would erase the parent links.
   const tree = mark === undefined ? undefined : new ProcessTree(`${RUN_MARK}=${mark}`);
@@ -34,23 +36,23 @@ lines.on('close', async () => {
   for (const group of left) kill(-group);
   for (const pid of relatives) kill(pid);
   if (tree !== undefined) await endAll(tree);
-  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+  for (const folder of foldersToRemove) rmSync(folder, { recursive: true, force: true });
   process.exit(0);
 });
 process.stdout.on('error', () => undefined); // the harness may have died already
 process.stdout.write('ready\n');
 
-function register(line: string): void {
+function handleRegistration(line: string): void {
   const folder = readFolder(line);
-  if (folder !== undefined) folders.push(folder);
+  if (folder !== undefined) foldersToRemove.push(folder);
   const registration = readRegistration(line);
   if (registration === undefined) return;
-  if (registration.alive) groups.set(registration.group, registration.started);
-  else groups.delete(registration.group);
+  if (registration.alive) processGroups.set(registration.group, registration.started);
+  else processGroups.delete(registration.group);
 }
 
 /** Returns false if the leader's PID has been reused, which means that the whole group is gone. */
-function isStill(group: number, started: string): boolean {
+function isSameProcess(group: number, started: string): boolean {
   const now = startTime(group);
   return started === '' || now === '' || now === started;
 }

@@ -49,7 +49,7 @@ export class ClientLink {
   /** `process` is the logical client's process number in the history. */
   request(process: number, body: Message, timeout: number, done: (answer: Answer) => void): void {
     const id = wire.requestId(++this.#requests, process);
-    const payload = wire.request(id, body);
+    const payload = wire.requestFrame(id, body);
     if (this.#closed || !fitsFrame(payload) || (this.#socket?.writableLength ?? 0) > MAX_QUEUE) {
       setImmediate(() => done({ kind: 'not-sent' }));
       return;
@@ -83,7 +83,7 @@ export class ClientLink {
     const reader = new wire.FrameReader();
     this.#socket = socket;
     socket.on('connect', () => {
-      this.#writer.push(wire.hello(CLIENTS, this.#secret));
+      this.#writer.push(wire.helloFrame(CLIENTS, this.#secret));
       writeAll(socket, this.#writer.take());
     });
     socket.on('data', (chunk) => {
@@ -115,7 +115,7 @@ export class ClientLink {
       const pending = this.#sent.get(frame.id);
       if (pending === undefined) return; // the request already timed out
       this.#sent.delete(frame.id);
-      end(pending, { kind: 'reply', body: frame.body });
+      completeRequest(pending, { kind: 'reply', body: frame.body });
     } else throw new wire.WireError(`a ${frame.kind} from a node`);
   }
 
@@ -125,7 +125,10 @@ export class ClientLink {
     this.#waiting.delete(id);
     this.#sent.delete(id);
     if (pending === undefined) return;
-    end(pending, waiting === undefined ? { kind: 'no-answer', why: 'timeout' } : { kind: 'not-sent' });
+    completeRequest(
+      pending,
+      waiting === undefined ? { kind: 'no-answer', why: 'timeout' } : { kind: 'not-sent' },
+    );
   }
 
   #onConnectionLost(): void {
@@ -133,12 +136,12 @@ export class ClientLink {
     const waiting = [...this.#waiting.values()];
     this.#sent.clear();
     this.#waiting.clear();
-    for (const pending of sent) end(pending, { kind: 'no-answer', why: 'closed' });
-    for (const pending of waiting) end(pending, { kind: 'not-sent' });
+    for (const pending of sent) completeRequest(pending, { kind: 'no-answer', why: 'closed' });
+    for (const pending of waiting) completeRequest(pending, { kind: 'not-sent' });
   }
 }
 
-function end(pending: PendingRequest, answer: Answer): void {
+function completeRequest(pending: PendingRequest, answer: Answer): void {
   pending.cancelTimeout();
   pending.done(answer);
 }

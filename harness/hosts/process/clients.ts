@@ -3,7 +3,7 @@ import type { ClientEnv, NodeId } from '../../../systems/contract.ts';
 import { ClientLink } from './client-link.ts';
 import type { Address } from '../../../systems/program.ts';
 import { EndOfTurn } from '../os/end-of-turn.ts';
-import { uniform } from '../os/random.ts';
+import { uniformRandom } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
 
 export class Clients {
@@ -21,7 +21,7 @@ export class Clients {
 
   /** `process` is the client's process number in the history, which identifies its recorded messages. */
   env(seed: number, process: number): ClientEnv {
-    const draw = uniform(seed);
+    const draw = uniformRandom(seed);
     return {
       nodes: this.#nodes,
       now: () => performance.now(),

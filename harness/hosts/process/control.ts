@@ -72,4 +72,4 @@ export interface NodeOwner {
 }
 
 /** Exit codes of a node's process. */
-export const EXIT = { abandoned: 0, failed: 1, halted: 3 } as const;
+export const NODE_EXIT_CODES = { abandoned: 0, failed: 1, halted: 3 } as const;

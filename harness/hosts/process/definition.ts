@@ -1,7 +1,7 @@
 /** Host `process`: each node of a JavaScript system is a process with real files and TCP connections. */
 import type { HostDefinition } from '../definition.ts';
 
-export const processes: HostDefinition = {
+export const processHost: HostDefinition = {
   runs: 'modules',
   faults: ['partition', 'pause', 'crash', 'delay', 'packet', 'clock', 'disk', 'flip', 'do', 'quiet', 'stall'],
   cutModes: ['stall', 'reset', 'discard'],

@@ -6,7 +6,7 @@
  */
 import type { DiskCounters, DiskFault } from '../../../nemesis/host.ts';
 
-export interface Batch {
+export interface WriteBatch {
   /** Number of syncs and replaces in the batch. */
   readonly syncs: number;
   /** Whether the batch adds bytes, by an append or a replace. */
@@ -43,7 +43,7 @@ export class DiskHealth {
   }
 
   /** Resolves when a batch may be done; throws `InjectedDiskError` when it fails. */
-  async pass(batch: Batch): Promise<void> {
+  async pass(batch: WriteBatch): Promise<void> {
     const trouble = this.#fault;
     const refusal = refusalOf(trouble, batch);
     const slowed = refusal === undefined && trouble?.kind === 'slow' ? batch.syncs : 0;
@@ -81,7 +81,7 @@ export class DiskHealth {
 }
 
 /** Returns the error for a refused batch, worded like the operating system's, or undefined. */
-function refusalOf(trouble: DiskFault | null, { syncs, grows }: Batch): string | undefined {
+function refusalOf(trouble: DiskFault | null, { syncs, grows }: WriteBatch): string | undefined {
   if (trouble?.kind === 'fail' && (syncs > 0 || grows)) return 'EIO: i/o error, fsync';
   if (trouble?.kind === 'full' && grows) return 'ENOSPC: no space left on device, write';
   return undefined;

@@ -6,7 +6,7 @@ import type { EndOfTurn } from '../os/end-of-turn.ts';
 import { StoredFile } from './stored-file.ts';
 
 /** The valid file names: portable, without slashes, and not beginning with a dot. */
-const NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
+const VALID_FILE_NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
 export class FileDisk implements Disk {
   readonly #directory: string;
@@ -31,7 +31,8 @@ export class FileDisk implements Disk {
     for (const name of readdirSync(directory)) {
       const path = `${directory}/${name}`;
       if (name.startsWith('.')) rmSync(path, { recursive: true });
-      else if (NAME.test(name)) this.#files.set(name, this.#createStoredFile(name, statSync(path).size));
+      else if (VALID_FILE_NAME.test(name))
+        this.#files.set(name, this.#createStoredFile(name, statSync(path).size));
     }
   }
 
@@ -69,7 +70,7 @@ export class FileDisk implements Disk {
   #fileNamed(name: string): StoredFile {
     let file = this.#files.get(name);
     if (file === undefined) {
-      if (!NAME.test(name)) throw new Error(`invalid file name: ${JSON.stringify(name)}`);
+      if (!VALID_FILE_NAME.test(name)) throw new Error(`invalid file name: ${JSON.stringify(name)}`);
       this.#files.set(name, (file = this.#createStoredFile(name, undefined)));
     }
     this.#turn.add(this.#work);

@@ -471,17 +471,20 @@ describe.runIf(process.platform === 'linux')("invalid data at a node's port", { 
 
   const garbage = (secret: string): readonly [string, Buffer][] => [
     ['a hello without the secret', frames(JSON.stringify(['hello', CLIENTS]))],
-    ['a client with another secret', frames(wire.hello(CLIENTS, `${secret}x`), wire.request(1, ['halt']))],
+    [
+      'a client with another secret',
+      frames(wire.helloFrame(CLIENTS, `${secret}x`), wire.requestFrame(1, ['halt'])),
+    ],
     ['a web browser', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
     ['an oversize frame', Buffer.from([0x7f, 0xff, 0xff, 0xff])],
     ['not JSON', frames('}{')],
     ['an unknown type', frames('["shutdown"]')],
-    ['a request before the hello', frames(wire.request(1, ['halt']))],
-    ['a hello from an unknown node', frames(wire.hello('n9', secret))],
-    ['a hello of the node itself', frames(wire.hello('n1', secret))],
-    ['a request of a peer', frames(wire.hello('n2', secret), wire.request(1, ['halt']))],
-    ['a message of a client', frames(wire.hello(CLIENTS, secret), wire.message('x'))],
-    ['two hellos', frames(wire.hello(CLIENTS, secret), wire.hello(CLIENTS, secret))],
+    ['a request before the hello', frames(wire.requestFrame(1, ['halt']))],
+    ['a hello from an unknown node', frames(wire.helloFrame('n9', secret))],
+    ['a hello of the node itself', frames(wire.helloFrame('n1', secret))],
+    ['a request of a peer', frames(wire.helloFrame('n2', secret), wire.requestFrame(1, ['halt']))],
+    ['a message of a client', frames(wire.helloFrame(CLIENTS, secret), wire.messageFrame('x'))],
+    ['two hellos', frames(wire.helloFrame(CLIENTS, secret), wire.helloFrame(CLIENTS, secret))],
     ['a deep nesting', frames(`["request",1,${'['.repeat(100_000)}]`)],
   ];
 
@@ -511,7 +514,7 @@ describe.runIf(process.platform === 'linux')("invalid data at a node's port", { 
     const socket = connect(listeningAt(pidOf('n1'))[0]!);
     socket.on('error', () => undefined);
     socket.resume();
-    socket.write(frames(wire.hello(CLIENTS, 'guessed'), wire.request(1, ['halt'])));
+    socket.write(frames(wire.helloFrame(CLIENTS, 'guessed'), wire.requestFrame(1, ['halt'])));
     await new Promise((resolve) => socket.once('close', resolve));
     await expect.poll(() => strangers).toEqual(['n1']);
     expect(await ask('n1', ['relay', 'n2', 'still there'])).toEqual(reply('still there'));

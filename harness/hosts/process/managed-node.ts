@@ -25,7 +25,7 @@ export interface ManagedNodeOptions {
   readonly onEnd: (end: NodeEnd) => void;
 }
 
-const NONE: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
+const ZERO_COUNTERS: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
 
 export class ManagedNode {
   readonly id: NodeId;
@@ -37,8 +37,8 @@ export class ManagedNode {
   /** True if the conditions changed while the process was paused and it has not resumed since. */
   #conditionsPending = false;
   /** Latest disk counters of the current process; `#diskBefore` sums those of earlier processes. */
-  #disk: DiskCounters = NONE;
-  #diskBefore: DiskCounters = NONE;
+  #disk: DiskCounters = ZERO_COUNTERS;
+  #diskBefore: DiskCounters = ZERO_COUNTERS;
 
   constructor(options: ManagedNodeOptions) {
     this.id = options.config.id;
@@ -146,7 +146,7 @@ export class ManagedNode {
     const report = await running.peer.call('report').catch(() => undefined);
     if (running !== this.#lifecycle.process) return undefined;
     this.#pendingReport = undefined;
-    if (report !== undefined) this.#disk = latest(this.#disk, report.disk);
+    if (report !== undefined) this.#disk = latestCounters(this.#disk, report.disk);
     return report;
   }
 
@@ -177,7 +177,7 @@ export class ManagedNode {
 
   #forgetProcess(): void {
     this.#diskBefore = sum(this.#diskBefore, this.#disk);
-    this.#disk = NONE;
+    this.#disk = ZERO_COUNTERS;
     this.#pendingReport = undefined;
     if (this.#lifecycle.isStopped) return;
     this.#options.publish(null).catch(() => undefined); // a proxy failure is reported elsewhere
@@ -185,7 +185,7 @@ export class ManagedNode {
 }
 
 /** An event may be handled before a report that was sent earlier. Counters only grow. */
-function latest(one: DiskCounters, other: DiskCounters): DiskCounters {
+function latestCounters(one: DiskCounters, other: DiskCounters): DiskCounters {
   const total = ({ syncs, slowed, failed }: DiskCounters): number => syncs + slowed + failed;
   return total(one) > total(other) ? one : other;
 }

@@ -6,7 +6,7 @@ import { connect, type Peer } from '../../rpc.ts';
 import { deferred } from '../os/deferred.ts';
 import { prepareSystem } from '../prepare.ts';
 import { nodesNamed } from '../system.ts';
-import { EXIT } from './control.ts';
+import { NODE_EXIT_CODES } from './control.ts';
 import type { NodeApi, NodeConfig, NodeOwner } from './control.ts';
 import { EndOfTurn } from '../os/end-of-turn.ts';
 import { NodeLog } from '../os/node-log.ts';
@@ -15,17 +15,17 @@ import { takeSecret } from '../proxy/secret.ts';
 
 const NO_ANSWER = new Promise<never>(() => {});
 
-process.on('disconnect', () => process.exit(EXIT.abandoned));
-if (!process.connected) process.exit(EXIT.abandoned);
+process.on('disconnect', () => process.exit(NODE_EXIT_CODES.abandoned));
+if (!process.connected) process.exit(NODE_EXIT_CODES.abandoned);
 
-const secret = takeSecret();
+const runSecret = takeSecret();
 const config = JSON.parse(process.argv[2] ?? '') as NodeConfig;
-const turn = new EndOfTurn();
-const log = new NodeLog(`${config.directory}/node.log`, config.incarnation, turn);
+const endOfTurn = new EndOfTurn();
+const log = new NodeLog(`${config.directory}/node.log`, config.incarnation, endOfTurn);
 /** The connection to the host, opened once the system is loaded. Until then, Node.js queues the host's messages. */
 let host: Peer<NodeOwner> | undefined;
 
-const runtime = await load().catch(failToStart);
+const runtime = await loadRuntime().catch(failToStart);
 process.on('uncaughtException', (error) => runtime.fail(error));
 const started = deferred<true>();
 
@@ -50,16 +50,16 @@ host = connect<NodeOwner, NodeApi>(process, {
   events: { watch: (watch) => runtime.marks.watch(watch), unwatch: (watch) => runtime.marks.unwatch(watch) },
 });
 
-async function load(): Promise<NodeRuntime> {
+async function loadRuntime(): Promise<NodeRuntime> {
   const system = await nodesNamed(config.system);
   await prepareSystem(system, systemConfig(config, system));
   return new NodeRuntime({
     config,
-    secret,
+    secret: runSecret,
     system,
     log,
-    turn,
-    onEnd: end,
+    turn: endOfTurn,
+    onEnd: reportAndExit,
     onReached: (watches) => void host?.emit('reached', watches),
     onForeignConnection: () => void host?.emit('stranger'),
     onDiskHit: (disk) => void host?.emit('disk', disk),
@@ -69,15 +69,15 @@ async function load(): Promise<NodeRuntime> {
 function failToStart(error: unknown): Promise<never> {
   const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
   log.write('failed', { reason });
-  end('failed', reason);
+  reportAndExit('failed', reason);
   return NO_ANSWER;
 }
 
 /** Reports the reason to the host and exits. Exits anyway if the host is unreachable. */
-function end(kind: 'halted' | 'failed', reason: string): void {
+function reportAndExit(kind: 'halted' | 'failed', reason: string): void {
   log.flush();
-  process.exitCode = EXIT[kind];
-  const exit = () => process.exit(EXIT[kind]);
+  process.exitCode = NODE_EXIT_CODES[kind];
+  const exit = () => process.exit(NODE_EXIT_CODES[kind]);
   // A system that failed to load has no connection yet.
   host ??= connect<NodeOwner>(process, { calls: { listen: () => NO_ANSWER } });
   void host.emit('ending', { state: kind === 'halted' ? 'halted' : 'exited', reason }).then(exit);

@@ -29,7 +29,7 @@ import type { NodeLog } from '../os/node-log.ts';
 import { NodeClock } from './node-clock.ts';
 import { NodeServer } from './node-server.ts';
 import { PeerLink } from './peer-link.ts';
-import { uniform } from '../os/random.ts';
+import { uniformRandom } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
 
 export interface RuntimeOptions {
@@ -67,7 +67,7 @@ export class NodeRuntime implements Env {
     this.#options = options;
     this.id = config.id;
     this.peers = config.nodes.filter((node) => node !== config.id).sort();
-    this.#draw = uniform(subSeed(config.seed, `node/${config.id}/${config.incarnation}`));
+    this.#draw = uniformRandom(subSeed(config.seed, `node/${config.id}/${config.incarnation}`));
     this.marks = new Marks(options.onReached);
     this.health = new DiskHealth(options.onDiskHit);
     this.disk = new FileDisk(`${config.directory}/data`, turn, this.health, (completion) => {

@@ -10,7 +10,7 @@ import type { Address } from '../../../systems/program.ts';
 import type { EndOfTurn } from '../os/end-of-turn.ts';
 import { FrameWriter, MAX_FRAME, writeAll, type Payload } from '../proxy/frames.ts';
 import type { NodeLog } from '../os/node-log.ts';
-import { isSame } from '../proxy/secret.ts';
+import { matchesSecret } from '../proxy/secret.ts';
 import * as wire from '../proxy/wire.ts';
 
 const MAX_CONNECTIONS = 1024;
@@ -63,7 +63,7 @@ export class NodeServer {
     const waiting = this.#waiting.get(request);
     // Drop the reply if the request was already answered or its connection has closed.
     if (!this.#waiting.delete(request) || waiting === undefined) return;
-    waiting.connection.send(wire.reply(waiting.id, response));
+    waiting.connection.send(wire.replyFrame(waiting.id, response));
   }
 
   close(): void {
@@ -117,9 +117,9 @@ export class NodeServer {
     const { from } = connection;
     if (from === undefined) {
       if (frame.kind !== 'hello') throw new wire.WireError(`a ${frame.kind} before the hello`);
-      if (!isSame(frame.secret, this.#options.secret))
+      if (!matchesSecret(frame.secret, this.#options.secret))
         throw new wire.WireError('a hello without the secret of this run');
-      if (frame.from === CLIENTS) connection.send(wire.welcome);
+      if (frame.from === CLIENTS) connection.send(wire.WELCOME_FRAME);
       else if (!this.#options.peers.includes(frame.from))
         throw new wire.WireError('a hello from an unknown node');
       connection.from = frame.from;

@@ -47,7 +47,7 @@ export class PeerLink {
 
   send(message: Message): void {
     if (this.#closed) return;
-    const payload = wire.message(message);
+    const payload = wire.messageFrame(message);
     const queued = this.#writer.size + (this.#socket?.writableLength ?? 0);
     if (queued + atLeast(payload) > MAX_QUEUE) {
       if (this.#dropped++ === 0) this.#log.write('peer-queue-full', { peer: this.#peer });
@@ -80,7 +80,7 @@ export class PeerLink {
       this.#connected = true;
       this.#backoff.connected();
       const greeting = new FrameWriter();
-      greeting.push(wire.hello(this.#self, this.#secret));
+      greeting.push(wire.helloFrame(this.#self, this.#secret));
       writeAll(socket, greeting.take());
       this.#write();
     });

@@ -29,7 +29,7 @@ const MAX_BUFFERED_BYTES = 4 * 1024 * 1024;
 /** Write-back delay in ms. Operating systems also flush dirty pages after a few seconds. */
 const WRITE_BACK = 5_000;
 
-type Step =
+type FileStep =
   | { readonly kind: 'append'; readonly bytes: Uint8Array }
   | { readonly kind: 'truncate'; readonly size: number }
   | { readonly kind: 'sync'; readonly token: DiskToken }
@@ -43,9 +43,9 @@ export class StoredFile {
   readonly #health: DiskHealth;
   readonly #complete: (completion: DiskCompletion) => void;
   /** Steps not yet started. */
-  #queue: Step[] = [];
+  #queue: FileStep[] = [];
   /** Steps in progress. */
-  #batch: readonly Step[] = [];
+  #batch: readonly FileStep[] = [];
   /** Size on disk before the batch; undefined when there is no file. */
   #size: number | undefined;
   #exists: boolean;
@@ -150,7 +150,7 @@ export class StoredFile {
     void this.#work();
   }
 
-  #hold(step: Step): void {
+  #hold(step: FileStep): void {
     this.#queue.push(step);
     if (this.#heldBack > MAX_BUFFERED_BYTES) this.#readySteps = this.#queue.length;
     this.#writeLater();
@@ -164,7 +164,7 @@ export class StoredFile {
     }, WRITE_BACK).unref();
   }
 
-  #demand(step: Step): void {
+  #demand(step: FileStep): void {
     this.#readySteps = this.#queue.push(step);
   }
 
@@ -180,7 +180,7 @@ export class StoredFile {
     this.#isWorking = false;
   }
 
-  async #runBatch(batch: readonly Step[]): Promise<void> {
+  async #runBatch(batch: readonly FileStep[]): Promise<void> {
     this.#batch = batch;
     let ended = batch;
     let error: string | undefined;
@@ -208,7 +208,7 @@ export class StoredFile {
    * Requeues the writes of a refused batch ahead of newer steps. Newer steps that were already due cannot run before
    * those writes, so they fail too and are returned.
    */
-  #requeue(batch: readonly Step[]): readonly Step[] {
+  #requeue(batch: readonly FileStep[]): readonly FileStep[] {
     const late = this.#queue.splice(0, this.#readySteps);
     this.#readySteps = 0;
     this.#health.refused(countSyncs(late));
@@ -233,7 +233,7 @@ export class StoredFile {
     this.#batch = [];
   }
 
-  async #extend(batch: readonly Step[]): Promise<void> {
+  async #extend(batch: readonly FileStep[]): Promise<void> {
     // After a failed fsync the kernel may drop the dirty pages and let the next fsync succeed, so the error is sticky.
     if (this.#writeError !== undefined) throw new Error(this.#writeError);
     try {
@@ -261,7 +261,7 @@ export class StoredFile {
   }
 
   /** Writes only the last of several consecutive replaces, since the others are never visible. */
-  async #replace(batch: readonly Step[]): Promise<void> {
+  async #replace(batch: readonly FileStep[]): Promise<void> {
     const last = batch.at(-1);
     if (last?.kind !== 'replace') return;
     try {
@@ -309,24 +309,24 @@ function temporaryPath(directory: string, name: string): string {
   return `${directory}/.${name}.new`;
 }
 
-function countSyncs(steps: readonly Step[]): number {
+function countSyncs(steps: readonly FileStep[]): number {
   return steps.filter(({ kind }) => kind === 'sync' || kind === 'replace').length;
 }
 
 /** Returns the number of leading steps that can run as one batch. */
-function batchLength(steps: readonly Step[]): number {
-  const group = (step: Step | undefined) =>
+function batchLength(steps: readonly FileStep[]): number {
+  const group = (step: FileStep | undefined) =>
     step?.kind === 'replace' || step?.kind === 'remove' ? step.kind : 'extend';
   const end = steps.findIndex((step) => group(step) !== group(steps[0]));
   return end === -1 ? steps.length : end;
 }
 
-type Extension =
+type MergedStep =
   | { readonly kind: 'append'; readonly pieces: readonly Uint8Array[] }
-  | (Step & { readonly kind: 'truncate' });
+  | (FileStep & { readonly kind: 'truncate' });
 
 /** Yields a batch's appends and truncations, merging adjacent appends. */
-function* mergeAppends(batch: readonly Step[]): Generator<Extension> {
+function* mergeAppends(batch: readonly FileStep[]): Generator<MergedStep> {
   let parts: Uint8Array[] = [];
   for (const step of batch) {
     if (step.kind === 'append') parts.push(step.bytes);

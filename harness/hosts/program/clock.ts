@@ -7,7 +7,7 @@ import { ProcessClock, type ClockSkew } from './vdso.ts';
 
 /** Polling interval for new processes, in ms. */
 const POLL_INTERVAL_MS = 20;
-const TRUE: ClockSkew = { offset: 0n, since: 0n, gain: 0n };
+const NO_SKEW: ClockSkew = { offset: 0n, since: 0n, gain: 0n };
 
 type RunExclusively = (work: () => Promise<void>) => Promise<void>;
 
@@ -16,7 +16,7 @@ export class ProgramClock {
   readonly #processes: () => readonly number[];
   readonly #runExclusively: RunExclusively;
   readonly #clocks = new Map<number, ProcessClock>();
-  #currentSkew = TRUE;
+  #currentSkew = NO_SKEW;
   #timer: NodeJS.Timeout | undefined;
   #covering: Promise<void> | undefined;
   /** Error from setting the clock of a process found by polling. */
@@ -30,7 +30,7 @@ export class ProgramClock {
 
   /** Sets the skew; null restores the true time. Resolves when every process of the node uses it. */
   async set(skew: Skew | null): Promise<void> {
-    this.#currentSkew = skew === null ? TRUE : toClockSkew(skew, Date.now());
+    this.#currentSkew = skew === null ? NO_SKEW : toClockSkew(skew, Date.now());
     for (const clock of this.#clocks.values()) clock.set(this.#currentSkew);
     await this.#cover();
     this.#follow();
@@ -41,7 +41,7 @@ export class ProgramClock {
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#timer !== undefined) await this.#cover();
     // An unpatched process reads the true time. While a skew is active, it has just started or ended and is skipped.
-    const untouched = this.#timer === undefined ? TRUE : undefined;
+    const untouched = this.#timer === undefined ? NO_SKEW : undefined;
     const now = Date.now();
     const wanted = errorOf(this.#currentSkew, now);
     const errors = this.#processes().flatMap((pid) => {
@@ -94,7 +94,7 @@ export class ProgramClock {
   #follow(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.#currentSkew === TRUE) return;
+    if (this.#currentSkew === NO_SKEW) return;
     this.#timer = setTimeout(() => {
       const isOver = (): boolean => this.#timer === undefined;
       const fail = (error: unknown): void => void (isOver() || (this.#failure = error));

@@ -22,7 +22,7 @@ export interface NodeListeners {
 }
 
 /** The releases that `upgrade` faults switch to, by folder. */
-type Upgrades = ReadonlyMap<string, Release>;
+type UpgradeReleases = ReadonlyMap<string, Release>;
 
 /** Creates the nodes without starting them. */
 export async function createNodes(
@@ -30,7 +30,7 @@ export async function createNodes(
   hostOptions: ProgramHostOptions,
   { kinds }: Topology,
   { onCreated, onLine, onEnd }: NodeListeners,
-): Promise<Upgrades> {
+): Promise<UpgradeReleases> {
   const { system, nodes, directory, executable, options, disks, copy } = hostOptions;
   const { program } = system;
   const { releases, upgrades } = await setUpBackend(backend, hostOptions);
@@ -82,7 +82,7 @@ export async function createNodes(
 async function setUpBackend(
   backend: Backend,
   options: ProgramHostOptions,
-): Promise<{ readonly releases: readonly Release[]; readonly upgrades: Upgrades }> {
+): Promise<{ readonly releases: readonly Release[]; readonly upgrades: UpgradeReleases }> {
   const { system, nodes, bin, executable, onPrograms } = options;
   if (backend.releaseOf === undefined) {
     const { first, upgrades } = await releasesOf(system.program, options);

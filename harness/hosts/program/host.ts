@@ -24,11 +24,11 @@ import { within } from '../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../fields/topology.ts';
 import type { Host, HostStatus } from '../host.ts';
 import { rethrowAsSetupError, SetupError } from '../prepare.ts';
-import { uniform } from '../os/random.ts';
+import { uniformRandom } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
 import type { FlippedBit } from './disk/flip.ts';
 import type { Backend, NodeDisk } from './backend.ts';
-import { backdate, startupSteps } from './cluster-copy.ts';
+import { backdateFiles, startupSteps } from './cluster-copy.ts';
 import { createNodes } from './create-nodes.ts';
 import type { ProgramHostOptions } from './host-options.ts';
 import { Marks } from './marks.ts';
@@ -139,7 +139,7 @@ class ProgramHost implements Host {
     const { program } = system;
     const steps = startupSteps(program, copy);
     const env = this.#env(0, 'harness');
-    if (copy?.kind === 'save') await backdate(nodes, this.#backend);
+    if (copy?.kind === 'save') await backdateFiles(nodes, this.#backend);
     const watching = async (step: Promise<void> | undefined): Promise<void> =>
       step && this.#readiness.during(rethrowAsSetupError(step), nodes);
     await during('forming', this, async () => {
@@ -336,7 +336,7 @@ class ProgramHost implements Host {
   readonly #runOn: RunOn = (node, command) => this.#node(node).run(command);
 
   #env(seed: number, by: 'clients' | 'harness'): ProgramEnv {
-    const draw = uniform(seed, this.#options.branching);
+    const draw = uniformRandom(seed, this.#options.branching);
     const { nodes } = this;
     const { secure = (address: Address): Address => address, portOf, aliasesOf } = this.#options;
     return {

@@ -3,7 +3,7 @@ import type { NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { PrintedStatus } from '../../../systems/program.ts';
 import type { HostStatus } from '../host.ts';
 
-const UNKNOWN = { role: 'unknown', leader: null };
+const UNKNOWN_STATUS = { role: 'unknown', leader: null };
 
 export class PrintedStatuses {
   readonly #report: (node: NodeId, status: HostStatus) => void;
@@ -35,7 +35,7 @@ export class PrintedStatuses {
     const isSame = (['term', 'group'] as const).every(
       (field) => printed[field] === undefined || printed[field] === earlier?.[field],
     );
-    const { role, leader } = earlier !== undefined && isSame ? earlier : UNKNOWN;
+    const { role, leader } = earlier !== undefined && isSame ? earlier : UNKNOWN_STATUS;
     const last = { role, leader, ...printed, incarnation, isPrinted: true };
     this.#nodes.set(node, { last, withRole: printed.role === undefined ? earlier : last });
     if (this.#isReporting && JSON.stringify(last) !== JSON.stringify(before?.last)) this.#report(node, last);
@@ -44,7 +44,7 @@ export class PrintedStatuses {
   /** Returns the role that the node last printed since its start. */
   current(node: NodeId, incarnation: number | undefined): ProgramStatus {
     const status = this.#nodes.get(node)?.withRole;
-    if (status === undefined || status.incarnation !== incarnation) return UNKNOWN;
+    if (status === undefined || status.incarnation !== incarnation) return UNKNOWN_STATUS;
     const { role, leader, term } = status;
     return { role, leader, ...(term !== undefined && { term }) };
   }

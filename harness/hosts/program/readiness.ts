@@ -16,7 +16,7 @@ const RESTART_TIMEOUT = 10_000;
  */
 const MAX_RESTART_TIMEOUT = 25_000;
 /** The pause between two probes is a share of the wait so far, within limits in ms. Each probe costs CPU time. */
-const PAUSE = { share: 0.1, least: 50, most: 500 } as const;
+const PROBE_PAUSE = { share: 0.1, least: 50, most: 500 } as const;
 
 export interface ReadinessOptions {
   readonly system: ProgramSystem;
@@ -29,7 +29,7 @@ export interface ReadinessOptions {
 }
 
 /** Returns why the nodes are not ready, or undefined if they are. */
-type Probe = () => Promise<string | undefined>;
+type ReadinessProbe = () => Promise<string | undefined>;
 
 export class Readiness {
   readonly #options: ReadinessOptions;
@@ -93,12 +93,19 @@ export class Readiness {
   }
 
   /** Returns the last problem, or undefined once `probe` finds none. Does not wait for a probe that hangs. */
-  async #poll(nodes: readonly ProgramNode[], timeout: number, probe: Probe): Promise<string | undefined> {
+  async #poll(
+    nodes: readonly ProgramNode[],
+    timeout: number,
+    probe: ReadinessProbe,
+  ): Promise<string | undefined> {
     const start = performance.now();
     const deadline = start + timeout;
     const pause = (): Promise<void> =>
       sleep(
-        Math.min(PAUSE.most, Math.max(PAUSE.least, Math.round((performance.now() - start) * PAUSE.share))),
+        Math.min(
+          PROBE_PAUSE.most,
+          Math.max(PROBE_PAUSE.least, Math.round((performance.now() - start) * PROBE_PAUSE.share)),
+        ),
       );
     const isOver = (): boolean =>
       this.#options.signal.aborted ||

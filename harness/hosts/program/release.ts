@@ -7,7 +7,7 @@ import { basename, join } from 'node:path';
 import type { Executable, Program, ProgramVersion } from '../../../systems/program.ts';
 import { SetupError } from '../prepare.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
-import { findExecutable, locate, locateIn } from '../executables.ts';
+import { findExecutable, locateExecutables, locateIn } from '../executables.ts';
 
 /** Timeout of a version command, in ms. */
 export const VERSION_TIMEOUT = 10_000;
@@ -64,7 +64,7 @@ export async function releaseOf(needs: readonly Executable[], choice: ReleaseCho
   const inRelease = named.filter(({ isTool }) => bin !== undefined && isTool !== true);
   const executables = new Map([
     ...locateIn(inRelease, folders),
-    ...locate(
+    ...locateExecutables(
       named.filter((need) => !inRelease.includes(need)).map((need) => withReleaseFolders(need, bin)),
       path,
     ),
@@ -75,7 +75,7 @@ export async function releaseOf(needs: readonly Executable[], choice: ReleaseCho
   const found = await Promise.all(
     asked.map((need) => {
       const isReplaced = need === first && program !== undefined;
-      return identify(executables.get(need.name)!, need, isReplaced);
+      return identifyExecutable(executables.get(need.name)!, need, isReplaced);
     }),
   );
   const programs = found.filter((one) => one !== undefined);
@@ -116,7 +116,7 @@ function foldersOf(bin: string): readonly string[] {
 }
 
 /** Returns undefined if the file cannot be read, which starting the node reports. */
-async function identify(
+async function identifyExecutable(
   path: string,
   need: Executable,
   isReplaced: boolean,

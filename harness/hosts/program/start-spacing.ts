@@ -3,7 +3,7 @@
  * seed their election timeouts from the clock would split every vote.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { uniform } from '../os/random.ts';
+import { uniformRandom } from '../os/random.ts';
 
 /** The range of the time between two starts, in ms. It exceeds a sync and a round trip, which a vote needs. */
 const [MIN_GAP, MAX_GAP] = [10, 30];
@@ -12,7 +12,7 @@ const SMALL_CLUSTER = 10;
 
 /** Returns a function that resolves when the next node may start. */
 export function startSpacing(seed: number, nodes: number): () => Promise<void> {
-  const draw = uniform(seed);
+  const draw = uniformRandom(seed);
   let next = -Infinity;
   return async () => {
     const wait = Math.max(0, next - performance.now());

@@ -5,7 +5,7 @@
  * The code is preceded by its data, in 64-bit words: the offset of the active skew (8 or 32), then two skews. Each has
  * an offset (ns), a start time (ns since 1970) and a drift (rate - 1, in units of 2^-32).
  */
-const INSTRUCTIONS = [
+const MACHINE_CODE_HEX = [
   // The routine `shown` converts the true time in rax (ns since 1970) to the skewed time, in rax.
   '4c8d05c1ffffff', // lea r8, [rip + data]
   '498b08', // mov rcx, [r8]; offset of the active skew
@@ -81,9 +81,12 @@ const INSTRUCTIONS = [
 
 const DATA_SIZE = 7 * 8;
 
-export const CODE = Buffer.concat([Buffer.alloc(DATA_SIZE), Buffer.from(INSTRUCTIONS.join(''), 'hex')]);
+export const CLOCK_CODE = Buffer.concat([
+  Buffer.alloc(DATA_SIZE),
+  Buffer.from(MACHINE_CODE_HEX.join(''), 'hex'),
+]);
 
-/** Offset in `CODE` of the replacement for each function. */
+/** Offset in `CLOCK_CODE` of the replacement for each function. */
 export const ENTRY_OFFSETS: { readonly [name: string]: number } = {
   __vdso_clock_gettime: 103,
   __vdso_gettimeofday: 155,

@@ -5,7 +5,7 @@
  */
 import { closeSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CODE, ENTRY_OFFSETS } from './vdso-code.ts';
+import { CLOCK_CODE, ENTRY_OFFSETS } from './vdso-code.ts';
 import { ownVdso, readVdso, vdsoSymbols } from './vdso-image.ts';
 
 /** A clock skew: `offset` in ns, `since` in ns since 1970, and `gain` (rate - 1) in units of 2^-32. */
@@ -51,12 +51,12 @@ export class ProcessClock {
 
   /** Returns whether the patch is present. False after the process has ended or called `exec`. */
   isInstalled(): boolean {
-    return image().functions.every(({ at, jump }) => this.#read(at, JUMP_SIZE)?.equals(jump));
+    return vdsoImage().functions.every(({ at, jump }) => this.#read(at, JUMP_SIZE)?.equals(jump));
   }
 
   /** Switches the skew atomically: every thread sees either the old or the new one. */
   set({ offset, since, gain }: ClockSkew): void {
-    const { code } = image();
+    const { code } = vdsoImage();
     const next = this.#read(code, 8)?.readBigInt64LE() === 8n ? 8 + SKEW_SIZE : 8;
     this.#write(code + next, encodeWords(offset, since, gain));
     this.#write(code, encodeWords(BigInt(next)));
@@ -64,7 +64,7 @@ export class ProcessClock {
 
   /** Reads the active skew from the process's memory. Returns undefined if the process is gone. */
   read(): ClockSkew | undefined {
-    const { code } = image();
+    const { code } = vdsoImage();
     const data = this.#read(code, 8 + 2 * SKEW_SIZE);
     if (data === undefined) return undefined;
     const at = Number(data.readBigInt64LE());
@@ -77,14 +77,14 @@ export class ProcessClock {
   }
 
   async #install(size: number): Promise<void> {
-    const { bytes, code, functions } = image();
+    const { bytes, code, functions } = vdsoImage();
     if (
       size !== bytes.length ||
       !functions.every(({ at }) => this.#read(at, JUMP_SIZE)?.equals(bytes.subarray(at, at + JUMP_SIZE)))
     ) {
       throw new Error(`cannot set the clock of process ${this.#pid}: it is not a 64-bit program`);
     }
-    this.#write(code, CODE);
+    this.#write(code, CLOCK_CODE);
     this.#write(code, encodeWords(8n));
     await this.#whileStopped(() => functions.forEach(({ at, jump }) => this.#write(at, jump)));
   }
@@ -113,7 +113,9 @@ export class ProcessClock {
   }
 
   #isReplaced(place: number): boolean {
-    return image().functions.some(({ at }) => place > this.#base + at && place < this.#base + at + JUMP_SIZE);
+    return vdsoImage().functions.some(
+      ({ at }) => place > this.#base + at && place < this.#base + at + JUMP_SIZE,
+    );
   }
 
   #threads(): readonly { readonly state: string; readonly place: number }[] {
@@ -146,23 +148,23 @@ export class ProcessClock {
   }
 }
 
-interface Image {
+interface VdsoImage {
   readonly bytes: Buffer;
-  /** Offset for `CODE`: unused space at the end of the last page. */
+  /** Offset for `CLOCK_CODE`: unused space at the end of the last page. */
   readonly code: number;
   readonly functions: readonly { readonly at: number; readonly jump: Buffer }[];
 }
 
-let cachedImage: Image | undefined;
+let cachedImage: VdsoImage | undefined;
 
 /** Returns the vDSO that every 64-bit process gets, read from this process. */
-function image(): Image {
+function vdsoImage(): VdsoImage {
   return (cachedImage ??= readImage());
 }
 
-function readImage(): Image {
+function readImage(): VdsoImage {
   const bytes = ownVdso();
-  const code = (bytes.length - CODE.length) & ~63;
+  const code = (bytes.length - CLOCK_CODE.length) & ~63;
   if (code < endOfSegments(bytes))
     throw new Error('cannot set the clock: the vDSO of this kernel has no free space for the patch');
   const symbols = vdsoSymbols();

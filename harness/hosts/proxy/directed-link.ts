@@ -14,7 +14,7 @@ interface Follower {
 const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
 
 /** One scheduled delivery of a message. A lost message has no copies; a duplicated one has two. */
-export interface Copy {
+export interface ScheduledDelivery {
   readonly due: number;
   /** Whether later messages may overtake this copy. */
   readonly heldBack: boolean;
@@ -60,7 +60,7 @@ export class DirectedLink {
   }
 
   /** Returns the deliveries of a complete message sent now; empty if the message is lost. */
-  copies(now: number): readonly Copy[] {
+  copies(now: number): readonly ScheduledDelivery[] {
     const { loss = 0, duplicate = 0, reorder = 0 } = this.shape ?? {};
     const [lost, twice, late] = [
       this.#withProbability(loss),

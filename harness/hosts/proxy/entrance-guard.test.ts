@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LinkProxy } from './link-proxy.ts';
 import { FrameWriter, type Payload } from './frames.ts';
 import { newSecret } from './secret.ts';
-import { hello, message } from './wire.ts';
+import { helloFrame, messageFrame } from './wire.ts';
 
 const secret = newSecret();
 let proxy: LinkProxy;
@@ -46,7 +46,7 @@ function dial(): Socket {
 }
 
 test('a connection that presents the secret is forwarded with all its data, however it is chunked', async () => {
-  const said = frames(hello('a', secret), message('one'), message('two'));
+  const said = frames(helloFrame('a', secret), messageFrame('one'), messageFrame('two'));
   const socket = dial();
   for (const byte of said.subarray(0, 12)) {
     socket.write(Buffer.from([byte]));
@@ -58,9 +58,9 @@ test('a connection that presents the secret is forwarded with all its data, howe
 });
 
 test.each([
-  ['a hello with another secret', frames(hello('a', newSecret()), message('one'))],
+  ['a hello with another secret', frames(helloFrame('a', newSecret()), messageFrame('one'))],
   ['a hello without a secret', frames('["hello","a"]')],
-  ['a message', frames(message('one'))],
+  ['a message', frames(messageFrame('one'))],
   ['an HTTP request', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
 ])('a connection that sends %s is closed and counted, and belongs to no link', async (_, said) => {
   const socket = dial();
@@ -76,7 +76,7 @@ test.each([
 test('idle connections are closed once there are too many, and do not block nodes', async () => {
   const silent = Array.from({ length: 80 }, dial);
   await expect.poll(() => silent.filter(({ closed }) => closed).length).toBeGreaterThanOrEqual(16);
-  dial().write(frames(hello('a', secret)));
+  dial().write(frames(helloFrame('a', secret)));
   await expect.poll(() => arrived.length).toBeGreaterThan(0);
 });
 
@@ -84,7 +84,7 @@ test('messages to a node that is down are recorded as undelivered', async () => 
   await proxy.ask({ kind: 'address', node: 'b', address: null });
   const socket = dial();
   const closed = new Promise((resolve) => socket.once('close', resolve));
-  socket.write(frames(hello('a', secret), message('one')));
+  socket.write(frames(helloFrame('a', secret), messageFrame('one')));
   await closed;
   const said = [...(await proxy.messages())].map(({ fate, message }) => [
     fate,

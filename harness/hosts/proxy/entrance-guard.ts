@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { HEADER_SIZE } from './frames.ts';
-import { isSame } from './secret.ts';
+import { matchesSecret } from './secret.ts';
 import { FrameReader, WireError, type Frame } from './wire.ts';
 
 /** Maximum length of a valid hello, in bytes. */
@@ -30,7 +30,7 @@ export class EntranceGuard {
     let read = Buffer.alloc(0);
     const done = (): void => {
       this.#silent.delete(socket);
-      socket.off('data', take).off('end', leave).off('error', ignore).off('close', done);
+      socket.off('data', take).off('end', leave).off('error', ignoreError).off('close', done);
     };
     const leave = (): void => void socket.destroy();
     const take = (chunk: Buffer): void => {
@@ -45,10 +45,10 @@ export class EntranceGuard {
         socket.resume();
         return;
       }
-      socket.on('error', ignore).destroy();
+      socket.on('error', ignoreError).destroy();
       this.#onForeignConnection();
     };
-    socket.on('data', take).on('end', leave).on('error', ignore).on('close', done);
+    socket.on('data', take).on('end', leave).on('error', ignoreError).on('close', done);
     this.#silent.add(socket);
     const [oldest] = this.#silent;
     if (this.#silent.size > MAX_UNIDENTIFIED_CONNECTIONS) oldest?.destroy();
@@ -69,10 +69,10 @@ export class EntranceGuard {
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
     }
-    return first?.kind === 'hello' && isSame(first.secret, this.#secret);
+    return first?.kind === 'hello' && matchesSecret(first.secret, this.#secret);
   }
 }
 
-function ignore(): void {
+function ignoreError(): void {
   // Socket errors need no handling, because a 'close' event always follows.
 }

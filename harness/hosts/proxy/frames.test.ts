@@ -1,7 +1,15 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FrameAssembler, FrameWriter, HEADER_SIZE, MAX_FRAME, frameEnd, type Payload } from './frames.ts';
-import { FrameReader, WireError, hello, message, reply, request, welcome } from './wire.ts';
+import {
+  FrameReader,
+  WireError,
+  helloFrame,
+  messageFrame,
+  replyFrame,
+  requestFrame,
+  WELCOME_FRAME,
+} from './wire.ts';
 import type { Json } from '../../../systems/contract.ts';
 import type { Frame } from './wire.ts';
 
@@ -70,7 +78,13 @@ test('an oversized frame length stops the parsing, after the earlier frames are 
 
 test('every kind of frame is read as it was written', () => {
   const read: Frame[] = [];
-  const texts = [hello('n1', 's'), welcome, message({ a: [1, 'ü'] }), request(7, null), reply(7, 'x')];
+  const texts = [
+    helloFrame('n1', 's'),
+    WELCOME_FRAME,
+    messageFrame({ a: [1, 'ü'] }),
+    requestFrame(7, null),
+    replyFrame(7, 'x'),
+  ];
   new FrameReader().push(frames(...texts), (frame) => read.push(frame) > 0);
   expect(read).toEqual([
     { kind: 'hello', from: 'n1', secret: 's' },
@@ -92,7 +106,7 @@ test("a message's binary data is delivered with its JSON, however it is chunked"
         const read: Frame[] = [];
         const reader = new FrameReader();
         for (const piece of pieces(
-          frames(message(body), request(1, body), reply(2, body), message('after')),
+          frames(messageFrame(body), requestFrame(1, body), replyFrame(2, body), messageFrame('after')),
           cuts,
         )) {
           reader.push(piece, (frame) => read.push(frame) > 0);
@@ -111,8 +125,8 @@ test("a message's binary data is delivered with its JSON, however it is chunked"
 
 test('the frame size limit also counts binary data', () => {
   const room = MAX_FRAME - 5 - '["message",{"bytes":null}]'.length;
-  expect(new FrameWriter().push(message({ bytes: new Uint8Array(room) }))).toBe(true);
-  expect(new FrameWriter().push(message({ bytes: new Uint8Array(room + 1) }))).toBe(false);
+  expect(new FrameWriter().push(messageFrame({ bytes: new Uint8Array(room) }))).toBe(true);
+  expect(new FrameWriter().push(messageFrame({ bytes: new Uint8Array(room + 1) }))).toBe(false);
 });
 
 test.each([
@@ -140,7 +154,8 @@ test.each([
   ['a message with extra elements', '["message",1,2]', 'malformed message'],
 ])('the frame reader rejects %s', (_name, text, why) => {
   const seen: Frame[] = [];
-  const read = () => new FrameReader().push(frames(welcome, text, welcome), (frame) => seen.push(frame) > 0);
+  const read = () =>
+    new FrameReader().push(frames(WELCOME_FRAME, text, WELCOME_FRAME), (frame) => seen.push(frame) > 0);
   expect(read).toThrow(WireError);
   expect(read).toThrow(why);
   expect(seen).toEqual([{ kind: 'welcome' }, { kind: 'welcome' }]); // the valid frame before the error was delivered, once per call
@@ -148,6 +163,6 @@ test.each([
 
 test('the frame reader returns no frame after it is stopped', () => {
   let count = 0;
-  new FrameReader().push(frames(welcome, welcome, '{'), () => ++count < 2);
+  new FrameReader().push(frames(WELCOME_FRAME, WELCOME_FRAME, '{'), () => ++count < 2);
   expect(count).toBe(2);
 });

@@ -25,10 +25,10 @@ const PREAMBLE_SIZE = 5;
 
 export function fitsFrame(payload: Payload): boolean {
   // Reserve three bytes per UTF-16 code unit, the most that UTF-8 needs.
-  return atMost(payload) <= MAX_FRAME || exactly(payload) <= MAX_FRAME;
+  return atMost(payload) <= MAX_FRAME || exactPayloadSize(payload) <= MAX_FRAME;
 }
 
-/** Lower bound on the content size in bytes. `atMost` gives an upper bound and `exactly` the exact size. */
+/** Lower bound on the content size in bytes. `atMost` gives an upper bound and `exactPayloadSize` the exact size. */
 export function atLeast(payload: Payload): number {
   if (typeof payload === 'string') return payload.length;
   return PREAMBLE_SIZE + payload.text.length + payload.bytes.length;
@@ -39,13 +39,15 @@ function atMost(payload: Payload): number {
   return PREAMBLE_SIZE + payload.text.length * 3 + payload.bytes.length;
 }
 
-function exactly(payload: Payload): number {
+function exactPayloadSize(payload: Payload): number {
   if (typeof payload === 'string') return Buffer.byteLength(payload);
   return PREAMBLE_SIZE + Buffer.byteLength(payload.text) + payload.bytes.length;
 }
 
 /** Splits frame content into text and binary data. Returns undefined if the lengths are inconsistent. */
-export function partsOf(content: Buffer): { readonly text: string; readonly bytes?: Uint8Array } | undefined {
+export function splitPayload(
+  content: Buffer,
+): { readonly text: string; readonly bytes?: Uint8Array } | undefined {
   if (content[0] !== BINARY_FRAME_MARKER) return { text: content.toString('utf8') };
   if (content.length < PREAMBLE_SIZE) return undefined;
   const end = PREAMBLE_SIZE + content.readUInt32BE(1);

@@ -14,7 +14,7 @@ const BUFFER_BYTES = 8 * 1024 * 1024;
  * and the time of delivery or loss.
  */
 const HEADER_SIZE = 4 + 2 + 2 + 8 + 8;
-const FATES: readonly Fate[] = ['ok', 'cut', 'lost', 'down'];
+const FATE_CODES: readonly Fate[] = ['ok', 'cut', 'lost', 'down'];
 
 /** Recorded messages as transferred from the proxy thread to the host thread. */
 export interface KeptBytes {
@@ -61,7 +61,7 @@ export class KeptMessages {
     const { bytes, end: start } = this.#newerBuffer;
     bytes.writeUInt32LE(length, start);
     bytes.writeUInt16LE(link, start + 4);
-    bytes.writeUInt16LE(FATES.indexOf(fate), start + 6);
+    bytes.writeUInt16LE(FATE_CODES.indexOf(fate), start + 6);
     bytes.writeDoubleLE(sent, start + 8);
     bytes.writeDoubleLE(at, start + 16);
     let end = start + HEADER_SIZE;
@@ -94,7 +94,7 @@ export function* messagesIn({ halves, links, beginning: theirs }: KeptBytes): Ge
     const half = Buffer.from(buffer, byteOffset, length);
     for (let at = 0; at < half.length;) {
       const { from, to } = links[half.readUInt16LE(at + 4)]!;
-      const fate = FATES[half.readUInt16LE(at + 6)]!;
+      const fate = FATE_CODES[half.readUInt16LE(at + 6)]!;
       const times = { sent: half.readDoubleLE(at + 8) + shift, at: half.readDoubleLE(at + 16) + shift };
       const end = at + HEADER_SIZE + half.readUInt32LE(at);
       for (at += HEADER_SIZE; at < end;) {

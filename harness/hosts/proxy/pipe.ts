@@ -23,10 +23,10 @@ const HELD_BYTES = 256 * 1024;
 /** Bytes in flight on a slow link before reading stops. */
 const DELAYED_BYTES = 4 * 1024 * 1024;
 
-type Item = { readonly bytes: Buffer; readonly handshake: boolean } | 'end' | 'reset';
+type PipeItem = { readonly bytes: Buffer; readonly handshake: boolean } | 'end' | 'reset';
 
 interface QueuedItem {
-  readonly item: Item;
+  readonly item: PipeItem;
   readonly sent: number;
   due: number;
   /** Whether later items may overtake this one. */
@@ -168,7 +168,7 @@ export class Pipe {
     }
   }
 
-  #bytes(bytes: Buffer): Item {
+  #bytes(bytes: Buffer): PipeItem {
     const handshake = !this.#sawHandshake;
     this.#sawHandshake = true;
     return { bytes, handshake };
@@ -187,7 +187,7 @@ export class Pipe {
   }
 
   /** Queues an item in order, but ahead of held-back items that are due later. */
-  #push(item: Item, due: number, heldBack = false): void {
+  #push(item: PipeItem, due: number, heldBack = false): void {
     let at = this.#queue.length;
     while (at > this.#head && this.#queue[at - 1]!.heldBack && this.#queue[at - 1]!.due > due) at--;
     this.#queue.splice(at, 0, { item, sent: performance.now(), due, heldBack });

@@ -4,27 +4,27 @@
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 
-const VARIABLE = 'FAULTLINE_RUN_SECRET';
+const SECRET_VARIABLE = 'FAULTLINE_RUN_SECRET';
 
 export function newSecret(): string {
   return randomBytes(32).toString('base64url');
 }
 
 /** Returns the environment variables that pass the secret to a node's process. */
-export function secretAsEnvironment(secret: string): { readonly [VARIABLE]: string } {
-  return { [VARIABLE]: secret };
+export function secretAsEnvironment(secret: string): { readonly [SECRET_VARIABLE]: string } {
+  return { [SECRET_VARIABLE]: secret };
 }
 
 /** Reads the secret and removes it from the environment, so that child processes do not inherit it. Call once. */
 export function takeSecret(): string {
-  const secret = process.env[VARIABLE];
-  Reflect.deleteProperty(process.env, VARIABLE);
+  const secret = process.env[SECRET_VARIABLE];
+  Reflect.deleteProperty(process.env, SECRET_VARIABLE);
   if (secret === undefined) throw new Error('the secret of the run is missing');
   return secret;
 }
 
 /** Compares a guess with the secret in constant time. */
-export function isSame(guess: string, secret: string): boolean {
+export function matchesSecret(guess: string, secret: string): boolean {
   return timingSafeEqual(digest(guess), digest(secret));
 }
 

@@ -8,7 +8,7 @@ import type { Socket } from 'node:net';
 /** How long a reading is reused, in ms. An address pair may belong to another connection later. */
 const MAX_AGE = 1000;
 /** Java dials IPv4 addresses from IPv6 sockets, which have `::ffff:` before each address. */
-const TABLES = [
+const PROC_TABLES = [
   { file: '/proc/net/tcp', prefix: '' },
   { file: '/proc/net/tcp6', prefix: '0000000000000000FFFF0000' },
 ] as const;
@@ -24,7 +24,7 @@ export class SocketTable {
 
   /** Returns the other end as `/proc/PID/fd` names it, or undefined if its process has closed it. */
   peer(socket: Socket): string | undefined {
-    return find(socket, (file) => {
+    return findSocketInode(socket, (file) => {
       const reading = { inodes: readInodes(file), time: performance.now() };
       this.#readings.set(file, reading);
       return reading;
@@ -33,17 +33,20 @@ export class SocketTable {
 
   /** Like `peer`, but only consults recent readings, which may lack the connection. */
   recentPeer(socket: Socket): string | undefined {
-    return find(socket, (file) => {
+    return findSocketInode(socket, (file) => {
       const reading = this.#readings.get(file);
       return reading !== undefined && performance.now() - reading.time < MAX_AGE ? reading : undefined;
     });
   }
 }
 
-function find(socket: Socket, read: (file: string) => TableSnapshot | undefined): string | undefined {
+function findSocketInode(
+  socket: Socket,
+  read: (file: string) => TableSnapshot | undefined,
+): string | undefined {
   const { remoteAddress = '', remotePort = 0, localAddress = '', localPort = 0 } = socket;
   const [near, far] = [toKernelAddress(remoteAddress, remotePort), toKernelAddress(localAddress, localPort)];
-  for (const { file, prefix } of TABLES) {
+  for (const { file, prefix } of PROC_TABLES) {
     const inode = read(file)?.inodes.get(`${prefix}${near} ${prefix}${far}`);
     if (inode !== undefined) return inode === '0' ? undefined : `socket:[${inode}]`;
   }

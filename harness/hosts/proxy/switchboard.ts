@@ -15,7 +15,7 @@ import { ConnectionOwners, FOREIGN_PEER } from './connection-owners.ts';
 import type { ProxyAddresses, Entrance, ProxyCommand, ProxyOptions } from './proxy-protocol.ts';
 import { KeptMessages, type KeptBytes } from './kept-messages.ts';
 import { ProxiedConnection } from './proxied-connection.ts';
-import { uniform } from '../os/random.ts';
+import { uniformRandom } from '../os/random.ts';
 
 /** Connections on one link at a time; further ones are closed. */
 const MAX_CONNECTIONS = 256;
@@ -55,7 +55,7 @@ export class Switchboard {
             new DirectedLink(
               from,
               to,
-              uniform(subSeed(seed, `link/${from}/${to}`)),
+              uniformRandom(subSeed(seed, `link/${from}/${to}`)),
               // Traffic of external programs is unframed, so no messages are recorded.
               proxyAddresses === undefined ? this.#messages : undefined,
             ),

@@ -13,7 +13,7 @@
  * never sent, and ends as `not-sent` instead of being indeterminate.
  */
 import { bytesOf, type Message } from '../../../systems/contract.ts';
-import { FrameAssembler, HEADER_SIZE, MAX_FRAME, frameEnd, partsOf, type Payload } from './frames.ts';
+import { FrameAssembler, HEADER_SIZE, MAX_FRAME, frameEnd, splitPayload, type Payload } from './frames.ts';
 
 export type Frame =
   | { readonly kind: 'hello'; readonly from: string; readonly secret: string }
@@ -23,11 +23,11 @@ export type Frame =
   | { readonly kind: 'reply'; readonly id: number; readonly body: Message };
 
 /** `secret` is the run's secret (`secret.ts`). */
-export const hello = (from: string, secret: string): string => JSON.stringify(['hello', from, secret]);
-export const welcome = '["welcome"]';
-export const message = (body: Message): Payload => payload('["message",', body);
-export const request = (id: number, body: Message): Payload => payload(`["request",${id},`, body);
-export const reply = (id: number, body: Message): Payload => payload(`["reply",${id},`, body);
+export const helloFrame = (from: string, secret: string): string => JSON.stringify(['hello', from, secret]);
+export const WELCOME_FRAME = '["welcome"]';
+export const messageFrame = (body: Message): Payload => framePayload('["message",', body);
+export const requestFrame = (id: number, body: Message): Payload => framePayload(`["request",${id},`, body);
+export const replyFrame = (id: number, body: Message): Payload => framePayload(`["reply",${id},`, body);
 
 /** Number of client processes that request ids can distinguish. */
 const MAX_CLIENT_PROCESSES = 100_000;
@@ -50,7 +50,7 @@ export function frameBody(
   return { process, body: text.slice(head.length, -1) };
 }
 
-function payload(head: string, body: Message): Payload {
+function framePayload(head: string, body: Message): Payload {
   const bytes = bytesOf(body);
   // `undefined` isn't in `Message`, but a system in plain JavaScript can produce it.
   if (bytes === undefined) return `${head}${JSON.stringify(body) ?? 'null'}]`;
@@ -74,7 +74,7 @@ export class FrameReader {
     const run = this.#assembler.push(chunk);
     for (let start = 0; start < run.length;) {
       const end = frameEnd(run, start);
-      const parts = partsOf(run.subarray(start + HEADER_SIZE, end));
+      const parts = splitPayload(run.subarray(start + HEADER_SIZE, end));
       if (parts === undefined) throw new WireError('a frame with a truncated text');
       if (!onFrame(parse(parts.text, parts.bytes))) return;
       start = end;

@@ -1,11 +1,11 @@
 /** Node.js parses the file that `NODE_EXTRA_CA_CERTS` names at every start, which can take longer than the start itself. */
 
-const VARIABLE = 'NODE_EXTRA_CA_CERTS';
+const CERTIFICATES_VARIABLE = 'NODE_EXTRA_CA_CERTS';
 const DEFERRED_VARIABLE = 'FAULTLINE_DEFERRED_CA_CERTS';
 
 /** Returns the environment for a Node.js process that needs no TLS itself, and that calls `restoreCertificates`. */
 export function deferringCertificates(env: Readonly<Record<string, string>>): Record<string, string> {
-  const { [VARIABLE]: file, ...rest } = env;
+  const { [CERTIFICATES_VARIABLE]: file, ...rest } = env;
   return file === undefined ? rest : { ...rest, [DEFERRED_VARIABLE]: file };
 }
 
@@ -13,6 +13,6 @@ export function deferringCertificates(env: Readonly<Record<string, string>>): Re
 export function restoreCertificates(): void {
   const file = process.env[DEFERRED_VARIABLE];
   if (file === undefined) return;
-  process.env[VARIABLE] = file;
+  process.env[CERTIFICATES_VARIABLE] = file;
   Reflect.deleteProperty(process.env, DEFERRED_VARIABLE);
 }

@@ -9,19 +9,20 @@ export interface SetupResult {
   readonly output: string;
 }
 
-type Runner = (argv: readonly string[], input: string) => SetupResult;
+type SetupRunner = (argv: readonly string[], input: string) => SetupResult;
 
-let delegate: Runner | undefined;
+let delegatedRunner: SetupRunner | undefined;
 
 /** Lets the sandbox's host run these commands in place of this process. */
-export function delegateSetup(runner: Runner): void {
-  delegate = runner;
+export function delegateSetup(runner: SetupRunner): void {
+  delegatedRunner = runner;
 }
 
 /** Rejects with the command and the likely cause if it fails. */
 export async function runSetup(argv: readonly string[], input?: string): Promise<void> {
-  if (delegate === undefined) return void (await runCommand(argv, input === undefined ? {} : { input }));
-  const { isOk, output } = delegate(argv, input ?? '');
+  if (delegatedRunner === undefined)
+    return void (await runCommand(argv, input === undefined ? {} : { input }));
+  const { isOk, output } = delegatedRunner(argv, input ?? '');
   const command = elided(argv.map(shellWord).join(' '));
   if (!isOk) throw new Error(describeFailure(`\`${command}\` failed`, output.split('\n')));
 }

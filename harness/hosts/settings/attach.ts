@@ -15,12 +15,12 @@ export interface FaultCommands {
   readonly seen?: readonly string[] | undefined;
 }
 
-type Texts<Field extends string> = { readonly [field in Field]?: string | undefined };
+type OptionalStrings<Field extends string> = { readonly [field in Field]?: string | undefined };
 
 export interface AttachSettings {
   readonly at?: { readonly [node: NodeId]: string } | undefined;
-  readonly login?: Texts<'user' | 'password' | 'token' | 'header'> | undefined;
-  readonly tls?: true | Texts<'ca' | 'cert' | 'key' | 'name'> | undefined;
+  readonly login?: OptionalStrings<'user' | 'password' | 'token' | 'header'> | undefined;
+  readonly tls?: true | OptionalStrings<'ca' | 'cert' | 'key' | 'name'> | undefined;
   readonly faults?:
     | { readonly [fault in (typeof COMMAND_FAULTS)[number]]?: FaultCommands | undefined }
     | undefined;

@@ -16,7 +16,7 @@ type Operation =
   | { readonly kind: 'truncate'; readonly size: number }
   | { readonly kind: 'remove' };
 
-interface File {
+interface SimFile {
   /** The durable content, or undefined if the file would not exist after a crash. */
   durable: Bytes | undefined;
   pending: Operation[];
@@ -47,7 +47,7 @@ export interface DiskOptions {
 
 export class SimDisk implements Disk {
   readonly #options: DiskOptions;
-  readonly #files = new Map<string, File>();
+  readonly #files = new Map<string, SimFile>();
   #tokens = 0;
   #fault: DiskFault | undefined;
   #counters = { syncs: 0, slowed: 0, failed: 0 };
@@ -110,7 +110,7 @@ export class SimDisk implements Disk {
         ),
       );
       const piece = pending[operations];
-      fold(file, operations);
+      makeDurable(file, operations);
       if (torn > 0 && piece?.kind === 'append') {
         (file.durable ??= new Bytes()).append(piece.bytes.subarray(0, torn));
       }
@@ -162,14 +162,14 @@ export class SimDisk implements Disk {
     if (trouble?.kind === 'slow') this.#counters.slowed++;
     file.busyUntil = Math.max(file.busyUntil, now()) + duration() + delay;
     schedule(file.busyUntil, () => {
-      fold(file, upTo - file.folded);
+      makeDurable(file, upTo - file.folded);
       complete({ token });
     });
     return token;
   }
 
   /** Returns the injected error, if any. Truncations and removals still succeed on a full disk. */
-  #errorOf(kind: 'sync' | 'replace', { pending }: File): string | undefined {
+  #errorOf(kind: 'sync' | 'replace', { pending }: SimFile): string | undefined {
     switch (this.#fault?.kind) {
       case 'fail':
         return 'EIO: i/o error';
@@ -182,17 +182,17 @@ export class SimDisk implements Disk {
     }
   }
 
-  #open(name: string): File {
+  #open(name: string): SimFile {
     const found = this.#files.get(name);
     if (found !== undefined) return found;
-    const file: File = { durable: undefined, pending: [], folded: 0, busyUntil: 0 };
+    const file: SimFile = { durable: undefined, pending: [], folded: 0, busyUntil: 0 };
     this.#files.set(name, file);
     return file;
   }
 }
 
 /** Makes the first `count` pending operations durable. */
-function fold(file: File, count: number): void {
+function makeDurable(file: SimFile, count: number): void {
   if (count <= 0) return;
   const operations = count === file.pending.length ? file.pending : file.pending.slice(0, count);
   file.pending = count === file.pending.length ? [] : file.pending.slice(count);
@@ -200,7 +200,7 @@ function fold(file: File, count: number): void {
   for (const operation of operations) file.durable = contentAfter(file.durable, operation);
 }
 
-function contentOf({ durable, pending }: File): Bytes | undefined {
+function contentOf({ durable, pending }: SimFile): Bytes | undefined {
   if (pending.length === 0) return durable;
   let content = durable && new Bytes(durable.copy());
   for (const operation of pending) content = contentAfter(content, operation);

@@ -11,12 +11,12 @@ import { generatorOf, subSeed } from '../../../nemesis/random.ts';
 /** Returns a random number in [0, 1) that is a multiple of 2⁻³². `label` identifies the call in traces. */
 export type RandomDraw = (label: string) => number;
 
-export type Trace = (line: string) => void;
+export type TraceListener = (line: string) => void;
 
 export function drawsOf(
   seed: number,
   name: string,
-  trace: Trace | undefined,
+  trace: TraceListener | undefined,
   branching?: Branching,
 ): RandomDraw {
   const generator = generatorOf(subSeed(seed, name), branching);

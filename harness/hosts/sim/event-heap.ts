@@ -77,10 +77,10 @@ export class EventHeap {
     while (at > 0) {
       const parent = ((at - WIDTH) >>> 3) << 2; // half the offset, aligned to an entry
       if (heap[parent]! < time || (heap[parent] === time && heap[parent + 1]! < sequence)) break;
-      put(heap, at, heap[parent]!, heap[parent + 1]!, heap[parent + 2]!);
+      setHeapEntry(heap, at, heap[parent]!, heap[parent + 1]!, heap[parent + 2]!);
       at = parent;
     }
-    put(heap, at, time, sequence, seat);
+    setHeapEntry(heap, at, time, sequence, seat);
   }
 
   /** Sifts an entry down from offset `at` to its position. */
@@ -100,10 +100,10 @@ export class EventHeap {
         }
       }
       if (time < earliest || (time === earliest && sequence < heap[child + 1]!)) break;
-      put(heap, at, earliest, heap[child + 1]!, heap[child + 2]!);
+      setHeapEntry(heap, at, earliest, heap[child + 1]!, heap[child + 2]!);
       at = child;
     }
-    put(heap, at, time, sequence, seat);
+    setHeapEntry(heap, at, time, sequence, seat);
   }
 
   /** Removes cancelled events. */
@@ -114,7 +114,7 @@ export class EventHeap {
       const seat = heap[at + 2]!;
       if (this.#events[seat]!.happen === undefined) continue;
       heap[at + 2] = heap[end + 2]!;
-      put(heap, end, heap[at]!, heap[at + 1]!, seat);
+      setHeapEntry(heap, end, heap[at]!, heap[at + 1]!, seat);
       end += WIDTH;
     }
     for (let at = end; at < this.#end; at += WIDTH) this.#events[heap[at + 2]!] = undefined;
@@ -131,7 +131,7 @@ export class EventHeap {
   }
 }
 
-function put(heap: Float64Array, at: number, time: number, sequence: number, seat: number): void {
+function setHeapEntry(heap: Float64Array, at: number, time: number, sequence: number, seat: number): void {
   heap[at] = time;
   heap[at + 1] = sequence;
   heap[at + 2] = seat;

@@ -62,7 +62,7 @@ export class EventQueue {
     const end = this.#end;
     let behind = end.next!;
     while (behind !== end && behind.time <= due) behind = behind.next!;
-    insert(event, behind);
+    insertBefore(event, behind);
     if (++this.#listLength > MAX_LIST_LENGTH) this.#spillToHeap();
   }
 
@@ -128,7 +128,7 @@ export class EventQueue {
     while (this.#listLength < MAX_LIST_LENGTH / 2) {
       const event = this.#laterEvents.take();
       if (event === undefined) break;
-      insert(event, this.#end);
+      insertBefore(event, this.#end);
       this.#listLength++;
     }
     this.#horizon = this.#laterEvents.earliest;
@@ -136,7 +136,7 @@ export class EventQueue {
 }
 
 /** Inserts `event` into the list before `next`. */
-function insert(event: SimEvent, next: SimEvent): void {
+function insertBefore(event: SimEvent, next: SimEvent): void {
   const previous = next.previous!;
   event.previous = previous;
   event.next = next;

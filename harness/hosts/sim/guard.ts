@@ -89,18 +89,18 @@ function wrapGlobals(): void {
   const clock = 'use env.now()';
   const timers = 'use env.setTimer(ms)';
   const random = 'use env.random(label)';
-  wrap(Date, 'now', 'Date.now()', clock);
-  wrap(performance, 'now', 'performance.now()', clock);
-  wrap(process.hrtime, 'bigint', 'process.hrtime.bigint()', clock);
-  wrap(process, 'hrtime', 'process.hrtime()', clock);
-  wrap(Math, 'random', 'Math.random()', random);
-  wrap(crypto, 'getRandomValues', 'crypto.getRandomValues()', random);
-  wrap(crypto, 'randomUUID', 'crypto.randomUUID()', random);
+  guardFunction(Date, 'now', 'Date.now()', clock);
+  guardFunction(performance, 'now', 'performance.now()', clock);
+  guardFunction(process.hrtime, 'bigint', 'process.hrtime.bigint()', clock);
+  guardFunction(process, 'hrtime', 'process.hrtime()', clock);
+  guardFunction(Math, 'random', 'Math.random()', random);
+  guardFunction(crypto, 'getRandomValues', 'crypto.getRandomValues()', random);
+  guardFunction(crypto, 'randomUUID', 'crypto.randomUUID()', random);
   for (const name of ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'] as const) {
-    wrap(globalThis, name, `${name}()`, timers);
+    guardFunction(globalThis, name, `${name}()`, timers);
   }
-  wrap(process, 'nextTick', 'process.nextTick()', timers);
-  wrap(globalThis, 'fetch', 'fetch()', 'use env.send(node, message)');
+  guardFunction(process, 'nextTick', 'process.nextTick()', timers);
+  guardFunction(globalThis, 'fetch', 'fetch()', 'use env.send(node, message)');
   wrapThen();
   wrapDate(clock);
 }
@@ -112,7 +112,7 @@ function wrapGlobals(): void {
  *
  * Properties of the function (`setTimeout[promisify.custom]`, `hrtime.bigint`) are preserved.
  */
-function wrap<K extends PropertyKey>(
+function guardFunction<K extends PropertyKey>(
   owner: Record<K, unknown>,
   name: K,
   what: string,

@@ -27,7 +27,7 @@ import type {
 import { runAction } from '../act.ts';
 import type { Host, HostEvent } from '../host.ts';
 import { LOSE_ALL, type CrashSurvival } from './disk.ts';
-import { drawsOf, type RandomDraw, type Trace } from './draws.ts';
+import { drawsOf, type RandomDraw, type TraceListener } from './draws.ts';
 import { drive } from './drive.ts';
 import { EventQueue } from './event-queue.ts';
 import { Marks } from './marks.ts';
@@ -50,7 +50,7 @@ export interface SimOptions {
   readonly onMark?: (node: NodeId, mark: string) => void;
   readonly onFate?: FateListener;
   /** Called for every event and every random draw. */
-  readonly trace?: Trace;
+  readonly trace?: TraceListener;
   /** If true, node timers fire only through `SimNode.fireTimer`. */
   readonly handTimers?: boolean;
 }
@@ -72,7 +72,7 @@ interface Route {
 }
 
 const onMessage = (node: Node, from: NodeId, message: Message): void => node.onMessage(from, message);
-const arrive = (json: Message, { from, to }: Route): void => to.toNode(onMessage, from, json);
+const deliverMessage = (json: Message, { from, to }: Route): void => to.toNode(onMessage, from, json);
 
 export class SimHost implements Host {
   readonly nodes: readonly NodeId[];
@@ -281,7 +281,7 @@ export class SimHost implements Host {
   #send(ways: ReadonlyMap<NodeId, Route>, to: NodeId, message: Message): void {
     const way = ways.get(to);
     if (way === undefined) throw new Error(`no peer is named ${JSON.stringify(to)}`);
-    this.network.send(way.link, serialise(message), false, arrive, way);
+    this.network.send(way.link, serialise(message), false, deliverMessage, way);
   }
 
   #onEnded(node: NodeId, state: 'halted' | 'exited', reason: string): void {

@@ -9,7 +9,7 @@
 import type { Branching } from '../../../nemesis/branching.ts';
 import type { CutMode, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
 import type { Message } from '../../../systems/contract.ts';
-import { drawsOf, type RandomDraw, type Trace } from './draws.ts';
+import { drawsOf, type RandomDraw, type TraceListener } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import { serialise, type Serialised } from './serialise.ts';
@@ -38,7 +38,7 @@ export interface MessageInFlight extends SimEvent {
 }
 
 /** Called with a message's fate, before the receiver gets the message. */
-export type Listener = (fate: 'ok' | 'cut' | 'lost', link: Link, parcel: MessageInFlight) => void;
+export type FateCallback = (fate: 'ok' | 'cut' | 'lost', link: Link, parcel: MessageInFlight) => void;
 
 /** A class, so that all instances share one shape from the start. These fields are accessed for every message. */
 export class LinkState implements Link {
@@ -78,7 +78,7 @@ export class Network {
    * `admit` immediately, later or never.
    */
   gate: ((link: LinkState, parcel: MessageInFlight) => void) | undefined;
-  listener: Listener | undefined;
+  listener: FateCallback | undefined;
   /** Stalled messages that have not been delivered. Tracked only for the listener. */
   readonly #stalled = new Map<MessageInFlight, Link>();
 
@@ -87,7 +87,7 @@ export class Network {
     settings: NetworkSettings,
     links: readonly Link[],
     seed: number,
-    trace: Trace | undefined,
+    trace: TraceListener | undefined,
     branching?: Branching,
   ) {
     this.#queue = queue;

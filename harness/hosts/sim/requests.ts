@@ -33,11 +33,11 @@ interface PendingRequest extends SimEvent {
 }
 
 /** Delivers a request, unless the node has ended or restarted since it was sent. */
-const arrive = (message: Message, { request, seat, life }: PendingRequest): void => {
+const deliverRequest = (message: Message, { request, seat, life }: PendingRequest): void => {
   if (seat.node.life === life) seat.node.toNode(onRequest, request, message);
 };
 
-const refuse = (done: PendingRequest['done']): void => done({ kind: 'not-sent' });
+const completeAsNotSent = (done: PendingRequest['done']): void => done({ kind: 'not-sent' });
 
 /** The array of pending requests is compacted once this many finished entries have accumulated at its start. */
 const COMPACT_AFTER = 1024;
@@ -90,7 +90,7 @@ export class Requests {
     const isRefused = seat.there.cut === 'reset' || seat.back.cut === 'reset';
     if (isRefused || (seat.node.node === undefined && seat.there.cut === undefined)) {
       // The node is down, so the connection is refused after 1 ms.
-      this.#queue.at(this.#queue.now + 1, seat.refusal, refuse, done);
+      this.#queue.at(this.#queue.now + 1, seat.refusal, completeAsNotSent, done);
       return;
     }
     const open = {
@@ -110,7 +110,7 @@ export class Requests {
     open.given = open;
     this.#open.push(open);
     this.#queue.put(this.#queue.now + timeout, open);
-    this.#network.send(seat.there, serialise(body), true, arrive, open, client);
+    this.#network.send(seat.there, serialise(body), true, deliverRequest, open, client);
   }
 
   reply(from: NodeId, request: RequestId, response: Message): void {

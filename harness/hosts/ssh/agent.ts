@@ -12,7 +12,7 @@ import { Session, type Destination } from './session.ts';
 const BEAT_INTERVAL = 500;
 const CLOSE_TIMEOUT = 30_000;
 
-export interface Reply {
+export interface CommandReply {
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -21,7 +21,7 @@ export interface Reply {
 interface PendingCall {
   readonly parts: { [kind: string]: string };
   readonly onPid: ((pid: number) => void) | undefined;
-  readonly resolve: (reply: Reply) => void;
+  readonly resolve: (reply: CommandReply) => void;
   readonly reject: (error: Error) => void;
 }
 
@@ -70,7 +70,7 @@ export class Agent {
   }
 
   /** Runs a script, which can use the agent's functions. Rejects only if the connection is lost. */
-  request(script: string): Promise<Reply> {
+  request(script: string): Promise<CommandReply> {
     return this.#send((id) => `request ${id} ${shellWord(script)}`);
   }
 
@@ -136,7 +136,7 @@ export class Agent {
     else this.#control.input.write('beat\n');
   }
 
-  #send(commandFor: (id: number) => string, onPid?: (pid: number) => void): Promise<Reply> {
+  #send(commandFor: (id: number) => string, onPid?: (pid: number) => void): Promise<CommandReply> {
     if (this.#ended !== undefined) return Promise.reject(this.#ended);
     const id = ++this.#requests;
     this.#control.input.write(`${commandFor(id)}\n`);

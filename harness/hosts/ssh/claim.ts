@@ -5,16 +5,16 @@ import type { Agent } from './agent.ts';
 
 /** How long to wait for another run to end, in ms. A run that has lost its harness ends within the lease. */
 const WAIT_TIMEOUT_MS = (LEASE_SECONDS + 2) * 1000;
-const INTERVAL = 500;
+const POLL_INTERVAL_MS = 500;
 
-export interface Neighbour {
+export interface OtherRun {
   readonly run: string;
   /** Empty if the run has claimed the whole machine. */
   readonly ports: readonly number[];
 }
 
 /** Returns the other live runs on the machine. Also removes what dead runs have left there. */
-export async function neighboursOn(agent: Agent): Promise<readonly Neighbour[]> {
+export async function neighboursOn(agent: Agent): Promise<readonly OtherRun[]> {
   const lines = (await agent.ask('neighbours')).split('\n').filter((line) => line !== '');
   return lines.map((line) => {
     const [run = '', ...ports] = line.trim().split(' ');
@@ -29,7 +29,7 @@ export async function neighboursOn(agent: Agent): Promise<readonly Neighbour[]> 
 /** Resolves when no other run has claimed any of `ports`. An empty list stands for the whole machine. */
 export async function untilFree(agent: Agent, ports: readonly number[]): Promise<void> {
   const began = performance.now();
-  const conflicts = (other: Neighbour): boolean =>
+  const conflicts = (other: OtherRun): boolean =>
     ports.length === 0 || other.ports.length === 0 || other.ports.some((port) => ports.includes(port));
   for (;;) {
     const rival = (await neighboursOn(agent)).find(conflicts);
@@ -39,7 +39,7 @@ export async function untilFree(agent: Agent, ports: readonly number[]): Promise
       throw new Error(
         `${agent.name} is in use by another Faultline run; runs can share a machine only if their ports differ and neither has a delay fault`,
       );
-    await sleep(INTERVAL);
+    await sleep(POLL_INTERVAL_MS);
   }
 }
 

@@ -8,7 +8,7 @@ import { QDISC_HANDLE } from './agent-script.ts';
 import type { Machine } from './survey.ts';
 
 /** With a rate, netem keeps packets in order despite jitter. */
-const NETEM = 'netem limit 100000 rate 100gbit';
+const NETEM_OPTIONS = 'netem limit 100000 rate 100gbit';
 
 export interface DelaysOptions {
   readonly machine: Machine;
@@ -50,13 +50,13 @@ export class Delays {
     await this.#tc((dev) => [
       `qdisc add ${dev} root handle ${QDISC_HANDLE} htb`,
       ...sshPorts.flatMap((port) =>
-        ['sport', 'dport'].map((end) => filter(dev, 1, `${end} ${port} 0xffff`, 0)),
+        ['sport', 'dport'].map((end) => trafficFilter(dev, 1, `${end} ${port} 0xffff`, 0)),
       ),
       ...this.#receivers.flatMap((receiver, index) => [
         `class add ${dev} parent ${QDISC_HANDLE} classid ${QDISC_HANDLE}${index + 1} htb rate 100gbit burst 1m cburst 1m quantum 65536`,
-        `qdisc add ${dev} parent ${QDISC_HANDLE}${index + 1} ${NETEM}`,
+        `qdisc add ${dev} parent ${QDISC_HANDLE}${index + 1} ${NETEM_OPTIONS}`,
         ...(machines.find(({ node }) => node === receiver)?.sources ?? []).map((address) =>
-          filter(dev, 2, `dst ${address}/32`, index + 1),
+          trafficFilter(dev, 2, `dst ${address}/32`, index + 1),
         ),
       ]),
     ]).catch((error: Error) => {
@@ -78,7 +78,7 @@ export class Delays {
     const { machine, shapeOf, ports } = this.#options;
     const newPorts = [...ports].filter((port) => !this.#filteredPorts.has(port));
     await this.#tc((dev) => [
-      ...newPorts.map((port) => filter(dev, 3, `sport ${port} 0xffff`, 1)),
+      ...newPorts.map((port) => trafficFilter(dev, 3, `sport ${port} 0xffff`, 1)),
       ...this.#receivers.map((to, index) => {
         const links = [
           { from: machine.node, to },
@@ -88,7 +88,7 @@ export class Delays {
           links.reduce((sum, link) => sum + (shapeOf(link)?.[field] ?? 0), 0);
         // The jitter of netem extends to both sides of the delay.
         const [mean, spread] = [total('delay') + total('jitter') / 2, total('jitter') / 2];
-        return `qdisc change ${dev} parent ${QDISC_HANDLE}${index + 1} ${NETEM} delay ${microseconds(mean)} ${microseconds(spread)}`;
+        return `qdisc change ${dev} parent ${QDISC_HANDLE}${index + 1} ${NETEM_OPTIONS} delay ${microseconds(mean)} ${microseconds(spread)}`;
       }),
     ]);
     for (const port of newPorts) this.#filteredPorts.add(port);
@@ -102,7 +102,7 @@ export class Delays {
 }
 
 /** Class 0 bypasses all delays. */
-function filter(dev: string, priority: number, match: string, target: number): string {
+function trafficFilter(dev: string, priority: number, match: string, target: number): string {
   return `filter add ${dev} parent ${QDISC_HANDLE} protocol ip prio ${priority} u32 match ip ${match} flowid ${QDISC_HANDLE}${target}`;
 }
 

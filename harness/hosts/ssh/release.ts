@@ -52,7 +52,11 @@ export async function releaseOn(
         return { name: need.name, path: need.name, found: [] };
       if (path === '') throw new SetupError(missingText(agent.name, wanted, bin));
       const isAsked = need.version ?? (index === 0 && need.isTool !== true);
-      return { name: need.name, path, found: isAsked ? [await identify(site, path, need, isReplaced)] : [] };
+      return {
+        name: need.name,
+        path,
+        found: isAsked ? [await identifyExecutable(site, path, need, isReplaced)] : [],
+      };
     }),
   );
   const programs = resolved.flatMap(({ found }) => found);
@@ -73,7 +77,7 @@ function missingText(machine: string, need: Executable, bin: string | undefined)
   return `${need.name} is not in the PATH of ${machine}; install it there${install}, or add the file to system.upload`;
 }
 
-async function identify(
+async function identifyExecutable(
   { agent }: ReleaseSite,
   path: string,
   need: Executable,

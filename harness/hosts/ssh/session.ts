@@ -5,13 +5,13 @@ import pLimit from 'p-limit';
 import { within } from '../../../systems/programs/wire/within.ts';
 
 /** Precedes the script's output, because login scripts may print text of their own. */
-const GREETING = 'faultline-session\n';
+const OUTPUT_MARKER = 'faultline-session\n';
 /** In ms. Covers a jump host, and a key that waits for a touch. */
 const OPEN_TIMEOUT = 60_000;
 const MAX_ERROR_LENGTH = 2000;
 
 /** `ssh` uses the first value of an option, so the plan's own options take precedence over these. */
-const OPTIONS = [
+const DEFAULT_SSH_OPTIONS = [
   // The sandbox process has no terminal for a password prompt.
   'BatchMode=yes',
   'ConnectTimeout=15',
@@ -42,7 +42,7 @@ export class Session {
   readonly #child: ChildProcessWithoutNullStreams;
 
   private constructor({ command: [program = '', ...args], cwd, name }: Destination) {
-    const child = spawn(program, [...args, '-T', ...OPTIONS, '--', name, 'exec sh'], { cwd });
+    const child = spawn(program, [...args, '-T', ...DEFAULT_SSH_OPTIONS, '--', name, 'exec sh'], { cwd });
     this.#child = child;
     this.input = child.stdin.on('error', () => undefined); // `closed` has the reason
     this.output = child.stdout;
@@ -66,7 +66,7 @@ export class Session {
     return limitConcurrentOpens(async () => {
       const session = new Session(destination);
       // The shell parses the whole group before it runs any of it, so it consumes none of the later input.
-      session.input.write(`{\n${setup}\necho ${GREETING}${script}\n}\n`);
+      session.input.write(`{\n${setup}\necho ${OUTPUT_MARKER}${script}\n}\n`);
       const closed = session.closed.then((reason) => reason ?? 'the login did not start a shell');
       const problem = await within(OPEN_TIMEOUT, Promise.race([session.#waitForGreeting(), closed]));
       if (problem === null) return session;
@@ -87,10 +87,10 @@ export class Session {
       const read = (): void => {
         for (let chunk: unknown; (chunk = this.output.read()) !== null;)
           received = Buffer.concat([received, chunk as Buffer]);
-        const at = received.indexOf(GREETING);
+        const at = received.indexOf(OUTPUT_MARKER);
         if (at < 0) return;
         this.output.off('readable', read);
-        this.output.unshift(received.subarray(at + GREETING.length));
+        this.output.unshift(received.subarray(at + OUTPUT_MARKER.length));
         resolve(null);
       };
       this.output.on('readable', read);

@@ -1,9 +1,9 @@
 /** Connects clients to the network. Each client has its own name and matches responses by `in_reply_to`. */
 import type { Branching } from '../../../nemesis/branching.ts';
 import type { Answer, ClientEnv, Json, Message as Asked, NodeId } from '../../../systems/contract.ts';
-import { uniform } from '../os/random.ts';
+import { uniformRandom } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
-import type { Body } from './message.ts';
+import type { MessageBody } from './message.ts';
 import { INIT_CLIENT, type Network } from './network.ts';
 
 /** The clock and timers of the clients, in ms. */
@@ -31,7 +31,7 @@ export class Clients {
 
   /** Returns the environment of client `number`, counted from 0. Each client always talks to the same node. */
   env(seed: number, number: number): ClientEnv {
-    const draw = uniform(seed, this.#branching);
+    const draw = uniformRandom(seed, this.#branching);
     const request = this.#connect(this.#time);
     return {
       nodes: this.#nodes,
@@ -80,7 +80,7 @@ export class Clients {
       waiting.set(id, answer);
       const cancel = time.after(timeout, () => answer({ kind: 'no-answer', why: 'timeout' }));
       this.#timeouts.add(cancel);
-      this.#network.send({ src: name, dest: node, body: { ...(body as Body), msg_id: id } });
+      this.#network.send({ src: name, dest: node, body: { ...(body as MessageBody), msg_id: id } });
     };
   }
 }

@@ -13,11 +13,12 @@ const MAX_ZEROS = 400;
  */
 export function parseExact(text: string): Json {
   return parseWith(text, (token) => {
-    const digits = canonical(token);
+    const digits = canonicalDecimal(token);
     const value = Number(token);
     const isInteger = !/[.e]/.test(digits);
     if (isInteger && Number.isSafeInteger(value)) return digits;
-    const isExact = Number.isFinite(value) && !Number.isInteger(value) && canonical(String(value)) === digits;
+    const isExact =
+      Number.isFinite(value) && !Number.isInteger(value) && canonicalDecimal(String(value)) === digits;
     return isExact ? token : `{"${isInteger ? '#int' : '#decimal'}":"${digits}"}`;
   });
 }
@@ -36,7 +37,7 @@ function parseWith(text: string, rewrite: (number: string) => string): Json {
 }
 
 /** Returns one spelling for each decimal number: positional, without redundant zeros. */
-function canonical(token: string): string {
+function canonicalDecimal(token: string): string {
   const [, sign = '', whole = '', fraction = '', exponent = '0'] =
     /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/.exec(token) ?? [];
   const padded = `${whole}${fraction}`.replace(/^0+/, '');

@@ -13,17 +13,17 @@ import { describeFailure } from '../../words/failure-cause.ts';
 import type { Host, HostOptions } from '../host.ts';
 import { SetupError } from '../prepare.ts';
 import { EndOfTurn } from '../os/end-of-turn.ts';
-import { uniform } from '../os/random.ts';
+import { uniformRandom } from '../os/random.ts';
 import { Supervisor } from '../os/supervisor.ts';
 import { Clients } from './clients.ts';
-import { CLERKS, LabRpc, STATUS, longestDelay } from './labrpc.ts';
+import { CLERKS_PROCESS, LabRpc, STATUS_DESTINATION, longestDelay } from './labrpc.ts';
 import type { Lockstep } from './lockstep.ts';
-import { verbatimMessage, withId, type Body, type Message } from './message.ts';
+import { verbatimMessage, withId, type MessageBody, type Message } from './message.ts';
 import { INIT_CLIENT, Network, type NetworkOptions } from './network.ts';
 import { Node } from './node.ts';
 import { services } from './services.ts';
 import type { NetworkSettings } from './settings.ts';
-import { topology, type TopologyName } from './topologies.ts';
+import { buildTopology, type TopologyName } from './topologies.ts';
 
 /** The timeout for `init` in ms, generous because interpreters start slowly on a busy machine. */
 const INIT_LIMIT = 30_000;
@@ -111,7 +111,7 @@ class StdioHost implements Host {
       lockstep && ((time: number, arrive: () => void) => void lockstep.queue.at(time, 'message', arrive));
     const isAtOnce = (name: string): boolean => name === INIT_CLIENT || this.#startingNodes.has(name);
     const lab = options.isLab
-      ? new LabRpc(uniform(subSeed(seed, 'labrpc'), branching), (message, delay) =>
+      ? new LabRpc(uniformRandom(subSeed(seed, 'labrpc'), branching), (message, delay) =>
           this.#network.notify(message, delay),
         )
       : undefined;
@@ -137,7 +137,7 @@ class StdioHost implements Host {
     this.#ask = this.#clients.greeter();
     lockstep?.carriedBy(({ from, message, line }) => this.#routeMessage(from, message, line));
     const turn = new EndOfTurn();
-    for (const id of lab ? [...nodes, CLERKS] : nodes) {
+    for (const id of lab ? [...nodes, CLERKS_PROCESS] : nodes) {
       const node = new Node({
         id,
         command,
@@ -147,7 +147,7 @@ class StdioHost implements Host {
         now: lockstep?.wallTime,
         onOutput: onOutput && ((line) => onOutput(id, line)),
         onMessage: (message, line) => {
-          if (lab && message.dest === STATUS) lab.onStatus(id, message);
+          if (lab && message.dest === STATUS_DESTINATION) lab.onStatus(id, message);
           else if (lockstep === undefined || isAtOnce(id) || isAtOnce(message.dest))
             this.#routeMessage(id, message, line);
           else lockstep.hear(id, message, line);
@@ -161,7 +161,7 @@ class StdioHost implements Host {
         return node.give(withId(this.#delivered++, message, line));
       });
     }
-    for (const [name, service] of services((name) => uniform(subSeed(seed, name), branching))) {
+    for (const [name, service] of services((name) => uniformRandom(subSeed(seed, name), branching))) {
       this.#network.attach(name, (_, line) => {
         const { src, body } = verbatimMessage(line);
         const answer = { ...service(src, body), in_reply_to: body['msg_id'] ?? null };
@@ -298,26 +298,26 @@ class StdioHost implements Host {
   async #introduce(id: NodeId): Promise<void> {
     const { topology: name } = this.#options;
     if (name === undefined) return;
-    const body = { type: 'topology', topology: topology(name, this.nodes) };
+    const body = { type: 'topology', topology: buildTopology(name, this.nodes) };
     const answer = await this.#answer(id, body, TOPOLOGY_LIMIT);
     if (answer === undefined && this.#node(id).state === 'up' && this.#options.signal?.aborted !== true)
       this.#reportProblem(id, 'topology', 'it did not answer `topology`');
   }
 
   /** Resolves with undefined on a timeout, if the node has exited, or if the run is interrupted. */
-  #answer(node: NodeId, body: Body, timeout: number): Promise<Body | undefined> {
+  #answer(node: NodeId, body: MessageBody, timeout: number): Promise<MessageBody | undefined> {
     const { signal } = this.#options;
     if (this.#failures.has(node) || signal?.aborted === true) return Promise.resolve(undefined);
     return new Promise((resolve) => {
       const abort = (): void => finish();
-      const finish = (response?: Body): void => {
+      const finish = (response?: MessageBody): void => {
         signal?.removeEventListener('abort', abort);
         resolve(response);
       };
       signal?.addEventListener('abort', abort);
       this.#greetingWaiters.set(node, finish);
       this.#ask(node, body, timeout, (answer) =>
-        finish(answer.kind === 'reply' ? (answer.body as Body) : undefined),
+        finish(answer.kind === 'reply' ? (answer.body as MessageBody) : undefined),
       );
     });
   }

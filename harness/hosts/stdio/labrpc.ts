@@ -9,9 +9,9 @@ import type { Fate } from '../host.ts';
 import type { Message } from './message.ts';
 
 /** The process that runs all clerks. No fault targets it, but its messages are lost and delayed like a node's. */
-export const CLERKS = 'clerks';
+export const CLERKS_PROCESS = 'clerks';
 /** The destination of status messages. */
-export const STATUS = 'faultline';
+export const STATUS_DESTINATION = 'faultline';
 
 /** The longest delays in ms before the course's RPC library reports a failed call. */
 const MAX_FAILURE_DELAY_MS = { lost: 27, unreachable: 100 };
@@ -20,7 +20,7 @@ const MAX_FAILURE_DELAY_MS = { lost: 27, unreachable: 100 };
 export const longestDelay = ({ body }: Message): number =>
   body['in_reply_to'] === undefined ? 27 : Infinity;
 
-interface Call {
+interface PendingCall {
   readonly caller: string;
   readonly server: string;
   readonly id: Json;
@@ -28,7 +28,7 @@ interface Call {
 
 export class LabRpc {
   /** The calls that a server has received and not yet answered. */
-  readonly #open = new Map<string, Call>();
+  readonly #open = new Map<string, PendingCall>();
   readonly #statuses = new Map<NodeId, ProgramStatus>();
   readonly #random: () => number;
   readonly #notify: (message: Message, delay: number) => void;
@@ -73,16 +73,16 @@ export class LabRpc {
     return this.#statuses.get(node);
   }
 
-  #failAll(isAffected: (call: Call) => boolean): void {
+  #failAll(isAffected: (call: PendingCall) => boolean): void {
     for (const call of this.#open.values())
       if (isAffected(call)) this.#fail(call, MAX_FAILURE_DELAY_MS.unreachable);
   }
 
-  #fail(call: Call, longestDelay: number): void {
+  #fail(call: PendingCall, longestDelay: number): void {
     this.#open.delete(keyOf(call));
     const body = { type: 'error', in_reply_to: call.id };
     this.#notify({ src: call.server, dest: call.caller, body }, this.#random() * longestDelay);
   }
 }
 
-const keyOf = ({ caller, id }: Call): string => `${caller} ${JSON.stringify(id)}`;
+const keyOf = ({ caller, id }: PendingCall): string => `${caller} ${JSON.stringify(id)}`;

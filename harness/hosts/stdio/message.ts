@@ -7,12 +7,12 @@ import { jsonText } from '../../../history/numbers.ts';
 import type { Json } from '../../../systems/contract.ts';
 import { parseExact, parseVerbatim } from './exact-json.ts';
 
-export type Body = { readonly [member: string]: Json };
+export type MessageBody = { readonly [member: string]: Json };
 
 export type Message = {
   readonly src: string;
   readonly dest: string;
-  readonly body: Body;
+  readonly body: MessageBody;
 };
 
 /** Returns the message, or a string that says why `line` is not one. */

@@ -3,7 +3,7 @@ import { readMessage } from './message.ts';
 import type { Fate } from '../host.ts';
 import { Network } from './network.ts';
 import { PERFECT_NETWORK, type NetworkSettings } from './settings.ts';
-import { topology } from './topologies.ts';
+import { buildTopology } from './topologies.ts';
 
 const between = (settings: Partial<NetworkSettings> = {}) => {
   const fates: Fate[] = [];
@@ -81,9 +81,9 @@ test('an invalid message line is reported with the reason', () => {
 
 test('the topology sent to nodes has the same neighbours as in Maelstrom', () => {
   const nodes = ['n0', 'n1', 'n2', 'n3', 'n4'];
-  expect(topology('line', nodes)['n1']).toEqual(['n0', 'n2']);
-  expect(topology('grid', nodes)['n1']).toEqual(['n4', 'n0', 'n2']);
-  expect(topology('tree4', nodes)['n0']).toEqual(['n1', 'n2', 'n3', 'n4']);
-  expect(topology('tree', nodes)['n1']).toEqual(['n0', 'n3', 'n4']);
-  expect(topology('total', nodes)['n4']).toEqual(['n0', 'n1', 'n2', 'n3']);
+  expect(buildTopology('line', nodes)['n1']).toEqual(['n0', 'n2']);
+  expect(buildTopology('grid', nodes)['n1']).toEqual(['n4', 'n0', 'n2']);
+  expect(buildTopology('tree4', nodes)['n0']).toEqual(['n1', 'n2', 'n3', 'n4']);
+  expect(buildTopology('tree', nodes)['n1']).toEqual(['n0', 'n3', 'n4']);
+  expect(buildTopology('total', nodes)['n4']).toEqual(['n0', 'n1', 'n2', 'n3']);
 });

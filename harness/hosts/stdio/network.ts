@@ -15,15 +15,15 @@ import type { Branching } from '../../../nemesis/branching.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Fate } from '../host.ts';
-import { uniform } from '../os/random.ts';
+import { uniformRandom } from '../os/random.ts';
 import { EventQueue } from '../sim/event-queue.ts';
-import { CLERKS } from './labrpc.ts';
+import { CLERKS_PROCESS } from './labrpc.ts';
 import { Link } from './link.ts';
 import type { Message } from './message.ts';
 import { PERFECT_NETWORK, type NetworkSettings } from './settings.ts';
 
 /** Receives a message and its text. Returns false if the receiver is down. */
-export type Inbox = (message: Message, line: string) => boolean;
+export type DeliverMessage = (message: Message, line: string) => boolean;
 
 /** The client that sends `init` and `topology`. */
 export const INIT_CLIENT = 'c0';
@@ -58,7 +58,7 @@ export interface MessageCounts {
 export class Network {
   readonly #options: NetworkOptions;
   readonly #nodes: ReadonlySet<string>;
-  readonly #inboxes = new Map<string, Inbox>();
+  readonly #inboxes = new Map<string, DeliverMessage>();
   readonly #links = new Map<Endpoint, Map<Endpoint, Link>>();
   readonly #types = new Map<string, number>();
   readonly #inFlight = new EventQueue();
@@ -73,7 +73,7 @@ export class Network {
   }
 
   /** Routes messages for `name` to `inbox`. */
-  attach(name: string, inbox: Inbox): void {
+  attach(name: string, inbox: DeliverMessage): void {
     this.#inboxes.set(name, inbox);
   }
 
@@ -88,7 +88,8 @@ export class Network {
 
   send(message: Message, line = jsonText(message)): void {
     const { src, dest, body } = message;
-    const isNear = (src !== CLERKS && this.#isClient(src)) || (dest !== CLERKS && this.#isClient(dest));
+    const isNear =
+      (src !== CLERKS_PROCESS && this.#isClient(src)) || (dest !== CLERKS_PROCESS && this.#isClient(dest));
     if (!isNear) {
       const type = typeof body['type'] === 'string' ? body['type'] : '';
       this.#types.set(type, (this.#types.get(type) ?? 0) + 1);
@@ -202,7 +203,9 @@ export class Network {
     if (row === undefined) this.#links.set(from, (row = new Map()));
     let link = row.get(to);
     if (link === undefined) {
-      link = new Link(uniform(subSeed(this.#options.seed, `link/${from}/${to}`), this.#options.branching));
+      link = new Link(
+        uniformRandom(subSeed(this.#options.seed, `link/${from}/${to}`), this.#options.branching),
+      );
       row.set(to, link);
     }
     return link;

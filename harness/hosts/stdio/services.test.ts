@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { jsonText } from '../../../history/numbers.ts';
-import { uniform } from '../os/random.ts';
+import { uniformRandom } from '../os/random.ts';
 import { parseVerbatim } from './exact-json.ts';
-import type { Body } from './message.ts';
+import type { MessageBody } from './message.ts';
 import { services } from './services.ts';
 
 const ask = (name: string, seed = 1) => {
-  const service = services((stream) => uniform(seed + stream.length)).get(name)!;
-  return (request: Body, from = 'n0') => service(from, request);
+  const service = services((stream) => uniformRandom(seed + stream.length)).get(name)!;
+  return (request: MessageBody, from = 'n0') => service(from, request);
 };
 
 describe('lin-kv', () => {
@@ -78,7 +78,7 @@ test.each(['lin-kv', 'seq-kv'])(
   'the service %s compares JSON values, not their text, and returns numbers as written',
   (name) => {
     const service = ask(name);
-    const send = (text: string): string => jsonText(service(parseVerbatim(text) as Body));
+    const send = (text: string): string => jsonText(service(parseVerbatim(text) as MessageBody));
     send('{"type":"write","key":{"a":1,"b":2},"value":{"x":9007199254740993,"y":1.0}}');
     const key = '"key":{"b":2,"a":1}';
     expect(send(`{"type":"read",${key}}`)).toBe('{"type":"read_ok","value":{"x":9007199254740993,"y":1.0}}');

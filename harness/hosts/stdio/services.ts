@@ -3,32 +3,32 @@ import { identity } from '../../../checkers/identity.ts';
 import { jsonText } from '../../../history/numbers.ts';
 import type { Json } from '../../../systems/contract.ts';
 import { parseExact } from './exact-json.ts';
-import type { Body } from './message.ts';
+import type { MessageBody } from './message.ts';
 
 /** Returns the body of the response to a request from the node `from`. */
-export type Service = (from: string, request: Body) => Body;
+export type Service = (from: string, request: MessageBody) => MessageBody;
 
-const MISSING_KEY_ERROR: Body = { type: 'error', code: 20, text: 'key does not exist' };
+const MISSING_KEY_ERROR: MessageBody = { type: 'error', code: 20, text: 'key does not exist' };
 
 /** Returns equal strings for equal values, whatever the order of their members or the spelling of their numbers. */
-function canonical(value: Json = null): string {
+function canonicalJson(value: Json = null): string {
   return String(identity(typeof value === 'object' ? parseExact(jsonText(value)) : value));
 }
 
-function unsupportedRequestError(type: Json = null): Body {
+function unsupportedRequestError(type: Json = null): MessageBody {
   return { type: 'error', code: 10, text: `no such request: ${jsonText(type)}` };
 }
 
 interface ServiceResponse {
-  readonly answer: Body;
+  readonly answer: MessageBody;
   /** The key's new value, or undefined if the request changes nothing. */
   readonly change?: Json;
 }
 
 /** Applies a request to a key. `held` is undefined if the key does not exist. */
-function apply(
+function applyRequest(
   held: Json | undefined,
-  { type, value, from, to, create_if_not_exists: creates }: Body,
+  { type, value, from, to, create_if_not_exists: creates }: MessageBody,
 ): ServiceResponse {
   switch (type) {
     case 'read':
@@ -37,7 +37,7 @@ function apply(
       return { answer: { type: 'write_ok' }, change: value ?? null };
     case 'cas':
       if (held === undefined && (creates ?? false) === false) return { answer: MISSING_KEY_ERROR };
-      if (held !== undefined && canonical(held) !== canonical(from)) {
+      if (held !== undefined && canonicalJson(held) !== canonicalJson(from)) {
         const text = `current value ${jsonText(held)} is not ${jsonText(from ?? null)}`;
         return { answer: { type: 'error', code: 22, text } };
       }
@@ -47,11 +47,11 @@ function apply(
   }
 }
 
-function linearizable(): Service {
+function linearizableStore(): Service {
   const values = new Map<string, Json>();
   return (_, request) => {
-    const key = canonical(request['key']);
-    const { answer, change } = apply(values.get(key), request);
+    const key = canonicalJson(request['key']);
+    const { answer, change } = applyRequest(values.get(key), request);
     if (change !== undefined) values.set(key, change);
     return answer;
   };
@@ -61,7 +61,7 @@ function linearizable(): Service {
 const VISIBLE_PAST_STATES = 32;
 
 /** Reads may see a past state, but never one older than the client has seen. Updates apply to the latest state. */
-function sequential(random: () => number): Service {
+function sequentialStore(random: () => number): Service {
   /** Each key's values, with the number of the first state that has the value. */
   const values = new Map<string, { readonly since: number; readonly value: Json }[]>();
   /** The latest state that each client has seen. */
@@ -70,15 +70,15 @@ function sequential(random: () => number): Service {
   const valueAt = (key: string, state: number): Json | undefined =>
     values.get(key)?.findLast(({ since }) => since <= state)?.value;
   return (from, request) => {
-    const key = canonical(request['key']);
+    const key = canonicalJson(request['key']);
     const earliest = Math.max(seen.get(from) ?? 0, now - VISIBLE_PAST_STATES + 1, 0);
     const state = earliest + Math.floor(random() * (now - earliest + 1));
-    const past = apply(valueAt(key, state), request);
+    const past = applyRequest(valueAt(key, state), request);
     if (past.change === undefined) {
       seen.set(from, state);
       return past.answer;
     }
-    const { answer, change } = apply(valueAt(key, now), request);
+    const { answer, change } = applyRequest(valueAt(key, now), request);
     if (change !== undefined) {
       now++;
       const kept = values.get(key) ?? [];
@@ -103,11 +103,11 @@ function lastWriteWins(random: () => number): Service {
   const replicas = Array.from({ length: REPLICA_COUNT }, (): Replica => ({ clock: 0, values: new Map() }));
   const any = (): Replica => replicas[Math.floor(random() * REPLICA_COUNT)]!;
   return (_, request) => {
-    merge(any(), any());
+    mergeReplicas(any(), any());
     const replica = any();
-    const key = canonical(request['key']);
+    const key = canonicalJson(request['key']);
     // Ignore `create_if_not_exists`, as Maelstrom does: a replica cannot know whether the key exists elsewhere.
-    const { answer, change } = apply(replica.values.get(key)?.value, {
+    const { answer, change } = applyRequest(replica.values.get(key)?.value, {
       ...request,
       create_if_not_exists: false,
     });
@@ -116,21 +116,21 @@ function lastWriteWins(random: () => number): Service {
   };
 }
 
-function merge(from: Replica, into: Replica): void {
+function mergeReplicas(from: Replica, into: Replica): void {
   into.clock = Math.max(into.clock, from.clock);
   for (const [key, other] of from.values) {
     const own = into.values.get(key);
     const isLater =
       own === undefined ||
       other.at > own.at ||
-      (other.at === own.at && canonical(other.value) > canonical(own.value));
+      (other.at === own.at && canonicalJson(other.value) > canonicalJson(own.value));
     if (isLater) into.values.set(key, other);
   }
 }
 
-function timestamps(): Service {
+function timestampOracle(): Service {
   let next = 0;
-  return (_, { type }): Body => {
+  return (_, { type }): MessageBody => {
     if (type === 'ts') return { type: 'ts_ok', ts: next++ };
     return unsupportedRequestError(type);
   };
@@ -139,9 +139,9 @@ function timestamps(): Service {
 /** Returns the services by name. `random` returns a separate stream for each. */
 export function services(random: (name: string) => () => number): ReadonlyMap<string, Service> {
   return new Map([
-    ['lin-kv', linearizable()],
-    ['seq-kv', sequential(random('seq-kv'))],
+    ['lin-kv', linearizableStore()],
+    ['seq-kv', sequentialStore(random('seq-kv'))],
     ['lww-kv', lastWriteWins(random('lww-kv'))],
-    ['lin-tso', timestamps()],
+    ['lin-tso', timestampOracle()],
   ]);
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 
-export const root = join(import.meta.dirname, '..', '..', '..');
+export const repositoryRoot = join(import.meta.dirname, '..', '..', '..');
 
 /**
  * Returns the project's folder, which holds the files of `../fixtures`. The package is unpacked from `npm pack`;
@@ -15,7 +15,7 @@ export async function installPackage(): Promise<string> {
   const installed = join(project, 'node_modules', 'faultline');
   mkdirSync(installed, { recursive: true });
   const pack = ['pack', '--ignore-scripts', '--silent', '--pack-destination', project];
-  const { stdout: tarball } = await execa('npm', pack, { cwd: root });
+  const { stdout: tarball } = await execa('npm', pack, { cwd: repositoryRoot });
   await execa('tar', ['-xzf', join(project, tarball.trim()), '-C', installed, '--strip-components=1']);
   const { dependencies, optionalDependencies } = JSON.parse(
     readFileSync(join(installed, 'package.json'), 'utf8'),
@@ -23,7 +23,7 @@ export async function installPackage(): Promise<string> {
   for (const name of [...Object.keys({ ...dependencies, ...optionalDependencies }), 'vitest']) {
     const link = join(project, 'node_modules', name);
     mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(join(root, 'node_modules', name), link, 'dir');
+    symlinkSync(join(repositoryRoot, 'node_modules', name), link, 'dir');
   }
   cpSync(join(import.meta.dirname, '..', 'fixtures'), project, { recursive: true });
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }');

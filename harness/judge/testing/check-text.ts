@@ -50,7 +50,7 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
  * Writes operations that do not overlap as EDN, 1 ms apart. Each is `PROCESS F ARGUMENT [-> RESULT] [| FIELDS]`; the
  * fields go on both ops, and may override `:type` of the completion as in `| info`. `wait` lets 10 s pass.
  */
-export function edn(...operations: readonly string[]): string {
+export function ednHistory(...operations: readonly string[]): string {
   let time = 0;
   return operations
     .flatMap((operation) => {

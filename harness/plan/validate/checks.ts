@@ -6,7 +6,7 @@ import { checkersByName, unsupportedFunctions } from '../../../checkers/catalogu
 import type { SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
 import { oneOf, ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
 import { invokedBy } from '../offered.ts';
-import { CHECKS, type CheckName } from '../plan.ts';
+import { SELECTABLE_CHECKS, type CheckName } from '../plan.ts';
 
 export function checkChecks(
   checks: unknown,
@@ -40,9 +40,9 @@ export function checkChecks(
   };
   const nameOf = (check: unknown): unknown =>
     ownProperty(check, 'transactions') === undefined ? check : 'transactions';
-  const fitting = CHECKS.filter((check) => unfit(check) === undefined);
+  const fitting = SELECTABLE_CHECKS.filter((check) => unfit(check) === undefined);
   return checks.flatMap((given: unknown, index) => {
-    const check = CHECKS.find((known) => known === nameOf(given));
+    const check = SELECTABLE_CHECKS.find((known) => known === nameOf(given));
     const problem = check && unfit(check);
     return problem ? [{ path: ['checks', index], at: 'value', expected: oneOf(fitting), ...problem }] : [];
   });

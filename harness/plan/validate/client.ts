@@ -9,7 +9,7 @@ import { dialectOf } from '../../programs/sql-client.ts';
 import { sqlFields } from '../../programs/sql-fields.ts';
 import { checkSqlClient } from './sql.ts';
 
-const PATH = ['system', 'client'];
+const CLIENT_PATH = ['system', 'client'];
 /** The kinds of client. Exactly one must be given. */
 const KINDS = ['http', 'module', 'program', 'sql'];
 /** The kinds of client to which a field applies. */
@@ -27,7 +27,7 @@ export function checkClient(client: unknown): Diagnostic[] {
     const message = 'missing field `client`, which defines how to send requests to the program';
     return [
       {
-        path: PATH,
+        path: CLIENT_PATH,
         at: 'name',
         message,
         expected: 'client: { http: … }, { module: … }, { program: … } or { sql: … }',
@@ -42,13 +42,13 @@ export function checkClient(client: unknown): Diagnostic[] {
       kind === undefined
         ? 'the client has no `http`, `module`, `program` or `sql`'
         : `${kinds.map(inBackticks).join(' and ')} are mutually exclusive`;
-    return [{ path: PATH, at: 'value', message, expected: 'one of http, module, program, sql' }];
+    return [{ path: CLIENT_PATH, at: 'value', message, expected: 'one of http, module, program, sql' }];
   }
   const foreign = Object.entries(CLIENT_KINDS_BY_FIELD)
     .filter(([field, kinds]) => ownProperty(client, field) !== undefined && !kinds.includes(kind))
     .map(([field, kinds]): Diagnostic => {
       const message = `${inBackticks(field)} applies only to a client with ${kinds.map(inBackticks).join(' or ')}`;
-      return { path: [...PATH, field], at: 'name', message, hint: 'remove this field' };
+      return { path: [...CLIENT_PATH, field], at: 'name', message, hint: 'remove this field' };
     });
   if (kind === 'sql') return [...foreign, ...checkSqlClient(client, dialectOf(client))];
   if (kind === 'http') return [...foreign, ...checkHttpClient(client)];
@@ -57,7 +57,7 @@ export function checkClient(client: unknown): Diagnostic[] {
   const message = 'missing field `operations`, which lists the operations that this client supports';
   return [
     ...mistakes,
-    { path: [...PATH, 'operations'], at: 'name', message, expected: 'a list such as [get, put, cas]' },
+    { path: [...CLIENT_PATH, 'operations'], at: 'name', message, expected: 'a list such as [get, put, cas]' },
   ];
 }
 
@@ -67,7 +67,12 @@ function checkClientCommand(command: unknown): Diagnostic[] {
   if (word === undefined) return [];
   const message = `${inBackticks(word)} is not replaced in the command of a client program`;
   return [
-    { path: [...PATH, 'program'], at: 'value', message, hint: 'each request has `node` and `address`' },
+    {
+      path: [...CLIENT_PATH, 'program'],
+      at: 'value',
+      message,
+      hint: 'each request has `node` and `address`',
+    },
   ];
 }
 
@@ -76,10 +81,10 @@ function checkHttpClient(client: unknown): Diagnostic[] {
   const others = entriesOf(ownProperty(client, 'requests'));
   const listed = ownProperty(client, 'operations');
   return [
-    ...checkHeaders([...PATH, 'headers'], ownProperty(client, 'headers')),
-    ...direct.flatMap((name) => checkRequest([...PATH, name], ownProperty(client, name))),
+    ...checkHeaders([...CLIENT_PATH, 'headers'], ownProperty(client, 'headers')),
+    ...direct.flatMap((name) => checkRequest([...CLIENT_PATH, name], ownProperty(client, name))),
     ...others.flatMap(([name, request]): Diagnostic[] => {
-      const path = [...PATH, 'requests', name];
+      const path = [...CLIENT_PATH, 'requests', name];
       if (!direct.includes(name)) return checkRequest(path, request);
       return [
         { path, at: 'name', message: `${inBackticks(name)} is defined twice`, hint: 'keep one of them' },
@@ -90,7 +95,7 @@ function checkHttpClient(client: unknown): Diagnostic[] {
       const message = `no request is defined for ${inBackticks(String(name))}`;
       return [
         {
-          path: [...PATH, 'operations', index],
+          path: [...CLIENT_PATH, 'operations', index],
           at: 'value',
           message,
           hint: 'define one, or remove `operations`',

@@ -12,7 +12,7 @@ import { entryOfSystem } from '../program.ts';
 const EXECUTABLE_ONLY_FIELDS = ['program', 'bin', 'version', 'ports'];
 const FROM_COMPOSE = ['command', 'processes', 'image'];
 
-const diagnostic = (path: Path, message: string, hint: string): Diagnostic => ({
+const diagnosticAt = (path: Path, message: string, hint: string): Diagnostic => ({
   path,
   at: 'name',
   message,
@@ -39,7 +39,7 @@ export function checkContainers(
     where.flatMap(([path, part]) =>
       fields
         .filter((field) => ownProperty(part, field) !== undefined)
-        .map((field) => diagnostic([...path, field], `${inBackticks(field)} ${problem}`, hint)),
+        .map((field) => diagnosticAt([...path, field], `${inBackticks(field)} ${problem}`, hint)),
     );
   const top = parts.slice(0, 1);
   const isComposed = ownProperty(system, 'compose') !== undefined;
@@ -86,7 +86,7 @@ function refuseFault(data: unknown, fault: string, message: string, hint: string
   return ['nemesis', 'schedule'].flatMap((field) => {
     const entries = ownProperty(data, field);
     return (Array.isArray(entries) ? entries : []).flatMap((entry: unknown, index) =>
-      ownProperty(entry, 'fault') === fault ? [diagnostic([field, index, 'fault'], message, hint)] : [],
+      ownProperty(entry, 'fault') === fault ? [diagnosticAt([field, index, 'fault'], message, hint)] : [],
     );
   });
 }
@@ -97,7 +97,7 @@ function checkNamed(system: unknown, named: SystemEntry): Diagnostic[] {
   const name = inBackticks(String(ownProperty(system, 'name')));
   if (attach === undefined)
     return [
-      diagnostic(
+      diagnosticAt(
         ['system', 'name'],
         `the client of system ${name} works only with servers that this system starts`,
         'remove `name`, and describe the client with `client`',
@@ -112,10 +112,10 @@ function checkNamed(system: unknown, named: SystemEntry): Diagnostic[] {
   const tooMany = `clients would talk to ${count} nodes, but system ${name} has at most ${nodes.max}`;
   return [
     ...(count > nodes.max
-      ? [diagnostic(['system', 'compose'], tooMany, 'name its services in `client.to`')]
+      ? [diagnosticAt(['system', 'compose'], tooMany, 'name its services in `client.to`')]
       : []),
     ...ineffective.map(([option]) =>
-      diagnostic(
+      diagnosticAt(
         ['system', 'options', option],
         `option ${inBackticks(option)} configures the servers, which the compose file starts`,
         'configure the service instead',

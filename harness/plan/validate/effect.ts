@@ -2,13 +2,13 @@
 import type { OptionValues } from '../../../systems/contract.ts';
 import type { SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
 import { oneOf, ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
-import { wordsOf } from '../offered.ts';
+import { invokedOperations } from '../offered.ts';
 import { parseDuration } from '../../fields/units.ts';
 
 const DEFAULT_OP_TIMEOUT = 1000;
 
 export function checkEffect(data: unknown, system: SystemEntry, workload: WorkloadEntry): Diagnostic[] {
-  const operations = wordsOf(ownProperty(data, 'workload'), workload);
+  const operations = invokedOperations(ownProperty(data, 'workload'), workload);
   return [
     ...checkObject(ownProperty(data, 'workload'), system, workload, operations),
     ...checkOptions(data, system, operations),

@@ -48,7 +48,7 @@ interface ValueAtPath {
   readonly value: unknown;
 }
 
-function heldBy(path: Path, choice: unknown): readonly ValueAtPath[] {
+function valuesOfChoice(path: Path, choice: unknown): readonly ValueAtPath[] {
   if (choice === undefined || choice === null) return [];
   if (Array.isArray(choice))
     return choice.map((value: unknown, index) => ({ path: [...path, index], value }));
@@ -72,7 +72,7 @@ function checkRanges(explore: unknown): Diagnostic[] {
 }
 
 function checkRange(path: Path, choice: unknown): Diagnostic[] {
-  const [min, max] = [magnitude(ownProperty(choice, 'min')), magnitude(ownProperty(choice, 'max'))];
+  const [min, max] = [numericValueOf(ownProperty(choice, 'min')), numericValueOf(ownProperty(choice, 'max'))];
   if (min === Infinity || max === Infinity) {
     const hint = 'use a list instead: [500/s, max]';
     return [
@@ -83,14 +83,14 @@ function checkRange(path: Path, choice: unknown): Diagnostic[] {
   return [{ path, at: 'value', message: 'min is greater than max', hint: 'swap them' }];
 }
 
-function magnitude(value: unknown): number | undefined {
+function numericValueOf(value: unknown): number | undefined {
   if (typeof value === 'number') return value;
   for (const parsed of [parseDuration(value), parseRate(value)]) if ('value' in parsed) return parsed.value;
   return undefined;
 }
 
 function checkNodes(choice: unknown, { nodes: { min, max } }: SystemEntry): Diagnostic[] {
-  return heldBy(['explore', 'nodes'], choice).flatMap(({ path, value }) =>
+  return valuesOfChoice(['explore', 'nodes'], choice).flatMap(({ path, value }) =>
     typeof value === 'number' && Number.isInteger(value) && value >= 1 && (value < min || value > max)
       ? [wrongValue(path, value, `${min} to ${max} nodes for this system`)]
       : [],
@@ -109,7 +109,7 @@ function checkOptions(choices: unknown, { options }: SystemEntry, checkOption: C
       return [wrongValue(path, choice, `${oneOf(spec.values)}, or a list of them`)];
     if (spec.kind === 'text' && ownProperty(choice, 'min') !== undefined)
       return [wrongValue(path, choice, 'a string or a list of strings')];
-    return heldBy(path, choice).flatMap((held) => checkOption(held.path, held.value, spec));
+    return valuesOfChoice(path, choice).flatMap((held) => checkOption(held.path, held.value, spec));
   });
 }
 
@@ -122,7 +122,7 @@ function checkOps(choices: unknown, { functions }: WorkloadEntry): Diagnostic[] 
       : [{ ...unknownWord(['explore', 'ops', f], 'function', f, known), at: 'name' as const }],
   );
   const never = ([f, choice]: [string, unknown]): boolean =>
-    known.includes(f) && heldBy([], choice).every(({ value }) => value === 0);
+    known.includes(f) && valuesOfChoice([], choice).every(({ value }) => value === 0);
   if (unknown.length > 0 || named.length === 0 || !named.every(never)) return unknown;
   const message = 'no operation ever has a weight above 0';
   return [{ path: ['explore', 'ops'], at: 'value', message, expected: `a weight for ${oneOf(known)}` }];

@@ -39,7 +39,7 @@ import { checkNeeds } from '../offered.ts';
 import { entryOfSystem } from '../program.ts';
 import { describesProgram } from '../../programs/fields.ts';
 import { parseDuration } from '../../fields/units.ts';
-import { inlineWorkloadOf, entryOf } from '../workload-entry.ts';
+import { inlineWorkloadOf, workloadEntryOf } from '../workload-entry.ts';
 import type { OptionSpec } from '../../../systems/contract.ts';
 
 export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[] {
@@ -48,7 +48,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
   const knownSystem = entryOfSystem(system, lookUpNearest(catalogue.systems, systemName));
   const described = inlineWorkloadOf(workload);
   const knownWorkload = described
-    ? entryOf(ownWorkload(described))
+    ? workloadEntryOf(ownWorkload(described))
     : lookUpNearest(catalogue.workloads, workloadName);
   return [
     ...(describesProgram(system) ? [] : checkSystemName(system, catalogue)),

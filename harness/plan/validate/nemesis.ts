@@ -49,7 +49,7 @@ export function checkEntries(
     if (typeof entry !== 'object' || entry === null || fault === undefined) return [];
     return [
       ...checkHostCan(path, fault, entry, setting),
-      ...(lookup(faultDefinitions, fault)?.mistakes(entry, aroundOf(path, entry, setting)) ?? []),
+      ...(lookup(faultDefinitions, fault)?.mistakes(entry, validationContextOf(path, entry, setting)) ?? []),
       ...checkAmong(path, fault, entry, setting),
       // Do not validate the target of a `stall` against the nodes, because it names clients.
       ...(fault === 'stall' ? [] : checkTarget(path, fault, entry, setting)),
@@ -123,7 +123,7 @@ export function checkHostCan(
   }
 }
 
-export function aroundOf(
+export function validationContextOf(
   path: Path,
   entry: object,
   { topology, actions = [], catalogue: { shapes } }: NemesisContext,

@@ -5,7 +5,7 @@ import { endsOf } from '../../fields/links.ts';
 import type { Topology } from '../../fields/topology.ts';
 import { checkProcesses } from './targets.ts';
 import { checkMoment } from './moments.ts';
-import { aroundOf, checkHostCan, settingOf } from './nemesis.ts';
+import { validationContextOf, checkHostCan, settingOf } from './nemesis.ts';
 import { nodeRange } from '../node-names.ts';
 import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { correctedFaultName } from '../shape.ts';
@@ -37,7 +37,7 @@ export function checkSchedule(
     if (fault !== undefined) mistakes.push(...checkHostCan(path, fault, entry, setting));
     // Skip the check for faults without effect in a recorded run, which must still open and replay.
     const face = catalogue.isToRead || catalogue.isReplay ? undefined : lookup(faultDefinitions, fault);
-    mistakes.push(...(face?.scheduledMistakes?.(entry, aroundOf(path, entry, setting)) ?? []));
+    mistakes.push(...(face?.scheduledMistakes?.(entry, validationContextOf(path, entry, setting)) ?? []));
     if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology));
     mistakes.push(...checkMoment(path, entry, setting));
     mistakes.push(...checkInTime(path, entry, ownProperty(data, 'time')));

@@ -1,11 +1,11 @@
 /** Validates the fields of the SQL client. */
-import { STEPS, type StepName } from '../../../systems/programs/sql/catalogue.ts';
+import { STEP_NAMES, type StepName } from '../../../systems/programs/sql/catalogue.ts';
 import { formNames, namesIn } from '../../../systems/programs/sql/settings.ts';
 import type { Dialect } from '../../../systems/programs/sql/dialect.ts';
 import { didYouMean, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { entriesOf } from '../placeholders.ts';
 
-const PATH = ['system', 'client'];
+const CLIENT_PATH = ['system', 'client'];
 
 /** The placeholders that the SQL of each transaction step must contain, or the step's arguments would be ignored. */
 const REQUIRED_PLACEHOLDERS: { readonly [step in StepName]: readonly string[] } = {
@@ -30,12 +30,12 @@ export function checkSqlClient(client: unknown, dialect: Dialect | undefined): D
   const unknown =
     typeof statements === 'string' && namesIn(statements).find((name) => known?.includes(name) === false);
   const mistakes = [
-    ...checkParts(PATH, client),
-    ...checkParts([...PATH, 'more'], ownProperty(client, 'more')),
+    ...checkParts(CLIENT_PATH, client),
+    ...checkParts([...CLIENT_PATH, 'more'], ownProperty(client, 'more')),
   ];
   if (ownProperty(ownProperty(client, 'append'), 'do') !== undefined)
     mistakes.push({
-      path: [...PATH, 'append'],
+      path: [...CLIENT_PATH, 'append'],
       at: 'value',
       message: 'expected SQL, but found an HTTP request',
     });
@@ -44,7 +44,7 @@ export function checkSqlClient(client: unknown, dialect: Dialect | undefined): D
   const expected = 'basic, all, or names from `faultline list statements`';
   return [
     ...mistakes,
-    { path: [...PATH, 'statements'], at: 'value', message, expected, ...didYouMean(unknown, known!) },
+    { path: [...CLIENT_PATH, 'statements'], at: 'value', message, expected, ...didYouMean(unknown, known!) },
   ];
 }
 
@@ -62,7 +62,7 @@ function checkParts(path: Path, parts: unknown): Diagnostic[] {
     ...Object.entries(OUTSIDE_STEPS).flatMap(([part, known]) =>
       checkWords([...path, part], ownProperty(parts, part), known),
     ),
-    ...STEPS.flatMap((step) => {
+    ...STEP_NAMES.flatMap((step) => {
       const forms = ownProperty(parts, step);
       if (typeof forms === 'string') return checkForm([...path, step], forms, step);
       return Array.isArray(forms)
@@ -74,14 +74,14 @@ function checkParts(path: Path, parts: unknown): Diagnostic[] {
 
 function checkForm(path: Path, form: unknown, step: StepName): Diagnostic[] {
   const unknown = checkWords(path, form, [...REQUIRED_PLACEHOLDERS[step], 'table', 'isolation', 'txn']);
-  const missing = REQUIRED_PLACEHOLDERS[step].find((word) => !wordsIn(form).includes(word));
+  const missing = REQUIRED_PLACEHOLDERS[step].find((word) => !placeholdersIn(form).includes(word));
   if (unknown.length > 0 || missing === undefined) return unknown;
   const message = `this form of ${inBackticks(step)} does not use ${inBackticks(`{${missing}}`)}`;
   return [{ path, at: 'value', message, hint: 'the statements of one form go into a nested list' }];
 }
 
 function checkWords(path: Path, value: unknown, known: readonly string[]): Diagnostic[] {
-  const word = wordsIn(value).find((one) => !known.includes(one));
+  const word = placeholdersIn(value).find((one) => !known.includes(one));
   if (word === undefined) return [];
   const expected = `one of ${known.map((name) => `{${name}}`).join(', ')}`;
   return [
@@ -95,7 +95,7 @@ function checkWords(path: Path, value: unknown, known: readonly string[]): Diagn
   ];
 }
 
-function wordsIn(value: unknown): readonly string[] {
+function placeholdersIn(value: unknown): readonly string[] {
   if (typeof value === 'string') return [...value.matchAll(/\{([a-z]+)\}/g)].map(([, word]) => word!);
-  return (Array.isArray(value) ? value : entriesOf(value).map(([, inner]) => inner)).flatMap(wordsIn);
+  return (Array.isArray(value) ? value : entriesOf(value).map(([, inner]) => inner)).flatMap(placeholdersIn);
 }

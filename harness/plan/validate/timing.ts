@@ -5,7 +5,7 @@ import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '..
 import type { WrittenEntry } from '../../faults/index.ts';
 import { momentOf, writtenMoment } from '../../faults/moment-fields.ts';
 import { DEFAULTS } from '../schema.ts';
-import { collapseSpan, formatDuration, parseDuration, spanOf } from '../../fields/units.ts';
+import { collapseSpan, formatDuration, parseDuration, toSpan } from '../../fields/units.ts';
 
 type TimingFields = Pick<WrittenEntry, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
 
@@ -17,7 +17,7 @@ export function timingOf(entry: WrittenEntry): Timing {
 function recurrenceOf(entry: WrittenEntry): Timing {
   if (entry.always) return { kind: 'always' };
   const { every, for: lasts } = faults[entry.fault].defaults;
-  const spans = { every: spanOf(entry.every ?? every), for: spanOf(entry.for ?? lasts) };
+  const spans = { every: toSpan(entry.every ?? every), for: toSpan(entry.for ?? lasts) };
   if (entry.on !== undefined) {
     const rest = { ...spans, ...(entry.after !== undefined && { after: entry.after }) };
     return typeof entry.on === 'string'
@@ -50,7 +50,7 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
     mistakes.push({ path: [...path, field], at, message, ...(hint !== undefined && { hint }) });
   };
   for (const field of ['every', 'for']) {
-    const span = read(ownProperty(entry, field));
+    const span = parseSpan(ownProperty(entry, field));
     if (span && span.min > span.max) {
       wrong(
         field,
@@ -72,8 +72,8 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
   }
   if (has('on')) return mistakes;
   const defaults = lookup(faults, fault)?.defaults;
-  const every = has('every') ? read(ownProperty(entry, 'every')) : defaults && spanOf(defaults.every);
-  const lasts = has('for') ? read(ownProperty(entry, 'for')) : defaults && spanOf(defaults.for);
+  const every = has('every') ? parseSpan(ownProperty(entry, 'every')) : defaults && toSpan(defaults.every);
+  const lasts = has('for') ? parseSpan(ownProperty(entry, 'for')) : defaults && toSpan(defaults.for);
   if (every && lasts && every.min > 0 && lasts.max >= every.min) {
     const field = has('for') ? 'for' : 'every';
     const told = (name: string, length: number): string =>
@@ -88,7 +88,7 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
     const message = `this fault never happens: it would first start at ${formatDuration(first)}`;
     wrong('until', 'value', message, `set \`until\` to more than ${formatDuration(first)}`);
   }
-  const end = read(time ?? DEFAULTS.time)?.min;
+  const end = parseSpan(time ?? DEFAULTS.time)?.min;
   if (first !== undefined && end !== undefined && first >= end) {
     const field = has('after') || !has('every') ? 'after' : 'every';
     const message = `this fault never happens: it would first start at ${formatDuration(first)}, and the run ends at ${formatDuration(end)}`;
@@ -102,18 +102,21 @@ export function firstStart(entry: unknown, fault = ownProperty(entry, 'fault')):
   if (ownProperty(entry, 'always') === true || ownProperty(entry, 'on') !== undefined) return undefined;
   const usual = lookup(faults, fault)?.defaults.every;
   const first = ownProperty(entry, 'after') ?? ownProperty(entry, 'every');
-  return first === undefined ? usual && spanOf(usual).min : read(first)?.min;
+  return first === undefined ? usual && toSpan(usual).min : parseSpan(first)?.min;
 }
 
 /** Parses a raw duration to ms, or returns undefined if it is invalid. */
 export function lengthOf(value: unknown): number | undefined {
-  return read(value)?.min;
+  return parseSpan(value)?.min;
 }
 
 /** Checks that an entry with `at` and an optional `for` fits within the plan's raw `time`. */
 export function checkInTime(path: Path, entry: unknown, time: unknown): Diagnostic[] {
-  const [at, lasts] = [read(ownProperty(entry, 'at'))?.min, read(ownProperty(entry, 'for') ?? 0)?.min];
-  const end = read(time ?? DEFAULTS.time)?.min;
+  const [at, lasts] = [
+    parseSpan(ownProperty(entry, 'at'))?.min,
+    parseSpan(ownProperty(entry, 'for') ?? 0)?.min,
+  ];
+  const end = parseSpan(time ?? DEFAULTS.time)?.min;
   if (at === undefined || end === undefined) return [];
   const wrong = (field: string, message: string): Diagnostic[] => [
     { path: [...path, field], at: 'value', message, hint: 'make `time` longer' },
@@ -124,7 +127,7 @@ export function checkInTime(path: Path, entry: unknown, time: unknown): Diagnost
 }
 
 /** Parses a raw duration or range. Returns undefined for values that schema validation rejects anyway. */
-function read(value: unknown): Span | undefined {
+function parseSpan(value: unknown): Span | undefined {
   const [min, max] = [ownProperty(value, 'min') ?? value, ownProperty(value, 'max') ?? value].map((end) =>
     parseDuration(end),
   );

@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Client, Invocation } from '../../../systems/contract.ts';
 import { systems } from '../../../systems/index.ts';
 import { isProgram, type ProgramEnv } from '../../../systems/program.ts';
-import { broker, ackFrame, nackFrame, returnFrames } from '../../../systems/programs/testing/amqp.ts';
+import { mockBroker, ackFrame, nackFrame, returnFrames } from '../../../systems/programs/testing/amqp.ts';
 import {
   clientFor,
   envOf,
@@ -117,7 +117,7 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
     ],
   },
   rabbitmq: {
-    serve: (onRequest) => broker((_, socket) => onRequest(socket)),
+    serve: (onRequest) => mockBroker((_, socket) => onRequest(socket)),
     write: { f: 'enqueue', key: 'k1', value: 7 },
     read: { f: 'dequeue', key: 'k1' },
     ok: ackFrame,

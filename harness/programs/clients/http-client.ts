@@ -10,7 +10,7 @@ import { fillIn, type TemplateVars } from '../template-vars.ts';
 import { memberAt } from '../json-path.ts';
 import { outcomeOf } from './http-response.ts';
 
-type Values = { readonly [placeholder: string]: Json };
+type PlaceholderValues = { readonly [placeholder: string]: Json };
 
 export class HttpAdapter implements Adapter {
   readonly routing = 'leader-writes';
@@ -47,7 +47,7 @@ function requestOf(
 ): HttpRequest {
   const [method = '', path = ''] = operation.do.split(' ');
   const part = (name: string): Json => memberAt(value, [name]) ?? null;
-  const values: Values = {
+  const values: PlaceholderValues = {
     key,
     value,
     old: part('0'),
@@ -80,7 +80,7 @@ function textOf(value: Json): string {
 }
 
 /** A string that is only a placeholder becomes the value itself, with its JSON type. */
-function fillPlaceholders(json: Json, values: Values, texts: TemplateVars): Json {
+function fillPlaceholders(json: Json, values: PlaceholderValues, texts: TemplateVars): Json {
   if (typeof json === 'string') {
     const alone = /^\{(\w+)\}$/.exec(json)?.[1];
     return alone !== undefined && Object.hasOwn(values, alone) ? values[alone]! : fillIn(json, texts);

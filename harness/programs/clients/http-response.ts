@@ -16,7 +16,13 @@ const BODY_IS_RESULT = ['get', 'read', 'dequeue', 'generate', 'txn'];
 /** Object types whose reads are never strings, so a text body is parsed as JSON. */
 const STRUCTURED_TYPES = ['set', 'counter', 'bank', 'log', 'lists', 'registers'];
 /** The result of a read for which `ok` gives null. */
-const EMPTY: { readonly [object: string]: Json } = { set: [], counter: 0, bank: {}, log: [], text: '' };
+const EMPTY_RESULTS: { readonly [object: string]: Json } = {
+  set: [],
+  counter: 0,
+  bank: {},
+  log: [],
+  text: '',
+};
 
 export function outcomeOf(
   invocation: Invocation,
@@ -48,7 +54,9 @@ function successOf(invocation: Invocation, part: string | null, body: string): O
   const { f, object = '' } = invocation;
   const isFlag = isConditional(f) || hasNoResult(invocation);
   if (part === null)
-    return isFlag ? { kind: 'ok' } : { kind: 'ok', value: (f === 'read' ? EMPTY[object] : null) ?? null };
+    return isFlag
+      ? { kind: 'ok' }
+      : { kind: 'ok', value: (f === 'read' ? EMPTY_RESULTS[object] : null) ?? null };
   const json = part === 'text' ? undefined : parsedJson(body);
   if (part !== 'text' && json === undefined)
     return { kind: 'error', error: shortLine(`the response is not JSON: ${body}`) };

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { ProgramEnv } from '../../../systems/program.ts';
 import { clientOf } from '../../../systems/programs/kit/client.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
-import { locate, needsOf, withAbsoluteFiles } from '../../hosts/executables.ts';
+import { locateExecutables, needsOf, withAbsoluteFiles } from '../../hosts/executables.ts';
 import { requestsOf, type ClientFields } from '../fields.ts';
 import { fillIn } from '../template-vars.ts';
 import { HttpAdapter } from './http-client.ts';
@@ -28,7 +28,7 @@ export async function prepareClients(client: ClientFields, folder: string): Prom
     return loadClientModule(resolve(folder, module), operationsOf(client), options ?? {});
   if (program === undefined) return (env) => clientOf(env, new HttpAdapter(env as ProgramEnv, client));
   const command = withAbsoluteFiles(program, folder).map((word) => fillIn(word, { folder }));
-  locate(needsOf(command), sandboxEnvironment()['PATH'] ?? '');
+  locateExecutables(needsOf(command), sandboxEnvironment()['PATH'] ?? '');
   const pool = new LinePool({ command, cwd: folder, isShared: client.clients === 'shared', options });
   let clients = 0;
   return (env) => clientOf(env, new LineAdapter(env as ProgramEnv, pool, clients++));

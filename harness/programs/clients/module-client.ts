@@ -12,7 +12,7 @@ import { FunctionAdapter, type ClientOptions } from './function-client.ts';
 import { nonJsonPart } from './results.ts';
 
 export type CreateClient = (env: ClientEnv, config: SystemConfig) => Client;
-type Exports = { readonly [name: string]: unknown };
+type ModuleExports = { readonly [name: string]: unknown };
 
 const IMPORT_TIMEOUT_S = 30;
 
@@ -30,7 +30,7 @@ export async function loadClientModule(
   if (named === undefined)
     throw new SetupError(`${subject} did not finish loading within ${IMPORT_TIMEOUT_S} s`);
   // The default export covers CommonJS modules, and `delete`, which cannot name a function.
-  const module: Exports = { ...(named['default'] as Exports | undefined), ...named };
+  const module: ModuleExports = { ...(named['default'] as ModuleExports | undefined), ...named };
   const { createClient } = module;
   if (typeof createClient === 'function') {
     return (env, config) => {
@@ -88,7 +88,7 @@ function guardClient(subject: string, env: ClientEnv, create: () => unknown): Cl
 }
 
 function problemWith(completion: unknown): string | undefined {
-  const { type, value, node } = (completion ?? {}) as Exports;
+  const { type, value, node } = (completion ?? {}) as ModuleExports;
   if (type !== 'ok' && type !== 'fail' && type !== 'info') return "expected { type: 'ok' | 'fail' | 'info' }";
   if (node !== undefined && node !== null && typeof node !== 'string')
     return '`node` must be the name of a node';

@@ -1,22 +1,24 @@
 /** The client for `protocol: labrpc`. It passes each operation to a clerk in the clerks' process. */
 import { MISMATCH } from '../../../history/op.ts';
 import type { Answer, Client, ClientEnv, Completion, Invocation, Json } from '../../../systems/contract.ts';
-import { CLERKS } from '../../hosts/stdio/labrpc.ts';
-import type { Body } from '../../hosts/stdio/message.ts';
+import { CLERKS_PROCESS } from '../../hosts/stdio/labrpc.ts';
+import type { MessageBody } from '../../hosts/stdio/message.ts';
 
 export const CLERK_OPERATIONS = ['get', 'put', 'append', 'cas'];
 
 export function clerkClient(env: ClientEnv): Client {
   return {
     invoke: (invocation, timeout, done) =>
-      env.request(CLERKS, requestOf(invocation), timeout, (answer) => done(completionOf(invocation, answer))),
+      env.request(CLERKS_PROCESS, requestOf(invocation), timeout, (answer) =>
+        done(completionOf(invocation, answer)),
+      ),
     close() {
       // Nothing to close: the client's name is never reused, so late responses are dropped.
     },
   };
 }
 
-function requestOf({ f: type, key = '', value = null }: Invocation): Body {
+function requestOf({ f: type, key = '', value = null }: Invocation): MessageBody {
   if (type === 'get') return { type, key };
   if (type !== 'cas') return { type, key, value };
   const [from = null, to = null] = value as readonly Json[];
@@ -26,7 +28,7 @@ function requestOf({ f: type, key = '', value = null }: Invocation): Body {
 function completionOf({ f }: Invocation, answer: Answer): Completion {
   // A read changes nothing, so a read that timed out can be recorded as `fail`.
   if (answer.kind !== 'reply') return { type: f === 'get' ? 'fail' : 'info', error: 'timeout' };
-  const { outcome, value = null, server } = answer.body as Body;
+  const { outcome, value = null, server } = answer.body as MessageBody;
   const node = typeof server === 'string' ? { node: server } : {};
   if (outcome === 'ok') return { type: 'ok', ...node, ...(f === 'get' && { value }) };
   if (outcome === 'mismatch') return { type: 'fail', ...node, error: MISMATCH };

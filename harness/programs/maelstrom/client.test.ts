@@ -7,16 +7,19 @@ import type { Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
 import type { ClientEnv, Completion, Invocation, Json } from '../../../systems/contract.ts';
 import { kafka } from '../../../workloads/maelstrom/kafka.ts';
-import type { Body } from '../../hosts/stdio/message.ts';
+import type { MessageBody } from '../../hosts/stdio/message.ts';
 import { MaelstromClient } from './client.ts';
 
 /** Each request takes 900 ms of the client's time. */
-function connect(node: (request: Body) => Body): (invocation: Invocation) => Completion {
+function connect(node: (request: MessageBody) => MessageBody): (invocation: Invocation) => Completion {
   let now = 0;
   const request: ClientEnv['request'] = (_node, body, timeout, done) => {
     now += 900;
     if (timeout < 900) return done({ kind: 'no-answer', why: 'timeout' });
-    done({ kind: 'reply', body: { type: `${String((body as Body)['type'])}_ok`, ...node(body as Body) } });
+    done({
+      kind: 'reply',
+      body: { type: `${String((body as MessageBody)['type'])}_ok`, ...node(body as MessageBody) },
+    });
   };
   const client = new MaelstromClient({
     nodes: ['n0'],
@@ -32,7 +35,7 @@ function connect(node: (request: Body) => Body): (invocation: Invocation) => Com
   };
 }
 
-test.each<[Invocation, Body, Json]>([
+test.each<[Invocation, MessageBody, Json]>([
   [{ f: 'read-messages' }, { messages: null }, []],
   [{ f: 'read-elements' }, { value: null }, []],
   [{ f: 'assign', value: ['k1'] }, { offsets: null }, { k1: 0 }],
@@ -47,7 +50,7 @@ test.each<[Invocation, Body, Json]>([
   expect(connect(() => response)(invocation)).toEqual({ type: 'ok', value, node: 'n0' });
 });
 
-test.each<[Invocation, Body]>([
+test.each<[Invocation, MessageBody]>([
   [{ f: 'read-messages' }, {}],
   [{ f: 'generate' }, { id: null }],
   [{ f: 'read-sum' }, { value: { '#int': '18446744073709551615' } }],
@@ -68,7 +71,7 @@ function runKafka(loses: number | undefined): {
 } {
   const logs = new Map<string, [bigint, Json][]>();
   let clock = 1_700_000_000_000_000_001n;
-  const invoke = connect(({ type, key, msg = null, offsets }): Body => {
+  const invoke = connect(({ type, key, msg = null, offsets }): MessageBody => {
     if (type === 'send') {
       expect(key).toMatch(/^\d+$/);
       if (msg !== loses) logs.set(key as string, [...(logs.get(key as string) ?? []), [clock, msg]]);
@@ -76,7 +79,7 @@ function runKafka(loses: number | undefined): {
     }
     if (type === 'commit_offsets') expect(offsets).not.toEqual({});
     if (type !== 'poll') return { offsets: null };
-    const msgs = Object.entries(offsets as Body).map(([polled, from]): [string, Json] => {
+    const msgs = Object.entries(offsets as MessageBody).map(([polled, from]): [string, Json] => {
       const next = logs.get(polled)?.find(([offset]) => offset >= integerOf(from)!);
       return [polled, next === undefined ? null : [[integerJson(next[0]), next[1]]]];
     });

@@ -3,8 +3,8 @@ import { WRONG_ANSWER } from '../../../checkers/run/answers.ts';
 import { jsonText } from '../../../history/numbers.ts';
 import { MISMATCH } from '../../../history/op.ts';
 import type { Answer, Client, ClientEnv, Completion, Invocation } from '../../../systems/contract.ts';
-import type { Body } from '../../hosts/stdio/message.ts';
-import { LOG_FUNCTIONS, LogClient, type Send } from './log-client.ts';
+import type { MessageBody } from '../../hosts/stdio/message.ts';
+import { LOG_FUNCTIONS, LogClient, type SendRequest } from './log-client.ts';
 import { REQUESTS, resultIn, type ExpectedResult } from './requests.ts';
 
 /** Maelstrom's definite errors, by code. After any other error the operation may have taken effect. */
@@ -35,7 +35,7 @@ export class MaelstromClient implements Client {
     const { f } = invocation;
     const { nodes, home, request } = this.#env;
     const node = invocation.node ?? home ?? nodes[0]!;
-    const send: Send = (body, expected, answered) => {
+    const send: SendRequest = (body, expected, answered) => {
       this.#sentAt = this.#env.now();
       request(node, body, timeout, (answer) => answered(completionOf(invocation, body, expected, answer)));
     };
@@ -60,12 +60,12 @@ export class MaelstromClient implements Client {
 
 function completionOf(
   invocation: Invocation,
-  body: Body,
+  body: MessageBody,
   expected: ExpectedResult | undefined,
   answer: Answer,
 ): Completion {
   if (answer.kind !== 'reply') return { type: 'info', error: 'timeout' };
-  const response = answer.body as Body;
+  const response = answer.body as MessageBody;
   if (response['type'] === 'error') return errorIn(invocation.f, response);
   const type = `${String(body['type'])}_ok`;
   if (response['type'] === type) {
@@ -80,7 +80,7 @@ function completionOf(
   };
 }
 
-function errorIn(word: string, { code, text }: Body): Completion {
+function errorIn(word: string, { code, text }: MessageBody): Completion {
   // A missing key or a mismatch is an observation, which must be linearizable too.
   if (word === 'read-key' && code === NO_KEY) return { type: 'ok', value: null };
   if (word === 'cas-key' && (code === NO_KEY || code === OTHER_VALUE))
@@ -95,7 +95,7 @@ function errorIn(word: string, { code, text }: Body): Completion {
 const MAX_SHOWN_LENGTH = 200;
 
 /** Formats a message body for an error message, without the message ids. */
-function formatBody({ msg_id: _, in_reply_to: __, ...body }: Body): string {
+function formatBody({ msg_id: _, in_reply_to: __, ...body }: MessageBody): string {
   const text = jsonText(body);
   return text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
 }

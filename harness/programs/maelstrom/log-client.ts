@@ -5,17 +5,21 @@
 import { pairsOf } from '../../../checkers/objects/logs.ts';
 import { integerJson, integerOf } from '../../../history/numbers.ts';
 import type { Completion, Invocation, Json } from '../../../systems/contract.ts';
-import type { Body } from '../../hosts/stdio/message.ts';
+import type { MessageBody } from '../../hosts/stdio/message.ts';
 import { keyNumber, type ExpectedResult } from './requests.ts';
 
-type Callback = (completion: Completion) => void;
+type CompletionCallback = (completion: Completion) => void;
 
 /** Sends one request. On success the completion's value is the `expected` member of the response. */
-export type Send = (body: Body, expected: ExpectedResult | undefined, done: Callback) => void;
+export type SendRequest = (
+  body: MessageBody,
+  expected: ExpectedResult | undefined,
+  done: CompletionCallback,
+) => void;
 
-type Offsets = Map<string, bigint>;
-type Pair = readonly [offset: bigint, message: Json];
-type Messages = Map<string, readonly Pair[]>;
+type OffsetsByKey = Map<string, bigint>;
+type OffsetAndMessage = readonly [offset: bigint, message: Json];
+type MessagesByKey = Map<string, readonly OffsetAndMessage[]>;
 
 export const LOG_FUNCTIONS = ['send', 'poll', 'commit', 'assign', 'poll-all'];
 
@@ -24,11 +28,11 @@ const MAX_POLLS = 100_000;
 
 export class LogClient {
   /** The offset at which the next poll of each key begins. */
-  #next: Offsets = new Map();
+  #next: OffsetsByKey = new Map();
   /** Keys for which a poll has returned messages since the last `assign`. */
   readonly #polledKeys = new Set<string>();
 
-  invoke({ f, key = '', value = null }: Invocation, send: Send, done: Callback): void {
+  invoke({ f, key = '', value = null }: Invocation, send: SendRequest, done: CompletionCallback): void {
     switch (f) {
       case 'send':
         return send(
@@ -39,9 +43,9 @@ export class LogClient {
       case 'assign':
         return this.#assign(value as readonly string[], send, done);
       case 'poll':
-        return poll(this.#next, send, done, (messages, completion) => {
+        return pollOnce(this.#next, send, done, (messages, completion) => {
           for (const [polled, pairs] of messages) if (pairs.length > 0) this.#polledKeys.add(polled);
-          advance(this.#next, messages);
+          advanceOffsets(this.#next, messages);
           done({ ...completion, value: messagesJson(messages) });
         });
       case 'commit': {
@@ -60,13 +64,13 @@ export class LogClient {
   }
 
   /** Seeks to the committed offset, not the one after it, because many nodes report 0 for a key without a commit. */
-  #assign(keys: readonly string[], send: Send, done: Callback): void {
+  #assign(keys: readonly string[], send: SendRequest, done: CompletionCallback): void {
     send(
       { type: 'list_committed_offsets', keys: keys.map(wireKey) },
       { member: 'offsets', kind: '{ "KEY": OFFSET }' },
       onOk(done, (committed) => {
         const start = (key: string): bigint => {
-          const offset = integerOf((committed as Body)[wireKey(key)]) ?? 0n;
+          const offset = integerOf((committed as MessageBody)[wireKey(key)]) ?? 0n;
           return offset < 0n ? 0n : offset;
         };
         this.#polledKeys.clear();
@@ -77,35 +81,35 @@ export class LogClient {
   }
 }
 
-function poll(
-  offsets: Offsets,
-  send: Send,
-  onError: Callback,
-  onMessages: (messages: Messages, completion: Completion) => void,
+function pollOnce(
+  offsets: OffsetsByKey,
+  send: SendRequest,
+  onError: CompletionCallback,
+  onMessages: (messages: MessagesByKey, completion: Completion) => void,
 ): void {
   const expected: ExpectedResult = { member: 'msgs', kind: '{ "KEY": [[OFFSET, MESSAGE], …] }' };
   send({ type: 'poll', offsets: offsetsJson(offsets, wireKey) }, expected, (completion) => {
     if (completion.type !== 'ok') return onError(completion);
-    const entries = Object.entries(completion.value as Body);
+    const entries = Object.entries(completion.value as MessageBody);
     onMessages(new Map(entries.map(([key, pairs]) => [historyKey(key), pairsOf(pairs)!])), completion);
   });
 }
 
-function pollAll(keys: readonly string[], send: Send, done: Callback): void {
-  const offsets: Offsets = new Map(keys.map((key) => [key, 0n]));
-  const all = new Map<string, Pair[]>(keys.map((key) => [key, []]));
+function pollAll(keys: readonly string[], send: SendRequest, done: CompletionCallback): void {
+  const offsets: OffsetsByKey = new Map(keys.map((key) => [key, 0n]));
+  const all = new Map<string, OffsetAndMessage[]>(keys.map((key) => [key, []]));
   let polls = 0;
-  const onMessages = (messages: Messages, completion: Completion): void => {
+  const onMessages = (messages: MessagesByKey, completion: Completion): void => {
     const wanted = new Map([...messages].filter(([key]) => all.has(key)));
     for (const [key, pairs] of wanted) for (const pair of pairs) all.get(key)!.push(pair);
-    if (advance(offsets, wanted) && ++polls < MAX_POLLS) poll(offsets, send, done, onMessages);
+    if (advanceOffsets(offsets, wanted) && ++polls < MAX_POLLS) pollOnce(offsets, send, done, onMessages);
     else done({ ...completion, value: messagesJson(all) });
   };
-  poll(offsets, send, done, onMessages);
+  pollOnce(offsets, send, done, onMessages);
 }
 
 /** Moves `offsets` past `messages`, and returns whether any offset moved. */
-function advance(offsets: Offsets, messages: Messages): boolean {
+function advanceOffsets(offsets: OffsetsByKey, messages: MessagesByKey): boolean {
   let hasMoved = false;
   for (const [key, pairs] of messages) {
     for (const [offset] of pairs) {
@@ -117,7 +121,7 @@ function advance(offsets: Offsets, messages: Messages): boolean {
   return hasMoved;
 }
 
-function onOk(done: Callback, result: (value: Json) => Json): Callback {
+function onOk(done: CompletionCallback, result: (value: Json) => Json): CompletionCallback {
   return (completion) =>
     done(completion.type === 'ok' ? { ...completion, value: result(completion.value!) } : completion);
 }
@@ -131,11 +135,11 @@ function historyKey(key: string): string {
   return /^\d+$/.test(key) ? `k${key}` : key;
 }
 
-function offsetsJson(offsets: Offsets, name = (key: string): string => key): Json {
+function offsetsJson(offsets: OffsetsByKey, name = (key: string): string => key): Json {
   return Object.fromEntries([...offsets].map(([key, offset]) => [name(key), integerJson(offset)]));
 }
 
-function messagesJson(messages: Messages): Json {
+function messagesJson(messages: MessagesByKey): Json {
   return Object.fromEntries(
     [...messages].map(([key, pairs]) => [
       key,

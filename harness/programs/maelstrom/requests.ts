@@ -3,11 +3,11 @@ import { pairsOf } from '../../../checkers/objects/logs.ts';
 import { isList, isObject } from '../../../history/json.ts';
 import { integerOf } from '../../../history/numbers.ts';
 import type { Invocation, Json } from '../../../systems/contract.ts';
-import type { Body } from '../../hosts/stdio/message.ts';
+import type { MessageBody } from '../../hosts/stdio/message.ts';
 
 export interface Request {
   /** Returns the body to send, without `msg_id`. */
-  readonly body: (invocation: Invocation) => Body;
+  readonly body: (invocation: Invocation) => MessageBody;
   /** The result that the response must contain. Undefined if the response has none besides its type. */
   readonly answer?: ExpectedResult;
   /** Whether the request never changes state. */
@@ -39,7 +39,7 @@ const KINDS = {
 
 /** Returns the result in `response`, or undefined if it is missing or has another shape. */
 export function resultIn(
-  response: Body,
+  response: MessageBody,
   { member, kind }: ExpectedResult,
   invocation: Invocation,
 ): Json | undefined {
@@ -60,9 +60,9 @@ export function keyNumber(key = ''): string | number {
 
 const with_ =
   (type: string, member: string) =>
-  ({ value = null }: Invocation): Body => ({ type, [member]: value });
+  ({ value = null }: Invocation): MessageBody => ({ type, [member]: value });
 
-const read = (member: string, kind: ExpectedResult['kind']): Request => ({
+const readRequest = (member: string, kind: ExpectedResult['kind']): Request => ({
   body: () => ({ type: 'read' }),
   answer: { member, kind },
   isRead: true,
@@ -91,11 +91,11 @@ export const REQUESTS: { readonly [word: string]: Request } = {
     isRead: true,
   },
   broadcast: { body: with_('broadcast', 'message') },
-  'read-messages': read('messages', 'a list'),
+  'read-messages': readRequest('messages', 'a list'),
   'add-element': { body: with_('add', 'element') },
-  'read-elements': read('value', 'a list'),
+  'read-elements': readRequest('value', 'a list'),
   'add-delta': { body: with_('add', 'delta') },
-  'read-sum': read('value', 'the sum, an integer'),
+  'read-sum': readRequest('value', 'the sum, an integer'),
   'read-key': {
     body: (invocation) => ({ type: 'read', key: keyNumber(invocation.key) }),
     answer: { member: 'value', kind: 'any JSON' },

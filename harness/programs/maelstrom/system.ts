@@ -6,7 +6,7 @@ import type { Command } from '../../../systems/program.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import type { ProgramSpec } from '../described.ts';
-import { locate, needsOf, withAbsoluteFiles } from '../../hosts/executables.ts';
+import { locateExecutables, needsOf, withAbsoluteFiles } from '../../hosts/executables.ts';
 import { CLERK_OPERATIONS, clerkClient } from './clerk-client.ts';
 import { MaelstromClient } from './client.ts';
 import { LOG_FUNCTIONS } from './log-client.ts';
@@ -29,7 +29,7 @@ export function maelstromSystem(described: ProgramSpec): SystemTraits {
     prepare: () => {
       const [program = ''] = commandOf(described).argv;
       if (program.includes('/')) checkExecutable(program);
-      else locate(needsOf([program]), sandboxEnvironment()['PATH'] ?? '');
+      else locateExecutables(needsOf([program]), sandboxEnvironment()['PATH'] ?? '');
       return Promise.resolve();
     },
     createClient: (env) => (isLab ? clerkClient(env) : new MaelstromClient(env)),

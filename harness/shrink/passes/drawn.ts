@@ -2,7 +2,7 @@
 import type { Plan } from '../../plan/index.ts';
 import { isExplicit, explicitPlan } from '../explicit.ts';
 import type { Pass } from '../failing.ts';
-import { fewer, firstOf } from './fewer.ts';
+import { fewer, firstStillFailing } from './fewer.ts';
 
 /** Divisors of the plan's duration to try, shortest run first. */
 const DURATION_DIVISORS = [16, 8, 4];
@@ -77,7 +77,7 @@ export const lessLoad: Pass = {
         const half = Math.floor(plan.workload[field] / 2);
         if (half < 1 || !Number.isFinite(half)) break;
         const less = { ...plan, workload: { ...plan.workload, [field]: half } };
-        const next = await firstOf(best, plansForSeeds(less, SEEDS_PER_LOAD), attempt);
+        const next = await firstStillFailing(best, plansForSeeds(less, SEEDS_PER_LOAD), attempt);
         if (next === undefined) break;
         best = next;
       }

@@ -26,7 +26,7 @@ export async function fewer<T>(
 }
 
 /** Returns the first candidate that still fails. */
-export async function firstOf(
+export async function firstStillFailing(
   from: FailingRun,
   candidates: Iterable<Plan>,
   attempt: Attempt,

@@ -7,7 +7,7 @@ import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } fr
 import { fewerHolds, noHolds } from './holds.ts';
 import { fewerNodes } from './nodes.ts';
 import {
-  counterexample,
+  onlyCounterexample,
   fewerClients,
   fewerKeys,
   fewerOperations,
@@ -60,7 +60,7 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
     fewerFaults,
     fewerNodes(nodes.min),
     lowCounts(options),
-    counterexample,
+    onlyCounterexample,
     endsWithViolation,
     everySecondOperation,
     fewerClients,
@@ -111,7 +111,7 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
     fewerHolds,
     fewerBranches,
     shorterRun,
-    counterexample,
+    onlyCounterexample,
     fewerNodes(leastNodes),
     everySecondOperation,
     simplerFaults,
@@ -135,7 +135,7 @@ function maelstromPasses(checker: string): readonly Pass[] {
     { ...listedOneByOne, retries: 2 },
     untilViolation,
     endsWithViolation,
-    counterexample,
+    onlyCounterexample,
     thinAroundCounterexample,
     // The next two passes apply only if the plan still generates its faults and operations.
     fewerLanes,

@@ -2,7 +2,7 @@
 import { nodeNames } from '../../plan/index.ts';
 import { withoutNodes } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
-import { firstOf } from './fewer.ts';
+import { firstStillFailing } from './fewer.ts';
 
 /** Returns the pass that removes nodes. `least` is the system's minimum number of nodes. */
 export const fewerNodes = (least: number): Pass => ({
@@ -16,7 +16,7 @@ export const fewerNodes = (least: number): Pass => ({
         ...(nodes - 1 >= least ? all.map((one) => [one]) : []),
       ];
       const { plan } = best;
-      const next = await firstOf(
+      const next = await firstStillFailing(
         best,
         gone.map((names) => withoutNodes(plan, names)),
         attempt,

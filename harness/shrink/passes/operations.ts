@@ -5,7 +5,7 @@ import type { Plan, PlanOperation } from '../../plan/index.ts';
 import { proofsIn } from '../../report/proofs.ts';
 import { renumberClientsAndKeys, withOperations, withSchedule } from '../change.ts';
 import { listedTime, type FailingRun, type Pass } from '../failing.ts';
-import { fewer, firstOf } from './fewer.ts';
+import { fewer, firstStillFailing } from './fewer.ts';
 
 const listedOperations = ({ workload }: Plan): readonly PlanOperation[] => workload.operations ?? [];
 
@@ -23,16 +23,16 @@ export const untilViolation: Pass = {
       ),
       (plan.schedule ?? []).filter(({ at }) => at <= end),
     );
-    return isSame(cut, plan) ? from : ((await attempt(cut)) ?? from);
+    return isSamePlan(cut, plan) ? from : ((await attempt(cut)) ?? from);
   },
 };
 
 /** Keeps only the counterexample's operations, or their keys. These sometimes suffice to cause the violation. */
-export const counterexample: Pass = {
+export const onlyCounterexample: Pass = {
   name: 'all but the counterexample',
   async shrink(from, attempt) {
     const { plan } = from;
-    const operations = provingOf(from);
+    const operations = counterexampleOperations(from);
     const keys = new Set(operations.map(({ key }) => key));
     const candidates = [
       withOperations(plan, operations),
@@ -40,14 +40,14 @@ export const counterexample: Pass = {
         plan,
         listedOperations(plan).filter(({ key }) => keys.has(key)),
       ),
-    ].filter((candidate) => listedOperations(candidate).length > 0 && !isSame(candidate, plan));
-    return (await firstOf(from, candidates, attempt)) ?? from;
+    ].filter((candidate) => listedOperations(candidate).length > 0 && !isSamePlan(candidate, plan));
+    return (await firstStillFailing(from, candidates, attempt)) ?? from;
   },
 };
 
 /** Above this many operations, clients and keys are only removed in coarse chunks. */
 const MANY_OPERATIONS = 200;
-const isMuch = (plan: Plan): boolean => listedOperations(plan).length > MANY_OPERATIONS;
+const hasManyOperations = (plan: Plan): boolean => listedOperations(plan).length > MANY_OPERATIONS;
 
 /** Repeatedly removes every second operation, which thins the load but keeps its shape. */
 export const everySecondOperation: Pass = {
@@ -57,7 +57,7 @@ export const everySecondOperation: Pass = {
       const { plan } = best;
       if (listedOperations(plan).length < 4) return best;
       const halves = [0, 1].map((rest) => listedOperations(plan).filter((_, index) => index % 2 === rest));
-      const next = await firstOf(
+      const next = await firstStillFailing(
         best,
         halves.map((half) => withOperations(plan, half)),
         attempt,
@@ -77,7 +77,7 @@ export const thinAroundCounterexample: Pass = {
   async shrink(from, attempt) {
     for (let best = from; ;) {
       const { plan } = best;
-      const proving = new Set(provingOf(best));
+      const proving = new Set(counterexampleOperations(best));
       const others = listedOperations(plan).filter((operation) => !proving.has(operation));
       const candidates = [8, 2]
         .filter((step) => others.length >= 2 * step)
@@ -88,7 +88,7 @@ export const thinAroundCounterexample: Pass = {
             listedOperations(plan).filter((operation) => !removed.has(operation)),
           ),
         );
-      const next = await firstOf(best, candidates, attempt);
+      const next = await firstStillFailing(best, candidates, attempt);
       if (next === undefined) return best;
       best = next;
     }
@@ -107,7 +107,7 @@ export const fewerClients: Pass = {
           plan,
           listedOperations(plan).filter(({ client }) => kept.includes(client)),
         ),
-      { isCoarse: isMuch(from.plan) },
+      { isCoarse: hasManyOperations(from.plan) },
     ),
 };
 
@@ -123,7 +123,7 @@ export const fewerKeys: Pass = {
           plan,
           listedOperations(plan).filter(({ key }) => kept.includes(key)),
         ),
-      { isCoarse: isMuch(from.plan) },
+      { isCoarse: hasManyOperations(from.plan) },
     ),
 };
 
@@ -148,7 +148,7 @@ export const mergedClients: Pass = {
           listedOperations(best.plan).map((op) => (op.client === client ? { ...op, client: other } : op)),
         ),
       );
-      best = (await firstOf(best, into, attempt)) ?? best;
+      best = (await firstStillFailing(best, into, attempt)) ?? best;
     }
     return best;
   },
@@ -185,7 +185,7 @@ export const removeUnusedIds: Pass = {
         workload.keys <= keys &&
         (workload.clients < clients || workload.keys < keys),
     );
-    return (await firstOf(from, candidates, attempt)) ?? from;
+    return (await firstStillFailing(from, candidates, attempt)) ?? from;
   },
 };
 
@@ -199,7 +199,7 @@ function violatedAt(failing: FailingRun): number | undefined {
 }
 
 /** Returns the listed operations of the first counterexample, or the operation that added a lost element. */
-function provingOf({ plan, run }: FailingRun): readonly PlanOperation[] {
+function counterexampleOperations({ plan, run }: FailingRun): readonly PlanOperation[] {
   const everywhere = run.checks.find(({ checker }) => checker === 'everywhere')?.details;
   // The cast is safe: `details` has the type that the checker documents for its result.
   const lost = (everywhere as unknown as EverywhereDetails | null | undefined)?.lost.first[0];
@@ -237,6 +237,6 @@ function unique<T>(items: readonly T[]): T[] {
   return [...new Set(items)];
 }
 
-function isSame(one: Plan, other: Plan): boolean {
+function isSamePlan(one: Plan, other: Plan): boolean {
   return JSON.stringify(one) === JSON.stringify(other);
 }

@@ -6,11 +6,11 @@ import { scheduledFault, stringifyPlan, type Plan } from '../../plan/index.ts';
 import { momentsOf, withSchedule } from '../change.ts';
 import type { Pass } from '../failing.ts';
 import {
-  attempts,
+  recordingAttempt,
   partitionBetween,
   failingRun,
-  operation,
-  pause,
+  listedOperation,
+  pauseFault,
   planOf,
   type Fault,
 } from '../testing/oracle.ts';
@@ -30,17 +30,17 @@ import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainMessages, plainNe
 import { closedGaps, roundTimes, shorterRun } from './times.ts';
 
 const plan = planOf({
-  operations: Array.from({ length: 20 }, (_, i) => operation(500 + i * 100, i % 5, `k${(i % 4) + 1}`)),
+  operations: Array.from({ length: 20 }, (_, i) => listedOperation(500 + i * 100, i % 5, `k${(i % 4) + 1}`)),
   schedule: [
-    pause(600, 900, 'n1', 'n4'),
+    pauseFault(600, 900, 'n1', 'n4'),
     partitionBetween(1000, 2000, 'n1-n2', 'n1-n3', 'n4-n5'),
-    pause(3000, 4000, 'n2'),
+    pauseFault(3000, 4000, 'n2'),
   ],
 });
 
 /** Returns the plan that a pass produces. Asserts that every candidate can be saved and loaded as a plan. */
 async function after(pass: Pass, from: Plan, fails: (plan: Plan) => boolean): Promise<Plan> {
-  const { attempt, tried } = attempts(fails);
+  const { attempt, tried } = recordingAttempt(fails);
   const result = await pass.shrink(failingRun(from), attempt);
   for (const candidate of tried) {
     const resolved = resolvePlan(stringifyPlan({ ...candidate, host: 'process' }), 'p.yaml', {}, catalogue);
@@ -84,19 +84,22 @@ test.each([
 test('shrinking keeps the cut mode stall only if the failure needs it', async () => {
   const stalls = (of: Plan): boolean =>
     faults(of).some(({ effect }) => effect.fault === 'partition' && effect.mode === 'stall');
-  const needed = await plainMessages.shrink(failingRun(plan), attempts(stalls).attempt);
-  const unneeded = await plainMessages.shrink(failingRun(plan), attempts(() => true).attempt);
+  const needed = await plainMessages.shrink(failingRun(plan), recordingAttempt(stalls).attempt);
+  const unneeded = await plainMessages.shrink(failingRun(plan), recordingAttempt(() => true).attempt);
   expect([stalls(needed.plan), stalls(unneeded.plan)]).toEqual([true, false]);
 });
 
 test('shrinking first tries to keep only the longest fault', async () => {
-  const { attempt, tried } = attempts(() => true);
+  const { attempt, tried } = recordingAttempt(() => true);
   await singleFault.shrink(failingRun(plan), attempt);
   expect(tried.map(faults)).toEqual([[faults(plan)[1]]]);
 });
 
 test('shrinking removes a fault that only changed the leader, by aiming the other fault at the original leader', async () => {
-  const from = withSchedule(plan, [pause(600, 900, 'n1'), partitionBetween(1000, 2000, 'n2-n3', 'n2-n4')]);
+  const from = withSchedule(plan, [
+    pauseFault(600, 900, 'n1'),
+    partitionBetween(1000, 2000, 'n2-n3', 'n2-n4'),
+  ]);
   const cutsLeader = (of: Plan): boolean => {
     const leader = faults(of).some(({ effect }) => effect.fault === 'pause') ? 'n2' : 'n1';
     return faults(of).some(
@@ -116,7 +119,7 @@ describe('operations', () => {
     const details = { keys: [{ key: proving.key!, verdict: 'invalid', counterexample }] };
     const { run } = failingRun(plan);
     const from = { plan, run: { ...run, checks: [{ ...run.checks[0]!, details }] } };
-    const { attempt, tried } = attempts(() => true);
+    const { attempt, tried } = recordingAttempt(() => true);
     await thinAroundCounterexample.shrink(from, attempt);
     expect(operations(tried[0]!)).toEqual([0, 5, 9, 17].map((index) => operations(plan)[index]));
   });
@@ -150,11 +153,11 @@ describe('operations', () => {
   test('shrinking removes clients and keys that no operation uses', async () => {
     const few = {
       ...plan,
-      workload: { ...plan.workload, operations: [operation(0, 3, 'k2'), operation(1, 7, 'k9')] },
+      workload: { ...plan.workload, operations: [listedOperation(0, 3, 'k2'), listedOperation(1, 7, 'k9')] },
     };
     const left = await after(removeUnusedIds, few, () => true);
     expect(left.workload).toMatchObject({ clients: 2, keys: 2 });
-    expect(operations(left)).toEqual([operation(0, 0, 'k1'), operation(1, 1, 'k2')]);
+    expect(operations(left)).toEqual([listedOperation(0, 0, 'k1'), listedOperation(1, 1, 'k2')]);
     // If the failure needs all ten clients, only the keys are reduced.
     const keysOnly = await after(removeUnusedIds, few, (p) => p.workload.clients === 10);
     expect(keysOnly.workload).toMatchObject({ clients: 10, keys: 2 });
@@ -230,7 +233,10 @@ describe('times', () => {
       const [first, second] = operations(p).map(({ at }) => at);
       return second! - first! >= 100;
     };
-    const two = planOf({ operations: [operation(5000, 0, 'k1'), operation(9000, 0, 'k1')], schedule: [] });
+    const two = planOf({
+      operations: [listedOperation(5000, 0, 'k1'), listedOperation(9000, 0, 'k1')],
+      schedule: [],
+    });
     const left = await after(closedGaps(), two, apart);
     const [first, second] = operations(left).map(({ at }) => at);
     expect(first).toBe(0);
@@ -240,8 +246,8 @@ describe('times', () => {
   });
   test('when shrinking closes a gap, a fault that spans it is shortened accordingly', async () => {
     const one = planOf({
-      operations: [operation(0, 0, 'k1'), operation(4000, 0, 'k1')],
-      schedule: [pause(0, 4000, 'n1')],
+      operations: [listedOperation(0, 0, 'k1'), listedOperation(4000, 0, 'k1')],
+      schedule: [pauseFault(0, 4000, 'n1')],
     });
     const left = await after(
       closedGaps(),
@@ -254,7 +260,7 @@ describe('times', () => {
     // Generated operations have times with repeating decimals, such as a third of a millisecond.
     for (const rate of [3, 7, 382.3, 91.7]) {
       const drawn = planOf({
-        operations: [5, 6, 9].map((nth) => operation((nth * 1000) / rate, 0, 'k1')),
+        operations: [5, 6, 9].map((nth) => listedOperation((nth * 1000) / rate, 0, 'k1')),
         schedule: [],
       });
       const closed = await after(closedGaps(), { ...drawn, time: 60_000 }, () => true);
@@ -263,7 +269,10 @@ describe('times', () => {
     }
   });
   test('with a threshold, shrinking closes only large gaps', async () => {
-    const three = planOf({ operations: [0, 50, 8000].map((at) => operation(at, 0, 'k1')), schedule: [] });
+    const three = planOf({
+      operations: [0, 50, 8000].map((at) => listedOperation(at, 0, 'k1')),
+      schedule: [],
+    });
     const left = await after(closedGaps(0.1), three, () => true);
     expect(operations(left).map(({ at }) => at)).toEqual([0, 50, 50]);
   });
@@ -273,7 +282,7 @@ describe('times', () => {
   });
   test('shrinking rounds times if the plan still fails', async () => {
     const odd = planOf({
-      operations: [operation(123.456, 0, 'k1'), operation(987.654321, 0, 'k1')],
+      operations: [listedOperation(123.456, 0, 'k1'), listedOperation(987.654321, 0, 'k1')],
       schedule: [],
     });
     const all = await after(roundTimes, odd, () => true);

@@ -4,7 +4,7 @@ import type { OptionSpec } from '../../../systems/contract.ts';
 import type { CheckName, Plan } from '../../plan/index.ts';
 import { withEffect, type Fault } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
-import { fewer, firstOf } from './fewer.ts';
+import { fewer, firstStillFailing } from './fewer.ts';
 
 /** Constant message latency and fsync time, in ms. */
 const CONSTANT_LATENCY = { min: 1, max: 1 };
@@ -42,9 +42,9 @@ export const lowCounts = (options: { readonly [name: string]: OptionSpec }): Pas
     for (const [name, spec] of Object.entries(options)) {
       const value = best.plan.system.options[name];
       if (spec.kind !== 'count' || typeof value !== 'number' || value === spec.default) continue;
-      const lower = [spec.min, ...halves(value)].filter((count) => count >= spec.min && count < value);
+      const lower = [spec.min, ...smallerCounts(value)].filter((count) => count >= spec.min && count < value);
       best =
-        (await firstOf(
+        (await firstStillFailing(
           best,
           lower.map((count) => ({
             ...best.plan,
@@ -58,7 +58,7 @@ export const lowCounts = (options: { readonly [name: string]: OptionSpec }): Pas
 });
 
 /** Returns an eighth, a quarter and a half of `value`, rounded down. */
-function halves(value: number): number[] {
+function smallerCounts(value: number): number[] {
   return [8, 4, 2].map((share) => Math.floor(value / share));
 }
 
@@ -157,7 +157,7 @@ export const onlyCheck = (check: string): Pass => ({
       (name: CheckName) => name === check || (isKept && name === 'invariants'),
     );
     if (!checks.some((name) => name === check) || checks.length === plan.checks.length) return from;
-    return (await firstOf(from, [{ ...plan, checks }], attempt)) ?? from;
+    return (await firstStillFailing(from, [{ ...plan, checks }], attempt)) ?? from;
   },
 });
 

@@ -2,7 +2,7 @@
 import { nanoseconds, type Plan } from '../../plan/index.ts';
 import { shiftEarlier, fitsInRun, momentsOf, withTimes } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
-import { firstOf } from './fewer.ts';
+import { firstStillFailing } from './fewer.ts';
 
 /** Gaps shorter than this many ms are not worth an attempt. */
 const MIN_GAP_MS = 5;
@@ -64,7 +64,7 @@ export const shorterRun: Pass = {
       const end = Math.ceil(momentsOf(plan).at(-1) ?? 0);
       const lengths = [...END_MARGINS.map((margin) => end + margin), Math.ceil((end + plan.time) / 2)];
       const shorter = lengths.filter((time) => time < plan.time - MIN_GAP_MS).sort((a, b) => a - b);
-      const next = await firstOf(
+      const next = await firstStillFailing(
         best,
         shorter.map((time) => ({ ...plan, time })),
         attempt,
@@ -84,13 +84,13 @@ export const roundTimes: Pass = {
     const rounded = ROUNDING_UNITS.map((grid) =>
       withTimes(from.plan, (time) => roundDown(time, grid)),
     ).filter((candidate) => isNew(candidate, from.plan) && fitsInRun(candidate));
-    let best: FailingRun = (await firstOf(from, rounded, attempt)) ?? from;
+    let best: FailingRun = (await firstStillFailing(from, rounded, attempt)) ?? from;
     for (const moment of momentsOf(best.plan)) {
       const { plan } = best;
       const candidates = ROUNDING_UNITS.map((grid) =>
         withTimes(plan, (time) => (time === moment ? roundDown(time, grid) : time)),
       ).filter((candidate) => isNew(candidate, plan) && fitsInRun(candidate));
-      best = (await firstOf(best, candidates, attempt)) ?? best;
+      best = (await firstStillFailing(best, candidates, attempt)) ?? best;
     }
     return best;
   },

@@ -6,7 +6,12 @@ import type { Attempt, FailingRun } from '../failing.ts';
 
 export type Fault = NonNullable<Plan['schedule']>[number];
 
-export const operation = (at: number, client: number, key: string, value = `v${at}`): PlanOperation => ({
+export const listedOperation = (
+  at: number,
+  client: number,
+  key: string,
+  value = `v${at}`,
+): PlanOperation => ({
   at,
   client,
   f: 'put',
@@ -30,7 +35,7 @@ export function partitionBetween(at: number, until: number, ...pairs: string[]):
   });
 }
 
-export function pause(at: number, until: number, ...nodes: string[]): Fault {
+export function pauseFault(at: number, until: number, ...nodes: string[]): Fault {
   return scheduledFault({ at, until, effect: { fault: 'pause', about: '', nodes } });
 }
 
@@ -98,7 +103,7 @@ export function runOf(
 }
 
 /** Returns an `Attempt` that fails according to `fails`, and the list of plans tried, for testing one pass. */
-export function attempts(fails: (plan: Plan) => boolean): { attempt: Attempt; tried: Plan[] } {
+export function recordingAttempt(fails: (plan: Plan) => boolean): { attempt: Attempt; tried: Plan[] } {
   const tried: Plan[] = [];
   return {
     tried,

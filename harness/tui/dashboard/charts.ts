@@ -1,14 +1,14 @@
 /** Per-second throughput and latency charts. Seconds with an active fault are shaded. */
 import { count, milliseconds } from '../../words/text.ts';
 import { cell, span, type Line, type Style } from '../spans.ts';
-import { sparkline, type Column } from '../sparkline.ts';
+import { sparkline, type SparklineColumn } from '../sparkline.ts';
 import { faultsDuring, letterOf, type FaultView } from './fault-views.ts';
 import type { DashboardState, SecondView } from './state.ts';
 
 const LABEL_WIDTH = 17;
 
 /** One column of the charts. On a wide screen, a second spans several columns. */
-interface Slice {
+interface ChartColumn {
   readonly second: SecondView;
   readonly faults: readonly FaultView[];
 }
@@ -30,7 +30,7 @@ export function chartLines(
     valueOf: (second: SecondView) => number | undefined,
     format: (value: number) => string,
   ): readonly Line[] => {
-    const columns = slices.map(({ second, faults }): Column => ({
+    const columns = slices.map(({ second, faults }): SparklineColumn => ({
       value: second.paused ? undefined : valueOf(second),
       style: styleOf(second, faults),
     }));
@@ -60,7 +60,7 @@ export function chartLines(
 /**
  * Maps the run's seconds to chart columns. A run with more seconds than columns gets one column per second and scrolls.
  */
-function slicesOf({ seconds, faults, plan }: DashboardState, room: number): readonly Slice[] {
+function slicesOf({ seconds, faults, plan }: DashboardState, room: number): readonly ChartColumn[] {
   const shown = seconds.slice(-room);
   const total = Math.min(room, Math.max(shown.length, Math.ceil((plan?.time ?? 0) / 1000)));
   const columnOf = (index: number): number => Math.floor((index * room) / total);
@@ -82,19 +82,23 @@ function styleOf({ paused }: SecondView, faults: readonly FaultView[]): Style {
 /** Marks each active fault with its letter (lowercase if manual), or with a count if several overlap. */
 function laneLines(
   { faults, plan }: DashboardState,
-  slices: readonly Slice[],
+  slices: readonly ChartColumn[],
   lanes: number,
 ): readonly Line[] {
   const planned = (plan?.nemesis ?? []).map((_, lane): FaultView['lane'] => lane);
   const each = [...new Set([...planned, ...faults.map(({ lane }) => lane)])];
-  if (each.length < 2 || each.length > lanes) return [row('faults', slices, (slice) => slice.faults)];
+  if (each.length < 2 || each.length > lanes) return [faultRow('faults', slices, (slice) => slice.faults)];
   return each.map((lane) => {
     const name = lane === 'hand' ? 'by hand' : `fault ${lane}`;
-    return row(name, slices, (slice) => slice.faults.filter((fault) => fault.lane === lane));
+    return faultRow(name, slices, (slice) => slice.faults.filter((fault) => fault.lane === lane));
   });
 }
 
-function row(name: string, slices: readonly Slice[], faultsOf: (slice: Slice) => readonly FaultView[]): Line {
+function faultRow(
+  name: string,
+  slices: readonly ChartColumn[],
+  faultsOf: (slice: ChartColumn) => readonly FaultView[],
+): Line {
   const text = slices.map((slice) => {
     const active = faultsOf(slice);
     if (active.length > 1) return active.length > 9 ? '+' : String(active.length);
@@ -109,7 +113,7 @@ function symbolOf({ name, lane }: FaultView): string {
 }
 
 /** Explains the letters that are on the screen. */
-function legendLines(slices: readonly Slice[]): readonly Line[] {
+function legendLines(slices: readonly ChartColumn[]): readonly Line[] {
   const visible = slices.flatMap(({ faults }) => faults);
   const entries = new Set(
     visible.map((fault) => `${symbolOf(fault)} ${fault.name}${fault.lane === 'hand' ? ' by hand' : ''}`),

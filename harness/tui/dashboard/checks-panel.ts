@@ -5,10 +5,10 @@ import type { DashboardState } from './state.ts';
 
 /** Returns the one-line summary shown above the panels. */
 export function checksLine(picture: DashboardState): Line {
-  return [span(' checks ', 'title'), ...summary(picture)];
+  return [span(' checks ', 'title'), ...onlineCheckSummary(picture)];
 }
 
-function summary({ plan, watched, watchLost, violation }: DashboardState): Line {
+function onlineCheckSummary({ plan, watched, watchLost, violation }: DashboardState): Line {
   if (watchLost !== undefined) return [span('! live checking stopped; checked after the run', 'bad')];
   if (!isWatched(plan?.checks)) return [span('checked after the run', 'dim')];
   if (watched === undefined) return [span('watching, nothing checked yet', 'dim')];

@@ -13,7 +13,7 @@ import type { ManualFaultKind } from '../../faults/manual.ts';
 import { faultMenu } from './fault-menu.ts';
 import { LogTail } from './log-tail.ts';
 import { INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
-import { INITIAL_UI, press, uiAfter, type Action, type Decision, type Ui } from './ui.ts';
+import { INITIAL_UI, handleKey, uiAfter, type UiAction, type ViolationDecision, type Ui } from './ui.ts';
 
 const FRAME_MS = 100;
 /** How long to wait for the user's decision after a violation before following the plan, in ms. */
@@ -57,7 +57,7 @@ export class Dashboard implements View {
   }
 
   /** The user's answer to the violation prompt. */
-  get decision(): Decision {
+  get decision(): ViolationDecision {
     return this.#ui.decision;
   }
 
@@ -112,7 +112,7 @@ export class Dashboard implements View {
 
   key(name: KeyName): void {
     const seen = { picture: this.#state, menu: this.#menu, ...this.#frame };
-    const { ui, action } = press(this.#ui, name, seen);
+    const { ui, action } = handleKey(this.#ui, name, seen);
     this.#ui = ui;
     if (action !== undefined) this.#act(action);
     this.#draw();
@@ -135,7 +135,7 @@ export class Dashboard implements View {
     );
   }
 
-  #act(action: Action): void {
+  #act(action: UiAction): void {
     const handle = this.#handle;
     switch (action.kind) {
       case 'interrupt':

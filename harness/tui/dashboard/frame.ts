@@ -13,7 +13,7 @@ import { menuLines, menuTitle } from './menu-panel.ts';
 import { nodeTable } from './nodes-panel.ts';
 import { manualFault, type DashboardState } from './state.ts';
 import { timelineLine } from './timeline-panel.ts';
-import { isOn, tabsOf, type Tab, type Ui } from './ui.ts';
+import { isRunActive, tabsOf, type Tab, type Ui } from './ui.ts';
 import { violationLines } from './violation-panel.ts';
 
 export interface FrameInput extends RunPosition {
@@ -45,7 +45,7 @@ export function frameOf(scene: FrameInput, columns: number, rows: number): Frame
   const head = headerLines(picture, scene, columns);
   if (ui.overlay.kind === 'help') {
     const height = Math.max(0, room - head.length);
-    const { shown, length } = windowOf(list(helpLines()), ui.overlay.scroll, height);
+    const { shown, length } = windowOf(toLazyLines(helpLines()), ui.overlay.scroll, height);
     return { lines: [...padToHeight([...head, ...shown], room), bar], length, height };
   }
   const nodes = nodesPart(
@@ -90,7 +90,7 @@ interface LazyLines {
   readonly at: (index: number) => Line;
 }
 
-function list(lines: readonly Line[]): LazyLines {
+function toLazyLines(lines: readonly Line[]): LazyLines {
   return { length: lines.length, at: (index) => lines[index]! };
 }
 
@@ -107,7 +107,7 @@ function bottomPart(scene: FrameInput, columns: number, height: number): Frame {
   const tab = isWide && ui.tab === 'faults' ? undefined : ui.tab;
   if (!isWide) {
     const { shown, length } = windowOf(panelOf(ui.tab, scene, columns), ui.scrolls[ui.tab], height);
-    return { lines: [titles(scene), ...shown], length, height };
+    return { lines: [tabBar(scene), ...shown], length, height };
   }
   // Wide layout: the timeline on the left and a second panel on the right. Keys scroll the selected one.
   const left = Math.floor(columns / 2);
@@ -119,7 +119,7 @@ function bottomPart(scene: FrameInput, columns: number, height: number): Frame {
     { lines: beyond.shown, width: columns - left },
   ]);
   return {
-    lines: [titles(scene), ...lines],
+    lines: [tabBar(scene), ...lines],
     length: tab === undefined ? faults.length : beyond.length,
     height,
   };
@@ -131,12 +131,12 @@ function panelOf(tab: Tab, { picture, ui, log, epoch, endsIn }: FrameInput, widt
       return { length: picture.timeline.length, at: (index) => timelineLine(picture.timeline[index]!) };
     case 'log':
       return log.length === 0
-        ? list([line('  nothing logged yet', 'dim')])
+        ? toLazyLines([line('  nothing logged yet', 'dim')])
         : { length: log.length, at: (index) => logLine(log[index]!, epoch) };
     case 'checks':
-      return list(checkLines(picture));
+      return toLazyLines(checkLines(picture));
     case 'violation':
-      return list(violationLines(picture, ui.decision, endsIn, width));
+      return toLazyLines(violationLines(picture, ui.decision, endsIn, width));
   }
 }
 
@@ -151,7 +151,7 @@ function windowOf(
 }
 
 /** Renders the tab bar: `─ [1 faults]  2 log n1  3 checks`. Brackets mark the selected tab even without color. */
-function titles({ picture, ui }: FrameInput): Line {
+function tabBar({ picture, ui }: FrameInput): Line {
   const tabs = tabsOf(picture).map((tab, at) => {
     const what = tab === 'log' ? `log ${picture.nodes[ui.node]?.node ?? ''}` : tab;
     const name = `${at + 1} ${what}`;
@@ -181,7 +181,7 @@ function hintsOf({ picture, ui }: FrameInput): readonly KeyHint[] {
       ];
     case 'none':
   }
-  const decides = picture.violation !== undefined && ui.decision === 'asked' && isOn(picture);
+  const decides = picture.violation !== undefined && ui.decision === 'asked' && isRunActive(picture);
   return [
     ...(decides
       ? [

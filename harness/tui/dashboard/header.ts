@@ -1,6 +1,6 @@
 /** The dashboard header: plan name, progress and operation counts. */
 import { count } from '../../words/text.ts';
-import { fit, span, widthOf, type Line, type Span } from '../spans.ts';
+import { fitToWidth, span, widthOf, type Line, type Span } from '../spans.ts';
 import type { Phase, DashboardState } from './state.ts';
 
 export interface RunPosition {
@@ -47,7 +47,7 @@ export function headerLines(
     alignEnds(
       [
         span(' '),
-        ...progress(picture, now),
+        ...progressBar(picture, now),
         span('  '),
         ...(violation ? [span('✗ VIOLATION', 'bad'), span('  ')] : []),
         // To make room for the violation notice, the default "running" label is omitted.
@@ -66,7 +66,7 @@ export function headerLines(
   ];
 }
 
-function progress({ plan, upAt }: DashboardState, now: number): Line {
+function progressBar({ plan, upAt }: DashboardState, now: number): Line {
   const time = plan?.time ?? 0;
   const elapsed = upAt === undefined ? 0 : Math.max(0, now - upAt);
   const full = time > 0 ? Math.min(BAR_WIDTH, Math.round((elapsed / time) * BAR_WIDTH)) : 0;
@@ -80,5 +80,5 @@ function progress({ plan, upAt }: DashboardState, now: number): Line {
 
 /** Aligns one part left and one right. The left part is truncated if both do not fit. */
 function alignEnds(left: Line, right: Line, width: number): Line {
-  return [...fit(left, Math.max(0, width - widthOf(right))), ...right];
+  return [...fitToWidth(left, Math.max(0, width - widthOf(right))), ...right];
 }

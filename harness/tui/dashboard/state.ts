@@ -39,7 +39,7 @@ export interface TimelineLine {
   readonly tone: 'start' | 'stop' | 'bad' | 'note';
 }
 
-export interface Violation extends SeenViolation {
+export interface ShownViolation extends SeenViolation {
   readonly ms: number;
   /** Whether the plan stops the run on a violation. */
   readonly stops: boolean;
@@ -62,7 +62,7 @@ export interface DashboardState {
   readonly paused: boolean;
   readonly watched: (OnlineThreadProgress & { readonly recorded: number }) | undefined;
   readonly watchLost: string | undefined;
-  readonly violation: Violation | undefined;
+  readonly violation: ShownViolation | undefined;
   readonly explanation: Explanation | undefined;
 }
 

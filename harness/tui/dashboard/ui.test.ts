@@ -3,7 +3,7 @@ import type { Plan } from '../../plan/index.ts';
 import { faultMenu } from './fault-menu.ts';
 import { NODES, sceneOf, stagedPlan } from './fixtures/scenes.ts';
 import { INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
-import { INITIAL_UI, press, uiAfter, type Action, type Ui } from './ui.ts';
+import { INITIAL_UI, handleKey, uiAfter, type UiAction, type Ui } from './ui.ts';
 
 let plan: Plan;
 beforeAll(async () => {
@@ -19,11 +19,11 @@ function pressed(
   picture: DashboardState,
   keys: readonly string[],
   from = INITIAL_UI,
-): { ui: Ui; actions: Action[] } {
-  const actions: Action[] = [];
+): { ui: Ui; actions: UiAction[] } {
+  const actions: UiAction[] = [];
   let ui = from;
   for (const key of keys) {
-    const { ui: next, action } = press(ui, key, { picture, menu, length: 100, height: 10 });
+    const { ui: next, action } = handleKey(ui, key, { picture, menu, length: 100, height: 10 });
     ui = next;
     if (action !== undefined) actions.push(action);
   }

@@ -19,7 +19,7 @@ export type Overlay =
   | { readonly kind: 'confirm-end' };
 
 /** What to do after a violation. The value is `asked` until the user answers. */
-export type Decision = 'asked' | 'stop' | 'continue' | 'inspect';
+export type ViolationDecision = 'asked' | 'stop' | 'continue' | 'inspect';
 
 export interface Ui {
   readonly tab: Tab;
@@ -27,7 +27,7 @@ export interface Ui {
   /** The index of the node whose log is shown. */
   readonly node: number;
   readonly overlay: Overlay;
-  readonly decision: Decision;
+  readonly decision: ViolationDecision;
   /** Explains why the last key had no effect. Cleared by the next key. */
   readonly hint: string | undefined;
 }
@@ -41,9 +41,9 @@ export const INITIAL_UI: Ui = {
   hint: undefined,
 };
 
-export type Action =
+export type UiAction =
   | { readonly kind: 'interrupt' | 'pause' | 'resume' | 'heal' | 'end' }
-  | { readonly kind: 'decide'; readonly decision: Exclude<Decision, 'asked'> }
+  | { readonly kind: 'decide'; readonly decision: Exclude<ViolationDecision, 'asked'> }
   | { readonly kind: 'start'; readonly entry: NemesisEntry };
 
 /** What is on the screen when a key is pressed. */
@@ -57,10 +57,10 @@ export interface ScreenContext {
 
 export interface KeyResult {
   readonly ui: Ui;
-  readonly action?: Action;
+  readonly action?: UiAction;
 }
 
-export function press(before: Ui, key: KeyName, seen: ScreenContext): KeyResult {
+export function handleKey(before: Ui, key: KeyName, seen: ScreenContext): KeyResult {
   const ui: Ui = { ...before, hint: undefined };
   // Ctrl-C always aborts, even while an overlay is open.
   if (key === 'ctrl-c') return { ui, action: { kind: 'interrupt' } };
@@ -82,7 +82,7 @@ function pressWithoutOverlay(ui: Ui, key: KeyName, seen: ScreenContext): KeyResu
   const tabs = tabsOf(picture);
   const moved = applyScrollKey(ui.scrolls[ui.tab], key, seen.length, seen.height);
   if (moved !== undefined) return { ui: { ...ui, scrolls: { ...ui.scrolls, [ui.tab]: moved } } };
-  const decides = picture.violation !== undefined && ui.decision === 'asked' && isOn(picture);
+  const decides = picture.violation !== undefined && ui.decision === 'asked' && isRunActive(picture);
   switch (key) {
     case '1':
     case '2':
@@ -177,7 +177,7 @@ function closeOverlay(ui: Ui): Ui {
 }
 
 /** Returns whether the run can still be stopped or continued. */
-export function isOn({ phase }: DashboardState): boolean {
+export function isRunActive({ phase }: DashboardState): boolean {
   return phase === 'running';
 }
 

@@ -2,14 +2,14 @@
 import { moment } from '../../words/text.ts';
 import { line, span, wrapText, type Line } from '../spans.ts';
 import { violationText, type DashboardState } from './state.ts';
-import { isOn, type Decision } from './ui.ts';
+import { isRunActive, type ViolationDecision } from './ui.ts';
 
 /**
  * Renders the panel. `endsIn` is the time in ms until the run stops automatically, or undefined if it keeps running.
  */
 export function violationLines(
   { violation, explanation, ...picture }: DashboardState,
-  decision: Decision,
+  decision: ViolationDecision,
   endsIn: number | undefined,
   width: number,
 ): readonly Line[] {
@@ -26,14 +26,18 @@ export function violationLines(
       : [];
   return [
     ...wrapText(text, room, 'bad'),
-    ...choices({ violation, explanation, ...picture }, decision, endsIn),
+    ...decisionLines({ violation, explanation, ...picture }, decision, endsIn),
     ...body,
   ].map((one) => [span(' '), ...one]);
 }
 
-function choices(picture: DashboardState, decision: Decision, endsIn: number | undefined): readonly Line[] {
+function decisionLines(
+  picture: DashboardState,
+  decision: ViolationDecision,
+  endsIn: number | undefined,
+): readonly Line[] {
   if (decision === 'inspect') return [line('stopping, then the run can be inspected', 'bold')];
-  if (decision === 'stop' || (!isOn(picture) && decision === 'asked'))
+  if (decision === 'stop' || (!isRunActive(picture) && decision === 'asked'))
     return [line('the run is ending', 'bold')];
   if (decision === 'continue') return [line('the run continues; e ends it', 'bold')];
   const ends =

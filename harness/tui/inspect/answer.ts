@@ -3,12 +3,12 @@ import type { Counterexample } from '../../report/page/data.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { Filter } from './filter.ts';
 import type { Counts } from './history-source.ts';
-import type { Findings } from './judging.ts';
+import type { CheckFindings } from './judging.ts';
 import { Matcher } from './matcher.ts';
 import { OpTable } from './op-lines.ts';
 import type { Row } from './rows.ts';
 import type { Run } from './run.ts';
-import { findRuns, stateOf, type Headline } from './runs.ts';
+import { findRuns, stateOf, type RunSummary } from './runs.ts';
 import type { Window } from './windows.ts';
 import { eachMatch } from './search.ts';
 import type { Line } from '../spans.ts';
@@ -24,7 +24,7 @@ export interface RunAnswer {
   readonly problem: string | null;
   readonly verdict: RunVerdict | null;
   /** The result of checking a history that had no recorded verdict. */
-  readonly judged: Findings | null;
+  readonly judged: CheckFindings | null;
   /** The indexes of the ops that violate a check. */
   readonly violations: readonly number[];
   /** The counterexamples, each with its candidate orders of operations, step by step. */
@@ -34,7 +34,7 @@ export interface RunAnswer {
 }
 
 export type ListedRun = { readonly folder: string; readonly latest: boolean } & (
-  | Headline
+  | RunSummary
   | { readonly problem: string }
 );
 

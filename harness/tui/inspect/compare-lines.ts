@@ -3,7 +3,7 @@ import { hostNamed } from '../../hosts/registry.ts';
 import { count } from '../../words/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { sideBySide, cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
-import { isSameFault, type Comparison, type Difference, type HistoryDivergence } from './compare.ts';
+import { isSameFault, type Comparison, type FieldDifference, type HistoryDivergence } from './compare.ts';
 import { momentText } from './op-lines.ts';
 import type { Window } from './windows.ts';
 import { expectationSpan, verdictSpan } from './words.ts';
@@ -31,12 +31,12 @@ export function comparisonLines(found: Comparison, width: number): readonly Line
     [],
     ...divergenceLines(found, width),
     [],
-    ...section(
+    ...sectionLines(
       'plan',
       plan === undefined ? undefined : differenceLines(plan, width),
       'the plans are the same',
     ),
-    ...section('environment', differenceLines(environment, width), 'the same version and machine'),
+    ...sectionLines('environment', differenceLines(environment, width), 'the same version and machine'),
     ...faultLines(found, width),
     ...measureLines(found, width),
     line('explanation', 'bold'),
@@ -56,14 +56,14 @@ function verdictLine(verdict: RunVerdict | undefined): readonly Line[] {
   ];
 }
 
-function section(title: string, lines: readonly Line[] | undefined, same: string): readonly Line[] {
+function sectionLines(title: string, lines: readonly Line[] | undefined, same: string): readonly Line[] {
   if (lines === undefined)
     return [[span(title, 'bold'), span('  cannot be compared: missing or unreadable', 'unsure')], []];
   if (lines.length === 0) return [[span(title, 'bold'), span(`  ${same}`, 'dim')], []];
   return [line(title, 'bold'), ...lines, []];
 }
 
-function differenceLines(differences: readonly Difference[], width: number): readonly Line[] {
+function differenceLines(differences: readonly FieldDifference[], width: number): readonly Line[] {
   const name = Math.min(32, Math.max(0, ...differences.map((one) => one.name.length)));
   const room = Math.max(8, (width - name - 6) >> 1);
   return differences.map((one): Line => [

@@ -12,28 +12,32 @@ import type { Row } from './rows.ts';
 import type { Window } from './windows.ts';
 
 /** A value from each run, or undefined if a run has none. */
-export interface Pair<T> {
+export interface ValuePair<T> {
   readonly one: T | undefined;
   readonly other: T | undefined;
 }
 
-export interface Difference extends Pair<string> {
+export interface FieldDifference extends ValuePair<string> {
   readonly name: string;
 }
 
 export type HistoryDivergence =
   | { readonly kind: 'identical' }
   /** The histories differ from op `index` on. `before` holds the last common lines, oldest first. */
-  | ({ readonly kind: 'parts'; readonly index: number; readonly before: readonly string[] } & Pair<string>)
+  | ({
+      readonly kind: 'parts';
+      readonly index: number;
+      readonly before: readonly string[];
+    } & ValuePair<string>)
   | { readonly kind: 'unknown'; readonly problem: string };
 
 export interface Comparison {
   readonly runs: { readonly one: string; readonly other: string };
-  readonly verdicts: Pair<RunVerdict>;
+  readonly verdicts: ValuePair<RunVerdict>;
   /** The plan fields that differ, by path such as `workload.rate`. Undefined if a plan is unreadable. */
-  readonly plan: readonly Difference[] | undefined;
-  readonly environment: readonly Difference[];
-  readonly faults: readonly Pair<Window>[];
+  readonly plan: readonly FieldDifference[] | undefined;
+  readonly environment: readonly FieldDifference[];
+  readonly faults: readonly ValuePair<Window>[];
   /** Operation counts and latencies (ms), including those that are equal. */
   readonly measures: readonly {
     readonly name: string;
@@ -50,8 +54,8 @@ export async function compareRuns(one: Run, other: Run): Promise<Comparison> {
   return {
     runs: { one: one.name, other: other.name },
     verdicts: { one: one.verdict, other: other.verdict },
-    plan: plans[0] && plans[1] && differences(plans[0], plans[1]),
-    environment: differences(
+    plan: plans[0] && plans[1] && differingFields(plans[0], plans[1]),
+    environment: differingFields(
       new Map(Object.entries(one.verdict?.environment ?? {})),
       new Map(Object.entries(other.verdict?.environment ?? {})),
     ),
@@ -62,7 +66,7 @@ export async function compareRuns(one: Run, other: Run): Promise<Comparison> {
 }
 
 /** Returns whether both windows describe the same fault at the same time. */
-export function isSameFault({ one, other }: Pair<Window>): boolean {
+export function isSameFault({ one, other }: ValuePair<Window>): boolean {
   return (
     one !== undefined &&
     other !== undefined &&
@@ -70,17 +74,17 @@ export function isSameFault({ one, other }: Pair<Window>): boolean {
   );
 }
 
-function zipPairs<T>(one: readonly T[], other: readonly T[]): readonly Pair<T>[] {
+function zipPairs<T>(one: readonly T[], other: readonly T[]): readonly ValuePair<T>[] {
   return Array.from({ length: Math.max(one.length, other.length) }, (_, at) => ({
     one: one[at],
     other: other[at],
   }));
 }
 
-function differences(
+function differingFields(
   one: ReadonlyMap<string, string>,
   other: ReadonlyMap<string, string>,
-): readonly Difference[] {
+): readonly FieldDifference[] {
   return [...new Set([...one.keys(), ...other.keys()])]
     .map((name) => ({ name, one: one.get(name), other: other.get(name) }))
     .filter((difference) => difference.one !== difference.other);
@@ -91,20 +95,20 @@ function planOf({ folder }: Run): ReadonlyMap<string, string> | undefined {
   if (folder === undefined) return undefined;
   try {
     const fields = new Map<string, string>();
-    flatten(parse(readFileSync(folder.plan, 'utf8')), '', fields);
+    flattenFields(parse(readFileSync(folder.plan, 'utf8')), '', fields);
     return fields;
   } catch {
     return undefined;
   }
 }
 
-function flatten(value: unknown, path: string, into: Map<string, string>): void {
+function flattenFields(value: unknown, path: string, into: Map<string, string>): void {
   const entries = typeof value === 'object' && value !== null ? Object.entries(value) : [];
   if (entries.length === 0) {
     if (path !== '') into.set(path, typeof value === 'string' ? value : (JSON.stringify(value) ?? ''));
     return;
   }
-  for (const [name, item] of entries) flatten(item, path === '' ? name : `${path}.${name}`, into);
+  for (const [name, item] of entries) flattenFields(item, path === '' ? name : `${path}.${name}`, into);
 }
 
 function measuresOf(one: Run, other: Run): Comparison['measures'] {

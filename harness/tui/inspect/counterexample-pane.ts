@@ -7,7 +7,7 @@ import { plural } from '../../words/text.ts';
 import type { Counterexample, Order, Step } from '../../report/page/data.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
-import { fit, line, span, wrapText, type Line } from '../spans.ts';
+import { fitToWidth, line, span, wrapText, type Line } from '../spans.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
 import { logsPane } from './logs-pane.ts';
 import type { Run } from './run.ts';
@@ -222,7 +222,7 @@ function headLines(
       'bold',
     ),
     // This line does not scroll, so the failing operation is named on a screen of any size.
-    fit(line(`✗ op ${blocked}, process ${failing?.process}: ${failing?.text}`, 'bad'), width),
+    fitToWidth(line(`✗ op ${blocked}, process ${failing?.process}: ${failing?.text}`, 'bad'), width),
   ];
 }
 

@@ -26,7 +26,7 @@ export function laneLines(
       const left = Math.max(at, Math.min(columns - 1, column(window.from)));
       const right = Math.max(left + 1, Math.min(columns, column(Math.min(window.until, until)) + 1));
       if (left >= columns) break;
-      spans.push(span(' '.repeat(left - at)), ...bar(window, right - left, window.number === chosen));
+      spans.push(span(' '.repeat(left - at)), ...faultBar(window, right - left, window.number === chosen));
       at = right;
     }
     return spans;
@@ -34,7 +34,7 @@ export function laneLines(
 }
 
 /** Renders a fault as `├partition──┤`, with as much of the name as fits. The selected fault is highlighted. */
-function bar({ name }: Window, width: number, isChosen: boolean): readonly Span[] {
+function faultBar({ name }: Window, width: number, isChosen: boolean): readonly Span[] {
   const [left, fill, right] = isChosen ? ['▶', '═', '◀'] : ['├', '─', '┤'];
   if (width === 1) return [span(isChosen ? '▶' : '│', 'fault')];
   const label = name.slice(0, width - 2);

@@ -8,11 +8,21 @@ import { nearest } from '../../fields/nearest.ts';
 import { parseDuration } from '../../fields/units.ts';
 
 /** The fields that a filter can test. */
-export const FIELDS = ['process', 'key', 'f', 'type', 'node', 'error', 'text', 'time', 'fault'] as const;
-export type Field = (typeof FIELDS)[number];
+export const FILTER_FIELDS = [
+  'process',
+  'key',
+  'f',
+  'type',
+  'node',
+  'error',
+  'text',
+  'time',
+  'fault',
+] as const;
+export type FilterField = (typeof FILTER_FIELDS)[number];
 
-export interface Term {
-  readonly field: Field;
+export interface FilterTerm {
+  readonly field: FilterField;
   readonly isNot: boolean;
   readonly test:
     | { readonly kind: 'patterns'; readonly patterns: readonly string[] }
@@ -21,7 +31,7 @@ export interface Term {
 }
 
 /** A list of terms that must all match. An empty filter matches everything. */
-export type Filter = readonly Term[];
+export type Filter = readonly FilterTerm[];
 
 export interface FilterProblem {
   /** The 0-based offset and the length of the error in the text. */
@@ -30,12 +40,12 @@ export interface FilterProblem {
   readonly problem: string;
 }
 
-const TYPES = ['invoke', 'ok', 'fail', 'info'];
+const OP_TYPES = ['invoke', 'ok', 'fail', 'info'];
 const FILTER_TERM = /(?:([a-zA-Z]+)(!?=))?((?:"[^"]*"?|[^\s"])*)/y;
 
 /** Returns the parsed filter, or the first error. */
 export function parseFilter(text: string): { readonly filter: Filter } | { readonly problem: FilterProblem } {
-  const terms: Term[] = [];
+  const terms: FilterTerm[] = [];
   let at = 0;
   for (;;) {
     while (/\s/.test(text[at] ?? '')) at++;
@@ -56,24 +66,24 @@ export function parseFilter(text: string): { readonly filter: Filter } | { reado
     });
     if ((written.match(/"/g)?.length ?? 0) % 2 === 1)
       return wrong('expected a closing quote', whole.indexOf('"'));
-    const field = name === undefined ? 'text' : FIELDS.find((one) => one === name.toLowerCase());
+    const field = name === undefined ? 'text' : FILTER_FIELDS.find((one) => one === name.toLowerCase());
     if (field === undefined) {
-      const meant = nearest(name!, FIELDS);
+      const meant = nearest(name!, FILTER_FIELDS);
       return wrong(
-        `there is no ${name}: ${meant === undefined ? FIELDS.join(', ') : `did you mean ${meant}=?`}`,
+        `there is no ${name}: ${meant === undefined ? FILTER_FIELDS.join(', ') : `did you mean ${meant}=?`}`,
         0,
         name!.length,
       );
     }
-    if (written === '') return wrong(`expected ${examples[field]}`);
-    const test = field === 'time' ? spanOf(written) : patternsOf(field, written);
+    if (written === '') return wrong(`expected ${exampleByField[field]}`);
+    const test = field === 'time' ? parseTimeSpan(written) : patternsOf(field, written);
     if ('problem' in test) return wrong(test.problem, whole.length - written.length);
     terms.push({ field, isNot: sign === '!=', test });
     at += whole.length;
   }
 }
 
-const examples: { readonly [field in Field]: string } = {
+const exampleByField: { readonly [field in FilterField]: string } = {
   process: 'a process, such as process=3',
   key: 'a key, such as key=x',
   f: 'a function, such as f=read',
@@ -86,17 +96,17 @@ const examples: { readonly [field in Field]: string } = {
 };
 
 /** Splits a value at the commas outside quotes. */
-function patternsOf(field: Field, written: string): Term['test'] | { readonly problem: string } {
+function patternsOf(field: FilterField, written: string): FilterTerm['test'] | { readonly problem: string } {
   const patterns = [...written.matchAll(/((?:"[^"]*"|[^,"])*)(?:,|$)/g)]
     .map(([, pattern]) => pattern!.replaceAll('"', ''))
     .filter((pattern) => pattern !== '');
-  if (patterns.length === 0) return { problem: `expected ${examples[field]}` };
+  if (patterns.length === 0) return { problem: `expected ${exampleByField[field]}` };
   if (field === 'type') {
-    const wrong = patterns.find((pattern) => !TYPES.includes(pattern));
+    const wrong = patterns.find((pattern) => !OP_TYPES.includes(pattern));
     if (wrong !== undefined) {
-      const meant = nearest(wrong, TYPES);
+      const meant = nearest(wrong, OP_TYPES);
       return {
-        problem: `expected ${TYPES.join(', ')}${meant === undefined ? '' : `: did you mean ${meant}?`}`,
+        problem: `expected ${OP_TYPES.join(', ')}${meant === undefined ? '' : `: did you mean ${meant}?`}`,
       };
     }
   }
@@ -104,10 +114,10 @@ function patternsOf(field: Field, written: string): Term['test'] | { readonly pr
 }
 
 /** Parses `12s..13s`, `12s..` or `..13s`. A single time covers its last digit: `12.5s` means 12.5 to 12.6 s. */
-function spanOf(written: string): Term['test'] | { readonly problem: string } {
+function parseTimeSpan(written: string): FilterTerm['test'] | { readonly problem: string } {
   const text = written.replaceAll('"', '');
   const parts = text.split('..');
-  if (parts.length > 2) return { problem: `expected ${examples.time}` };
+  if (parts.length > 2) return { problem: `expected ${exampleByField.time}` };
   const [first = '', last = ''] = parts;
   const from = first === '' ? { ns: 0, precision: 0 } : momentOf(first);
   if ('problem' in from) return from;

@@ -29,13 +29,13 @@ const FILTER_EXAMPLES: readonly (readonly [string, string])[] = [
 export function helpLines(width: number): readonly Line[] {
   return [
     line('Keys', 'title'),
-    ...table(KEYS, width),
+    ...twoColumnLines(KEYS, width),
     [],
     line('Filters', 'title'),
-    ...table(FILTER_EXAMPLES, width),
+    ...twoColumnLines(FILTER_EXAMPLES, width),
     [],
     line('Signs', 'title'),
-    ...table(
+    ...twoColumnLines(
       [
         ['✗ •', 'the failing op; an op of the counterexample'],
         ['P C …', 'left of an op: the initials of the active faults'],
@@ -46,7 +46,7 @@ export function helpLines(width: number): readonly Line[] {
   ];
 }
 
-function table(rows: readonly (readonly [string, string])[], width: number): readonly Line[] {
+function twoColumnLines(rows: readonly (readonly [string, string])[], width: number): readonly Line[] {
   const left = 24;
   return rows.flatMap(([key, does]) =>
     wrapText(does, Math.max(10, width - left)).map((part, row): Line => [

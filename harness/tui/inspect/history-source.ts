@@ -4,7 +4,7 @@
  */
 import type { FormatName } from '../../../history/reader.ts';
 import type { Activity } from './activity.ts';
-import type { Faults } from './windows.ts';
+import type { FaultCollector } from './windows.ts';
 import type { Row } from './rows.ts';
 
 export interface Counts {
@@ -30,7 +30,7 @@ export interface HistorySource {
   readonly problem: string | undefined;
   readonly counts: Readonly<Counts>;
   /** The faults found so far. */
-  readonly faults: Faults;
+  readonly faults: FaultCollector;
   readonly activity: Activity;
   /** The time of the last row in ns. */
   readonly lastTime: number;

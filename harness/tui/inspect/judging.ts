@@ -11,13 +11,13 @@ import { workloads } from '../../../workloads/index.ts';
 import { builtModule } from '../../built.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 
-const PROGRAM = fileURLToPath(builtModule(import.meta.url, '../../cli/main'));
+const CLI_PATH = fileURLToPath(builtModule(import.meta.url, '../../cli/main'));
 
 /** The results of checking a history, either from the run's verdict or from `judgeHistory`. */
-export type Findings = Pick<RunVerdict, 'verdict' | 'ops' | 'checks' | 'explanation'>;
+export type CheckFindings = Pick<RunVerdict, 'verdict' | 'ops' | 'checks' | 'explanation'>;
 
-export type Judgement =
-  | { readonly findings: Findings; readonly model: Model | undefined }
+export type FindingsOrProblem =
+  | { readonly findings: CheckFindings; readonly model: Model | undefined }
   /** The error message from `check`. */
   | { readonly problem: string };
 
@@ -42,10 +42,10 @@ export async function judgeHistory(
   path: string,
   said: readonly string[],
   signal: AbortSignal,
-): Promise<Judgement> {
+): Promise<FindingsOrProblem> {
   const { stdout, stderr, isCanceled } = await execa(
     process.execPath,
-    [PROGRAM, 'check', path, '--json', ...said],
+    [CLI_PATH, 'check', path, '--json', ...said],
     { reject: false, stdin: 'ignore', cancelSignal: signal, maxBuffer: 2 ** 29 },
   );
   if (isCanceled) return { problem: 'cancelled' };
@@ -63,7 +63,7 @@ export async function judgeHistory(
   const { model, meaning, verdict, ops, checks, explanation } = read.data;
   return {
     // The cast is safe because the output comes from this same program.
-    findings: { verdict, ops, checks, explanation } as Findings,
+    findings: { verdict, ops, checks, explanation } as CheckFindings,
     model: modelFor(model, meaning),
   };
 }

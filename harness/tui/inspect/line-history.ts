@@ -8,10 +8,10 @@
  */
 import { closeSync, openSync } from 'node:fs';
 import { setImmediate as turn } from 'node:timers/promises';
-import { contentOf, type Content } from '../../../history/blocks.ts';
+import { contentOf, type RandomAccessContent } from '../../../history/blocks.ts';
 import { Activity, type CompletionType } from './activity.ts';
 import type { Counts, HistorySource } from './history-source.ts';
-import { Faults } from './windows.ts';
+import { FaultCollector } from './windows.ts';
 import { RowReader, timeOf, type Row } from './rows.ts';
 
 /** The interval between indexed lines. 100 million lines need about 12 MB. */
@@ -35,10 +35,10 @@ export class LineHistory implements HistorySource {
   problem: string | undefined;
   lastTime = 0;
   readonly counts: Counts = { invoke: 0, ok: 0, fail: 0, info: 0 };
-  readonly faults = new Faults();
+  readonly faults = new FaultCollector();
   readonly activity = new Activity();
   readonly #fd: number;
-  readonly #content: Content;
+  readonly #content: RandomAccessContent;
   readonly #size: number;
   readonly #reader = new RowReader();
   /** The byte offset and time (ns) of every `INDEX_STRIDE`th row. */
@@ -239,16 +239,16 @@ function headerOf(
   from: number,
   to: number,
 ): { readonly time: number; readonly type: 'invoke' | CompletionType } | undefined {
-  let at = skip(buffer, from, INDEX_PREFIX);
-  at = skip(buffer, at < 0 ? at : digits(buffer, at), TIME_PREFIX);
+  let at = skipLiteral(buffer, from, INDEX_PREFIX);
+  at = skipLiteral(buffer, at < 0 ? at : skipDigits(buffer, at), TIME_PREFIX);
   if (at < 0) return undefined;
-  const end = digits(buffer, at);
+  const end = skipDigits(buffer, at);
   // Up to 15 digits always fit exactly in a double.
   if (end < 0 || end - at > 15) return undefined;
   let time = 0;
   for (let i = at; i < end; i++) time = time * 10 + (buffer[i]! - 48);
-  at = skip(buffer, end, PROCESS_PREFIX);
-  at = skip(buffer, at < 0 ? at : digits(buffer, at), TYPE_PREFIX);
+  at = skipLiteral(buffer, end, PROCESS_PREFIX);
+  at = skipLiteral(buffer, at < 0 ? at : skipDigits(buffer, at), TYPE_PREFIX);
   if (at < 0 || at + 3 > to) return undefined;
   switch (buffer[at]) {
     case 111: // "o" as in ok
@@ -263,14 +263,14 @@ function headerOf(
 }
 
 /** Returns the offset after `literal`, or -1 if it is not at `at`. */
-function skip(buffer: Buffer, at: number, literal: Buffer): number {
+function skipLiteral(buffer: Buffer, at: number, literal: Buffer): number {
   if (at < 0) return -1;
   for (let i = 0; i < literal.length; i++) if (buffer[at + i] !== literal[i]) return -1;
   return at + literal.length;
 }
 
 /** Returns the offset after a run of digits, or -1 if there are none. */
-function digits(buffer: Buffer, at: number): number {
+function skipDigits(buffer: Buffer, at: number): number {
   let end = at;
   while (buffer[end]! >= 48 && buffer[end]! <= 57) end++;
   return end === at ? -1 : end;

@@ -4,7 +4,7 @@ import { isClientOp, type Op } from '../../../history/op.ts';
 import { readOps, type FormatName, type ReadOptions } from '../../../history/reader.ts';
 import { Activity } from './activity.ts';
 import type { Counts, HistorySource } from './history-source.ts';
-import { Faults } from './windows.ts';
+import { FaultCollector } from './windows.ts';
 import type { Row } from './rows.ts';
 
 const SLICE_MS = 8;
@@ -17,7 +17,7 @@ export class LoadedHistory implements HistorySource {
   isComplete = false;
   problem: string | undefined;
   readonly counts: Counts = { invoke: 0, ok: 0, fail: 0, info: 0 };
-  readonly faults = new Faults();
+  readonly faults = new FaultCollector();
   readonly activity = new Activity();
   readonly #readOptions: ReadOptions;
   readonly #ops: Op[] = [];

@@ -1,7 +1,7 @@
 /** Matches the rows of a history against a filter. */
 import type { Op, ProcessId } from '../../../history/op.ts';
 import { nearest } from '../../fields/nearest.ts';
-import type { Field, Filter, FilterProblem, Term } from './filter.ts';
+import type { FilterField, Filter, FilterProblem, FilterTerm } from './filter.ts';
 import type { Row } from './rows.ts';
 import { windowsAt, type Window } from './windows.ts';
 
@@ -53,7 +53,7 @@ export class Matcher {
     if (type === 'invoke' && key !== undefined) this.#keys.set(process, key);
   }
 
-  #testOf({ field, test }: Term, windows: readonly Window[]): (op: Op) => boolean {
+  #testOf({ field, test }: FilterTerm, windows: readonly Window[]): (op: Op) => boolean {
     if (test.kind === 'span') return ({ time }) => time >= test.from && time <= test.until;
     const { patterns } = test;
     if (field === 'text' || field === 'error') {
@@ -75,7 +75,7 @@ export class Matcher {
     };
   }
 
-  #textOf(op: Op, field: Field): string | undefined {
+  #textOf(op: Op, field: FilterField): string | undefined {
     switch (field) {
       case 'process':
         return String(op.process);

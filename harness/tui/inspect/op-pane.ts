@@ -13,7 +13,7 @@ import { momentText } from './op-lines.ts';
 import type { Run } from './run.ts';
 import { TextPane } from './text-pane.ts';
 import { TRACE_LINE_STYLES } from './way-styles.ts';
-import { startingAt, windowsAt } from './windows.ts';
+import { faultsStartingAt, windowsAt } from './windows.ts';
 
 /** The margin around the op for log lines, in ns. */
 const LOG_MARGIN = 50e6;
@@ -80,7 +80,7 @@ function otherLines(op: Op, other: Op | undefined, width: number): readonly Line
 function faultLines(run: Run, op: Op, width: number): readonly Line[] {
   const on = windowsAt(run.windows, op.time);
   if (on.length === 0) {
-    const starting = startingAt(run.windows, op.time).map(({ number, name }) => `#${number} ${name}`);
+    const starting = faultsStartingAt(run.windows, op.time).map(({ number, name }) => `#${number} ${name}`);
     if (starting.length === 0) return [line('No fault was active.', 'dim'), []];
     return [line(`Starting, and possibly active: ${starting.join(', ')}`, 'bold'), []];
   }

@@ -4,7 +4,7 @@ import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { span, type Line } from '../spans.ts';
 import { Cursor } from './cursor.ts';
-import { FIELDS, momentOf, parseFilter, type Filter } from './filter.ts';
+import { FILTER_FIELDS, momentOf, parseFilter, type Filter } from './filter.ts';
 import { Matcher, unknownFault } from './matcher.ts';
 import { OpTable } from './op-lines.ts';
 import { opPane } from './op-pane.ts';
@@ -14,7 +14,9 @@ import type { Run } from './run.ts';
 import { timeOf, type Row } from './rows.ts';
 import { Search } from './search.ts';
 
-type Goal = { readonly kind: 'time'; readonly ns: number } | { readonly kind: 'op'; readonly index: number };
+type JumpTarget =
+  | { readonly kind: 'time'; readonly ns: number }
+  | { readonly kind: 'op'; readonly index: number };
 
 export class OpsPane implements Pane {
   readonly #run: Run;
@@ -24,7 +26,7 @@ export class OpsPane implements Pane {
   #terms: Filter = [];
   #search: Search | undefined;
   /** A position to jump to once enough of the history has loaded. */
-  #goal: Goal | undefined;
+  #goal: JumpTarget | undefined;
   #violation = -1;
 
   constructor(run: Run, host: PaneHost, filter = '') {
@@ -55,7 +57,7 @@ export class OpsPane implements Pane {
     this.#reachGoal();
   }
 
-  goTo(goal: Goal): void {
+  goTo(goal: JumpTarget): void {
     this.#goal = goal;
     this.#reachGoal();
   }
@@ -184,7 +186,7 @@ export class OpsPane implements Pane {
     this.#host.ask({
       label: '/',
       text: this.#filter,
-      help: `${FIELDS.join('= ')}=  != not  a,b either  * any  Enter applies`,
+      help: `${FILTER_FIELDS.join('= ')}=  != not  a,b either  * any  Enter applies`,
       problemOf: (text) => this.#filterProblem(text),
       answer: (text) => this.filterBy(text),
     });
@@ -268,7 +270,7 @@ export class OpsPane implements Pane {
 }
 
 /** Parses a "go to" target. Returns undefined for empty input. */
-function goalOf(text: string): Goal | { readonly problem: string } | undefined {
+function goalOf(text: string): JumpTarget | { readonly problem: string } | undefined {
   const written = text.trim();
   if (written === '') return undefined;
   const index = /^#(\d{1,15})$/.exec(written)?.[1];

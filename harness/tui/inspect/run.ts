@@ -15,7 +15,7 @@ import { followUpCommands } from '../../store/follow-up-commands.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { Model } from 'porcupine-ts';
 import type { HistorySource } from './history-source.ts';
-import { judgeHistory, type Findings } from './judging.ts';
+import { judgeHistory, type CheckFindings } from './judging.ts';
 import { LineHistory } from './line-history.ts';
 import { LoadedHistory } from './loaded-history.ts';
 import type { Window } from './windows.ts';
@@ -37,7 +37,7 @@ export class Run {
   violations: readonly number[] = [];
   /** The indexes of all ops in the counterexamples. */
   involved: ReadonlySet<number> = new Set();
-  #findings: Findings | undefined;
+  #findings: CheckFindings | undefined;
   #model: Promise<Model | undefined> | undefined;
   #counterexamples: Promise<readonly Counterexample[]> | undefined;
   /** Extra arguments for `check`, such as `--model`. */
@@ -73,7 +73,7 @@ export class Run {
   }
 
   /** The recorded verdict, or else the result of `judge`. */
-  get findings(): Findings | undefined {
+  get findings(): CheckFindings | undefined {
     return this.verdict ?? this.#findings;
   }
 
@@ -128,7 +128,7 @@ export class Run {
     return Number.isNaN(epoch) ? {} : logsAround(this.folder.nodes, from / 1e6, until / 1e6, epoch);
   }
 
-  #note({ checks }: Findings, seen: number | undefined): void {
+  #note({ checks }: CheckFindings, seen: number | undefined): void {
     const shown = invalidKeys(checks).flatMap(({ counterexample }) => counterexample ?? []);
     const blocked = shown.map((one) => one.blocked);
     this.violations = blocked.length > 0 ? blocked : seen !== undefined ? [seen] : citedOps(checks);
@@ -150,7 +150,7 @@ export class Run {
 }
 
 /** Extracts failing ops from check summaries such as `… (op 521); and 27 more`. */
-function citedOps(checks: Findings['checks']): readonly number[] {
+function citedOps(checks: CheckFindings['checks']): readonly number[] {
   return checks
     .filter(({ verdict }) => verdict === 'invalid')
     .flatMap(({ summary }) =>

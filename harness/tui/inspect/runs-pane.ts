@@ -118,7 +118,7 @@ export class RunsPane implements Pane {
     if (marked !== place) this.#actions.compare(marked.path, place.path);
   }
 
-  #line(place: RunPlace, at: number, widths: Widths): Line {
+  #line(place: RunPlace, at: number, widths: ColumnWidths): Line {
     const isChosen = at === this.#cursor.at;
     const state = (this.#states[at] ??= stateOf(place));
     const begin = [
@@ -164,7 +164,7 @@ export class RunsPane implements Pane {
   }
 }
 
-interface Widths {
+interface ColumnWidths {
   readonly when: number;
   readonly plan: number;
   /** Whether there is room for the failure pattern after the columns. */
@@ -178,7 +178,7 @@ const HOST_WIDTH = 9;
 const OPS_WIDTH = 9;
 
 /** Computes the column widths. Narrow terminals omit the year. */
-function widthsFor(columns: number): Widths {
+function widthsFor(columns: number): ColumnWidths {
   const isWide = columns >= 100;
   const when = isWide ? 17 : 12;
   const rest = columns - 3 - when - VERDICT_WIDTH - EXPECTATION_WIDTH - SEED_WIDTH - HOST_WIDTH - OPS_WIDTH;

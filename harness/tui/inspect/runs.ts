@@ -20,7 +20,7 @@ export interface RunPlace {
   readonly started: Date;
 }
 
-export interface Headline {
+export interface RunSummary {
   readonly plan: string;
   readonly seed: number;
   readonly host: string;
@@ -35,7 +35,7 @@ export interface Headline {
 }
 
 /** A run's verdict, or the reason why it has none: the run is unfinished or the file is damaged. */
-export type RunState = { readonly headline: Headline } | { readonly problem: string };
+export type RunState = { readonly headline: RunSummary } | { readonly problem: string };
 
 /** Validates only the fields that the list shows, because check details can be large. */
 const headSchema = z.object({
@@ -57,7 +57,7 @@ const headSchema = z.object({
 export function findRuns(root: string): readonly RunPlace[] {
   const latest = latestOf(root);
   return runsBelow(root, 0)
-    .map((path) => ({ path, stamp: stampOf(path) }))
+    .map((path) => ({ path, stamp: timestampOf(path) }))
     .sort((a, b) => b.stamp.getTime() - a.stamp.getTime() || b.path.localeCompare(a.path))
     .map(({ path, stamp }) => ({
       path,
@@ -101,7 +101,7 @@ function runsBelow(folder: string, depth: number): readonly string[] {
 }
 
 /** Returns the timestamp in the folder's name, or else its modification time. */
-function stampOf(path: string): Date {
+function timestampOf(path: string): Date {
   const [, day, hour, minute, second] = /^(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d)Z/.exec(basename(path)) ?? [];
   const named = new Date(`${day}T${hour}:${minute}:${second}Z`);
   return Number.isNaN(named.getTime()) ? statSync(path).mtime : named;

@@ -6,7 +6,7 @@ import { typeable } from '../../words/own-name.ts';
 import { count, milliseconds } from '../../words/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
-import type { Findings } from './judging.ts';
+import type { CheckFindings } from './judging.ts';
 import type { Run } from './run.ts';
 import { expectationSpan, verdictSpan } from './words.ts';
 
@@ -86,7 +86,7 @@ function checkLines(
   });
 }
 
-function explanationLines({ explanation }: Findings, width: number): readonly Line[] {
+function explanationLines({ explanation }: CheckFindings, width: number): readonly Line[] {
   if (explanation === null) return [];
   return [
     line(explanation.pattern, 'bad'),
@@ -100,7 +100,7 @@ function explanationLines({ explanation }: Findings, width: number): readonly Li
   ];
 }
 
-function statsLines({ checks }: Findings): readonly Line[] {
+function statsLines({ checks }: CheckFindings): readonly Line[] {
   // A checker that crashed has different details, hence the optional chaining below.
   const stats = checks.find(({ checker }) => checker === 'stats')?.details as unknown as
     | StatsDetails

@@ -3,7 +3,7 @@
  * positions preserve only order and overlap, so that operations microseconds apart stay distinguishable.
  */
 import type { Counterexample, Operation, Order } from '../../report/page/data.ts';
-import { fit, span, widthOf, type Line, type Span, type Style } from '../spans.ts';
+import { fitToWidth, span, widthOf, type Line, type Span, type Style } from '../spans.ts';
 import type { Window } from './windows.ts';
 
 export const TIMELINE_LABEL = 13;
@@ -128,7 +128,7 @@ export function timelineLines(
       spans.push(barOf(one, right - one.left, blocked, progress, selected));
       at = right;
     }
-    const label = fit([span(`process ${process}`, 'dim')], TIMELINE_LABEL);
+    const label = fitToWidth([span(`process ${process}`, 'dim')], TIMELINE_LABEL);
     return [...label, ...sliceColumns(spans, from, columns)];
   });
 }
@@ -161,7 +161,7 @@ function barOf(
   const fill = end === null ? '╌' : state?.kind === 'placed' ? '━' : '─';
   const room = Math.max(0, width - 2);
   const safe = span(`${sign} ${text}`).text;
-  const label = widthOf(fit([span(safe)], room)) === 0 ? '' : cutTo(safe, room);
+  const label = widthOf(fitToWidth([span(safe)], room)) === 0 ? '' : truncateToWidth(safe, room);
   const filled = `${left}${label}${fill.repeat(Math.max(0, room - span(label).width))}${width > 1 ? right : ''}`;
   const style: Style =
     id === current
@@ -176,10 +176,10 @@ function barOf(
   return span(filled, style);
 }
 
-function cutTo(text: string, room: number): string {
+function truncateToWidth(text: string, room: number): string {
   if (room <= 0) return '';
   if (span(text).width <= room) return text;
-  return fit([span(text)], room)
+  return fitToWidth([span(text)], room)
     .map((one) => one.text)
     .join('')
     .trimEnd();
@@ -202,10 +202,10 @@ export function faultRows(
     const left = window.from / 1e6 <= range.from ? 0 : layout.column(window.from / 1e6);
     const right = window.until / 1e6 >= range.until ? layout.width : layout.column(window.until / 1e6) + 1;
     const width = Math.max(1, right - left);
-    const label = cutTo(span(`${window.name} ${window.about}`).text, width - 2);
+    const label = truncateToWidth(span(`${window.name} ${window.about}`).text, width - 2);
     const text = width < 3 ? '▒'.repeat(width) : `▒${label}${'▒'.repeat(width - 1 - span(label).width)}`;
     return [
-      ...fit([span(`fault #${window.number}`, 'dim')], TIMELINE_LABEL),
+      ...fitToWidth([span(`fault #${window.number}`, 'dim')], TIMELINE_LABEL),
       ...sliceColumns([span(' '.repeat(left)), span(text, 'fault')], from, columns),
     ];
   });
@@ -228,7 +228,7 @@ export function scaleLine(range: { readonly from: number; readonly until: number
 
 /** Returns `columns` columns of a line, starting at column `from`. */
 function sliceColumns(spans: readonly Span[], from: number, columns: number): Line {
-  if (from === 0) return fit(spans, columns);
+  if (from === 0) return fitToWidth(spans, columns);
   const kept: Span[] = [];
   let at = 0;
   for (const one of spans) {
@@ -241,5 +241,5 @@ function sliceColumns(spans: readonly Span[], from: number, columns: number): Li
       kept.push(span([...one.text].slice(from - left).join(''), one.style));
     }
   }
-  return fit(kept, columns);
+  return fitToWidth(kept, columns);
 }

@@ -23,7 +23,7 @@ export interface Window {
 }
 
 /** Collects faults from the non-client ops of a history, which must be pushed in order. */
-export class Faults {
+export class FaultCollector {
   readonly #log = new FaultLog();
 
   push(op: Op): void {
@@ -57,7 +57,7 @@ export function windowsAt(windows: readonly Window[], time: number): readonly Wi
 }
 
 /** Returns the faults whose start was in progress at `time`, in ns. */
-export function startingAt(windows: readonly Window[], time: number): readonly Window[] {
+export function faultsStartingAt(windows: readonly Window[], time: number): readonly Window[] {
   return windows.filter(({ wasOn, requested, from }) => wasOn && requested <= time && time < from);
 }
 

@@ -1,5 +1,5 @@
 /** Renders a terminal screen as an SVG with real text, which keeps the image small, sharp and searchable. */
-import type { Colour, CellStyle, Run } from './terminal.ts';
+import type { Colour, CellStyle, StyledRun } from './terminal.ts';
 
 /** Cell size and margins in px. */
 const WIDTH = 8.4;
@@ -7,8 +7,8 @@ const HEIGHT = 18;
 const MARGIN = 14;
 const TITLE_BAR_HEIGHT = 26;
 
-const FOREGROUND = '#d4d7dd';
-const BACKGROUND = '#16181d';
+const FOREGROUND_COLOUR = '#d4d7dd';
+const BACKGROUND_COLOUR = '#16181d';
 /** The 16 ANSI colors: black, red, green, yellow, blue, magenta, cyan and white, then their bright variants. */
 const ANSI_COLORS =
   '#2b2f38 #e0605e #8fc36b #e2b95b #6ea8e8 #c58ae0 #5fc2c2 #d4d7dd #7c828e #ff8683 #b3e08e #ffd98a #9cc8ff #e2b3f5 #8ae6e6 #ffffff'.split(
@@ -20,13 +20,13 @@ export interface SvgOptions {
   readonly columns: number;
 }
 
-export function svgOf(rows: readonly (readonly Run[])[], { title, columns }: SvgOptions): string {
+export function svgOf(rows: readonly (readonly StyledRun[])[], { title, columns }: SvgOptions): string {
   const width = Math.ceil(columns * WIDTH + 2 * MARGIN);
   const height = Math.ceil(rows.length * HEIGHT + TITLE_BAR_HEIGHT + MARGIN);
   const lines = rows.flatMap((runs, row) => runs.flatMap((run) => drawRun(run, row)));
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${escapeXml(title)}" font-family="ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace" font-size="14">`,
-    `<rect width="${width}" height="${height}" rx="8" fill="${BACKGROUND}"/>`,
+    `<rect width="${width}" height="${height}" rx="8" fill="${BACKGROUND_COLOUR}"/>`,
     ...['#e0605e', '#e2b95b', '#8fc36b'].map(
       (colour, at) =>
         `<circle cx="${MARGIN + 6 + at * 18}" cy="${TITLE_BAR_HEIGHT / 2}" r="5" fill="${colour}"/>`,
@@ -38,11 +38,11 @@ export function svgOf(rows: readonly (readonly Run[])[], { title, columns }: Svg
   ].join('\n');
 }
 
-function drawRun({ column, width, text, look }: Run, row: number): string[] {
+function drawRun({ column, width, text, look }: StyledRun, row: number): string[] {
   const { foreground, background } = coloursOf(look);
-  const x = round(MARGIN + column * WIDTH);
+  const x = roundPixels(MARGIN + column * WIDTH);
   const top = TITLE_BAR_HEIGHT + row * HEIGHT;
-  const length = round(width * WIDTH);
+  const length = roundPixels(width * WIDTH);
   const parts: string[] = [];
   if (background !== undefined)
     parts.push(`<rect x="${x}" y="${top}" width="${length}" height="${HEIGHT}" fill="${background}"/>`);
@@ -60,8 +60,8 @@ function coloursOf({ foreground, background, inverse }: CellStyle): {
   background: string | undefined;
 } {
   const [front, back] = [cssOf(foreground), cssOf(background)];
-  if (inverse) return { foreground: back ?? BACKGROUND, background: front ?? FOREGROUND };
-  return { foreground: front ?? FOREGROUND, background: back };
+  if (inverse) return { foreground: back ?? BACKGROUND_COLOUR, background: front ?? FOREGROUND_COLOUR };
+  return { foreground: front ?? FOREGROUND_COLOUR, background: back };
 }
 
 /** Converts a 256-color index to CSS: 16 ANSI colors, a 6×6×6 cube and 24 grays. */
@@ -77,7 +77,7 @@ function cssOf(colour: Colour): string | undefined {
   return `rgb(${step(Math.floor(cube / 36))},${step(Math.floor(cube / 6) % 6)},${step(cube % 6)})`;
 }
 
-function round(px: number): number {
+function roundPixels(px: number): number {
   return Math.round(px * 10) / 10;
 }
 

@@ -30,7 +30,7 @@ export interface CellStyle {
 export type Colour = string | number | undefined;
 
 /** Adjacent cells in a row that have the same style. */
-export interface Run {
+export interface StyledRun {
   /** The column of the first cell, starting at 0. */
   readonly column: number;
   readonly width: number;
@@ -44,7 +44,7 @@ function colourOf(isDefault: boolean, isRgb: boolean, colour: number): Colour {
 }
 
 /** Reads a terminal that has hung up until it fails with EIO, which marks the end of its output. */
-function drain(fd: number, receive: (bytes: Buffer) => void): void {
+function drainOutput(fd: number, receive: (bytes: Buffer) => void): void {
   const buffer = Buffer.alloc(4096);
   for (;;) {
     let length: number;
@@ -99,7 +99,7 @@ export class Terminal {
     this.#pty.onData(receive);
     // After a hangup, libuv takes a short read for the end of the stream, although a terminal may hold more output.
     const master = this.#pty as unknown as EventEmitter & { readonly fd: number };
-    master.on('end', () => drain(master.fd, receive));
+    master.on('end', () => drainOutput(master.fd, receive));
     this.exited = new Promise((resolve) => {
       this.#pty.onExit(({ exitCode, signal }) => {
         // Wait until the emulator has processed the last output.
@@ -127,7 +127,7 @@ export class Terminal {
   }
 
   /** Returns each row as runs of cells with the same style. */
-  runs(): readonly (readonly Run[])[] {
+  runs(): readonly (readonly StyledRun[])[] {
     const { active } = this.#screen.buffer;
     return Array.from({ length: this.#screen.rows }, (_, row) => {
       const line = active.getLine(active.baseY + row);

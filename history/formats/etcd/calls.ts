@@ -6,14 +6,17 @@ import { watchesIn } from '../../client-reports.ts';
 import type { Json } from '../../op.ts';
 import type { Call } from '../call.ts';
 import { functionKind } from '../function-kind.ts';
-import { changesIn, type Exchange } from './records.ts';
+import { changesIn, type RequestWithResponse } from './records.ts';
 import { withRevisions } from './revisions.ts';
 
 /**
  * Returns a call for each exchange, or undefined for one that does not matter. The exchanges must be in the order of
  * their calls. `path` is that of the report.
  */
-export function etcdCalls(exchanges: readonly Exchange[], path: string): readonly (Call | undefined)[] {
+export function etcdCalls(
+  exchanges: readonly RequestWithResponse[],
+  path: string,
+): readonly (Call | undefined)[] {
   const simple = exchanges.map(keyValueCall);
   if (!simple.includes('other')) return simple as readonly (Call | undefined)[];
   return withRevisions(exchanges, watchesIn(path).flatMap(changesIn)).map((exchange) =>
@@ -21,7 +24,7 @@ export function etcdCalls(exchanges: readonly Exchange[], path: string): readonl
   );
 }
 
-function keyValueCall(exchange: Exchange): Call | 'other' | undefined {
+function keyValueCall(exchange: RequestWithResponse): Call | 'other' | undefined {
   const { request, response } = exchange;
   if (request.f === 'etcd.revoke') return 'other';
   if (request.f !== 'etcd.range' && request.f !== 'etcd.txn') return undefined;
@@ -38,7 +41,7 @@ function keyValueCall(exchange: Exchange): Call | 'other' | undefined {
 }
 
 function callOf(
-  { error }: Exchange,
+  { error }: RequestWithResponse,
   f: string,
   key: string | undefined,
   argument: Json | undefined,
@@ -59,7 +62,7 @@ function callOf(
  * Returns an error message if the store had data before the first request, which the model would report as a violation.
  * `requests` is the number of requests that began before this first response.
  */
-export function startProblem({ response }: Exchange, requests: number): string | undefined {
+export function startProblem({ response }: RequestWithResponse, requests: number): string | undefined {
   if (response === undefined || response.revision <= 1 + requests) return undefined;
   return `expected a report that begins with an empty etcd, at revision 1, but the first response has revision ${response.revision}; the report must hold the operations of all clients from the start`;
 }

@@ -5,16 +5,16 @@ import { excerpt, formatValue } from '../../notation.ts';
 import type { Json } from '../../op.ts';
 import { FieldError } from '../field-error.ts';
 
-type Fields = { readonly [name: string]: Json | undefined };
+type JsonFields = { readonly [name: string]: Json | undefined };
 
 /** A request with its response, or with the error that left its outcome unknown. */
-export type Exchange = { readonly request: EtcdRequest } & (
+export type RequestWithResponse = { readonly request: EtcdRequest } & (
   | { readonly response: EtcdResponse; readonly error?: undefined }
   | { readonly response?: undefined; readonly error: string }
 );
 
 /** A put of `value`, or a deletion if there is no value. */
-export interface Change {
+export interface KeyChange {
   readonly key: string;
   readonly value: string | undefined;
   readonly revision: number;
@@ -24,35 +24,38 @@ export interface Change {
 const MIN_HASHED_BYTES = 20;
 
 export function isEtcdRequest(input: Json | undefined): boolean {
-  const { Type: type } = fields(input);
-  return typeof type === 'string' && ['Range', 'Txn', 'LeaseGrant'].some((name) => name in fields(input));
+  const { Type: type } = asObject(input);
+  return typeof type === 'string' && ['Range', 'Txn', 'LeaseGrant'].some((name) => name in asObject(input));
 }
 
 /** Returns undefined for a request that has no effect on the store. Throws `FieldError`. */
-export function exchangeOf(input: Json | undefined, output: Json | undefined): Exchange | undefined {
-  const request = requestOf(fields(input));
+export function exchangeOf(
+  input: Json | undefined,
+  output: Json | undefined,
+): RequestWithResponse | undefined {
+  const request = requestOf(asObject(input));
   if (request === undefined) return undefined;
-  const { Error: error, Persisted: persisted, PartialResponse: partial } = fields(output);
+  const { Error: error, Persisted: persisted, PartialResponse: partial } = asObject(output);
   if (typeof error === 'string' && error !== '') return { request, error };
   if (persisted === true || partial === true) return { request, error: 'persisted, but not answered' };
   if (!isObject(output)) return { request, error: 'not answered' };
   return { request, response: responseOf(request, output) };
 }
 
-function requestOf(input: Fields): EtcdRequest | undefined {
-  const lease = (name: string) => ({ lease: formatValue(fields(input[name])['LeaseID'] ?? 0) });
+function requestOf(input: JsonFields): EtcdRequest | undefined {
+  const lease = (name: string) => ({ lease: formatValue(asObject(input[name])['LeaseID'] ?? 0) });
   switch (input['Type']) {
     case 'range': {
-      const revision = integer(fields(input['Range'])['Revision']);
+      const revision = asInteger(asObject(input['Range'])['Revision']);
       return { f: 'etcd.range', value: { ...rangeOf(input['Range']), ...(revision > 0 && { revision }) } };
     }
     case 'txn': {
-      const txn = fields(input['Txn']);
+      const txn = asObject(input['Txn']);
       const conditions = listOf(txn['Conditions']).map((condition) => {
-        const { Key: key, ExpectedRevision: revision, ExpectedVersion: version } = fields(condition);
-        return integer(version) > 0
-          ? { key: text(key), version: integer(version) }
-          : { key: text(key), revision: integer(revision) };
+        const { Key: key, ExpectedRevision: revision, ExpectedVersion: version } = asObject(condition);
+        return asInteger(version) > 0
+          ? { key: asString(key), version: asInteger(version) }
+          : { key: asString(key), revision: asInteger(revision) };
       });
       const steps = (name: string): readonly EtcdStep[] => listOf(txn[name]).map(stepOf);
       const value = {
@@ -68,7 +71,7 @@ function requestOf(input: Fields): EtcdRequest | undefined {
     case 'leaseRevoke':
       return { f: 'etcd.revoke', value: lease('LeaseRevoke') };
     case 'compact':
-      return { f: 'etcd.compact', value: { revision: integer(fields(input['Compact'])['Revision']) } };
+      return { f: 'etcd.compact', value: { revision: asInteger(asObject(input['Compact'])['Revision']) } };
     case 'defragment':
       return undefined;
     default:
@@ -79,34 +82,34 @@ function requestOf(input: Fields): EtcdRequest | undefined {
 }
 
 function stepOf(operation: Json): EtcdStep {
-  const { Type: type, Put: put, Delete: deletion, Range: range } = fields(operation);
+  const { Type: type, Put: put, Delete: deletion, Range: range } = asObject(operation);
   if (type === 'range-operation') return { get: rangeOf(range) };
-  if (type === 'delete-operation') return { delete: text(fields(deletion)['Key']) };
+  if (type === 'delete-operation') return { delete: asString(asObject(deletion)['Key']) };
   if (type !== 'put-operation')
     throw new FieldError(
       `expected a range, put or delete in an etcd transaction, but found ${excerpt(type)}`,
     );
-  const { Key: key, LeaseID: lease = 0 } = fields(put);
-  return { put: text(key), value: valueOf(put), ...(lease !== 0 && { lease: formatValue(lease) }) };
+  const { Key: key, LeaseID: lease = 0 } = asObject(put);
+  return { put: asString(key), value: valueOf(put), ...(lease !== 0 && { lease: formatValue(lease) }) };
 }
 
 function rangeOf(range: Json | undefined): EtcdRange {
-  const { Start: start, End: end, Limit: limit, KeysOnly: keysOnly } = fields(range);
+  const { Start: start, End: end, Limit: limit, KeysOnly: keysOnly } = asObject(range);
   if (start === undefined)
     throw new FieldError(`expected Start, the first key of an etcd range, but found ${excerpt(range)}`);
   return {
-    key: text(start),
-    ...(text(end) !== '' && { end: text(end) }),
-    ...(integer(limit) > 0 && { limit: integer(limit) }),
+    key: asString(start),
+    ...(asString(end) !== '' && { end: asString(end) }),
+    ...(asInteger(limit) > 0 && { limit: asInteger(limit) }),
     ...(keysOnly === true && { keysOnly }),
   };
 }
 
-function responseOf(request: EtcdRequest, output: Fields): EtcdResponse {
-  const { Failure: failed, Results: results } = fields(output['Txn']);
-  const refusal = text(output['ClientError']);
+function responseOf(request: EtcdRequest, output: JsonFields): EtcdResponse {
+  const { Failure: failed, Results: results } = asObject(output['Txn']);
+  const refusal = asString(output['ClientError']);
   return {
-    revision: integer(output['Revision']),
+    revision: asInteger(output['Revision']),
     ...(failed === true && { failed }),
     results: (request.f === 'etcd.range' ? [output['Range']] : listOf(results)).map(resultOf),
     ...(refusal !== '' && { refused: refusal.includes('future') ? 'future' : 'compacted' }),
@@ -114,36 +117,36 @@ function responseOf(request: EtcdRequest, output: Fields): EtcdResponse {
 }
 
 function resultOf(result: Json | undefined): EtcdResult {
-  const { KVs: pairs, Count: count, Deleted: deleted } = fields(result);
+  const { KVs: pairs, Count: count, Deleted: deleted } = asObject(result);
   const entries = listOf(pairs).map((pair): EtcdEntry => {
-    const { Key: key, ModRevision: revision, Version: version } = fields(pair);
-    const entry = { key: text(key), value: valueOf(pair), revision: integer(revision) };
-    return integer(version) > 0 ? { ...entry, version: integer(version) } : entry;
+    const { Key: key, ModRevision: revision, Version: version } = asObject(pair);
+    const entry = { key: asString(key), value: valueOf(pair), revision: asInteger(revision) };
+    return asInteger(version) > 0 ? { ...entry, version: asInteger(version) } : entry;
   });
-  return { entries, count: integer(count) + integer(deleted) };
+  return { entries, count: asInteger(count) + asInteger(deleted) };
 }
 
 /** Returns the changes that one watch reported. */
-export function changesIn(watch: Json): readonly Change[] {
-  return listOf(fields(watch)['Responses'])
-    .flatMap((response) => listOf(fields(response)['Events']))
+export function changesIn(watch: Json): readonly KeyChange[] {
+  return listOf(asObject(watch)['Responses'])
+    .flatMap((response) => listOf(asObject(response)['Events']))
     .map((event) => {
-      const { Type: type, Key: key, Revision: revision } = fields(event);
+      const { Type: type, Key: key, Revision: revision } = asObject(event);
       const value = type === 'put-operation' ? valueOf(event) : undefined;
-      return { key: text(key), value, revision: integer(revision) };
+      return { key: asString(key), value, revision: asInteger(revision) };
     });
 }
 
 function valueOf(holder: Json | undefined): string {
-  const { Value: value, Hash: hash } = fields(fields(holder)['Value']);
-  if (integer(hash) !== 0) return `hash ${integer(hash)}`;
-  const bytes = Buffer.from(text(value));
-  if (bytes.length < MIN_HASHED_BYTES) return text(value);
+  const { Value: value, Hash: hash } = asObject(asObject(holder)['Value']);
+  if (asInteger(hash) !== 0) return `hash ${asInteger(hash)}`;
+  const bytes = Buffer.from(asString(value));
+  if (bytes.length < MIN_HASHED_BYTES) return asString(value);
   // 32-bit FNV-1a
   return `hash ${bytes.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193) >>> 0, 0x811c9dc5)}`;
 }
 
-const fields = (value: Json | undefined): Fields => (isObject(value) ? value : {});
+const asObject = (value: Json | undefined): JsonFields => (isObject(value) ? value : {});
 const listOf = (value: Json | undefined): readonly Json[] => (isList(value) ? value : []);
-const text = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
-const integer = (value: Json | undefined): number => (typeof value === 'number' ? value : 0);
+const asString = (value: Json | undefined): string => (typeof value === 'string' ? value : '');
+const asInteger = (value: Json | undefined): number => (typeof value === 'number' ? value : 0);

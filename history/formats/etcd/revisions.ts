@@ -4,7 +4,7 @@
  * a write can be ruled out wherever it would contradict them. etcd's own checker relies on the same evidence.
  */
 import type { EtcdStep, EtcdTransaction } from '../../etcd.ts';
-import type { Change, Exchange } from './records.ts';
+import type { KeyChange, RequestWithResponse } from './records.ts';
 
 /** A longer list of possible revisions costs more than it saves. */
 const MAX_REVISIONS = 1000;
@@ -14,19 +14,19 @@ const idOf = (key: string, value: string | undefined): string => JSON.stringify(
 
 /** Returns the exchanges with `revisions` on their transactions. They must be in the order of their calls. */
 export function withRevisions(
-  exchanges: readonly Exchange[],
-  watched: readonly Change[],
-): readonly Exchange[] {
+  exchanges: readonly RequestWithResponse[],
+  watched: readonly KeyChange[],
+): readonly RequestWithResponse[] {
   const { changesAt, acknowledged, last } = evidenceOf(exchanges, watched);
   const revisionsOf = new Map<string, number[]>();
-  for (const [revision, ids] of changesAt) for (const id of ids) add(revisionsOf, id, revision);
-  const writers = new Map<string, Exchange[]>();
-  for (const exchange of exchanges) for (const id of changesOf(exchange)) add(writers, id, exchange);
+  for (const [revision, ids] of changesAt) for (const id of ids) addToList(revisionsOf, id, revision);
+  const writers = new Map<string, RequestWithResponse[]>();
+  for (const exchange of exchanges) for (const id of changesOf(exchange)) addToList(writers, id, exchange);
   const unseen: number[] = [];
   for (let revision = 2; revision <= last && unseen.length <= MAX_REVISIONS; revision++)
     if (!changesAt.has(revision) && !acknowledged.has(revision)) unseen.push(revision);
 
-  const possible = (exchange: Exchange): readonly number[] | undefined => {
+  const possible = (exchange: RequestWithResponse): readonly number[] | undefined => {
     const own = changesOf(exchange);
     if (exchange.response !== undefined) return isWrite(exchange) ? [exchange.response.revision] : [];
     const seen = [...new Set([...own].flatMap((id) => revisionsOf.get(id) ?? []))].filter(
@@ -57,10 +57,10 @@ export function withRevisions(
 }
 
 /** `acknowledged` holds the revisions that answered writes created, and `last` is the highest one that matters. */
-function evidenceOf(exchanges: readonly Exchange[], watched: readonly Change[]) {
+function evidenceOf(exchanges: readonly RequestWithResponse[], watched: readonly KeyChange[]) {
   const changesAt = new Map<number, Set<string>>();
   const acknowledged = new Set<number>();
-  const note = ({ key, value, revision }: Change): void => {
+  const note = ({ key, value, revision }: KeyChange): void => {
     changesAt.set(revision, (changesAt.get(revision) ?? new Set<string>()).add(idOf(key, value)));
   };
   watched.forEach(note);
@@ -81,13 +81,13 @@ function evidenceOf(exchanges: readonly Exchange[], watched: readonly Change[]) 
 }
 
 /** Returns the steps that ran, or those of both branches if the outcome is unknown. */
-function stepsOf({ request, response }: Exchange): readonly EtcdStep[] {
+function stepsOf({ request, response }: RequestWithResponse): readonly EtcdStep[] {
   if (request.f !== 'etcd.txn') return [];
   const { then, else: otherwise }: EtcdTransaction = request.value;
   return response === undefined ? [...then, ...otherwise] : response.failed ? otherwise : then;
 }
 
-function changesOf(exchange: Exchange): ReadonlySet<string> {
+function changesOf(exchange: RequestWithResponse): ReadonlySet<string> {
   return new Set(
     stepsOf(exchange).flatMap((step) =>
       'put' in step ? idOf(step.put, step.value) : 'delete' in step ? idOf(step.delete, undefined) : [],
@@ -96,14 +96,14 @@ function changesOf(exchange: Exchange): ReadonlySet<string> {
 }
 
 /** Whether the response shows that the request changed a key. */
-function isWrite(exchange: Exchange): boolean {
+function isWrite(exchange: RequestWithResponse): boolean {
   const results = exchange.response?.results;
   return stepsOf(exchange).some(
     (step, at) => 'put' in step || ('delete' in step && (results?.[at]?.count ?? 0) > 0),
   );
 }
 
-function add<T>(lists: Map<string, T[]>, key: string, item: T): void {
+function addToList<T>(lists: Map<string, T[]>, key: string, item: T): void {
   if (lists.has(key)) lists.get(key)!.push(item);
   else lists.set(key, [item]);
 }

@@ -17,23 +17,25 @@ import { decodeText, encodeJson, parseJson } from '../../kit/json-records.ts';
 import { anyRecordAfter, encodeRecord, HEADER_BYTES, recordAt } from '../../kit/records.ts';
 import { concatenate } from '../bytes.ts';
 import type { Handle } from '../messages.ts';
-import { sumOf } from './sums.ts';
+import { checksumOf } from './sums.ts';
 
-const PREFIX = 'chunk-';
+const FILE_PREFIX = 'chunk-';
 export const BLOCK_SIZE = 65_536;
 
-export interface Piece {
+export interface FilePiece {
   readonly head: { readonly [name: string]: Json };
   readonly bytes: Uint8Array;
 }
 
 export type ScanResult =
-  | { readonly state: 'whole'; readonly pieces: readonly Piece[]; readonly torn: number }
+  | { readonly state: 'whole'; readonly pieces: readonly FilePiece[]; readonly torn: number }
   | { readonly state: 'damaged'; readonly offset: number };
 
 /** Returns the handles of the chunks stored on this disk. */
 export function storedHandles(disk: Disk): readonly Handle[] {
-  return disk.list().flatMap((file) => (file.startsWith(PREFIX) ? [Number(file.slice(PREFIX.length))] : []));
+  return disk
+    .list()
+    .flatMap((file) => (file.startsWith(FILE_PREFIX) ? [Number(file.slice(FILE_PREFIX.length))] : []));
 }
 
 export class ChunkFile {
@@ -48,7 +50,7 @@ export class ChunkFile {
 
   constructor(disk: Disk, handle: Handle) {
     this.#disk = disk;
-    this.#name = `${PREFIX}${handle}`;
+    this.#name = `${FILE_PREFIX}${handle}`;
   }
 
   /** The number of bytes appended since the file was last rewritten. */
@@ -59,7 +61,7 @@ export class ChunkFile {
   /** Reads the file at startup and truncates a torn tail. If `verify` is false, data checksums are skipped. */
   read(verify: boolean): ScanResult {
     const file = this.#disk.read(this.#name) ?? new Uint8Array(0);
-    const pieces: Piece[] = [];
+    const pieces: FilePiece[] = [];
     let end = 0;
     while (end < file.length) {
       const payload = recordAt(file, end);
@@ -93,7 +95,7 @@ export class ChunkFile {
   }
 
   /** The caller must not modify `bytes` afterwards. */
-  append(head: Piece['head'], bytes: Uint8Array = EMPTY_BYTES): void {
+  append(head: FilePiece['head'], bytes: Uint8Array = EMPTY_BYTES): void {
     for (const part of encodePiece({ head, bytes })) {
       this.#grownBytes += part.length;
       this.#disk.append(this.#name, part);
@@ -101,10 +103,13 @@ export class ChunkFile {
     this.#save();
   }
 
-  rewrite(pieces: readonly Piece[]): void {
+  rewrite(pieces: readonly FilePiece[]): void {
     this.#grownBytes = 0;
     this.#asked++;
-    const token = this.#disk.replace(this.#name, concatenate([...pieces.flatMap(encodePiece), seal()]));
+    const token = this.#disk.replace(
+      this.#name,
+      concatenate([...pieces.flatMap(encodePiece), endOfSyncRecord()]),
+    );
     // Completions for a file arrive in order, so this one also covers any sync in flight.
     this.#pendingWrite = { token, upTo: this.#asked };
   }
@@ -138,20 +143,20 @@ export class ChunkFile {
   }
 
   #sync(): void {
-    this.#disk.append(this.#name, seal());
+    this.#disk.append(this.#name, endOfSyncRecord());
     this.#pendingWrite = { token: this.#disk.sync(this.#name), upTo: this.#asked };
   }
 }
 
 const EMPTY_BYTES = new Uint8Array(0);
 
-function seal(): Uint8Array {
+function endOfSyncRecord(): Uint8Array {
   return encodeRecord(EMPTY_BYTES);
 }
 
 /** Returns large data as a separate array, to avoid copying it after the header. */
-function encodePiece({ head, bytes }: Piece): readonly Uint8Array[] {
+function encodePiece({ head, bytes }: FilePiece): readonly Uint8Array[] {
   if (bytes.length === 0) return [encodeJson(head)];
-  const parts = [encodeJson(extendObject(head, { bytes: bytes.length, sum: sumOf(bytes) })), bytes];
+  const parts = [encodeJson(extendObject(head, { bytes: bytes.length, sum: checksumOf(bytes) })), bytes];
   return bytes.length < BLOCK_SIZE ? [concatenate(parts)] : parts;
 }

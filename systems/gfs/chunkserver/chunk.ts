@@ -16,7 +16,7 @@ import {
   type Session,
   type Version,
 } from '../messages.ts';
-import { BLOCK_SIZE, ChunkFile, type Piece } from './chunk-file.ts';
+import { BLOCK_SIZE, ChunkFile, type FilePiece } from './chunk-file.ts';
 
 /** The number of client sessions kept per chunk. The least recently active one is evicted. */
 const MAX_SESSIONS = 10_000;
@@ -190,7 +190,8 @@ export class Chunk {
     this.commitTo(commit);
     const news = tail.filter(([serial]) => serial > this.commit);
     let same = 0;
-    while (same < news.length && same < this.tail.length && isSame(news[same]!, this.tail[same]!)) same++;
+    while (same < news.length && same < this.tail.length && isSameMutation(news[same]!, this.tail[same]!))
+      same++;
     const keep = same > 0 ? news[same - 1]![0] : this.commit;
     this.tail = this.tail.slice(0, same);
     this.file.append({ begun: version, keep });
@@ -259,7 +260,7 @@ export class Chunk {
   #rewrite(): void {
     const { version, learning, begun, commit } = this;
     const length = this.#committedLength;
-    const pieces: Piece[] = [
+    const pieces: FilePiece[] = [
       {
         head: { base: { version, learning, begun, commit, length, sessions: this.sessionList } },
         bytes: EMPTY_BYTES,
@@ -278,7 +279,7 @@ export class Chunk {
     this.file.rewrite(pieces);
   }
 
-  #replay({ head, bytes }: Piece): boolean {
+  #replay({ head, bytes }: FilePiece): boolean {
     const { base, block, op, commit, version, learning, begun, keep } = head;
     if (isObject(base)) {
       if (!isCount(base.version) || !isCount(base.begun) || !isCount(base.commit) || !isCount(base.length))
@@ -328,7 +329,7 @@ export class Chunk {
   }
 }
 
-function isSame(a: Mutation, b: Mutation): boolean {
+function isSameMutation(a: Mutation, b: Mutation): boolean {
   return a.every((part, at) => {
     const other = b[at];
     return part instanceof Uint8Array ? other instanceof Uint8Array && areSame(part, other) : part === other;

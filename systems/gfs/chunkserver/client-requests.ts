@@ -18,7 +18,7 @@ import type { Holdings } from './holdings.ts';
 import type { ChunkPrimary } from './primary.ts';
 import { pushId } from './push-buffer.ts';
 
-type Change = ChunkRequest & { readonly f: 'write' | 'append' };
+type MutationRequest = ChunkRequest & { readonly f: 'write' | 'append' };
 
 /** The limit on pushes that await a reply. The oldest is dropped. */
 const MAX_PUSHES = 10_000;
@@ -89,7 +89,7 @@ export class ClientRequestHandler {
     return { bytes: chunk.read(offset, length).slice(), ok: { length: chunk.length } };
   }
 
-  #change(request: RequestId, change: Change): void {
+  #change(request: RequestId, change: MutationRequest): void {
     const chunk = this.#holdings.chunks.get(change.handle);
     const lead = chunk === undefined ? 'not-primary' : this.#leadOf(chunk, change.version);
     if (chunk === undefined || typeof lead === 'string') {
@@ -121,7 +121,7 @@ export class ClientRequestHandler {
   /** `before` is the client's latest mutation on this chunk, which may be part of this request. */
   #order(
     request: RequestId,
-    change: Change,
+    change: MutationRequest,
     chunk: Chunk,
     lead: ChunkPrimary,
     before: { readonly seq: number; readonly serial: number } | undefined,

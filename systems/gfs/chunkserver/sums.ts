@@ -4,7 +4,7 @@ import { crc32 } from '../../kit/crc32.ts';
 /** Keyed by array identity. An array must not be modified once its checksum is cached. */
 const checksumCache = new WeakMap<Uint8Array, number>();
 
-export function sumOf(bytes: Uint8Array): number {
+export function checksumOf(bytes: Uint8Array): number {
   return checksumCache.get(bytes) ?? crc32(bytes, 0, bytes.length);
 }
 

@@ -1,7 +1,7 @@
 /** The master's in-memory state of one chunk: its lease, and any version raise in progress. See `leases.ts`. */
 import type { NodeId } from '../../contract.ts';
 import type { Handle, RaiseVersionMessage, Version } from '../messages.ts';
-import type { Change } from './tables.ts';
+import type { MetadataChange } from './tables.ts';
 
 export interface Lease {
   readonly primary: NodeId;
@@ -19,15 +19,15 @@ export interface RaiseOptions {
   /** Whether to add replicas up to the configured count. */
   readonly replicate?: boolean;
   /** Set if the chunk starts as a copy of another chunk. */
-  readonly copy?: Copy;
+  readonly copy?: PendingChunkCopy;
 }
 
-export interface Copy {
+export interface PendingChunkCopy {
   readonly of: Handle;
   /** Called after all replicas have confirmed the version. Returns whether the copy may replace the original chunk. */
   readonly settled: () => 'yes' | 'wait' | 'no';
   /** The change to log when the copy replaces the original chunk. */
-  readonly change: Change;
+  readonly change: MetadataChange;
 }
 
 export interface PendingRaise {

@@ -4,7 +4,7 @@ import type { MarkingEnv } from '../marks.ts';
 import type { Settings } from '../settings.ts';
 import type { DiskToken } from '../../contract.ts';
 import { OperationLog } from './operation-log.ts';
-import { recordIn, Tables, type LastResponse, type Change } from './tables.ts';
+import { recordIn, Tables, type LastResponse, type MetadataChange } from './tables.ts';
 
 export class Ledger {
   readonly tables = new Tables();
@@ -40,7 +40,7 @@ export class Ledger {
     if (this.log.last > 0) this.#env.reached('recovered');
   }
 
-  record(change: Change, by?: LastResponse): void {
+  record(change: MetadataChange, by?: LastResponse): void {
     const record = by === undefined ? { change } : { change, by };
     const isVersion = change[0] === 'raise' || (change[0] === 'in-force' && this.#versionOf(change[1]) > 0);
     this.tables.apply(record);

@@ -13,7 +13,7 @@ import type { Requester, NameChange, Refusal, Response } from '../requests.ts';
 import type { Settings } from '../settings.ts';
 import type { Leases } from './leases.ts';
 import type { Ledger } from './ledger.ts';
-import type { LastResponse, Change } from './tables.ts';
+import type { LastResponse, MetadataChange } from './tables.ts';
 
 interface PendingNameChange {
   /** The request of the latest attempt, which receives the response. */
@@ -111,7 +111,7 @@ export class Names {
     return 'to' in change && files.has(change.to) ? 'exists' : 'ok';
   }
 
-  #recordOf(change: NameChange): Change {
+  #recordOf(change: NameChange): MetadataChange {
     switch (change.f) {
       case 'create':
         return ['create', change.path];

@@ -14,8 +14,8 @@ import { CorruptFile, decodeText, encodeJson, parseJson } from '../../kit/json-r
 import { encodeRecord, scanRecords } from '../../kit/records.ts';
 import { concatenate } from '../bytes.ts';
 
-const LOG = 'operations';
-const CHECKPOINT = 'checkpoint';
+const LOG_FILE = 'operations';
+const CHECKPOINT_FILE = 'checkpoint';
 
 export interface LogOptions {
   /** Flags that enable the log's seeded bugs. */
@@ -62,21 +62,22 @@ export class OperationLog {
    * `CorruptFile` if either file is damaged.
    */
   recover(restore: (checkpoint: Json) => boolean, replay: (record: Json | undefined) => boolean): number {
-    const checkpoint = this.#disk.read(CHECKPOINT);
+    const checkpoint = this.#disk.read(CHECKPOINT_FILE);
     if (checkpoint !== undefined) this.#restore(checkpoint, restore);
-    const file = this.#disk.read(LOG) ?? new Uint8Array(0);
+    const file = this.#disk.read(LOG_FILE) ?? new Uint8Array(0);
     const { records, end, ending } = scanRecords(file);
-    if (ending === 'corrupt') throw new CorruptFile(LOG, end, 'damaged record');
+    if (ending === 'corrupt') throw new CorruptFile(LOG_FILE, end, 'damaged record');
     for (const { offset, payload } of records) {
       if (payload.length === 0) continue; // an empty record, which marks the end of a sync
       const json = parseJson(decodeText(payload));
-      if (!isObject(json) || !isCount(json.index)) throw new CorruptFile(LOG, offset, 'not a log record');
+      if (!isObject(json) || !isCount(json.index))
+        throw new CorruptFile(LOG_FILE, offset, 'not a log record');
       if (json.index <= this.#lastIndex) continue; // already in the checkpoint
       this.#lastIndex = json.index;
       this.#records.push({ index: json.index, bytes: encodeRecord(payload) });
-      if (!replay(json.record)) throw new CorruptFile(LOG, offset, 'not a log record');
+      if (!replay(json.record)) throw new CorruptFile(LOG_FILE, offset, 'not a log record');
     }
-    if (ending === 'torn') this.#disk.truncate(LOG, end);
+    if (ending === 'torn') this.#disk.truncate(LOG_FILE, end);
     // Sync what was read: the previous process may have died between writing and syncing it.
     this.#durableIndex = this.#checkpointIndex;
     this.#sync();
@@ -86,7 +87,7 @@ export class OperationLog {
   append(record: Json): void {
     const bytes = encodeJson({ index: ++this.#lastIndex, record });
     this.#records.push({ index: this.#lastIndex, bytes });
-    this.#disk.append(LOG, bytes);
+    this.#disk.append(LOG_FILE, bytes);
     if (this.#pendingWrite === undefined) this.#sync();
   }
 
@@ -104,7 +105,7 @@ export class OperationLog {
 
   /** Starts writing a checkpoint. `tables` must be the state after the last record. */
   checkpoint(tables: Json): void {
-    const token = this.#disk.replace(CHECKPOINT, encodeJson({ index: this.#lastIndex, tables }));
+    const token = this.#disk.replace(CHECKPOINT_FILE, encodeJson({ index: this.#lastIndex, tables }));
     this.#pendingCheckpoint = { token, index: this.#lastIndex };
   }
 
@@ -126,8 +127,8 @@ export class OperationLog {
   }
 
   #sync(): void {
-    this.#disk.append(LOG, encodeRecord(new Uint8Array(0)));
-    this.#pendingWrite = { token: this.#disk.sync(LOG), upTo: this.#lastIndex };
+    this.#disk.append(LOG_FILE, encodeRecord(new Uint8Array(0)));
+    this.#pendingWrite = { token: this.#disk.sync(LOG_FILE), upTo: this.#lastIndex };
   }
 
   /** Rewrites the log without the records up to `index`, which the checkpoint covers. */
@@ -135,7 +136,10 @@ export class OperationLog {
     this.#checkpointIndex = index;
     this.#records = this.#options.forgetsTail ? [] : this.#records.filter((record) => record.index > index);
     const seal = encodeRecord(new Uint8Array(0));
-    const token = this.#disk.replace(LOG, concatenate([...this.#records.map(({ bytes }) => bytes), seal]));
+    const token = this.#disk.replace(
+      LOG_FILE,
+      concatenate([...this.#records.map(({ bytes }) => bytes), seal]),
+    );
     // Completions for a file arrive in order, so this one also covers any sync in flight.
     this.#pendingWrite = { token, upTo: this.#lastIndex };
   }
@@ -146,7 +150,7 @@ export class OperationLog {
     const json =
       ending === 'clean' && records.length === 1 ? parseJson(decodeText(records[0]!.payload)) : undefined;
     if (!isObject(json) || !isCount(json.index) || json.tables === undefined || !restore(json.tables)) {
-      throw new CorruptFile(CHECKPOINT, 0, 'not a checkpoint');
+      throw new CorruptFile(CHECKPOINT_FILE, 0, 'not a checkpoint');
     }
     this.#checkpointIndex = json.index;
     this.#lastIndex = json.index;

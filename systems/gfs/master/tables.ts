@@ -10,7 +10,7 @@ import type { ClientId, Handle, Version } from '../messages.ts';
 /** A client's latest namespace request and its outcome, kept so that a retry gets the same response. */
 export type LastResponse = readonly [client: ClientId, seq: number, outcome: string];
 
-export type Change =
+export type MetadataChange =
   | readonly ['start']
   | readonly ['create', path: string]
   /** Moves the file to the trash. Its chunks are released later. */
@@ -30,7 +30,7 @@ export type Change =
   | readonly ['answer'];
 
 export interface LogRecord {
-  readonly change: Change;
+  readonly change: MetadataChange;
   readonly by?: LastResponse;
 }
 
@@ -43,7 +43,7 @@ interface ChunkRow {
   shares: number;
 }
 
-type Chunks = readonly (Handle | null)[];
+type ChunkHandles = readonly (Handle | null)[];
 
 /** The number of clients kept for deduplication. The least recently active one is evicted. */
 const MAX_REMEMBERED_CLIENTS = 10_000;
@@ -52,9 +52,9 @@ export class Tables {
   /** The number of times the master has started. */
   epoch = 0;
   nextHandle: Handle = 1;
-  readonly files = new Map<string, Chunks>();
+  readonly files = new Map<string, ChunkHandles>();
   readonly chunks = new Map<Handle, ChunkRow>();
-  trash: { readonly at: number; readonly chunks: Chunks }[] = [];
+  trash: { readonly at: number; readonly chunks: ChunkHandles }[] = [];
   readonly answered = new Map<ClientId, readonly [seq: number, outcome: string]>();
 
   /** Applies a record without validating it, because the master logs only valid changes. */
@@ -155,7 +155,7 @@ export class Tables {
     return true;
   }
 
-  #file(path: string): Chunks {
+  #file(path: string): ChunkHandles {
     return this.files.get(path) ?? [];
   }
 
@@ -188,7 +188,7 @@ export class Tables {
   }
 }
 
-function chunksIn(json: Json | undefined): Chunks {
+function chunksIn(json: Json | undefined): ChunkHandles {
   return isList(json) ? json.map((handle) => (isCount(handle) ? handle : null)) : [];
 }
 
@@ -204,7 +204,7 @@ function isAnswered(json: Json): json is LastResponse {
   return isList(json) && json.length === 3 && isCount(json[0]) && isCount(json[1]) && isText(json[2], 100);
 }
 
-function isChange(json: Json | undefined): json is Change {
+function isChange(json: Json | undefined): json is MetadataChange {
   if (!isList(json)) return false;
   const [f, a, b, c, d] = json;
   const isPath = (part: Json | undefined): boolean => typeof part === 'string';

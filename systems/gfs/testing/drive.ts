@@ -19,7 +19,7 @@ export interface PendingCompletion {
   completion: Completion | undefined;
 }
 
-export function begin(
+export function beginOperation(
   client: Client,
   f: string,
   key?: string,
@@ -51,7 +51,7 @@ export function runOperation(
   value?: Json,
   client?: Client,
 ): Completion {
-  return runUntilComplete(cluster, begin(client ?? cluster.client(), f, key, value));
+  return runUntilComplete(cluster, beginOperation(client ?? cluster.client(), f, key, value));
 }
 
 /** Returns a chunk's primary and secondaries according to the master. */

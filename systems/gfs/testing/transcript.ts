@@ -142,25 +142,25 @@ function describeMessage(message: Message): string | undefined {
       return `lease${grants.join()}${garbage.join()}`;
     }
     case 'raise':
-      return `raise ${chunk(message)} from ${message.from}, ${message.how}`;
+      return `raise ${formatChunk(message)} from ${message.from}, ${message.how}`;
     case 'raised':
-      return `raised ${chunk(message)}${message.ok ? '' : ' no'}${message.whole ? '' : ' not whole'}`;
+      return `raised ${formatChunk(message)}${message.ok ? '' : ' no'}${message.whole ? '' : ' not whole'}`;
     case 'drop':
-      return `drop ${message.failed.join(' ')} from ${chunk(message)}`;
+      return `drop ${message.failed.join(' ')} from ${formatChunk(message)}`;
     case 'begin':
-      return `begin ${chunk(message)} commit ${message.commit} [${message.tail.map(mutation).join(', ')}]`;
+      return `begin ${formatChunk(message)} commit ${message.commit} [${message.tail.map(formatMutation).join(', ')}]`;
     case 'prepare':
-      return `prepare ${chunk(message)} commit ${message.commit} [${message.mutations.map(mutation).join(', ')}]`;
+      return `prepare ${formatChunk(message)} commit ${message.commit} [${message.mutations.map(formatMutation).join(', ')}]`;
     case 'install':
-      return `install ${chunk(message)} commit ${message.commit} ${message.data.length} bytes of ${message.size}`;
+      return `install ${formatChunk(message)} commit ${message.commit} ${message.data.length} bytes of ${message.size}`;
     case 'prepared':
     case 'lacks':
-      return `${message.type} ${chunk(message)} ${message.serial}`;
+      return `${message.type} ${formatChunk(message)} ${message.serial}`;
     case 'installed':
-      return `installed ${chunk(message)} to ${message.offset}`;
+      return `installed ${formatChunk(message)} to ${message.offset}`;
     case 'revoke':
     case 'given-up':
-      return `${message.type} ${chunk(message)}`;
+      return `${message.type} ${formatChunk(message)}`;
     case 'push':
       return `push ${JSON.stringify(textOf(message.data))} then ${message.chain.join(' ') || 'no node'}`;
     case 'pushed':
@@ -168,11 +168,11 @@ function describeMessage(message: Message): string | undefined {
   }
 }
 
-function chunk({ handle, version }: { readonly handle: number; readonly version: number }): string {
+function formatChunk({ handle, version }: { readonly handle: number; readonly version: number }): string {
   return `${handle}@${version}`;
 }
 
-function mutation([serial, kind, offset, , , data]: Extract<
+function formatMutation([serial, kind, offset, , , data]: Extract<
   Message,
   { type: 'begin' }
 >['tail'][number]): string {

@@ -5,7 +5,7 @@
 import type { Json } from '../../contract.ts';
 import type { Job } from './job.ts';
 
-interface Run {
+interface SortedRun {
   readonly lines: readonly string[];
   next: number;
   key: string;
@@ -17,15 +17,15 @@ export class ReduceRun {
   out = 0;
   readonly #job: Job;
   /** The inputs that still have pairs, in map order. */
-  #runs: Run[];
+  #runs: SortedRun[];
   readonly #output: string[] = [];
 
   /** `files` holds the content of the partition's intermediate files, in map order. */
   constructor(job: Job, files: readonly string[]) {
     this.#job = job;
     this.#runs = files.flatMap((text) => {
-      const run: Run = { lines: text.split('\n'), next: 0, key: '', value: null };
-      return step(run) ? [run] : [];
+      const run: SortedRun = { lines: text.split('\n'), next: 0, key: '', value: null };
+      return advanceRun(run) ? [run] : [];
     });
   }
 
@@ -48,7 +48,7 @@ export class ReduceRun {
     for (const run of this.#runs) {
       while (run.key === key && run.next >= 0) {
         values.push(run.value);
-        if (!step(run)) ended = true;
+        if (!advanceRun(run)) ended = true;
       }
     }
     if (ended) this.#runs = this.#runs.filter(({ next }) => next >= 0);
@@ -65,7 +65,7 @@ function outputLine(key: string, text: string): string {
 }
 
 /** Advances to the next pair. At the end of the input, sets `next` to -1 and returns false. */
-function step(run: Run): boolean {
+function advanceRun(run: SortedRun): boolean {
   const line = run.lines[run.next];
   if (line === undefined || line === '') {
     run.next = -1;

@@ -30,13 +30,13 @@ const MAX_SPLITS = 1000;
 const MAX_REDUCERS = 100;
 const MAX_SIZE = 64 * 1024 * 1024;
 const MAX_TEXTS = 1024 * 1024;
-const FILE = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
+const FILE_NAME_PATTERN = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
 /** Parses a job specification, or returns an error message. `module` is the path of the user's job module, or ''. */
 export function parseSpec(json: Json | undefined, module: string): JobSpec | string {
   if (typeof json !== 'object' || json === null || !('kind' in json)) return 'a job is an object with a kind';
   const { kind, pattern, reducers } = json;
-  if (!isWhole(reducers, 1, MAX_REDUCERS)) return `a job has 1 to ${MAX_REDUCERS} reducers`;
+  if (!isIntegerBetween(reducers, 1, MAX_REDUCERS)) return `a job has 1 to ${MAX_REDUCERS} reducers`;
   const job = jobOf(kind, pattern, module);
   if (typeof job === 'string') return job;
   const input = inputOf(json);
@@ -72,7 +72,11 @@ function inputOf(json: { readonly [key: string]: Json }): Pick<JobSpec, 'splits'
     return { splits: texts.length, textOf: (split) => texts[split]! };
   }
   if (isTexts(files)) {
-    if (files.length === 0 || files.length > MAX_SPLITS || !files.every((file) => FILE.test(file)))
+    if (
+      files.length === 0 ||
+      files.length > MAX_SPLITS ||
+      !files.every((file) => FILE_NAME_PATTERN.test(file))
+    )
       return `files are 1 to ${MAX_SPLITS} flat names`;
     return {
       splits: files.length,
@@ -83,13 +87,13 @@ function inputOf(json: { readonly [key: string]: Json }): Pick<JobSpec, 'splits'
       },
     };
   }
-  if (!isWhole(seed, 0, Number.MAX_SAFE_INTEGER)) return 'a job has a seed, texts or files to read';
-  if (!isWhole(splits, 1, MAX_SPLITS)) return `a job has 1 to ${MAX_SPLITS} splits`;
-  if (!isWhole(size, 1, MAX_SIZE)) return `the size of a split is 1 to ${MAX_SIZE} characters`;
+  if (!isIntegerBetween(seed, 0, Number.MAX_SAFE_INTEGER)) return 'a job has a seed, texts or files to read';
+  if (!isIntegerBetween(splits, 1, MAX_SPLITS)) return `a job has 1 to ${MAX_SPLITS} splits`;
+  if (!isIntegerBetween(size, 1, MAX_SIZE)) return `the size of a split is 1 to ${MAX_SIZE} characters`;
   return { splits, textOf: (split) => textFromSeed(seed, split, size) };
 }
 
-function isWhole(value: Json | undefined, min: number, max: number): value is number {
+function isIntegerBetween(value: Json | undefined, min: number, max: number): value is number {
   return Number.isSafeInteger(value) && Number(value) >= min && Number(value) <= max;
 }
 

@@ -25,7 +25,7 @@ const WORDS_IN_LINE = { min: 2, more: 8 };
 
 /** Returns whole lines that total `size` characters or slightly more. */
 export function textFromSeed(seed: number, split: number, size: number): string {
-  const draw = uniform(Math.imul(seed, 0x9e3779b1) ^ Math.imul(split + 1, 0x85ebca6b));
+  const draw = uniformRandom(Math.imul(seed, 0x9e3779b1) ^ Math.imul(split + 1, 0x85ebca6b));
   const lines: string[] = [];
   for (let length = 0; length < size;) {
     const words = WORDS_IN_LINE.min + Math.floor(draw() * WORDS_IN_LINE.more);
@@ -49,7 +49,7 @@ function wordOfRank(rank: number): string {
 }
 
 /** Returns a generator of uniform numbers in [0, 1): a 32-bit SplitMix (Steele, Lea & Flood 2014). */
-function uniform(seed: number): () => number {
+function uniformRandom(seed: number): () => number {
   let state = seed;
   return () => {
     state = (state + 0x9e3779b9) | 0;

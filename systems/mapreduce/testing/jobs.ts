@@ -6,7 +6,7 @@ import { system } from '../index.ts';
 /** A job with six map tasks and three reduce tasks, each large enough to take several steps. */
 export const JOB: Json = { kind: 'word-count', reducers: 3, splits: 6, seed: 11, size: 400 };
 
-const OPTIONS: OptionValues = {
+const TEST_OPTIONS: OptionValues = {
   slice: 100,
   pace: 5,
   chunk: 64,
@@ -17,10 +17,18 @@ const OPTIONS: OptionValues = {
   fetchTimeout: 200,
 };
 
-type Changes = Partial<Pick<ClusterOptions, 'nodes' | 'bugs' | 'options' | 'onMark' | 'onLog' | 'settings'>>;
+type ClusterOverrides = Partial<
+  Pick<ClusterOptions, 'nodes' | 'bugs' | 'options' | 'onMark' | 'onLog' | 'settings'>
+>;
 
-export function startJobs({ options, ...changes }: Changes = {}): Cluster {
-  const cluster = new Cluster({ system, nodes: 4, seed: 1, ...changes, options: { ...OPTIONS, ...options } });
+export function startJobs({ options, ...changes }: ClusterOverrides = {}): Cluster {
+  const cluster = new Cluster({
+    system,
+    nodes: 4,
+    seed: 1,
+    ...changes,
+    options: { ...TEST_OPTIONS, ...options },
+  });
   cluster.start();
   return cluster;
 }
@@ -29,7 +37,7 @@ export interface PendingCompletion {
   completion: Completion | undefined;
 }
 
-export function invoke(
+export function beginOperation(
   cluster: Cluster,
   f: string,
   key: string,
@@ -51,7 +59,7 @@ export function runUntilComplete(cluster: Cluster, pending: PendingCompletion): 
 }
 
 /** Runs the simulation until `mark` has been reached `count` times. */
-export function until(cluster: Cluster, mark: string, count = 1): void {
+export function runUntilMark(cluster: Cluster, mark: string, count = 1): void {
   while ((cluster.marks[mark] ?? 0) < count) {
     if (cluster.queue.now > 60_000) throw new Error(`no node reached ${mark} within a minute`);
     cluster.queue.step();
@@ -59,9 +67,13 @@ export function until(cluster: Cluster, mark: string, count = 1): void {
 }
 
 /** Returns the job's actual output and the expected output from a sequential run. */
-export function outputs(cluster: Cluster, key: string, job: Json): { found: Json; sequential: Json } {
+export function actualAndExpectedOutput(
+  cluster: Cluster,
+  key: string,
+  job: Json,
+): { found: Json; sequential: Json } {
   return {
-    found: runUntilComplete(cluster, invoke(cluster, 'output', key)).value ?? null,
-    sequential: runUntilComplete(cluster, invoke(cluster, 'sequential', key, job)).value ?? null,
+    found: runUntilComplete(cluster, beginOperation(cluster, 'output', key)).value ?? null,
+    sequential: runUntilComplete(cluster, beginOperation(cluster, 'sequential', key, job)).value ?? null,
   };
 }

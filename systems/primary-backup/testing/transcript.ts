@@ -7,7 +7,7 @@
  *     state n2                    prints a replica's key-value state
  */
 import type { Json, Message as Carried, NodeId } from '../../contract.ts';
-import { describe, TranscriptPlayer } from '../../testing/transcript-player.ts';
+import { formatFields, TranscriptPlayer } from '../../testing/transcript-player.ts';
 import { system } from '../index.ts';
 import { parseMessage, type Message } from '../messages.ts';
 import { Replica } from '../replica.ts';
@@ -36,7 +36,7 @@ export class Transcript extends TranscriptPlayer {
   protected override request(f: string, [node = '', ...words]: readonly string[]): void {
     const asked = [f, node, ...words].join(' ');
     this.cluster.request(node, bodyOf(f, words), Infinity, (reply) => {
-      if (reply !== undefined) this.print(`client: ${asked}:${describe(reply)}`);
+      if (reply !== undefined) this.print(`client: ${asked}:${formatFields(reply)}`);
     });
   }
 

@@ -4,16 +4,16 @@ import { ActionSkipped, type Action, type ProgramEnv } from '../../program.ts';
 import { statusText } from '../kit/http.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { perRun } from '../kit/run-state.ts';
-import { administer, hasAuth, sendAsRoot, USER } from './gateway.ts';
-import { compaction, toBase64, fieldOf, revisionOf } from './requests.ts';
+import { sendAdminRequest, hasAuth, sendAsRoot, USER } from './gateway.ts';
+import { compactionRequest, toBase64, fieldOf, revisionOf } from './requests.ts';
 
-const call = (env: ProgramEnv, node: NodeId, name: string, body: Json = {}): Promise<Json> =>
-  administer(env, node, { path: `/v3/${name}`, body });
+const callAsRoot = (env: ProgramEnv, node: NodeId, name: string, body: Json = {}): Promise<Json> =>
+  sendAdminRequest(env, node, { path: `/v3/${name}`, body });
 
 /** The learner never starts. Its address is a socket file that does not exist, so members connect to nothing. */
-const LEARNER = { peerURLs: ['unix://learner:2380'], isLearner: true };
+const LEARNER_ADDRESS = { peerURLs: ['unix://learner:2380'], isLearner: true };
 
-const grants = perRun(() => ({ count: 0 }));
+const grantCounter = perRun(() => ({ count: 0 }));
 
 /** Returns a handler for rejections that ignores errors whose message contains `text`. */
 const ignoreErrorsWith = (text: string) => (error: Error) => {
@@ -21,7 +21,7 @@ const ignoreErrorsWith = (text: string) => (error: Error) => {
 };
 
 async function membersOf(env: ProgramEnv, node: NodeId): Promise<readonly Json[]> {
-  return fieldOf(await call(env, node, 'cluster/member/list'), 'members') as readonly Json[];
+  return fieldOf(await callAsRoot(env, node, 'cluster/member/list'), 'members') as readonly Json[];
 }
 
 const isLearner = (member: Json): boolean => fieldOf(member, 'isLearner') === true;
@@ -30,8 +30,8 @@ function compactAction(about: string, physical: boolean): Action {
   return {
     about,
     async run(env, node) {
-      const revision = Number(revisionOf(await call(env, node, 'maintenance/status')));
-      await administer(env, node, compaction(revision, physical)).catch(
+      const revision = Number(revisionOf(await callAsRoot(env, node, 'maintenance/status')));
+      await sendAdminRequest(env, node, compactionRequest(revision, physical)).catch(
         ignoreErrorsWith('has been compacted'),
       );
       return { revision };
@@ -47,7 +47,7 @@ export const actions: { readonly [name: string]: Action } = {
   'compact-physically': compactAction('compact, and wait until the old versions are removed', true),
   defrag: {
     about: "rewrite the member's database file to release free space",
-    run: async (env, node) => (await call(env, node, 'maintenance/defragment'), null),
+    run: async (env, node) => (await callAsRoot(env, node, 'maintenance/defragment'), null),
   },
   snapshot: {
     about: "download a backup of the member's database",
@@ -62,7 +62,7 @@ export const actions: { readonly [name: string]: Action } = {
     async run(env, node) {
       const members = (await membersOf(env, node)).filter((member) => !isLearner(member));
       const next = members[(members.findIndex((one) => fieldOf(one, 'name') === node) + 1) % members.length];
-      await call(env, node, 'maintenance/transfer-leadership', { targetID: fieldOf(next, 'ID') });
+      await callAsRoot(env, node, 'maintenance/transfer-leadership', { targetID: fieldOf(next, 'ID') });
       return { to: fieldOf(next, 'name') };
     },
   },
@@ -73,8 +73,8 @@ export const actions: { readonly [name: string]: Action } = {
       if (!isAtLeast(env.versionOf?.(node), '3.4')) throw new ActionSkipped('this release has no learners');
       const learner = (await membersOf(env, node)).find(isLearner);
       try {
-        if (learner === undefined) await call(env, node, 'cluster/member/add', LEARNER);
-        else await call(env, node, 'cluster/member/remove', { ID: fieldOf(learner, 'ID') });
+        if (learner === undefined) await callAsRoot(env, node, 'cluster/member/add', LEARNER_ADDRESS);
+        else await callAsRoot(env, node, 'cluster/member/remove', { ID: fieldOf(learner, 'ID') });
       } catch (error) {
         // etcd refuses while a member has recently been unreachable. A lagging member may have an old member list.
         const isRefused = /unhealthy cluster|not enough started|exists|not found|too many learner/;
@@ -87,9 +87,11 @@ export const actions: { readonly [name: string]: Action } = {
     about: "add a permission to the clients' role, which changes the revision of the authentication store",
     async run(env, node) {
       if (!hasAuth())
-        await call(env, node, 'auth/role/add', { name: USER }).catch(ignoreErrorsWith('already exists'));
-      const perm = { permType: 'READ', key: toBase64(`unused-${++grants().count}`) };
-      await call(env, node, 'auth/role/grant', { name: USER, perm });
+        await callAsRoot(env, node, 'auth/role/add', { name: USER }).catch(
+          ignoreErrorsWith('already exists'),
+        );
+      const perm = { permType: 'READ', key: toBase64(`unused-${++grantCounter().count}`) };
+      await callAsRoot(env, node, 'auth/role/grant', { name: USER, perm });
       return null;
     },
   },

@@ -16,21 +16,21 @@ import { Gateway, INVALID_TOKEN } from './gateway.ts';
 import { performOnLease } from './leases.ts';
 import {
   keyValuesOf,
-  get,
+  getRequest,
   valueEquals,
   isUnchanged,
-  list,
-  put,
+  listRequest,
+  putRequest,
   putStep,
-  remove,
+  deleteRequest,
   deleteStep,
   revisionOf,
   transactionSucceeded,
-  transaction,
-  type Compare,
+  transactionRequest,
+  type TxnCondition,
   type KeyValue,
   type Request,
-  type Step,
+  type TxnStep,
 } from './requests.ts';
 import { performOnStream } from './streams.ts';
 import { planTransaction } from './transactions.ts';
@@ -79,7 +79,7 @@ export class EtcdAdapter implements Adapter {
           this.#serializable && !final,
           this.#env.prefix,
         );
-        return ok(resultOf(await this.#gateway.post(request, attempt, !isRead(invocation))));
+        return okOutcome(resultOf(await this.#gateway.post(request, attempt, !isRead(invocation))));
       }
       return await this.#perform(
         storeOperation(invocation, this.#name),
@@ -108,14 +108,14 @@ export class EtcdAdapter implements Adapter {
       return { kind: 'ok' };
     };
     const writeIf = async (
-      compare: readonly Compare[],
-      steps: readonly Step[],
+      compare: readonly TxnCondition[],
+      steps: readonly TxnStep[],
       error: string,
       valueOf?: (response: Json) => Json,
     ): Promise<Outcome> => {
-      const response = await this.#gateway.post(transaction(compare, steps), attempt, true);
+      const response = await this.#gateway.post(transactionRequest(compare, steps), attempt, true);
       if (!transactionSucceeded(response)) return { kind: 'declined', error };
-      return valueOf === undefined ? { kind: 'ok' } : ok(valueOf(response));
+      return valueOf === undefined ? { kind: 'ok' } : okOutcome(valueOf(response));
     };
     /** Adds to the numbers at some keys, unless another client changed one of the keys after `before` was read. */
     const addTo = (
@@ -132,28 +132,28 @@ export class EtcdAdapter implements Adapter {
 
     switch (operation.name) {
       case 'get': {
-        const [kv] = await read(get(key, serializable));
-        return ok(kv === undefined ? operation.absent : decodeValue(kv.value));
+        const [kv] = await read(getRequest(key, serializable));
+        return okOutcome(kv === undefined ? operation.absent : decodeValue(kv.value));
       }
       case 'put':
-        return write(put(key, operation.text));
+        return write(putRequest(key, operation.text));
       case 'delete':
-        return write(remove(key));
+        return write(deleteRequest(key));
       case 'cas': {
         const { expected, text } = operation;
         const compare = expected === undefined ? isUnchanged(key, '0') : valueEquals(key, expected);
         return writeIf([compare], [putStep(key, text)], DECLINED_ERRORS.cas);
       }
       case 'set-add':
-        return write(put(`${key}/${operation.text}`, ''));
+        return write(putRequest(`${key}/${operation.text}`, ''));
       case 'set-read':
-        return ok(
-          (await read(list(`${key}/`, serializable))).map((kv) =>
+        return okOutcome(
+          (await read(listRequest(`${key}/`, serializable))).map((kv) =>
             decodeElement(kv.key.slice(key.length + 1)),
           ),
         );
       case 'generate':
-        return ok(revisionOf(await this.#gateway.post(put(`${prefix}ids`, ''), attempt, true)));
+        return okOutcome(revisionOf(await this.#gateway.post(putRequest(`${prefix}ids`, ''), attempt, true)));
       case 'acquire':
         return writeIf(
           [isUnchanged(key, '0')],
@@ -164,25 +164,25 @@ export class EtcdAdapter implements Adapter {
       case 'release':
         return writeIf([valueEquals(key, operation.text)], [deleteStep(key)], DECLINED_ERRORS.release);
       case 'enqueue': // every element gets its own key, because elements can be equal
-        return write(put(`${key}/${this.#name}-${++this.#enqueued}`, operation.text));
+        return write(putRequest(`${key}/${this.#name}-${++this.#enqueued}`, operation.text));
       case 'dequeue': {
-        const [head] = await read(list(`${key}/`, false, 1));
-        if (head === undefined) return ok(null);
+        const [head] = await read(listRequest(`${key}/`, false, 1));
+        if (head === undefined) return okOutcome(null);
         const compare = isUnchanged(head.key, head.revision);
         return writeIf([compare], [deleteStep(head.key)], 'conflict', () => decodeElement(head.value));
       }
       case 'counter-read':
-        return ok(decodeNumber((await read(get(key, serializable)))[0]?.value));
+        return okOutcome(decodeNumber((await read(getRequest(key, serializable)))[0]?.value));
       case 'counter-add':
-        return addTo(await read(get(key, false)), [[key, operation.amount]]);
+        return addTo(await read(getRequest(key, false)), [[key, operation.amount]]);
       case 'bank-read': {
-        const accounts = await read(list(bank, serializable));
-        return ok(
+        const accounts = await read(listRequest(bank, serializable));
+        return okOutcome(
           Object.fromEntries(accounts.map((kv) => [kv.key.slice(bank.length), decodeNumber(kv.value)])),
         );
       }
       case 'transfer':
-        return addTo(await read(list(bank, false)), [
+        return addTo(await read(listRequest(bank, false)), [
           [bank + operation.from, -operation.amount],
           [bank + operation.to, operation.amount],
         ]);
@@ -192,6 +192,6 @@ export class EtcdAdapter implements Adapter {
   }
 }
 
-function ok(value: Json): Outcome {
+function okOutcome(value: Json): Outcome {
   return { kind: 'ok', value };
 }

@@ -2,19 +2,19 @@
 import type { Json } from '../../contract.ts';
 import { toBase64, fieldOf, revisionOf, type Request } from './requests.ts';
 
-export type Send = (request: Request) => Promise<Json>;
+export type SendRequest = (request: Request) => Promise<Json>;
 
 /** Sends a request, and resolves with the response that the plain request would have had. */
-type Form = (request: Request, send: Send, random: () => number) => Promise<Json>;
+type Form = (request: Request, send: SendRequest, random: () => number) => Promise<Json>;
 
 const [RANGE, PUT, DELETE, TXN] = ['/v3/kv/range', '/v3/kv/put', '/v3/kv/deleterange', '/v3/kv/txn'];
-const GRANT = '/v3/lease/grant';
+const LEASE_GRANT_PATH = '/v3/lease/grant';
 
 /** The form in which a new watch also asks for a progress notice. Only streams use it. */
 export const PROGRESS_REQUEST = 'progress-request';
 
 /** By path: the fields of a transaction's step and of its response. */
-const STEPS: { readonly [path: string]: readonly [request: string, response: string] } = {
+const STEP_FIELDS_BY_PATH: { readonly [path: string]: readonly [request: string, response: string] } = {
   [RANGE]: ['requestRange', 'response_range'],
   [PUT]: ['requestPut', 'response_put'],
   [DELETE]: ['requestDeleteRange', 'response_delete_range'],
@@ -34,8 +34,8 @@ const withFields = ({ path, body }: Request, fields: { readonly [name: string]: 
 /** Wraps a key-value request in a transaction, followed by the steps in `others`. */
 function inBranch(branch: 'success' | 'failure', others: readonly Json[] = []): Form {
   return async ({ path, body }, send) => {
-    if (!Object.hasOwn(STEPS, path)) return send({ path, body });
-    const [step, result] = STEPS[path]!;
+    if (!Object.hasOwn(STEP_FIELDS_BY_PATH, path)) return send({ path, body });
+    const [step, result] = STEP_FIELDS_BY_PATH[path]!;
     const compare = branch === 'success' ? [] : [ALWAYS_FALSE];
     const response = await send({ path: TXN, body: { compare, [branch]: [{ [step]: body }, ...others] } });
     const inner = fieldOf((fieldOf(response, 'responses') as readonly Json[] | null)?.[0], result);
@@ -65,13 +65,13 @@ const FORMS: { readonly [name: string]: Form } = {
   },
   async leased(request, send) {
     if (request.path !== PUT) return send(request);
-    const lease = fieldOf(await send({ path: GRANT, body: { TTL: LONG_TTL } }), 'ID');
+    const lease = fieldOf(await send({ path: LEASE_GRANT_PATH, body: { TTL: LONG_TTL } }), 'ID');
     return send(withFields(request, { lease }));
   },
   // Lease IDs are signed, so half of the random IDs are negative.
   'chosen-lease': (request, send, random) =>
     send(
-      request.path === GRANT
+      request.path === LEASE_GRANT_PATH
         ? withFields(request, { ID: String(Math.round((random() - 0.5) * 2 ** 52)) })
         : request,
     ),
@@ -86,6 +86,11 @@ export function formNames(option: string): readonly string[] {
 }
 
 /** Sends the plain request if the form does not apply to it. */
-export function sendAs(form: string, request: Request, send: Send, random: () => number): Promise<Json> {
+export function sendAs(
+  form: string,
+  request: Request,
+  send: SendRequest,
+  random: () => number,
+): Promise<Json> {
   return FORMS[form]!(request, send, random);
 }

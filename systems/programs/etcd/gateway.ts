@@ -23,11 +23,11 @@ const NEEDS_LOGIN = /user name is empty|invalid auth token|revision (of auth sto
 /**
  * The authentication token for each member. All clients share the tokens, because authenticating is slow.
  */
-export const tokens = perRun(() => new Map<NodeId, string>());
+export const tokenByMember = perRun(() => new Map<NodeId, string>());
 /** The same for root, if the run has enabled authentication. */
 const rootTokens = perRun(() => new Map<NodeId, string>());
 
-const auth = perRun(() => ({ isEnabled: false }));
+const authState = perRun(() => ({ isEnabled: false }));
 
 export function httpRequest(
   env: ProgramEnv,
@@ -53,7 +53,7 @@ function resultOf({ status, body }: HttpResponse): Json {
   throw new Error(typeof message === 'string' ? message : `unexpected response with status ${status}`);
 }
 
-const login = (name: string, password = PASSWORD): Request => ({
+const loginRequest = (name: string, password = PASSWORD): Request => ({
   path: '/v3/auth/authenticate',
   body: { name, password },
 });
@@ -67,7 +67,7 @@ export function addressOf(env: ProgramEnv, node: NodeId): Address {
 /** Returns the request that logs in with the plan's `system.login`, if there is one. */
 function planLogin(env: ProgramEnv, node: NodeId): Request | undefined {
   const given = env.reach(node, CLIENT_PORT).login;
-  return given && login(given.user ?? 'root', given.password ?? '');
+  return given && loginRequest(given.user ?? 'root', given.password ?? '');
 }
 
 /**
@@ -83,13 +83,13 @@ export async function sendAsObserver(
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
     sendOnce(addressOf(env, node), httpRequest(env, node, one, token), timeout, new PlainHttpSender());
   const given = planLogin(env, node);
-  const known = given === undefined ? rootTokens() : tokens();
+  const known = given === undefined ? rootTokens() : tokenByMember();
   if (given === undefined || known.has(node)) {
     const response = await send(request, known.get(node));
-    if (!NEEDS_LOGIN.test(response.body) || (given === undefined && !auth().isEnabled)) return response;
+    if (!NEEDS_LOGIN.test(response.body) || (given === undefined && !authState().isEnabled)) return response;
     known.delete(node);
   }
-  known.set(node, tokenIn(await send(given ?? login('root'))));
+  known.set(node, tokenIn(await send(given ?? loginRequest('root'))));
   return send(request, known.get(node));
 }
 
@@ -117,15 +117,15 @@ export class Gateway {
       return await sendAs(this.drawForm(), request, send, () => this.#env.random('form'));
     } catch (error) {
       // A member forgets its tokens when it restarts.
-      if (error instanceof Error && /auth/.test(error.message)) tokens().delete(attempt.node!);
+      if (error instanceof Error && /auth/.test(error.message)) tokenByMember().delete(attempt.node!);
       throw error;
     }
   }
 
   /** Like `post`, for a change that needs root in current releases. The plan's own login is never replaced. */
   async postAsRoot(request: Request, attempt: Attempt): Promise<Json> {
-    if (!auth().isEnabled) return this.post(request, attempt, true);
-    const token = fieldOf(await this.#send(login('root'), attempt, false), 'token');
+    if (!authState().isEnabled) return this.post(request, attempt, true);
+    const token = fieldOf(await this.#send(loginRequest('root'), attempt, false), 'token');
     return this.#send(request, attempt, true, String(token));
   }
 
@@ -137,12 +137,17 @@ export class Gateway {
   /** Returns the token for the attempt's member, or undefined without authentication. */
   async token(attempt: Attempt): Promise<string | undefined> {
     const node = attempt.node!;
-    if (this.#hasAuth && !tokens().has(node))
-      tokens().set(
+    if (this.#hasAuth && !tokenByMember().has(node))
+      tokenByMember().set(
         node,
-        String(fieldOf(await this.#send(planLogin(this.#env, node) ?? login(USER), attempt, false), 'token')),
+        String(
+          fieldOf(
+            await this.#send(planLogin(this.#env, node) ?? loginRequest(USER), attempt, false),
+            'token',
+          ),
+        ),
       );
-    return tokens().get(node);
+    return tokenByMember().get(node);
   }
 
   close(): void {
@@ -160,11 +165,11 @@ export class Gateway {
 export async function sendAsRoot(env: ProgramEnv, node: NodeId, request: Request): Promise<HttpResponse> {
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
     sendOnce(env.reach(node, CLIENT_PORT), httpRequest(env, node, one, token), ADMIN_TIMEOUT);
-  if (!auth().isEnabled) return send(request);
-  return send(request, tokenIn(await send(login('root'))));
+  if (!authState().isEnabled) return send(request);
+  return send(request, tokenIn(await send(loginRequest('root'))));
 }
 
-export async function administer(env: ProgramEnv, node: NodeId, request: Request): Promise<Json> {
+export async function sendAdminRequest(env: ProgramEnv, node: NodeId, request: Request): Promise<Json> {
   const response = await sendAsRoot(env, node, request);
   // Some maintenance calls respond with `{}`, without the usual `header` field.
   return response.status === 200 && response.body.trim() === '{}' ? {} : resultOf(response);
@@ -183,8 +188,9 @@ export async function enableAuth(env: ProgramEnv): Promise<void> {
     ['role/grant', { name: USER, perm }],
     ['enable', {}],
   ];
-  for (const [call, body] of steps) await administer(env, env.nodes[0]!, { path: `/v3/auth/${call}`, body });
-  auth().isEnabled = true;
+  for (const [call, body] of steps)
+    await sendAdminRequest(env, env.nodes[0]!, { path: `/v3/auth/${call}`, body });
+  authState().isEnabled = true;
 }
 
-export const hasAuth = (): boolean => auth().isEnabled;
+export const hasAuth = (): boolean => authState().isEnabled;

@@ -14,7 +14,7 @@ const PEER_PORT = 2380;
 
 const count = (about: string) =>
   ({ about: `${about}; 0 is etcd's default`, kind: 'count', default: 0, min: 0, max: 1e9 }) as const;
-const duration = (about: string) => ({ ...count(about), kind: 'duration', max: 50_000 }) as const;
+const durationOption = (about: string) => ({ ...count(about), kind: 'duration', max: 50_000 }) as const;
 
 export const system: ProgramSystem = {
   name: 'etcd',
@@ -66,10 +66,10 @@ export const system: ProgramSystem = {
     },
     snapshotCount: count('entries between snapshots of the Raft log'),
     compactionBatch: count('versions that a compaction removes at a time'),
-    commitInterval: duration('longest time between commits of the database file'),
+    commitInterval: durationOption('longest time between commits of the database file'),
     commitBatch: count('most changes between commits of the database file'),
-    electionTimeout: duration('election timeout; the heartbeat interval is a tenth of it'),
-    progressInterval: duration('time between progress notices on an idle watch (3.4.13 and later)'),
+    electionTimeout: durationOption('election timeout; the heartbeat interval is a tenth of it'),
+    progressInterval: durationOption('time between progress notices on an idle watch (3.4.13 and later)'),
   },
   marks: {
     compacted: 'a compaction has removed old versions',

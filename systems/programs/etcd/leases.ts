@@ -8,11 +8,11 @@ import {
   toBase64,
   fieldOf,
   keyValuesOf,
-  get,
+  getRequest,
   isUnchanged,
   revisionOf,
   transactionSucceeded,
-  transaction,
+  transactionRequest,
 } from './requests.ts';
 
 /** The lease ID of each lock holder. Module state is safe here, because every run has its own process. */
@@ -31,7 +31,7 @@ export async function performOnLease(
 ): Promise<Outcome> {
   try {
     return await (invocation.f === 'acquire'
-      ? acquire(invocation, gateway, attempt, usesService)
+      ? acquireLease(invocation, gateway, attempt, usesService)
       : renewOrRevoke(invocation, gateway, attempt));
   } catch (error) {
     if (error instanceof Error && LEASE_GONE.test(error.message)) return NOT_HELD;
@@ -39,7 +39,7 @@ export async function performOnLease(
   }
 }
 
-async function acquire(
+async function acquireLease(
   { key, value }: Invocation,
   gateway: Gateway,
   attempt: Attempt,
@@ -47,7 +47,7 @@ async function acquire(
 ): Promise<Outcome> {
   const [name, holder] = [`lease/${key}`, fieldOf(value, 'holder')];
   // Read the lock first, to avoid granting a lease for a lock that is already held.
-  if (!usesService && keyValuesOf(await gateway.post(get(name, false), attempt, false)).length > 0)
+  if (!usesService && keyValuesOf(await gateway.post(getRequest(name, false), attempt, false)).length > 0)
     return ALREADY_HELD;
   const grant = { path: '/v3/lease/grant', body: { TTL: Math.ceil(Number(fieldOf(value, 'ttl')) / 1000) } };
   // With authentication, the service fails to remove a waiter that gave up. A retry with a new lease would queue behind
@@ -59,7 +59,7 @@ async function acquire(
   const attach = { requestPut: { key: toBase64(name), value: toBase64(String(holder)), lease } };
   const request = usesService
     ? { path: '/v3/lock/lock', body: { name: toBase64(name), lease } }
-    : transaction([isUnchanged(name, '0')], [attach]);
+    : transactionRequest([isUnchanged(name, '0')], [attach]);
   const response = await gateway.post(request, attempt, true);
   if (usesService || transactionSucceeded(response))
     return { kind: 'ok', value: Number(revisionOf(response)) };

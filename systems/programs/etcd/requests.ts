@@ -16,9 +16,9 @@ export interface KeyValue {
 }
 
 /** A condition of a transaction. */
-export type Compare = Json;
+export type TxnCondition = Json;
 /** An operation in a transaction. */
-export type Step = Json;
+export type TxnStep = Json;
 
 /** Returns `path` for the release that `node` runs. The gateway is at `/v3beta` in 3.3, and at `/v3alpha` before. */
 export function gatewayPath(env: ProgramEnv, node: NodeId, path: string): string {
@@ -32,51 +32,51 @@ export const fromBase64 = (text: unknown): string =>
   typeof text === 'string' ? Buffer.from(text, 'base64').toString() : '';
 
 /** Reads one key. If `serializable` is true, the contacted node answers from its local state. */
-export function get(key: string, serializable: boolean): Request {
+export function getRequest(key: string, serializable: boolean): Request {
   return { path: '/v3/kv/range', body: { key: toBase64(key), ...(serializable && { serializable }) } };
 }
 
 /** Reads the keys that begin with `prefix`, oldest first. */
-export function list(prefix: string, serializable: boolean, limit = 0): Request {
+export function listRequest(prefix: string, serializable: boolean, limit = 0): Request {
   const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
   const order = { sort_order: 'ASCEND', sort_target: 'CREATE', limit };
   const range = { key: toBase64(prefix), range_end: toBase64(end), ...order };
   return { path: '/v3/kv/range', body: { ...range, ...(serializable && { serializable }) } };
 }
 
-export function put(key: string, value: string): Request {
+export function putRequest(key: string, value: string): Request {
   return { path: '/v3/kv/put', body: { key: toBase64(key), value: toBase64(value) } };
 }
 
-export function remove(key: string): Request {
+export function deleteRequest(key: string): Request {
   return { path: '/v3/kv/deleterange', body: { key: toBase64(key) } };
 }
 
 /** Discards the history before `revision`. If `physical` is true, the server answers only after it has removed the old versions. */
-export function compaction(revision: number, physical = false): Request {
+export function compactionRequest(revision: number, physical = false): Request {
   return { path: '/v3/kv/compaction', body: { revision, ...(physical && { physical }) } };
 }
 
 /** A transaction that runs all of `success` if every condition in `compare` holds, and otherwise does nothing. */
-export function transaction(compare: readonly Compare[], success: readonly Step[]): Request {
+export function transactionRequest(compare: readonly TxnCondition[], success: readonly TxnStep[]): Request {
   return { path: '/v3/kv/txn', body: { compare, success } };
 }
 
-export function valueEquals(key: string, value: string): Compare {
+export function valueEquals(key: string, value: string): TxnCondition {
   return { key: toBase64(key), target: 'VALUE', result: 'EQUAL', value: toBase64(value) };
 }
 
 /** Revision 0 means that the key does not exist. */
-export function isUnchanged(key: string, revision: string): Compare {
+export function isUnchanged(key: string, revision: string): TxnCondition {
   return { key: toBase64(key), target: 'MOD', result: 'EQUAL', modRevision: revision };
 }
 
-export function putStep(key: string, value: string): Step {
-  return { requestPut: put(key, value).body };
+export function putStep(key: string, value: string): TxnStep {
+  return { requestPut: putRequest(key, value).body };
 }
 
-export function deleteStep(key: string): Step {
-  return { requestDeleteRange: remove(key).body };
+export function deleteStep(key: string): TxnStep {
+  return { requestDeleteRange: deleteRequest(key).body };
 }
 
 export function keyValuesOf(answer: Json): readonly KeyValue[] {

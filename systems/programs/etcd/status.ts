@@ -9,7 +9,7 @@ import { fieldOf } from './requests.ts';
 /** In ms, generous for slow machines. */
 const TIMEOUT = 3000;
 
-interface Member {
+interface MemberStatus {
   readonly hasLeader: boolean;
   readonly status: ProgramStatus;
 }
@@ -29,7 +29,7 @@ export async function haveLeader(env: ProgramEnv, nodes: readonly NodeId[]): Pro
   return members.every(({ hasLeader }) => hasLeader);
 }
 
-async function memberAt(env: ProgramEnv, node: NodeId): Promise<Member> {
+async function memberAt(env: ProgramEnv, node: NodeId): Promise<MemberStatus> {
   const response = await sendAsObserver(env, node, { path: '/v3/maintenance/status', body: {} }, TIMEOUT);
   if (response.status === 200) return fromStatus(node, JSON.parse(response.body) as Json);
   // Some releases, such as 3.5.30 and 3.6.0 to 3.6.11, show the status only to root.
@@ -40,7 +40,7 @@ async function memberAt(env: ProgramEnv, node: NodeId): Promise<Member> {
   throw new Error(`${node}: ${statusText(response)}`);
 }
 
-function fromStatus(node: NodeId, status: Json): Member {
+function fromStatus(node: NodeId, status: Json): MemberStatus {
   const own = String(fieldOf(fieldOf(status, 'header'), 'member_id'));
   const leader = String(fieldOf(status, 'leader'));
   const applied = Number(fieldOf(status, 'raftAppliedIndex'));
@@ -57,7 +57,7 @@ function fromStatus(node: NodeId, status: Json): Member {
   };
 }
 
-function fromMetrics(node: NodeId, metrics: string): Member {
+function fromMetrics(node: NodeId, metrics: string): MemberStatus {
   const isSet = (gauge: string): boolean => new RegExp(`^etcd_server_${gauge} 1$`, 'm').test(metrics);
   return {
     hasLeader: isSet('has_leader'),

@@ -8,20 +8,20 @@ import { decodeElement } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { perRun } from '../kit/run-state.ts';
 import { PROGRESS_REQUEST } from './forms.ts';
-import { CLIENT_PORT, httpRequest, tokens, type Gateway } from './gateway.ts';
+import { CLIENT_PORT, httpRequest, tokenByMember, type Gateway } from './gateway.ts';
 import {
-  compaction,
+  compactionRequest,
   fromBase64,
   toBase64,
   fieldOf,
-  put,
+  putRequest,
   putStep,
-  remove,
+  deleteRequest,
   revisionOf,
-  transaction,
+  transactionRequest,
 } from './requests.ts';
 
-const PREFIX = 'watch/';
+const KEY_PREFIX = 'watch/';
 /** The end of the watched key range: the first key that sorts after all keys with the watch prefix. */
 const PREFIX_END = 'watch0';
 
@@ -39,19 +39,19 @@ export async function performOnStream(
   const stream = streams().get(key);
   switch (f) {
     case 'put':
-      return position(await gateway.post(put(PREFIX + key, String(value)), attempt, true));
+      return position(await gateway.post(putRequest(KEY_PREFIX + key, String(value)), attempt, true));
     case 'batch': {
       const puts = (value as readonly (readonly string[])[]).map(([name, text]) =>
-        putStep(PREFIX + name, text!),
+        putStep(KEY_PREFIX + name, text!),
       );
-      return position(await gateway.post(transaction([], puts), attempt, true));
+      return position(await gateway.post(transactionRequest([], puts), attempt, true));
     }
     case 'delete': {
-      const response = await gateway.post(remove(PREFIX + key), attempt, true);
+      const response = await gateway.post(deleteRequest(KEY_PREFIX + key), attempt, true);
       return fieldOf(response, 'deleted') === null ? ok(null) : position(response);
     }
     case 'trim':
-      await gateway.postAsRoot(compaction(Number(value)), attempt);
+      await gateway.postAsRoot(compactionRequest(Number(value)), attempt);
       return { kind: 'ok' };
     case 'open': {
       const token = await gateway.token(attempt);
@@ -103,7 +103,7 @@ class WatchStream {
     this.node = node;
     // Revision 0 would mean the current revision.
     const range = {
-      key: toBase64(PREFIX),
+      key: toBase64(KEY_PREFIX),
       range_end: toBase64(PREFIX_END),
       start_revision: Math.max(1, from),
     };
@@ -126,7 +126,7 @@ class WatchStream {
           response.off('readable', confirm);
           const result = fieldOf(first, 'result');
           if (fieldOf(result, 'created') === true && fieldOf(result, 'canceled') !== true) return resolve();
-          tokens().delete(node);
+          tokenByMember().delete(node);
           reject(new Error(String(fieldOf(result, 'cancel_reason') ?? JSON.stringify(first))));
         };
         response.on('readable', confirm);
@@ -173,7 +173,7 @@ function eventOf(event: Json) {
   const kv = fieldOf(event, 'kv');
   return {
     position: Number(fieldOf(kv, 'mod_revision')),
-    key: fromBase64(fieldOf(kv, 'key')).slice(PREFIX.length),
+    key: fromBase64(fieldOf(kv, 'key')).slice(KEY_PREFIX.length),
     value: fieldOf(event, 'type') === 'DELETE' ? null : fromBase64(fieldOf(kv, 'value')),
   };
 }

@@ -5,12 +5,12 @@ import { decodeElement } from '../kit/store.ts';
 import {
   fieldOf,
   keyValuesOf,
-  get,
-  list,
+  getRequest,
+  listRequest,
   putStep,
-  transaction,
+  transactionRequest,
   type Request,
-  type Step,
+  type TxnStep,
 } from './requests.ts';
 
 type MicroOp = readonly [f: string, key: Json, value: Json];
@@ -33,7 +33,7 @@ export function planTransaction(
 ): PlannedTransaction {
   const steps = value as readonly MicroOp[];
   const isLocal = serializable && steps.every(([f]) => isReadStep(f));
-  const requests: Step[] = [];
+  const requests: TxnStep[] = [];
   /**
    * By key: the latest value of a put that is not sent. etcd rejects two puts of one key in a transaction, so only the
    * last put is sent.
@@ -60,7 +60,9 @@ export function planTransaction(
       return () => own;
     } else {
       const place =
-        requests.push({ requestRange: (areLists ? list(`${name}/`, isLocal) : get(name, isLocal)).body }) - 1;
+        requests.push({
+          requestRange: (areLists ? listRequest(`${name}/`, isLocal) : getRequest(name, isLocal)).body,
+        }) - 1;
       return (responses) => {
         const kvs = keyValuesOf(fieldOf(responses[place], 'response_range'));
         const values = kvs
@@ -72,7 +74,7 @@ export function planTransaction(
     return () => argument;
   });
   return {
-    request: transaction([], requests),
+    request: transactionRequest([], requests),
     resultOf(response) {
       const responses = (fieldOf(response, 'responses') ?? []) as readonly Json[];
       return steps.map(([f, key], index) => [f, key, results[index]!(responses)]);

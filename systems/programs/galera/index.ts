@@ -20,7 +20,7 @@ import {
 const ALL_STATEMENTS = 7;
 /** Probe timeout in ms, generous for slow machines. */
 const TIMEOUT_MS = 3000;
-const PROVIDER = '/usr/lib/galera/libgalera_smm.so';
+const PROVIDER_LIBRARY = '/usr/lib/galera/libgalera_smm.so';
 
 /**
  * Restart script that first recovers the replication position. After an unclean shutdown the position is stored only in
@@ -30,13 +30,13 @@ const RECOVERY_SCRIPT = `position=$("$@" --wsrep-recover 2>&1 | sed -n 's/.*WSRE
 exec "$@" \${position:+"--wsrep-start-position=$position"}`;
 
 /** Maps `wsrep_local_state_comment` to a role. */
-const ROLES: { readonly [state: string]: string } = {
+const ROLE_BY_STATE: { readonly [state: string]: string } = {
   Synced: 'synced',
   'Donor/Desynced': 'donor',
   Initialized: 'apart',
 };
 
-const server: Server = {
+const galeraServer: Server = {
   name: 'galera',
   about:
     'MariaDB with Galera: every node accepts writes, which are replicated synchronously and applied shortly after',
@@ -99,7 +99,7 @@ const server: Server = {
   },
 };
 
-export const system = withSqlClient(server, {
+export const system = withSqlClient(galeraServer, {
   dialect: mysql,
   settingsOf: (options) => ({
     ...settingsFrom(options),
@@ -138,7 +138,7 @@ function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNod
     '--innodb-log-file-size=32M',
     '--max-connections=500',
     '--wsrep-on=ON',
-    `--wsrep-provider=${PROVIDER}`,
+    `--wsrep-provider=${PROVIDER_LIBRARY}`,
     `--wsrep-provider-options=${provider.join(';')}`,
     `--wsrep-cluster-address=gcomm://${nodes.map(addressOf).join(',')}`,
     `--wsrep-node-address=${addressOf(id)}`,
@@ -163,6 +163,6 @@ async function variablesOf(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<u
 async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
   const said = await variablesOf(env, node);
   const applied = Number(said.get('wsrep_last_committed'));
-  const role = ROLES[String(said.get('wsrep_local_state_comment'))] ?? 'joining';
+  const role = ROLE_BY_STATE[String(said.get('wsrep_local_state_comment'))] ?? 'joining';
   return { role, leader: null, ...(applied > 0 && { applied }) };
 }

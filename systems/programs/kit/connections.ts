@@ -12,7 +12,7 @@ export interface Connector<Key, Connection> {
 
 export class Connections<Key, Connection> {
   readonly #connector: Connector<Key, Connection>;
-  readonly #entries = new Map<Key, Entry<Connection>>();
+  readonly #entries = new Map<Key, ConnectionEntry<Connection>>();
 
   constructor(connector: Connector<Key, Connection>) {
     this.#connector = connector;
@@ -40,15 +40,15 @@ export class Connections<Key, Connection> {
     for (const [key, entry] of this.#entries) this.#discard(key, entry);
   }
 
-  #open(key: Key): Entry<Connection> {
+  #open(key: Key): ConnectionEntry<Connection> {
     const discard = (): void => this.#discard(key, entry);
-    const entry: Entry<Connection> = { opening: this.#connector.open(key, discard) };
+    const entry: ConnectionEntry<Connection> = { opening: this.#connector.open(key, discard) };
     this.#entries.set(key, entry);
     entry.opening.then((connection) => (entry.open = { connection }), discard);
     return entry;
   }
 
-  #discard(key: Key, entry: Entry<Connection>): void {
+  #discard(key: Key, entry: ConnectionEntry<Connection>): void {
     if (this.#entries.get(key) !== entry) return;
     this.#entries.delete(key);
     if (entry.open !== undefined) return this.#connector.close(entry.open.connection);
@@ -59,7 +59,7 @@ export class Connections<Key, Connection> {
   }
 }
 
-interface Entry<Connection> {
+interface ConnectionEntry<Connection> {
   readonly opening: Promise<Connection>;
   open?: { readonly connection: Connection };
 }

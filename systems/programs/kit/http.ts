@@ -26,7 +26,7 @@ export interface HttpResponse {
 
 export type Progress = Pick<Attempt, 'onAbort' | 'connected' | 'sending'>;
 
-export interface Sender {
+export interface RequestSender {
   /** `canTakeEffect` is false for a request that only reads, even as part of a write operation. */
   send(
     address: Address,
@@ -38,7 +38,7 @@ export interface Sender {
 }
 
 /** Keeps connections alive between requests. Ignores proxy variables and does not follow redirects. */
-export class HttpSender implements Sender {
+export class HttpSender implements RequestSender {
   readonly #agent = new Agent({ keepAlive: true });
   #secureAgent: Agent | undefined;
 
@@ -113,7 +113,7 @@ export async function sendOnce(
   address: Address,
   message: HttpRequest,
   timeout: number,
-  sender: Sender = new HttpSender(),
+  sender: RequestSender = new HttpSender(),
 ): Promise<HttpResponse> {
   try {
     const response = await within(timeout, sender.send(address, message, NO_PROGRESS_TRACKING));

@@ -12,10 +12,10 @@ import {
   type HttpRequest,
   type HttpResponse,
   type Progress,
-  type Sender,
+  type RequestSender,
 } from './http.ts';
 
-export class PlainHttpSender implements Sender {
+export class PlainHttpSender implements RequestSender {
   readonly #connections = new Set<Connection>();
 
   async send(
@@ -47,7 +47,7 @@ export class PlainHttpSender implements Sender {
   }
 }
 
-interface Exchange {
+interface PendingExchange {
   readonly reader: ResponseReader;
   send(): void;
   resolve(response: HttpResponse): void;
@@ -59,7 +59,7 @@ class Connection {
   readonly #socket: Socket;
   readonly #onClose: () => void;
   #isOpen = false;
-  #current: Exchange | undefined;
+  #current: PendingExchange | undefined;
 
   constructor(address: Address, onClose: () => void) {
     this.address = address;

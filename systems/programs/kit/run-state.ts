@@ -3,16 +3,16 @@
  * keep such state in a plain variable.
  */
 
-const resets: (() => void)[] = [];
+const resetCallbacks: (() => void)[] = [];
 
 /** Returns a function that gives the current run's state, which `create` makes on first use. */
 export function perRun<State extends object>(create: () => State): () => State {
   let state: State | undefined;
-  resets.push(() => (state = undefined));
+  resetCallbacks.push(() => (state = undefined));
   return () => (state ??= create());
 }
 
 /** Call before each run. */
 export function resetRunState(): void {
-  for (const reset of resets) reset();
+  for (const reset of resetCallbacks) reset();
 }

@@ -27,11 +27,11 @@ export type StoreOperation = { readonly key: string } & (
   | { readonly name: 'transfer'; readonly from: string; readonly to: string; readonly amount: number }
 );
 
-const clients = perRun(() => ({ count: 0 }));
+const clientCounter = perRun(() => ({ count: 0 }));
 
 /** Returns a name that is unique in this run. The name holds a lock if the workload names no holder. */
 export function newClientName(): string {
-  return `c${++clients().count}`;
+  return `c${++clientCounter().count}`;
 }
 
 /** Throws if a store has no such operation, or if the value has the wrong shape. */

@@ -28,7 +28,7 @@ export interface MongoOptions {
   readonly socketTimeout: number;
 }
 
-type Step = readonly [f: string, key: Json, value: Json];
+type MicroOp = readonly [f: string, key: Json, value: Json];
 
 export class MongoAdapter implements Adapter {
   readonly routing = 'any-node';
@@ -81,9 +81,9 @@ export class MongoAdapter implements Adapter {
     const session = client.startSession({ causalConsistency: false });
     const steps = async (): Promise<Json> => {
       const results: Json[] = [];
-      for (const step of value as unknown as readonly Step[]) {
+      for (const step of value as unknown as readonly MicroOp[]) {
         attempt.connected(); // throws after the deadline, which also ends the client library's retries
-        results.push([step[0], step[1], await perform(client.db(this.#database), step, { session })]);
+        results.push([step[0], step[1], await performStep(client.db(this.#database), step, { session })]);
       }
       attempt.sending();
       return results;
@@ -162,7 +162,11 @@ export class MongoAdapter implements Adapter {
 const NO_MATCH: Outcome = { kind: 'declined', error: 'no match' };
 
 /** Performs a step of a transaction, and returns the step's value. */
-async function perform(database: Database, [f, target, value]: Step, options: Document): Promise<Json> {
+async function performStep(
+  database: Database,
+  [f, target, value]: MicroOp,
+  options: Document,
+): Promise<Json> {
   const [documents, members] = COLLECTIONS.map((name) => database.collection(name));
   if (f === 'select') {
     const [group, low, high] = Array.isArray(target) ? target : [target, -Infinity, Infinity];

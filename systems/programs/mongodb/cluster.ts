@@ -4,7 +4,7 @@ import type { NodeId, OptionValues } from '../../contract.ts';
 import type { NodesByKind, ProgramEnv } from '../../program.ts';
 import { errorText } from '../kit/outcome.ts';
 import { COLLECTIONS } from './client.ts';
-import { command, databaseOf, PORT, type Document, type MongoError } from './library.ts';
+import { runCommand, databaseOf, MONGODB_PORT, type Document, type MongoError } from './library.ts';
 
 /** How long each command is repeated while the servers start and elect primaries, ms. */
 const FORMING_TIMEOUT = 120_000;
@@ -38,7 +38,7 @@ export function replicaSets(
 export async function formCluster(env: ProgramEnv, options: OptionValues): Promise<void> {
   const sets = replicaSets(env.nodes, env.kinds, options);
   const addressesOf = (members: readonly NodeId[]): string[] =>
-    members.map((node) => env.describe!(members[0]!).at(node, PORT));
+    members.map((node) => env.describe!(members[0]!).at(node, MONGODB_PORT));
   await Promise.all(
     [...sets].map(([name, nodes]) => {
       const members = addressesOf(nodes).map((host, _id) => ({ _id, host }));
@@ -48,7 +48,7 @@ export async function formCluster(env: ProgramEnv, options: OptionValues): Promi
         settings: ELECTION_SETTINGS,
         ...(name === CONFIG_SET && { configsvr: true }),
       };
-      return repeat(env, [nodes[0]!], { replSetInitiate: config });
+      return sendUntilAccepted(env, [nodes[0]!], { replSetInitiate: config });
     }),
   );
   const routers = env.kinds?.['router'];
@@ -56,23 +56,30 @@ export async function formCluster(env: ProgramEnv, options: OptionValues): Promi
   const database = databaseOf(env);
   for (const [name, nodes] of sets)
     if (name !== CONFIG_SET)
-      await repeat(env, routers, { addShard: `${name}/${addressesOf(nodes).join(',')}` });
-  await repeat(env, routers, { enableSharding: database });
+      await sendUntilAccepted(env, routers, { addShard: `${name}/${addressesOf(nodes).join(',')}` });
+  await sendUntilAccepted(env, routers, { enableSharding: database });
   for (const name of COLLECTIONS) {
-    await repeat(env, routers, { shardCollection: `${database}.${name}`, key: { _id: 'hashed' } });
+    await sendUntilAccepted(env, routers, { shardCollection: `${database}.${name}`, key: { _id: 'hashed' } });
     // Make each router load the routing table now. Otherwise the first transactions would fail.
-    for (const router of routers) await repeat(env, [router], { distinct: name, key: '_id' }, database);
+    for (const router of routers)
+      await sendUntilAccepted(env, [router], { distinct: name, key: '_id' }, database);
   }
 }
 
 /** Before release 4.4, a transaction cannot create a collection. `timeout` is in ms. */
 export async function createCollections(env: ProgramEnv, timeout = FORMING_TIMEOUT): Promise<void> {
   for (const create of COLLECTIONS)
-    await repeat(env, env.nodes, { create, writeConcern: { w: 'majority' } }, databaseOf(env), timeout);
+    await sendUntilAccepted(
+      env,
+      env.nodes,
+      { create, writeConcern: { w: 'majority' } },
+      databaseOf(env),
+      timeout,
+    );
 }
 
 /** Sends a command to the nodes in turn until one of them succeeds. */
-async function repeat(
+async function sendUntilAccepted(
   env: ProgramEnv,
   nodes: readonly NodeId[],
   document: Document,
@@ -82,7 +89,7 @@ async function repeat(
   const deadline = env.now() + timeout;
   for (let tries = 0; ; tries++) {
     try {
-      await command(env, nodes[tries % nodes.length]!, document, { database, timeout: 30_000 });
+      await runCommand(env, nodes[tries % nodes.length]!, document, { database, timeout: 30_000 });
       return;
     } catch (error) {
       if (ALREADY_DONE_ERRORS.includes((error as MongoError).codeName ?? '')) return;

@@ -5,12 +5,12 @@ import { clientOf } from '../kit/client.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { MongoAdapter } from './client.ts';
 import { CONFIG_SET, createCollections, formCluster, replicaSets } from './cluster.ts';
-import { command, loadLibrary, PORT } from './library.ts';
+import { runCommand, loadLibrary, MONGODB_PORT } from './library.ts';
 
 /** How long to look for the primary of a running replica set, in ms. */
 const PRIMARY_TIMEOUT = 10_000;
 
-const probes: NodeProgram = {
+const readinessAndStatus: NodeProgram = {
   async ready(env, nodes) {
     const all = await Promise.all(nodes.map((node) => statusOf(env, node)));
     return all.every(({ role }) => role !== 'starting');
@@ -29,7 +29,7 @@ export const system: ProgramSystem = {
   objects: { add: ['set', 'counter'], read: ['set', 'counter', 'kv', 'text'] },
   bugs: {},
   attach: {
-    ports: [PORT],
+    ports: [MONGODB_PORT],
     options: ['readConcern', 'writeConcern', 'retries', 'socketTimeout'],
     hooks: { status: statusOf, prepare: (env) => createCollections(env, PRIMARY_TIMEOUT) },
   },
@@ -79,20 +79,20 @@ export const system: ProgramSystem = {
   },
   program: {
     needs: [{ name: 'mongod', version: ['--version'] }],
-    command: (node) => mongod(node),
-    ...probes,
+    command: (node) => mongodCommand(node),
+    ...readinessAndStatus,
     kinds: {
       config: {
         nodes: { default: 1, min: 1, max: 3 },
-        command: (node) => mongod(node, '--configsvr'),
-        ...probes,
+        command: (node) => mongodCommand(node, '--configsvr'),
+        ...readinessAndStatus,
       },
       shard: {
         nodes: { default: 2, min: 1, max: 15 },
-        command: (node) => mongod(node, '--shardsvr'),
-        ...probes,
+        command: (node) => mongodCommand(node, '--shardsvr'),
+        ...readinessAndStatus,
       },
-      router: { nodes: { default: 1, min: 1, max: 5 }, command: mongos, ...probes },
+      router: { nodes: { default: 1, min: 1, max: 5 }, command: mongosCommand, ...readinessAndStatus },
     },
     clientsTo: ['router'],
     settle: (env, _, options) => formCluster(env, options),
@@ -100,7 +100,7 @@ export const system: ProgramSystem = {
       'step-down': {
         about: 'make a primary step down for two seconds',
         async run(env, node) {
-          await command(
+          await runCommand(
             env,
             node,
             { replSetStepDown: 2, secondaryCatchUpPeriodSecs: 1, force: true },
@@ -112,7 +112,7 @@ export const system: ProgramSystem = {
       checkpoint: {
         about: 'write all changes to the data files',
         async run(env, node) {
-          await command(env, node, { fsync: 1 }, { timeout: 15_000 });
+          await runCommand(env, node, { fsync: 1 }, { timeout: 15_000 });
           return 'written';
         },
       },
@@ -142,13 +142,13 @@ const WRITE_CONCERNS: { readonly [name: string]: object } = {
 function commonArguments({ address }: ProgramNode): readonly string[] {
   return [
     `--bind_ip=${address}`,
-    `--port=${PORT}`,
+    `--port=${MONGODB_PORT}`,
     '--nounixsocket',
     '--setParameter=diagnosticDataCollectionEnabled=false',
   ];
 }
 
-function mongod(node: ProgramNode, ...role: readonly string[]): Command {
+function mongodCommand(node: ProgramNode, ...role: readonly string[]): Command {
   const { id, nodes, kinds, options, data } = node;
   const [set] = [...replicaSets(nodes, kinds, options)].find(([, members]) => members.includes(id))!;
   return {
@@ -169,8 +169,8 @@ function mongod(node: ProgramNode, ...role: readonly string[]): Command {
   };
 }
 
-function mongos(node: ProgramNode): Command {
-  const members = node.kinds!['config']!.map((member) => node.at(member, PORT));
+function mongosCommand(node: ProgramNode): Command {
+  const members = node.kinds!['config']!.map((member) => node.at(member, MONGODB_PORT));
   return {
     argv: [
       'mongos',
@@ -187,7 +187,7 @@ function shortShutdown({ version }: ProgramNode, parameter: string): readonly st
 }
 
 async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
-  const { ismaster, secondary, msg } = await command(env, node, { isMaster: 1 });
+  const { ismaster, secondary, msg } = await runCommand(env, node, { isMaster: 1 });
   const role =
     msg === 'isdbgrid'
       ? 'router'

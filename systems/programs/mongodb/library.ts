@@ -3,7 +3,7 @@ import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import { fromProject } from '../wire/project-module.ts';
 
-export const PORT = 27_017;
+export const MONGODB_PORT = 27_017;
 
 /** On a running system, each run has a database of its own. */
 export function databaseOf({ prefix }: ProgramEnv): string {
@@ -61,7 +61,7 @@ export function loadLibrary(): MongoLibrary {
 
 /** Connects to a node with a new `MongoClient`. A client cannot be reused if its first connection attempt failed. */
 export async function connect(env: ProgramEnv, node: NodeId, options: Document): Promise<MongoClient> {
-  const { host, port, localAddress, tls, login } = env.reach(node, PORT);
+  const { host, port, localAddress, tls, login } = env.reach(node, MONGODB_PORT);
   const client = new (loadLibrary().MongoClient)(
     `mongodb://${host.includes(':') ? `[${host}]` : host}:${port}`,
     {
@@ -91,7 +91,7 @@ export function disconnect(client: MongoClient): void {
 }
 
 /** Runs one command on a new connection. `timeout` is in ms. */
-export async function command(
+export async function runCommand(
   env: ProgramEnv,
   node: NodeId,
   document: Document,

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { outcomeOf, type Stage } from './outcomes.ts';
+import { outcomeOf, type RequestStage } from './outcomes.ts';
 
 const TRANSIENT = ['TransientTransactionError'];
 
-test.each<[Stage, string, number, readonly string[], string]>([
+test.each<[RequestStage, string, number, readonly string[], string]>([
   ['no effect', 'MongoServerError', 112, TRANSIENT, 'declined'],
   ['no effect', 'MongoServerError', 10_107, TRANSIENT, 'refused'],
   ['commit', 'MongoServerError', 112, TRANSIENT, 'declined'],

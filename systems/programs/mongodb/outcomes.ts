@@ -13,9 +13,9 @@ export const DUPLICATE_KEY = 11_000;
  * The kind of request that had been sent when an error occurred. A `retried write` may have had an earlier attempt with
  * an unknown outcome.
  */
-export type Stage = 'no effect' | 'commit' | 'write' | 'retried write';
+export type RequestStage = 'no effect' | 'commit' | 'write' | 'retried write';
 
-export function outcomeOf(error: MongoError, stage: Stage): Outcome {
+export function outcomeOf(error: MongoError, stage: RequestStage): Outcome {
   const { name, code = 0, codeName, errorLabels = [], message } = error;
   // Errors of the write concern and of the network have other names.
   const isAnswer = name === 'MongoServerError';

@@ -16,10 +16,10 @@ import {
   withSqlClient,
   type Server,
 } from '../sql/system.ts';
-import { follow, promote, rowsOf } from './replication.ts';
+import { followPrimary, promote, rowsOf } from './replication.ts';
 import { commandOf, INIT_FILE, setUp } from './server.ts';
 
-const server: Server = {
+const mysqlServer: Server = {
   name: 'mysql',
   about: 'MySQL or MariaDB, alone or as a primary with asynchronous or semisynchronous standbys',
   roles: ['primary', 'standby'],
@@ -77,7 +77,7 @@ const server: Server = {
       return true;
     },
     async prepare(env, runOn) {
-      await Promise.all(env.nodes.slice(1).map((node) => follow(env, node, runOn)));
+      await Promise.all(env.nodes.slice(1).map((node) => followPrimary(env, node, runOn)));
     },
     async status(env, node) {
       const role = await roleOf(env, node);
@@ -87,7 +87,7 @@ const server: Server = {
   },
 };
 
-export const system = withSqlClient(server, {
+export const system = withSqlClient(mysqlServer, {
   dialect: mysql,
   operations: OPERATIONS.filter((f) => !NEED_RETURNING.includes(f)),
   settingsOf: (options) => ({

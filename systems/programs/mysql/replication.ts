@@ -21,15 +21,15 @@ export async function rowsOf(
 }
 
 /** MySQL 8.0.23 renamed the replication statements, and 8.4 removed the old names. */
-function wordsOf(version: string | undefined) {
+function replicationKeywords(version: string | undefined) {
   return !isMariaDb(version) && isAtLeast(version, '8.0.23')
     ? { change: 'change replication source to', source: 'source', replica: 'replica' }
     : { change: 'change master to', source: 'master', replica: 'slave' };
 }
 
-export async function follow(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<void> {
+export async function followPrimary(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<void> {
   const version = env.versionOf?.(node);
-  const { change, source, replica } = wordsOf(version);
+  const { change, source, replica } = replicationKeywords(version);
   const [host, port] = (await runOn(node, { argv: ['cat', SOURCE_FILE] })).trim().split(':');
   const position = isMariaDb(version) ? 'use_gtid = slave_pos' : 'auto_position = 1';
   const settings = [
@@ -49,7 +49,7 @@ export async function follow(env: ProgramEnv, node: NodeId, runOn: RunOn): Promi
 
 export async function promote(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<string> {
   const version = env.versionOf?.(node);
-  const { replica } = wordsOf(version);
+  const { replica } = replicationKeywords(version);
   const send = (text: string): Promise<readonly Row[]> => rowsOf(env, node, text, CHANGE_TIMEOUT);
   await send(`stop ${replica} io_thread`);
   const [status] = await send(`show ${replica} status`);

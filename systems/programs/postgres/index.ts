@@ -30,7 +30,7 @@ const BINARY_FOLDERS = [18, 17, 16, 15, 14, 13, 12, 11, 10, 9.6, 9.5].map(
   (version) => `/usr/lib/postgresql/${version}/bin`,
 );
 
-const server: Server = {
+const postgresServer: Server = {
   name: 'postgres',
   about: 'PostgreSQL, alone or as a primary with asynchronous or synchronous standbys',
   roles: ['primary', 'standby'],
@@ -133,7 +133,7 @@ const server: Server = {
   },
 };
 
-export const system = withSqlClient(server, {
+export const system = withSqlClient(postgresServer, {
   dialect: postgres,
   settingsOf: (options) => ({
     ...settingsFrom(options),

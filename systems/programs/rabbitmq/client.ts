@@ -10,7 +10,7 @@ import type { Adapter } from '../kit/client.ts';
 import { Connections } from '../kit/connections.ts';
 import type { Outcome } from '../kit/outcome.ts';
 import { decodeElement } from '../kit/store.ts';
-import { connected, end } from './connection.ts';
+import { connectToBroker, closeConnection } from './connection.ts';
 import type { AmqpChannel, AmqpConnection } from './library.ts';
 
 /** How long a broker may keep unacknowledged messages for a broken connection, ms. */
@@ -19,7 +19,7 @@ const POLL_INTERVAL = 100;
 
 type QueueArguments = { readonly [argument: string]: Json };
 
-interface Channel {
+interface OpenChannel {
   readonly connection: AmqpConnection;
   readonly channel: AmqpChannel;
   readonly declaredQueues: Set<string>;
@@ -31,7 +31,7 @@ export class RabbitAdapter implements Adapter {
   readonly routing = 'any-node';
   readonly #env: ProgramEnv;
   readonly #queueArguments: QueueArguments;
-  readonly #channels: Connections<NodeId, Channel>;
+  readonly #channels: Connections<NodeId, OpenChannel>;
   /** When the first final dequeue was invoked, ms. */
   #finalSince: number | undefined;
 
@@ -40,7 +40,7 @@ export class RabbitAdapter implements Adapter {
     this.#queueArguments = queueArguments;
     this.#channels = new Connections({
       open: (node, onClose) => openChannel(env, node, onClose),
-      close: ({ connection }) => end(connection),
+      close: ({ connection }) => closeConnection(connection),
     });
   }
 
@@ -59,7 +59,12 @@ export class RabbitAdapter implements Adapter {
     this.#channels.close();
   }
 
-  async #dequeue({ channel }: Channel, queue: string, isFinal: boolean, attempt: Attempt): Promise<Outcome> {
+  async #dequeue(
+    { channel }: OpenChannel,
+    queue: string,
+    isFinal: boolean,
+    attempt: Attempt,
+  ): Promise<Outcome> {
     if (isFinal) this.#finalSince ??= this.#env.now();
     for (;;) {
       const message = await channel.get(queue, { noAck: false });
@@ -75,7 +80,7 @@ export class RabbitAdapter implements Adapter {
   }
 }
 
-async function enqueue(open: Channel, queue: string, value: Json, attempt: Attempt): Promise<Outcome> {
+async function enqueue(open: OpenChannel, queue: string, value: Json, attempt: Attempt): Promise<Outcome> {
   open.isReturned = false;
   attempt.sending();
   // A negative confirm rejects: the message may still be in the queue.
@@ -88,11 +93,11 @@ async function enqueue(open: Channel, queue: string, value: Json, attempt: Attem
   return open.isReturned ? { kind: 'refused', error: 'no queue' } : { kind: 'ok' };
 }
 
-async function openChannel(env: ProgramEnv, node: NodeId, onClose: () => void): Promise<Channel> {
-  const connection = await connected(env, node);
+async function openChannel(env: ProgramEnv, node: NodeId, onClose: () => void): Promise<OpenChannel> {
+  const connection = await connectToBroker(env, node);
   connection.on('close', onClose);
   const channel = await connection.createConfirmChannel();
-  const open: Channel = { connection, channel, declaredQueues: new Set(), isReturned: false };
+  const open: OpenChannel = { connection, channel, declaredQueues: new Set(), isReturned: false };
   channel.on('error', () => undefined); // `close` follows
   channel.on('close', onClose);
   channel.on('return', () => (open.isReturned = true));

@@ -1,7 +1,7 @@
 /** Connections to one broker. */
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { amqp, type AmqpConnection } from './library.ts';
+import { loadAmqp, type AmqpConnection } from './library.ts';
 
 export const AMQP_PORT = 5672;
 export const TLS_PORT = 5671;
@@ -11,7 +11,7 @@ const HEARTBEAT_SECONDS = 2;
 const TIMEOUT_MS = 3000;
 
 /** Connects to a node. Rejects if the connection fails. */
-export async function connected(env: ProgramEnv, node: NodeId): Promise<AmqpConnection> {
+export async function connectToBroker(env: ProgramEnv, node: NodeId): Promise<AmqpConnection> {
   const plain = env.reach(node, AMQP_PORT);
   const { host, port, tls, login, ...from } = plain.tls === undefined ? plain : env.reach(node, TLS_PORT);
   const where = {
@@ -21,12 +21,12 @@ export async function connected(env: ProgramEnv, node: NodeId): Promise<AmqpConn
     heartbeat: HEARTBEAT_SECONDS,
     ...(login && { username: login.user, password: login.password }),
   };
-  const connection = await amqp().connect(where, { ...from, ...tls, timeout: TIMEOUT_MS, noDelay: true });
+  const connection = await loadAmqp().connect(where, { ...from, ...tls, timeout: TIMEOUT_MS, noDelay: true });
   connection.on('error', () => undefined); // `close` follows
   return connection;
 }
 
 /** Closes the connection immediately. The broker requeues the unacknowledged messages. */
-export function end(connection: AmqpConnection): void {
+export function closeConnection(connection: AmqpConnection): void {
   connection.connection.stream.destroy(new Error('ended'));
 }

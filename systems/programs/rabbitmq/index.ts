@@ -8,13 +8,13 @@ import type { ProgramEnv, ProgramNode, ProgramSystem, RunOn } from '../../progra
 import { clientOf } from '../kit/client.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { RabbitAdapter } from './client.ts';
-import { AMQP_PORT, connected, end, TLS_PORT } from './connection.ts';
-import { amqp } from './library.ts';
+import { AMQP_PORT, connectToBroker, closeConnection, TLS_PORT } from './connection.ts';
+import { loadAmqp } from './library.ts';
 
 /** Directory of the real executables. Those in PATH are wrappers that switch user and directory. */
 const BINARY_FOLDERS = ['/usr/lib/rabbitmq/bin'];
 /** The Erlang cookie, which authenticates brokers and command-line tools. */
-const COOKIE = 'FAULTLINE';
+const ERLANG_COOKIE = 'FAULTLINE';
 /** Timeout for forming the cluster, in ms. Each broker needs about 30 s of CPU time to start. */
 const START_LIMIT = 180_000;
 /** The brokers' internal name for the queue of the first key. */
@@ -46,7 +46,7 @@ export const system: ProgramSystem = {
   },
   ineffectiveOptions: ({ nodes }) => ({ partitions: nodes === 1 && 'a single node cannot be partitioned' }),
   async prepare() {
-    amqp();
+    loadAmqp();
   },
   program: {
     needs: [
@@ -58,7 +58,7 @@ export const system: ProgramSystem = {
     user: 'rabbitmq',
     async setup(_, run) {
       // Erlang rejects a cookie file that other users can read.
-      await run({ argv: ['sh', '-c', 'umask 077; printf %s "$0" > .erlang.cookie', COOKIE] });
+      await run({ argv: ['sh', '-c', 'umask 077; printf %s "$0" > .erlang.cookie', ERLANG_COOKIE] });
     },
     files: (node) => ({ 'rabbitmq.conf': settingsOf(node) }),
     command: ({ id, data }) => ({
@@ -113,7 +113,7 @@ function removedOption({ queues, partitions }: OptionValues, version: string): s
 }
 
 async function acceptLogins(env: ProgramEnv, nodes: readonly NodeId[]): Promise<boolean> {
-  await Promise.all(nodes.map(async (node) => end(await connected(env, node))));
+  await Promise.all(nodes.map(async (node) => closeConnection(await connectToBroker(env, node))));
   return true;
 }
 
@@ -153,5 +153,5 @@ async function isCluster(nodes: readonly NodeId[], runOn: RunOn): Promise<boolea
 
 /** Calls an Erlang function on a broker and returns the printed result. */
 function evalOnBroker(node: NodeId, runOn: RunOn, call: string): Promise<string> {
-  return runOn(node, { argv: ['erl_call', '-sname', nameOf(node), '-c', COOKIE, '-a', call] });
+  return runOn(node, { argv: ['erl_call', '-sname', nameOf(node), '-c', ERLANG_COOKIE, '-a', call] });
 }

@@ -23,11 +23,11 @@ export interface AmqpMessage {
 }
 type Settings = { readonly [name: string]: unknown };
 
-interface Amqp {
+interface AmqpLibrary {
   connect(where: Settings, socket: Settings): Promise<AmqpConnection>;
 }
 
 /** Returns the client library. Throws an error with installation instructions if it is missing. */
-export function amqp(): Amqp {
-  return fromProject('amqplib', 'RabbitMQ', (require) => require('amqplib')) as Amqp;
+export function loadAmqp(): AmqpLibrary {
+  return fromProject('amqplib', 'RabbitMQ', (require) => require('amqplib')) as AmqpLibrary;
 }

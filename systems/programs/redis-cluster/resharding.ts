@@ -16,7 +16,7 @@ const ATOMIC_TIMEOUT = 10_000;
  */
 const MASTER_LINE = /^(\w+) (\S*):(\d+)@\S+ (?:myself,)?master .*connected \d/gm;
 
-interface Master {
+interface MasterNode {
   readonly node: NodeId;
   readonly id: string;
   readonly host: string;
@@ -27,9 +27,9 @@ interface SlotMove {
   readonly slot: string;
   /** One of the slot's keys. */
   readonly key: string;
-  readonly source: Master;
-  readonly target: Master;
-  readonly others: readonly Master[];
+  readonly source: MasterNode;
+  readonly target: MasterNode;
+  readonly others: readonly MasterNode[];
 }
 
 async function send(env: ProgramEnv, node: NodeId, ...words: readonly string[]): Promise<RespValue> {
@@ -42,7 +42,7 @@ async function send(env: ProgramEnv, node: NodeId, ...words: readonly string[]):
 /** Chooses a slot that has keys on another master than `node`. */
 async function moveTo(env: ProgramEnv, node: NodeId): Promise<SlotMove> {
   const lines = String(await send(env, node, 'cluster', 'nodes')).matchAll(MASTER_LINE);
-  const masters = [...lines].flatMap(([, id = '', host = '', port = '']): Master[] => {
+  const masters = [...lines].flatMap(([, id = '', host = '', port = '']): MasterNode[] => {
     const named = nodeAt(env, host, Number(port));
     return named === undefined ? [] : [{ node: named, id, host, port }];
   });

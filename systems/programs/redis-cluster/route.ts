@@ -5,7 +5,7 @@ import type { Route } from '../redis/client.ts';
 import { nodeAt } from '../redis/probes.ts';
 
 /** Matches a redirection such as `MOVED 3999 10.9.0.2:6379`: its kind, the slot and a node's address. */
-const REDIRECTION = /^(MOVED|ASK) \d+ (\S+):(\d+)$/;
+const REDIRECTION_PATTERN = /^(MOVED|ASK) \d+ (\S+):(\d+)$/;
 
 export class ClusterRoute implements Route {
   readonly #env: ProgramEnv;
@@ -36,7 +36,7 @@ export class ClusterRoute implements Route {
   }
 
   #redirectTarget(kind: string, error: string): NodeId | undefined {
-    const [, found, host, port] = REDIRECTION.exec(error) ?? [];
+    const [, found, host, port] = REDIRECTION_PATTERN.exec(error) ?? [];
     return found === kind ? nodeAt(this.#env, host!, Number(port)) : undefined;
   }
 }

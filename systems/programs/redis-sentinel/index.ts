@@ -63,24 +63,24 @@ export const system: ProgramSystem = {
     whySpins,
     needs: [REDIS_SERVER],
     ports: [REDIS_PORT, SENTINEL_PORT],
-    processes: { redis: server, sentinel },
-    files: (node) => configuration(node, { 'redis.conf': redisConf, 'sentinel.conf': sentinelConf }),
+    processes: { redis: serverCommand, sentinel: sentinelCommand },
+    files: (node) => writeConfiguration(node, { 'redis.conf': redisConf, 'sentinel.conf': sentinelConf }),
     ready: async (env, nodes) => (await answersPing(env, nodes)) && (await knowEachOther(env)),
     readyAfterRestart: isSentinelUp,
     status: statusOf,
     kinds: {
       redis: {
         nodes: { default: 3, min: 2, max: 9 },
-        command: server,
-        files: (node) => configuration(node, { 'redis.conf': redisConf }),
+        command: serverCommand,
+        files: (node) => writeConfiguration(node, { 'redis.conf': redisConf }),
         ready: answersPing,
         status: statusOf,
       },
       sentinel: {
         nodes: { default: 3, min: 1, max: 9 },
         after: ['redis'],
-        command: sentinel,
-        files: (node) => configuration(node, { 'sentinel.conf': sentinelConf }),
+        command: sentinelCommand,
+        files: (node) => writeConfiguration(node, { 'sentinel.conf': sentinelConf }),
         ready: knowEachOther,
         readyAfterRestart: isSentinelUp,
       },
@@ -111,17 +111,17 @@ export const system: ProgramSystem = {
   },
 };
 
-function server({ options }: ProgramNode): Command {
+function serverCommand({ options }: ProgramNode): Command {
   return { argv: ['redis-server', 'redis.conf', ...settingsOf(options)] };
 }
 
 /** Uses `redis-server`, so that a Sentinel is always of the same release as the servers. */
-function sentinel(): Command {
+function sentinelCommand(): Command {
   return { argv: ['redis-server', 'sentinel.conf', '--sentinel'] };
 }
 
 /** Sentinels store the current master in these files, so a restart must not overwrite them. */
-function configuration(
+function writeConfiguration(
   node: ProgramNode,
   files: { readonly [path: string]: (node: ProgramNode) => string },
 ): { readonly [path: string]: string } {

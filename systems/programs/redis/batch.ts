@@ -13,7 +13,10 @@ export interface Batch {
 }
 
 export const firstReply = ([reply]: readonly RespValue[]): RespValue => reply ?? null;
-export const single = (words: CommandWords, decode = (reply: RespValue): RespValue => reply): Batch => ({
+export const singleCommand = (
+  words: CommandWords,
+  decode = (reply: RespValue): RespValue => reply,
+): Batch => ({
   commands: [words],
   replyIn: ([reply = null]) => (reply instanceof ErrorReply ? reply : decode(reply)),
 });

@@ -12,18 +12,18 @@ export interface RedisCommand {
   outcome(reply: RespValue): Outcome;
 }
 
-type Decode = RedisCommand['outcome'];
+type DecodeReply = RedisCommand['outcome'];
 
-const ok = (value: Json): Outcome => ({ kind: 'ok', value });
-const done: Decode = () => ({ kind: 'ok' });
-const numeric: Decode = (reply) => ok(decodeNumber(reply));
+const okOutcome = (value: Json): Outcome => ({ kind: 'ok', value });
+const decodeAsOk: DecodeReply = () => ({ kind: 'ok' });
+const decodeAsNumber: DecodeReply = (reply) => okOutcome(decodeNumber(reply));
 /** A conditional command returns 0 if it changed nothing. */
 const unlessZero =
-  (error: string, decode: Decode): Decode =>
+  (error: string, decode: DecodeReply): DecodeReply =>
   (reply) =>
     reply === 0 ? { kind: 'declined', error } : decode(reply);
 
-export const CAS = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
+export const CAS_SCRIPT = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
 redis.call('set', KEYS[1], ARGV[2]) return 1`;
 const ACQUIRE_SCRIPT = `if redis.call('exists', KEYS[1]) == 1 then return 0 end
 redis.call('set', KEYS[1], ARGV[1]) return redis.call('incr', KEYS[2])`;
@@ -55,7 +55,7 @@ export const SET_TYPES: { readonly [name: string]: SetType } = {
 
 export function commandFor(operation: StoreOperation, prefix = '', setType = 'set'): RedisCommand {
   const { key } = operation;
-  const command = (words: readonly (string | number)[], outcome: Decode): RedisCommand => ({
+  const command = (words: readonly (string | number)[], outcome: DecodeReply): RedisCommand => ({
     key: String(words[0] === 'eval' ? words[3] : words[1]),
     words,
     outcome,
@@ -63,50 +63,53 @@ export function commandFor(operation: StoreOperation, prefix = '', setType = 'se
   switch (operation.name) {
     case 'get':
       return command(['get', key], (reply) =>
-        ok(reply === null ? operation.absent : decodeValue(String(reply))),
+        okOutcome(reply === null ? operation.absent : decodeValue(String(reply))),
       );
     case 'put':
-      return command(['set', key, operation.text], done);
+      return command(['set', key, operation.text], decodeAsOk);
     case 'cas': {
       const { expected, text } = operation;
-      const words = expected === undefined ? ['setnx', key, text] : ['eval', CAS, 1, key, expected, text];
-      return command(words, unlessZero(DECLINED_ERRORS.cas, done));
+      const words =
+        expected === undefined ? ['setnx', key, text] : ['eval', CAS_SCRIPT, 1, key, expected, text];
+      return command(words, unlessZero(DECLINED_ERRORS.cas, decodeAsOk));
     }
     case 'append':
-      return command(['append', key, operation.text], done);
+      return command(['append', key, operation.text], decodeAsOk);
     case 'delete':
-      return command(['del', key], done);
+      return command(['del', key], decodeAsOk);
     case 'set-add':
-      return command(SET_TYPES[setType]!.add(key, operation.text), done);
+      return command(SET_TYPES[setType]!.add(key, operation.text), decodeAsOk);
     case 'set-read':
-      return command(SET_TYPES[setType]!.read(key), (reply) => ok(listOf(reply).map(decodeElement)));
+      return command(SET_TYPES[setType]!.read(key), (reply) => okOutcome(listOf(reply).map(decodeElement)));
     case 'enqueue':
-      return command(['rpush', key, operation.text], done);
+      return command(['rpush', key, operation.text], decodeAsOk);
     case 'dequeue':
-      return command(['lpop', key], (reply) => ok(reply === null ? null : decodeElement(String(reply))));
+      return command(['lpop', key], (reply) =>
+        okOutcome(reply === null ? null : decodeElement(String(reply))),
+      );
     case 'acquire': // the hash tag `{…}` puts both keys on one node of a cluster
       return command(
         ['eval', ACQUIRE_SCRIPT, 2, key, `{${key}}:token`, operation.text],
-        unlessZero(DECLINED_ERRORS.acquire, numeric),
+        unlessZero(DECLINED_ERRORS.acquire, decodeAsNumber),
       );
     case 'release':
       return command(
         ['eval', RELEASE_SCRIPT, 1, key, operation.text],
-        unlessZero(DECLINED_ERRORS.release, done),
+        unlessZero(DECLINED_ERRORS.release, decodeAsOk),
       );
     case 'generate':
-      return command(['incr', `${prefix}ids`], numeric);
+      return command(['incr', `${prefix}ids`], decodeAsNumber);
     case 'counter-add':
-      return command(['incrby', key, operation.amount], done);
+      return command(['incrby', key, operation.amount], decodeAsOk);
     case 'counter-read':
-      return command(['get', key], numeric);
+      return command(['get', key], decodeAsNumber);
     case 'transfer':
       return command(
         ['eval', TRANSFER_SCRIPT, 1, `${prefix}bank`, operation.from, operation.to, operation.amount],
-        done,
+        decodeAsOk,
       );
     case 'bank-read':
-      return command(['hgetall', `${prefix}bank`], (reply) => ok(balancesOf(listOf(reply))));
+      return command(['hgetall', `${prefix}bank`], (reply) => okOutcome(balancesOf(listOf(reply))));
   }
 }
 

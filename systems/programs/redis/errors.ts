@@ -11,10 +11,10 @@ const DEFINITE_ERRORS =
 const REJECTED_IN_SCRIPT = /(?:^|-)(READONLY|NOREPLICAS) /;
 
 /** Stands for the null reply of an EXEC that did nothing, because a watched key had changed. */
-export const CONFLICT = 'conflict';
+export const EXEC_CONFLICT = 'conflict';
 
 export function outcomeOfError(message: string): Outcome {
-  if (message === CONFLICT) return { kind: 'declined', error: CONFLICT };
+  if (message === EXEC_CONFLICT) return { kind: 'declined', error: EXEC_CONFLICT };
   const code = (/user_(script|function)/.test(message) ? REJECTED_IN_SCRIPT : DEFINITE_ERRORS).exec(
     message,
   )?.[1];

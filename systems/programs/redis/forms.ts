@@ -1,9 +1,9 @@
 /** Equivalent ways to send one Redis command. Each way exercises a different code path in the server and its log. */
 import { createHash } from 'node:crypto';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
-import { firstReply, firstItem, single, type Batch, type CommandWords } from './batch.ts';
-import { CAS } from './commands.ts';
-import { CONFLICT } from './errors.ts';
+import { firstReply, firstItem, singleCommand, type Batch, type CommandWords } from './batch.ts';
+import { CAS_SCRIPT } from './commands.ts';
+import { EXEC_CONFLICT } from './errors.ts';
 import { synonymsOf } from './synonyms.ts';
 
 /** `prefix` is that of a run on a running server. */
@@ -24,7 +24,7 @@ const SLOW_SCRIPTS = [
 ];
 
 function asScript([command, key, ...rest]: CommandWords, wrap = (source: string): string => source): Batch {
-  return single(
+  return singleCommand(
     command === 'eval'
       ? [command, wrap(String(key)), ...rest]
       : ['eval', wrap(LUA_CALL), 1, key!, command!, ...rest],
@@ -36,7 +36,7 @@ export function libraryName(prefix = 'faultline_'): string {
   return `${prefix}call`;
 }
 
-function library(name: string): string {
+function functionLibrary(name: string): string {
   return `#!lua name=${name}\nredis.register_function('${name}', function(KEYS, ARGV) ${LUA_CALL} end)`;
 }
 
@@ -63,13 +63,13 @@ function watchedCas(key: string | number, expected: string | number, value: stri
     next(replies) {
       const error = replies.find((reply) => reply instanceof ErrorReply);
       if (error !== undefined) return ending(error);
-      return replies[1] === expected ? transaction([['set', key, value]]) : ending(0);
+      return replies[1] === expected ? inTransaction([['set', key, value]]) : ending(0);
     },
   };
 }
 
 /** Wraps commands in MULTI and EXEC. The reply is the list of their replies. */
-export function transaction(commands: readonly CommandWords[]): Batch {
+export function inTransaction(commands: readonly CommandWords[]): Batch {
   return {
     commands: [['multi'], ...commands, ['exec']],
     replyIn(replies) {
@@ -77,7 +77,7 @@ export function transaction(commands: readonly CommandWords[]): Batch {
       const error = replies.find((reply) => reply instanceof ErrorReply);
       // If MULTI failed, the server ran the commands individually instead of atomically.
       if (replies[0] instanceof ErrorReply) return new ErrorReply(`ERR MULTI failed: ${replies[0].message}`);
-      if (executed === null) return new ErrorReply(CONFLICT);
+      if (executed === null) return new ErrorReply(EXEC_CONFLICT);
       // A command that was rejected while it was queued discards the whole transaction.
       if (executed instanceof ErrorReply) return executed.message.startsWith('EXECABORT') ? error! : executed;
       const failed = Array.isArray(executed)
@@ -92,10 +92,10 @@ export function transaction(commands: readonly CommandWords[]): Batch {
 }
 
 export const FORMS: { readonly [name: string]: Form } = {
-  plain: (words) => single(words),
+  plain: (words) => singleCommand(words),
   synonyms(words, draw) {
     const others = synonymsOf(words);
-    return others.length === 0 ? single(words) : others[draw(others.length)]!;
+    return others.length === 0 ? singleCommand(words) : others[draw(others.length)]!;
   },
   script: (words) => asScript(words),
   'cached-script'(words) {
@@ -104,18 +104,19 @@ export const FORMS: { readonly [name: string]: Form } = {
     return loadThenCall(['script', 'load', source!], ['evalsha', hash, ...rest]);
   },
   function([command, key, ...rest], _, prefix) {
-    if (command === 'eval') return single([command, key!, ...rest]);
+    if (command === 'eval') return singleCommand([command, key!, ...rest]);
     const name = libraryName(prefix);
     return loadThenCall(
-      ['function', 'load', 'replace', library(name)],
+      ['function', 'load', 'replace', functionLibrary(name)],
       ['fcall', name, 1, key!, command!, ...rest],
     );
   },
-  watch: (words) => (words[1] === CAS ? watchedCas(words[3]!, words[4]!, words[5]!) : single(words)),
+  watch: (words) =>
+    words[1] === CAS_SCRIPT ? watchedCas(words[3]!, words[4]!, words[5]!) : singleCommand(words),
   'slow-script': (words, draw) =>
-    draw(SLOW_SHARE) === 0 ? asScript(words, SLOW_SCRIPTS[draw(SLOW_SCRIPTS.length)]) : single(words),
+    draw(SLOW_SHARE) === 0 ? asScript(words, SLOW_SCRIPTS[draw(SLOW_SCRIPTS.length)]) : singleCommand(words),
   transaction(words) {
-    const { commands, replyIn } = transaction([words]);
+    const { commands, replyIn } = inTransaction([words]);
     return { commands, replyIn: (replies) => firstItem(replyIn(replies)) };
   },
   pipeline: (words) => ({

@@ -19,10 +19,10 @@ export async function sendCommand(
   words: readonly string[],
   port = REDIS_PORT,
 ): Promise<RespValue | undefined> {
-  return request(env, node, words, port).catch(() => undefined);
+  return sendProbe(env, node, words, port).catch(() => undefined);
 }
 
-async function request(
+async function sendProbe(
   env: ProgramEnv,
   node: NodeId,
   words: readonly string[],
@@ -55,7 +55,7 @@ export function nodeAt(env: ProgramEnv, host: string, port: number): NodeId | un
 
 /** `ROLE` returns `master`, offset and replicas; or `slave`, the master's address and port, state and offset. */
 export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus | undefined> {
-  const answer = await request(env, node, ['role'], REDIS_PORT);
+  const answer = await sendProbe(env, node, ['role'], REDIS_PORT);
   if (answer instanceof ErrorReply) throw new Error(answer.message);
   if (!Array.isArray(answer)) return undefined;
   const [role, ...rest] = answer as readonly RespValue[];

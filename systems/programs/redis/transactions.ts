@@ -4,7 +4,7 @@ import { decodeElement } from '../kit/store.ts';
 import type { RespValue } from '../wire/resp.ts';
 import type { Batch, CommandWords } from './batch.ts';
 import type { RedisCommand } from './commands.ts';
-import { transaction } from './forms.ts';
+import { inTransaction } from './forms.ts';
 
 /** Puts all keys into one slot, because a transaction cannot span the nodes of a cluster. */
 const HASH_TAG = '{txn}';
@@ -15,14 +15,14 @@ for i, key in ipairs(KEYS) do
 end
 return replies`;
 
-type Step = readonly [name: string, key: Json, value?: Json];
+type MicroOp = readonly [name: string, key: Json, value?: Json];
 
 export function transactionFor(
   { value, object }: Invocation,
   isScript: boolean,
   prefix = '',
 ): Omit<RedisCommand, 'words'> & { readonly batch: Batch } {
-  const steps = value as unknown as readonly Step[];
+  const steps = value as unknown as readonly MicroOp[];
   const commands = steps.map(([name, key, element]): CommandWords => {
     const stored = `${HASH_TAG}${prefix}${String(key)}`;
     if (name === 'append') return ['rpush', stored, JSON.stringify(element)];
@@ -40,7 +40,7 @@ export function transactionFor(
   ];
   return {
     key: HASH_TAG,
-    batch: isScript ? { commands: [script], replyIn: ([reply]) => reply ?? null } : transaction(commands),
+    batch: isScript ? { commands: [script], replyIn: ([reply]) => reply ?? null } : inTransaction(commands),
     outcome(reply) {
       if (!Array.isArray(reply) || reply.length !== steps.length)
         throw new Error('the reply does not match the transaction');

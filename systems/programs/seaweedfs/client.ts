@@ -9,7 +9,7 @@ import { decodeElement, decodeValue, newClientName, storeOperation } from '../ki
 
 export const FILER_PORT = 8888;
 /** Entries per page of a directory listing. */
-const PAGE = 1000;
+const ENTRIES_PER_PAGE = 1000;
 /** The number of files that a final read requests at a time. */
 const READ_BATCH_SIZE = 8;
 
@@ -80,7 +80,7 @@ export class FilerAdapter implements Adapter {
   async #list(directory: string, attempt: Attempt): Promise<readonly string[]> {
     const elements: string[] = [];
     for (let last = ''; ;) {
-      const path = `${directory}/?limit=${PAGE}&lastFileName=${last}`;
+      const path = `${directory}/?limit=${ENTRIES_PER_PAGE}&lastFileName=${last}`;
       const response = await this.#send(
         { method: 'GET', path, headers: { accept: 'application/json' } },
         [200, 404],

@@ -12,14 +12,14 @@ import type { Database } from './database.ts';
 import { withQueryTimeout } from './dialect.ts';
 import { statementFor } from './operations.ts';
 import { CONNECT_TIMEOUT, findServer, type Server } from './servers.ts';
-import { tracingQuery, type Query } from './trace.ts';
+import { tracingQuery, type RunQuery } from './trace.ts';
 import { TransactionAbandonedError, Transaction } from './transaction.ts';
 
 /** How long a client waits after it could not connect, ms. */
 const RECONNECT_PAUSE = 200;
 
 /** The server to connect to: a given node, the primary, or the first standby starting from the client's home node. */
-type Target = `node ${NodeId}` | 'primary' | 'standby';
+type ServerChoice = `node ${NodeId}` | 'primary' | 'standby';
 
 interface Session extends Server {
   /** The statements that configured the connection. */
@@ -31,7 +31,7 @@ export class SqlAdapter implements Adapter {
   readonly #env: ProgramEnv;
   readonly #database: Database;
   readonly #name = newClientName();
-  readonly #sessions = new Connections<Target, Session>({
+  readonly #sessions = new Connections<ServerChoice, Session>({
     open: (target, onClose) => this.#open(target, onClose),
     close: ({ connection }) => connection.close(),
   });
@@ -54,7 +54,7 @@ export class SqlAdapter implements Adapter {
       (attempt.trace = { session: session.setup, statements: [] }),
     );
     let isUnreplicated = false;
-    const query: Query = async (text, purpose, values) => {
+    const query: RunQuery = async (text, purpose, values) => {
       const answer = send(text, purpose, values);
       const result = await (text.includes(prepared.prefix) ? prepared.awaiting(session, answer) : answer);
       isUnreplicated ||= attempt.wasSent && result.isUnreplicated === true;
@@ -78,7 +78,7 @@ export class SqlAdapter implements Adapter {
     this.#sessions.close();
   }
 
-  async #operate(invocation: Invocation, attempt: Attempt, query: Query): Promise<Outcome> {
+  async #operate(invocation: Invocation, attempt: Attempt, query: RunQuery): Promise<Outcome> {
     const { dialect, catalogue } = this.#database;
     const statement = statementFor(catalogue.store, storeOperation(invocation, this.#name));
     attempt.sending();
@@ -90,7 +90,12 @@ export class SqlAdapter implements Adapter {
   }
 
   /** Nothing takes effect before the commit is sent, so an earlier error or timeout is a `fail`. */
-  async #transact(invocation: Invocation, attempt: Attempt, target: Target, query: Query): Promise<Outcome> {
+  async #transact(
+    invocation: Invocation,
+    attempt: Attempt,
+    target: ServerChoice,
+    query: RunQuery,
+  ): Promise<Outcome> {
     const database = this.#database;
     const { dialect, settings } = database;
     const txn = database.prepared.begin();
@@ -129,14 +134,14 @@ export class SqlAdapter implements Adapter {
     }
   }
 
-  #targetOf(invocation: Invocation, attempt: Attempt): Target {
+  #targetOf(invocation: Invocation, attempt: Attempt): ServerChoice {
     const { reads } = this.#database.settings;
     if (reads === undefined) return `node ${attempt.node!}`;
     if (reads === 'primary' || !isRead(invocation) || showsLosses(invocation)) return 'primary';
     return reads === 'any' && this.#env.random('reads') < 0.5 ? 'primary' : 'standby';
   }
 
-  async #open(target: Target, onClose: () => void): Promise<Session> {
+  async #open(target: ServerChoice, onClose: () => void): Promise<Session> {
     // Without a pause, a server that is starting would spend its time on rejecting connections.
     const server = await this.#find(target).catch((error: unknown) =>
       sleep(RECONNECT_PAUSE).then(() => Promise.reject(error)),
@@ -158,7 +163,7 @@ export class SqlAdapter implements Adapter {
     return { ...server, setup };
   }
 
-  async #find(target: Target): Promise<Server> {
+  async #find(target: ServerChoice): Promise<Server> {
     const { nodes } = this.#env;
     const connect = (node: NodeId) => this.#database.connect(this.#env, node);
     if (target !== 'primary' && target !== 'standby') {

@@ -43,14 +43,14 @@ export interface Form {
 }
 
 /** The steps of transactions: lists (`r`, `append`), registers (`r`, `w`) and predicates. */
-export const STEPS = ['r', 'append', 'w', 'insert', 'select', 'range'] as const;
-export type StepName = (typeof STEPS)[number];
+export const STEP_NAMES = ['r', 'append', 'w', 'insert', 'select', 'range'] as const;
+export type StepName = (typeof STEP_NAMES)[number];
 
-export const FORM_GROUPS = ['table', 'setting', 'begin', 'commit', 'maintenance', ...STEPS] as const;
-export type Group = (typeof FORM_GROUPS)[number];
+export const FORM_GROUPS = ['table', 'setting', 'begin', 'commit', 'maintenance', ...STEP_NAMES] as const;
+export type FormGroup = (typeof FORM_GROUPS)[number];
 
 /** The first form of each group is the basic one. */
-export type Forms = { readonly [group in Group]: readonly Form[] };
+export type Forms = { readonly [group in FormGroup]: readonly Form[] };
 
 export interface Catalogue {
   /** Creates the tables of `store`. */
@@ -85,17 +85,21 @@ export function textOf(statement: Statement): string {
   return 'savepoint' in statement ? statement.savepoint : statement.always;
 }
 
-export type Values = { readonly [placeholder: string]: string | number };
+export type PlaceholderValues = { readonly [placeholder: string]: string | number };
 
 /** Leaves other braces alone, because SQL uses them for arrays and JSON. */
-export function fillPlaceholders(text: string, values: Values): string {
+export function fillPlaceholders(text: string, values: PlaceholderValues): string {
   return text.replaceAll(/\{(\w+)\}/g, (whole, name: string) =>
     Object.hasOwn(values, name) ? String(values[name]) : whole,
   );
 }
 
 /** Returns each statement once for each table, or once if the statement names no table. */
-export function forEachTable(texts: readonly string[], tables: number, values: Values = {}): string[] {
+export function forEachTable(
+  texts: readonly string[],
+  tables: number,
+  values: PlaceholderValues = {},
+): string[] {
   return texts.flatMap((text) =>
     Array.from({ length: text.includes('{table}') ? tables : 1 }, (_, table) =>
       fillPlaceholders(text, { ...values, table }),

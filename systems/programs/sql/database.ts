@@ -9,7 +9,7 @@ import {
   type Catalogue,
   type Form,
   type Forms,
-  type Values,
+  type PlaceholderValues,
 } from './catalogue.ts';
 import { withQueryTimeout, type Connection, type Dialect, type Result } from './dialect.ts';
 import { PreparedTransactions } from './prepared.ts';
@@ -125,7 +125,7 @@ export class Database {
    * Returns the values of the placeholders `{key}` and `{table}`. The key `k12` becomes 12, and keys with other names
    * get negative numbers.
    */
-  locate(key: Json): Values {
+  locate(key: Json): PlaceholderValues {
     const name = typeof key === 'string' ? key : JSON.stringify(key);
     let number = /^k[1-9]\d{0,7}$/.test(name) ? Number(name.slice(1)) : this.#keyNumbers.get(name);
     if (number === undefined) this.#keyNumbers.set(name, (number = -1 - this.#keyNumbers.size));

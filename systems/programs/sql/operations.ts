@@ -47,27 +47,27 @@ export const OPERATIONS =
     ' ',
   );
 
-interface Statement {
+interface StoreStatement {
   readonly text: string;
   readonly values: readonly Json[];
   outcome(result: Result): Outcome;
 }
 
-type Decode = Statement['outcome'];
-const ok = (value: Json): Outcome => ({ kind: 'ok', value });
-const done: Decode = () => ({ kind: 'ok' });
+type DecodeResult = StoreStatement['outcome'];
+const okOutcome = (value: Json): Outcome => ({ kind: 'ok', value });
+const decodeAsOk: DecodeResult = () => ({ kind: 'ok' });
 const decodeFirstRow =
-  (decode: (text: string) => Json, absent: Json = null): Decode =>
+  (decode: (text: string) => Json, absent: Json = null): DecodeResult =>
   ({ rows: [row] = [] }) =>
-    ok(row === undefined ? absent : decode(String(row['v'])));
+    okOutcome(row === undefined ? absent : decode(String(row['v'])));
 const unlessUnchanged =
-  (error: string, decode: Decode): Decode =>
+  (error: string, decode: DecodeResult): DecodeResult =>
   (result) =>
     result.count === 0 ? { kind: 'declined', error } : decode(result);
 
-export function statementFor(texts: StoreStatements, operation: StoreOperation): Statement {
+export function statementFor(texts: StoreStatements, operation: StoreOperation): StoreStatement {
   const { key } = operation;
-  const statement = (text: string, values: readonly Json[], outcome: Decode): Statement => ({
+  const statement = (text: string, values: readonly Json[], outcome: DecodeResult): StoreStatement => ({
     text,
     values,
     outcome,
@@ -78,21 +78,21 @@ export function statementFor(texts: StoreStatements, operation: StoreOperation):
     case 'put':
     case 'append':
     case 'enqueue':
-      return statement(texts[operation.name], [key, operation.text], done);
+      return statement(texts[operation.name], [key, operation.text], decodeAsOk);
     case 'cas': {
       const { expected, text } = operation;
-      const outcome = unlessUnchanged(DECLINED_ERRORS.cas, done);
+      const outcome = unlessUnchanged(DECLINED_ERRORS.cas, decodeAsOk);
       return expected === undefined
         ? statement(texts.create, [key, text], outcome)
         : statement(texts.cas, [key, expected, text], outcome);
     }
     case 'delete':
-      return statement(texts.delete, [key], done);
+      return statement(texts.delete, [key], decodeAsOk);
     case 'set-add':
-      return statement(texts.add, [key, operation.text], done);
+      return statement(texts.add, [key, operation.text], decodeAsOk);
     case 'set-read':
       return statement(texts.read, [key], ({ rows = [] }) =>
-        ok(rows.map(({ v }) => decodeElement(String(v)))),
+        okOutcome(rows.map(({ v }) => decodeElement(String(v)))),
       );
     case 'dequeue':
       return statement(texts.dequeue, [key], decodeFirstRow(decodeElement));
@@ -103,11 +103,15 @@ export function statementFor(texts: StoreStatements, operation: StoreOperation):
         unlessUnchanged(DECLINED_ERRORS.acquire, decodeFirstRow(decodeNumber)),
       );
     case 'release':
-      return statement(texts.release, [key, operation.text], unlessUnchanged(DECLINED_ERRORS.release, done));
+      return statement(
+        texts.release,
+        [key, operation.text],
+        unlessUnchanged(DECLINED_ERRORS.release, decodeAsOk),
+      );
     case 'generate':
       return statement(texts.generate, [], decodeFirstRow(decodeNumber));
     case 'counter-add':
-      return statement(texts.count, [key, operation.amount], done);
+      return statement(texts.count, [key, operation.amount], decodeAsOk);
     case 'counter-read':
       return statement(texts.sum, [key], decodeFirstRow(decodeNumber, 0));
     case 'transfer': {
@@ -117,11 +121,11 @@ export function statementFor(texts: StoreStatements, operation: StoreOperation):
         [from, -amount],
         [to, amount],
       ].sort();
-      return statement(texts.transfer, rows.flat(), done);
+      return statement(texts.transfer, rows.flat(), decodeAsOk);
     }
     case 'bank-read':
       return statement(texts.accounts, [], ({ rows = [] }) =>
-        ok(Object.fromEntries(rows.map(({ k, v }) => [k, decodeNumber(v)]))),
+        okOutcome(Object.fromEntries(rows.map(({ k, v }) => [k, decodeNumber(v)]))),
       );
   }
 }

@@ -9,7 +9,7 @@ export const CONNECT_TIMEOUT = 3000;
 /** How long a search waits for a preferred server after it has found another one, ms. */
 const GRACE_MS = 300;
 
-export type Role = 'primary' | 'standby';
+export type ServerRole = 'primary' | 'standby';
 
 export interface Server {
   readonly node: NodeId;
@@ -20,7 +20,7 @@ export interface Server {
 export async function findServer(
   dialect: Dialect,
   connect: (node: NodeId) => Promise<Connection>,
-  role: Role,
+  role: ServerRole,
   candidates: readonly NodeId[],
 ): Promise<Server> {
   const connectAs = async (node: NodeId): Promise<Server> => {

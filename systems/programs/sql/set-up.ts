@@ -11,7 +11,7 @@ import {
   type Catalogue,
   type Form,
   type Forms,
-  type Group,
+  type FormGroup,
 } from './catalogue.ts';
 import type { Connection, Dialect } from './dialect.ts';
 import { namesIn, PLAN_FORM, type Settings } from './settings.ts';
@@ -66,7 +66,7 @@ export class SetUp {
       await this.#create(connection, changes.more?.schema ?? []);
       for (const text of forEachTable(session, tables, { isolation })) await this.#send(connection, text);
     });
-    const supported: Partial<Record<Group, readonly Form[]>> = {};
+    const supported: Partial<Record<FormGroup, readonly Form[]>> = {};
     for (const group of FORM_GROUPS) {
       const isTried = group !== 'table' && group !== 'maintenance';
       supported[group] = isTried ? await this.#supportedIn(group) : forms[group];
@@ -96,7 +96,7 @@ export class SetUp {
   }
 
   /** Uses a new connection after each rejection, because the state of a session is then unknown. */
-  async #supportedIn(group: Group): Promise<readonly Form[]> {
+  async #supportedIn(group: FormGroup): Promise<readonly Form[]> {
     const left = [...this.#catalogue.forms[group]];
     const supported: Form[] = [];
     while (left.length > 0) {
@@ -108,7 +108,7 @@ export class SetUp {
     return supported;
   }
 
-  async #tryForm(connection: Connection, group: Group, form: Form): Promise<void> {
+  async #tryForm(connection: Connection, group: FormGroup, form: Form): Promise<void> {
     const values = {
       ...TRIAL_VALUES,
       isolation: this.#settings.isolation,

@@ -6,7 +6,7 @@ import {
   type Catalogue,
   type Form,
   type Forms,
-  type Group,
+  type FormGroup,
   type Statement,
   type StepName,
 } from './catalogue.ts';
@@ -30,7 +30,7 @@ export type PlanStatements = {
 /**
  * A plan's changes to a catalogue. Top-level statements replace the built-in forms; statements under `more` are added.
  */
-export interface Changes extends PlanStatements {
+export interface CatalogueChanges extends PlanStatements {
   readonly more?: PlanStatements | undefined;
   readonly store?: Partial<StoreStatements> | undefined;
 }
@@ -56,7 +56,7 @@ export interface Settings {
   readonly catchUp?: string;
   /** Names of forms that the system does not support. */
   readonly without?: readonly string[];
-  readonly changes: Changes;
+  readonly changes: CatalogueChanges;
 }
 
 /** The name of every form that a plan defines. */
@@ -75,14 +75,14 @@ export function formNames({ forms }: Catalogue): readonly string[] {
 export function selectForms(catalogue: Catalogue, settings: Settings): Catalogue {
   const { changes } = settings;
   const { more = {} } = changes;
-  const formsOf = (group: Group): readonly Form[] => {
-    if (group === 'table') return changes.schema === undefined ? chosen(catalogue, group, settings) : [];
-    if (group === 'setting' || group === 'maintenance') return chosen(catalogue, group, settings);
+  const formsOf = (group: FormGroup): readonly Form[] => {
+    if (group === 'table') return changes.schema === undefined ? chosenForms(catalogue, group, settings) : [];
+    if (group === 'setting' || group === 'maintenance') return chosenForms(catalogue, group, settings);
     const written = (given: PlanStatements): readonly Form[] => {
       const forms = group === 'begin' || group === 'commit' ? given[group] && [given[group]] : given[group];
       return (forms ?? []).map((send) => ({ name: PLAN_FORM, send: [send].flat() }));
     };
-    const shipped = chosen(catalogue, group, settings).filter(
+    const shipped = chosenForms(catalogue, group, settings).filter(
       ({ begin }) => begin === undefined || changes.begin === undefined,
     );
     return [...(changes[group] === undefined ? shipped : written(changes)), ...written(more)];
@@ -96,7 +96,7 @@ export function selectForms(catalogue: Catalogue, settings: Settings): Catalogue
   };
 }
 
-function chosen({ forms }: Catalogue, group: Group, settings: Settings): readonly Form[] {
+function chosenForms({ forms }: Catalogue, group: FormGroup, settings: Settings): readonly Form[] {
   const { statements, subset, isolation, without = [] } = settings;
   const names = namesIn(statements);
   const named = forms[group].filter(({ name }) => names.includes(name));
@@ -106,7 +106,7 @@ function chosen({ forms }: Catalogue, group: Group, settings: Settings): readonl
       !without.includes(name) && ISOLATION_LEVELS.indexOf(isolation) >= ISOLATION_LEVELS.indexOf(from),
   );
   const basic = forms[group][0]!;
-  const kept = subset === 0 ? candidates : sample(candidates, `${subset} ${group}`);
+  const kept = subset === 0 ? candidates : sampleSubset(candidates, `${subset} ${group}`);
   // Keep the basic form if no form is left, or if every remaining `begin` or `commit` form is a special case.
   const needsBasic = kept.length === 0 || (['begin', 'commit'].includes(group) && kept.every(isSpecial));
   return needsBasic ? [basic, ...kept] : kept;
@@ -120,7 +120,7 @@ function isSpecial({ only, aborts, weight }: Form): boolean {
  * A small subset gives each combination of forms enough transactions for a rare race. A large one finds the bugs of a
  * single form in few seeds.
  */
-function sample(forms: readonly Form[], seed: string): readonly Form[] {
+function sampleSubset(forms: readonly Form[], seed: string): readonly Form[] {
   const rank = (name: string): number => createHash('sha1').update(`${seed} ${name}`).digest().readUInt32BE();
   const sizes = [1, 2, 4, Math.ceil(forms.length / 2), forms.length, forms.length];
   const size = sizes[rank('size') % sizes.length];

@@ -4,11 +4,15 @@ import { errorText } from '../kit/outcome.ts';
 import type { Connection, Dialect, Result } from './dialect.ts';
 
 /** The part that a statement plays in its transaction. */
-export type Purpose = Pick<SentStatement, 'step' | 'changes' | 'commits'> & {
+export type StatementPurpose = Pick<SentStatement, 'step' | 'changes' | 'commits'> & {
   readonly mayBeDuplicate?: boolean;
 };
 
-export type Query = (text: string, purpose?: Purpose, values?: readonly unknown[]) => Promise<Result>;
+export type RunQuery = (
+  text: string,
+  purpose?: StatementPurpose,
+  values?: readonly unknown[],
+) => Promise<Result>;
 
 /** Returns a `query` function that appends to `trace`. */
 export function tracingQuery(
@@ -16,7 +20,7 @@ export function tracingQuery(
   dialect: Dialect,
   connection: Connection,
   trace: Trace,
-): Query {
+): RunQuery {
   return async (text, { mayBeDuplicate, ...purpose } = {}, values) => {
     const statement: SentStatement = { text: withLiterals(text, values), sent: clock.now(), ...purpose };
     trace.statements.push(statement);

@@ -3,9 +3,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Invocation, Json } from '../../contract.ts';
 import { isRead, isReadStep, type Outcome } from '../kit/outcome.ts';
 import { decodeElement } from '../kit/store.ts';
-import { fillPlaceholders, textOf, type Form, type Forms, type Group, type Values } from './catalogue.ts';
+import {
+  fillPlaceholders,
+  textOf,
+  type Form,
+  type Forms,
+  type FormGroup,
+  type PlaceholderValues,
+} from './catalogue.ts';
 import type { Dialect, Result } from './dialect.ts';
-import type { Purpose, Query } from './trace.ts';
+import type { StatementPurpose, RunQuery } from './trace.ts';
 
 export interface Context {
   readonly dialect: Dialect;
@@ -13,18 +20,18 @@ export interface Context {
   /** The catalogue's basic forms, for a transaction that none of `forms` fits. */
   readonly fallback: Forms;
   /** Values of the placeholders `{isolation}` and `{txn}`. */
-  readonly values: Values;
+  readonly values: PlaceholderValues;
   readonly pause: number;
   readonly isOnStandby: boolean;
   /** Returns the values of the placeholders `{key}` and `{table}`. */
-  locate(key: Json): Values;
+  locate(key: Json): PlaceholderValues;
   random(): number;
-  readonly query: Query;
+  readonly query: RunQuery;
   /** Called before the first statement that can commit. Throws if the operation has timed out. */
   committing(): void;
 }
 
-type Step = readonly [f: string, key: Json, value: Json];
+type MicroOp = readonly [f: string, key: Json, value: Json];
 
 /** The transaction was not committed, and must be rolled back. */
 export class TransactionAbandonedError extends Error {}
@@ -39,12 +46,12 @@ export class Transaction {
   canRollBack = true;
   readonly #context: Context;
   readonly #invocation: Invocation;
-  readonly #steps: readonly Step[];
+  readonly #steps: readonly MicroOp[];
 
   constructor(context: Context, invocation: Invocation) {
     this.#context = context;
     this.#invocation = invocation;
-    this.#steps = invocation.value as unknown as readonly Step[];
+    this.#steps = invocation.value as unknown as readonly MicroOp[];
   }
 
   async run(): Promise<Outcome> {
@@ -82,7 +89,7 @@ export class Transaction {
       : { kind: 'ok', value: results };
   }
 
-  #draw(group: Group, traits = { single: false, reads: false }): Form {
+  #draw(group: FormGroup, traits = { single: false, reads: false }): Form {
     const { forms, fallback, isOnStandby, random } = this.#context;
     const fitting = forms[group].filter(
       ({ only, needsPrimary, aborts }) =>
@@ -101,7 +108,7 @@ export class Transaction {
     if (time >= 1 && this.#invocation.final !== true) await sleep(time);
   }
 
-  async #perform(step: Step, form: Form, purpose: Purpose): Promise<Json> {
+  async #perform(step: MicroOp, form: Form, purpose: StatementPurpose): Promise<Json> {
     const [f, target, value] = step;
     const { locate, values, query } = this.#context;
     if (!isReadStep(f)) {
@@ -121,7 +128,7 @@ export class Transaction {
     return [f, target, resultOfRead(f, cells, this.#invocation.object === 'lists')];
   }
 
-  async #write({ send }: Form, purpose: Purpose, values: Values): Promise<void> {
+  async #write({ send }: Form, purpose: StatementPurpose, values: PlaceholderValues): Promise<void> {
     const { query, dialect } = this.#context;
     for (const statement of send) {
       const text = fillPlaceholders(textOf(statement), values);
@@ -152,7 +159,7 @@ export function resultOfRead(f: string, column: readonly unknown[], isOfLists: b
   return isOfLists ? elements : elements.length === 1 ? elements[0]! : cells.join(',');
 }
 
-function groupOf([f, target]: Step): Group {
+function groupOf([f, target]: MicroOp): FormGroup {
   if (f === 'select') return Array.isArray(target) ? 'range' : 'select';
   if (isReadStep(f)) return 'r';
   if (f === 'append' || f === 'insert') return f;

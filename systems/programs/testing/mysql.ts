@@ -3,12 +3,12 @@ import type { Socket } from 'node:net';
 import { mockServer, type Mock } from './mock.ts';
 
 /** One packet of MySQL's protocol. */
-function packet(place: number, ...parts: readonly (string | readonly number[])[]): Buffer {
+function encodePacket(place: number, ...parts: readonly (string | readonly number[])[]): Buffer {
   const body = Buffer.concat(parts.map((part) => Buffer.from(part as string)));
   return Buffer.concat([Buffer.from([body.length, 0, 0, place]), body]);
 }
 const zeros = (count: number): readonly number[] => Array.from({ length: count }, () => 0);
-const GREETING = packet(
+const GREETING = encodePacket(
   0,
   '\x0amock\0',
   [1, 0, 0, 0],
@@ -18,17 +18,18 @@ const GREETING = packet(
   'saltsaltsalt\0',
   'mysql_native_password\0',
 );
-export const okPacket = (rows: number, place = 1): Buffer => packet(place, [0, rows, 0, 2, 0, 0, 0]);
-export const mysqlError = (code: number): Buffer => packet(1, [0xff, code & 0xff, code >> 8], '#HY000no');
+export const okPacket = (rows: number, place = 1): Buffer => encodePacket(place, [0, rows, 0, 2, 0, 0, 0]);
+export const mysqlError = (code: number): Buffer =>
+  encodePacket(1, [0xff, code & 0xff, code >> 8], '#HY000no');
 
 const EOF_PACKET = [0xfe, 0, 0, 2, 0];
 /** A result set with `0` in its one column, `standby`. */
 const NOT_STANDBY = Buffer.concat([
-  packet(1, [1]),
-  packet(2, '\x03def\0\0\0\x07standby\0', [0x0c, 33, 0, 1, 0, 0, 0, 0x08], zeros(5)),
-  packet(3, EOF_PACKET),
-  packet(4, '\x010'),
-  packet(5, EOF_PACKET),
+  encodePacket(1, [1]),
+  encodePacket(2, '\x03def\0\0\0\x07standby\0', [0x0c, 33, 0, 1, 0, 0, 0, 0x08], zeros(5)),
+  encodePacket(3, EOF_PACKET),
+  encodePacket(4, '\x010'),
+  encodePacket(5, EOF_PACKET),
 ]);
 
 /** Starts a server that passes every statement except session settings to `answer`, and lists them. */

@@ -1,7 +1,7 @@
 /** Fuzzer for Raft, based on `systems/testing/fuzz.ts`: defines the faults and the randomized settings. */
 import type { NodeId, OptionValues } from '../../contract.ts';
 import { Cluster } from '../../testing/cluster.ts';
-import { Draws, Fuzz, type FuzzResult } from '../../testing/fuzz.ts';
+import { RandomChoices, Fuzz, type FuzzResult } from '../../testing/fuzz.ts';
 import { actions } from '../actions.ts';
 import { system } from '../index.ts';
 import { Invariants } from './invariants.ts';
@@ -136,7 +136,7 @@ class RaftFuzz extends Fuzz {
 
   /** Makes the node's clock jump at random intervals to a random offset of up to `error` ms. */
   #jumpClockRandomly(id: NodeId, error: number): void {
-    const draws = new Draws(`${this.#options.seed}/clock of ${id}`);
+    const draws = new RandomChoices(`${this.#options.seed}/clock of ${id}`);
     const jump = (): void => {
       this.cluster.at(id).skew = { offset: draws.next() * error, rate: 1 };
       this.later(10 + draws.next() * 200, jump);

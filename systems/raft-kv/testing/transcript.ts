@@ -15,7 +15,7 @@
  *     log [n1], state n1          prints the logs, or the key-value state
  */
 import type { Json, Message as Carried, NodeId } from '../../contract.ts';
-import { describe, TranscriptPlayer } from '../../testing/transcript-player.ts';
+import { formatFields, TranscriptPlayer } from '../../testing/transcript-player.ts';
 import { raftEntries } from '../entry.ts';
 import { system } from '../index.ts';
 import { KvNode } from '../kv-node.ts';
@@ -24,7 +24,7 @@ import { parseMessage, type Message } from '../messages.ts';
 import type { Entry } from '../replicated.ts';
 import type { StateMachine } from '../state-machine.ts';
 
-const REQUESTS = ['register', 'get', 'put', 'append', 'cas', 'delete', 'add-member', 'remove-member'];
+const REQUEST_NAMES = ['register', 'get', 'put', 'append', 'cas', 'delete', 'add-member', 'remove-member'];
 
 export class Transcript extends TranscriptPlayer {
   /** The candidate to isolate as soon as it wins. */
@@ -113,7 +113,7 @@ export class Transcript extends TranscriptPlayer {
   }
 
   protected override request(f: string, [node = '', ...words]: readonly string[]): void {
-    if (!REQUESTS.includes(f)) throw new Error(`no command '${f}'`);
+    if (!REQUEST_NAMES.includes(f)) throw new Error(`no command '${f}'`);
     const asked = [f, node, ...words].join(' ');
     const [key = '', ...values] = f === 'get' ? words : words.slice(1);
     const [session, seq] = (words[0] ?? '').split('/').map(Number);
@@ -126,7 +126,7 @@ export class Transcript extends TranscriptPlayer {
           ? { f, key }
           : { f, session: session!, seq: seq!, key, value: operation };
     this.cluster.request(node, body, Infinity, (reply) => {
-      if (reply !== undefined) this.print(`client: ${asked}: ${describe(reply).trim()}`);
+      if (reply !== undefined) this.print(`client: ${asked}: ${formatFields(reply).trim()}`);
     });
     this.#settle();
   }

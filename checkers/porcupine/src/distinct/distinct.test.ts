@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Answer } from '../algorithm.ts';
+import type { AlgorithmResult } from '../algorithm.ts';
 import { Budget } from '../budget.ts';
 import { collection, type CollectionInput, type CollectionOutput, type Kind } from '../testing/collection.ts';
 import type { CollectionOperation } from '../testing/simulate-collection.ts';
@@ -24,7 +24,7 @@ function drawn(drawing: string): CollectionOperation[] {
   });
 }
 
-function decide(kind: Kind, drawing: string): Answer {
+function decide(kind: Kind, drawing: string): AlgorithmResult {
   const history = drawn(drawing);
   const answer = distinct(collection(kind), { operations: history }, new Budget({})).run();
   if (answer.kind === 'valid')

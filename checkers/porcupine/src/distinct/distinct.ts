@@ -2,11 +2,11 @@
  * Decides histories of collections with distinct elements in polynomial time. Each element is inserted once, so each
  * removal matches a known insertion and only timing constraints remain. Other histories are undecided.
  */
-import type { Algorithm, Answer } from '../algorithm.ts';
+import type { Algorithm, AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import { growOnly } from './grow-only.ts';
-import { bag, queue } from './queue.ts';
+import { decideBag, queue } from './queue.ts';
 import { read } from './parse-history.ts';
 import { stack } from './stack.ts';
 
@@ -16,17 +16,17 @@ export function distinct<S, I, O>(
   budget: Budget,
 ): Algorithm {
   return {
-    run: () => decide(model, given, budget),
+    run: () => decideCollection(model, given, budget),
     // This algorithm does not process the history in time order, so it has no progress to report.
     progress: () => ({ explained: 0, longest: [] }),
   };
 }
 
-function decide<S, I, O>(
+function decideCollection<S, I, O>(
   { name, collection }: Model<S, I, O>,
   given: PartitionOperations<I, O>,
   budget: Budget,
-): Answer {
+): AlgorithmResult {
   if (!collection) return { kind: 'undecided', why: `${name} is not a collection` };
   const { operations } = given;
   if (collection.kind === 'set') return growOnly(collection, operations, budget);
@@ -39,6 +39,6 @@ function decide<S, I, O>(
     case 'lifo':
       return stack(reading, budget);
     case 'bag':
-      return bag(reading);
+      return decideBag(reading);
   }
 }

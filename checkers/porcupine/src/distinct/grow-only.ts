@@ -7,10 +7,10 @@
  * end of each test that found it, and after the start of each test that missed it. Those tests can then be placed
  * independently of other elements. Apart from sorting, the time is linear in the number of elements read.
  */
-import type { Answer } from '../algorithm.ts';
+import type { AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { Collection, ElementKey, Operation } from '../model.ts';
-import { inLayers, type Read, type Step } from './layers.ts';
+import { inLayers, type SetRead, type SetStep } from './layers.ts';
 import type { Span } from './parse-history.ts';
 import type { LinearizationPoint } from './sequence.ts';
 
@@ -25,10 +25,10 @@ export function growOnly<I, O>(
   collection: Collection<I, O>,
   operations: readonly Operation<I, O>[],
   budget: Budget,
-): Answer {
+): AlgorithmResult {
   const stories = new Map<ElementKey, ElementOperations>();
   const looks: { readonly element: ElementKey; readonly isThere: boolean; readonly span: Span }[] = [];
-  const reads: Read[] = [];
+  const reads: SetRead[] = [];
   const loose: LinearizationPoint[] = [];
   for (const span of operations) {
     budget.tick();
@@ -60,16 +60,16 @@ export function growOnly<I, O>(
     else story?.missed.push(span);
     if (!isThere) loose.push({ id: span.id, at: span.call });
   }
-  return decide(stories, reads, loose, budget);
+  return decideGrowOnly(stories, reads, loose, budget);
 }
 
-function decide(
+function decideGrowOnly(
   stories: ReadonlyMap<ElementKey, ElementOperations>,
-  reads: readonly Read[],
+  reads: readonly SetRead[],
   loose: readonly LinearizationPoint[],
   budget: Budget,
-): Answer {
-  const inserts = new Map([...stories].map(([element, story]) => [element, insertion(story)]));
+): AlgorithmResult {
+  const inserts = new Map([...stories].map(([element, story]) => [element, insertionStep(story)]));
   const seen = new Map([...stories.values()].map((story) => [story.insert.id, story]));
   const layered = inLayers(inserts, reads, budget);
   if (layered.kind !== 'layers') return layered;
@@ -93,11 +93,11 @@ function decide(
   return { kind: 'valid', witness: moments.map(({ id }) => id) };
 }
 
-function stepOf({ id, call, return: returned }: Span): Step {
+function stepOf({ id, call, return: returned }: Span): SetStep {
   return { id, from: call, by: returned, because: [id] };
 }
 
-function insertion({ insert, found, missed }: ElementOperations): Step {
+function insertionStep({ insert, found, missed }: ElementOperations): SetStep {
   let { call: from, return: by } = insert;
   const because = new Set([insert.id]);
   const last = missed.reduce<Span | undefined>((a, b) => (a && a.call >= b.call ? a : b), undefined);
@@ -113,6 +113,6 @@ function insertion({ insert, found, missed }: ElementOperations): Step {
   return { id: insert.id, from, by, because: [...because] };
 }
 
-function undecided(why: string): Answer {
+function undecided(why: string): AlgorithmResult {
   return { kind: 'undecided', why };
 }

@@ -1,5 +1,5 @@
 /** Layers of a grow-only set. A layer holds the elements that were added between two consecutive observed sets. */
-import type { Answer } from '../algorithm.ts';
+import type { AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { ElementKey } from '../model.ts';
 
@@ -7,21 +7,21 @@ import type { ElementKey } from '../model.ts';
  * An operation on the set. The operation must take effect between `from` and `by`; `because` lists the ids of the
  * operations that set those bounds.
  */
-export interface Step {
+export interface SetStep {
   readonly id: number;
   readonly from: number;
   readonly by: number;
   readonly because: readonly number[];
 }
 
-export interface Read {
-  readonly step: Step;
+export interface SetRead {
+  readonly step: SetStep;
   readonly elements: readonly ElementKey[];
 }
 
 /** An operation with its layer number. Insertions have even numbers starting at 2, and reads have odd numbers. */
 interface LayeredStep {
-  readonly step: Step;
+  readonly step: SetStep;
   readonly layer: number;
 }
 
@@ -30,15 +30,15 @@ export interface Layers {
   /** Sorted by layer, then by earliest start. */
   readonly steps: readonly LayeredStep[];
   /** Returns a read that saw the insertions of layer `earlier` but not those of layer `later`. */
-  readBetween(earlier: number, later: number): Step | undefined;
+  readBetween(earlier: number, later: number): SetStep | undefined;
 }
 
 /** Assigns each insertion to the layer of the smallest read that saw it, or to the last layer if no read did. */
 export function inLayers(
-  inserts: ReadonlyMap<ElementKey, Step>,
-  reads: readonly Read[],
+  inserts: ReadonlyMap<ElementKey, SetStep>,
+  reads: readonly SetRead[],
   budget: Budget,
-): Layers | Answer {
+): Layers | AlgorithmResult {
   const bySize = [...reads].sort((a, b) => a.elements.length - b.elements.length);
   const numbers = new Map<ElementKey, number>();
   for (const element of inserts.keys()) numbers.set(element, numbers.size);
@@ -72,13 +72,13 @@ export function inLayers(
   for (const step of inserts.values())
     if (layerOf[number++] === 0 && step.by < Infinity) steps.push({ step, layer: layer + 2 });
   steps.sort((a, b) => a.layer - b.layer || a.step.from - b.step.from);
-  const readBetween = (earlier: number, later: number): Step | undefined => {
+  const readBetween = (earlier: number, later: number): SetStep | undefined => {
     if (earlier % 2 !== 0 || later % 2 !== 0) return undefined;
     return steps.find((other) => other.layer === later - 1 && other.layer > earlier)?.step;
   };
   return { kind: 'layers', steps, readBetween };
 }
 
-function undecidedForDuplicate({ id }: Step, element: ElementKey): Answer {
+function undecidedForDuplicate({ id }: SetStep, element: ElementKey): AlgorithmResult {
   return { kind: 'undecided', why: `operation ${id} saw ${element} more than once` };
 }

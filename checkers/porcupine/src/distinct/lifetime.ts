@@ -40,7 +40,7 @@ export function lifetime({ insert, remove }: ElementSpan): Lifetime {
  * insertion returned, the more of these constraints apply. So the deadlines are ordered like the returns of the
  * insertions, and if any assignment meets the deadlines, the in-order assignment does.
  */
-export function lifetimes(stays: readonly ElementSpan[], takes: readonly Span[]): Lifetime[] {
+export function assignLifetimes(stays: readonly ElementSpan[], takes: readonly Span[]): Lifetime[] {
   const left = stays.filter(({ remove }) => !remove).sort((a, b) => a.insert.return - b.insert.return);
   const called = [...takes].sort((a, b) => a.call - b.call);
   const taken = new Map(left.map((stay, i) => [stay, called[i]]));

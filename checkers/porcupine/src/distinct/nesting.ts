@@ -30,12 +30,12 @@ export type NestingResult =
   | { readonly kind: 'bottomless'; readonly stretch: readonly Lifetime[] };
 
 /** Nests the elements. Each of `lifetimes` must be certainly present at some time. */
-export function nest(lifetimes: readonly Lifetime[], budget: Budget): NestingResult {
+export function nestLifetimes(lifetimes: readonly Lifetime[], budget: Budget): NestingResult {
   return new NonEmptyIntervals(lifetimes, budget).run();
 }
 
 /** An entry of the work stack: a range of elements to nest, or a pop to emit. */
-type Task = StackEvent | { readonly from: number; readonly end: number };
+type NestingTask = StackEvent | { readonly from: number; readonly end: number };
 
 class NonEmptyIntervals {
   readonly #budget: Budget;
@@ -53,7 +53,7 @@ class NonEmptyIntervals {
    * toward the next unplaced one.
    */
   readonly #next: Int32Array;
-  readonly #tasks: Task[] = [];
+  readonly #tasks: NestingTask[] = [];
   readonly #moves: StackEvent[] = [];
 
   constructor(lifetimes: readonly Lifetime[], budget: Budget) {
@@ -118,7 +118,7 @@ class NonEmptyIntervals {
    * present, and schedules each group for nesting.
    */
   #split(from: number, end: number): void {
-    const stretches: Task[] = [];
+    const stretches: NestingTask[] = [];
     for (let first = this.#nextUnplaced(from); first < end;) {
       this.#budget.tick();
       const free = this.#coverage.firstFree(this.#pointOf(this.#lifetimes[first]!.insertBy) + 1);

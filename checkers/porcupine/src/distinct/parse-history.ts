@@ -55,18 +55,19 @@ export function read<I, O>(
     const known = operation.return !== Infinity;
     switch (event?.kind) {
       case 'insert':
-        if (inserts.has(event.element)) return undecided(`${event.element} is inserted more than once`);
+        if (inserts.has(event.element)) return undecidedResult(`${event.element} is inserted more than once`);
         inserts.set(event.element, operation);
         break;
       case 'remove': {
-        if (!known) return undecided(`operation ${operation.id} may or may not have removed its element`);
+        if (!known)
+          return undecidedResult(`operation ${operation.id} may or may not have removed its element`);
         const other = removes.get(event.element);
         if (other) twice ??= [other, operation];
         else removes.set(event.element, operation);
         break;
       }
       case 'take':
-        if (known) return undecided(`operation ${operation.id} returned, and its answer is unknown`);
+        if (known) return undecidedResult(`operation ${operation.id} returned, and its answer is unknown`);
         takes.push(operation);
         break;
       case 'empty':
@@ -76,25 +77,27 @@ export function read<I, O>(
         if (known) others.push(operation);
         break;
       default:
-        return undecided(`operation ${operation.id} does not apply to a collection of distinct elements`);
+        return undecidedResult(
+          `operation ${operation.id} does not apply to a collection of distinct elements`,
+        );
     }
   }
-  if (twice) return invalid(twice);
+  if (twice) return invalidResult(twice);
   const stays: ElementSpan[] = [];
   for (const [element, insert] of inserts) {
     const remove = removes.get(element);
     removes.delete(element);
-    if (remove && remove.return < insert.call) return invalid([insert, remove]);
+    if (remove && remove.return < insert.call) return invalidResult([insert, remove]);
     if (remove || insert.return !== Infinity) stays.push({ insert, remove });
   }
-  for (const remove of removes.values()) return invalid([remove]);
+  for (const remove of removes.values()) return invalidResult([remove]);
   return { kind: 'reading', stays, takes, empties, others };
 }
 
-function undecided(why: string): ParseFailure {
+function undecidedResult(why: string): ParseFailure {
   return { kind: 'undecided', why };
 }
 
-function invalid(suspects: readonly Span[]): ParseFailure {
+function invalidResult(suspects: readonly Span[]): ParseFailure {
   return { kind: 'invalid', suspects: suspects.map(({ id }) => id) };
 }

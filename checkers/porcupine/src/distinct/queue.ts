@@ -16,34 +16,34 @@
  * and v must be inserted before a time at which no element is certainly present, then so must u. For unknown outcomes,
  * see `parse-history.ts` and `lifetime.ts`.
  */
-import type { Answer } from '../algorithm.ts';
+import type { AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { findFifoOrder } from './fifo.ts';
-import { lifetimes, type Lifetime } from './lifetime.ts';
+import { assignLifetimes, type Lifetime } from './lifetime.ts';
 import { coverOf, OccupiedIntervals } from './occupied.ts';
 import type { ParsedHistory, Span } from './parse-history.ts';
 import { sequence, type EmptyObservation } from './sequence.ts';
 
-export function queue(reading: ParsedHistory, budget: Budget): Answer {
-  const passed = findFifoOrder(lifetimes(reading.stays, reading.takes), budget);
+export function queue(reading: ParsedHistory, budget: Budget): AlgorithmResult {
+  const passed = findFifoOrder(assignLifetimes(reading.stays, reading.takes), budget);
   if (passed.kind === 'order') return placeEmptyObservations(passed.order, reading, true);
-  return invalid(reading, [passed.first, passed.second]);
+  return invalidResult(reading, [passed.first, passed.second]);
 }
 
-export function bag(reading: ParsedHistory): Answer {
-  return placeEmptyObservations(lifetimes(reading.stays, reading.takes), reading, false);
+export function decideBag(reading: ParsedHistory): AlgorithmResult {
+  return placeEmptyObservations(assignLifetimes(reading.stays, reading.takes), reading, false);
 }
 
 function placeEmptyObservations(
   order: readonly Lifetime[],
   reading: ParsedHistory,
   isQueue: boolean,
-): Answer {
+): AlgorithmResult {
   const occupied = new OccupiedIntervals(order);
   const glimpses: EmptyObservation[] = [];
   for (const empty of reading.empties) {
     const at = occupied.freeFrom(empty.call);
-    if (at > empty.return) return invalid(reading, coverOf(order, empty.call, empty.return), empty);
+    if (at > empty.return) return invalidResult(reading, coverOf(order, empty.call, empty.return), empty);
     glimpses.push({ empty, at });
   }
   return { kind: 'valid', witness: sequence(order, glimpses, reading.others, isQueue) };
@@ -54,7 +54,11 @@ function placeEmptyObservations(
  * considered present only because the removals of unknown outcome were assigned to earlier elements, so those
  * insertions and removals are included too.
  */
-function invalid({ stays, takes }: ParsedHistory, lifetimes: readonly Lifetime[], ...seen: Span[]): Answer {
+function invalidResult(
+  { stays, takes }: ParsedHistory,
+  lifetimes: readonly Lifetime[],
+  ...seen: Span[]
+): AlgorithmResult {
   const suspects = new Set<number>(seen.map(({ id }) => id));
   const left = new Set(stays.filter(({ remove }) => !remove).map(({ insert }) => insert));
   let last = -Infinity;

@@ -61,11 +61,11 @@ export function sequence(
     if (remove && removeAt < Infinity) placed.push({ id: remove.id, at: removeAt, section, isRemoval: true });
   }
   placed.sort((a, b) => a.section - b.section || a.at - b.at || Number(a.isRemoval) - Number(b.isRemoval));
-  return merge(placed, others);
+  return mergeByCallTime(placed, others);
 }
 
 /** Merges `others`, which are legal at any time, into `moments` at their call times. Returns the ids in order. */
-export function merge(moments: readonly LinearizationPoint[], others: readonly Span[]): number[] {
+export function mergeByCallTime(moments: readonly LinearizationPoint[], others: readonly Span[]): number[] {
   const waiting = [...others].sort((a, b) => a.call - b.call);
   const ids: number[] = [];
   let next = 0;

@@ -8,19 +8,19 @@
  * deadlines. Otherwise the algorithm guesses which pop removed which element. If no guess works, the history is
  * undecided.
  */
-import type { Answer } from '../algorithm.ts';
+import type { AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { deadlines, type Deadline } from './deadlines.ts';
 import { lifetime, type Lifetime } from './lifetime.ts';
-import { nest, type StackEvent } from './nesting.ts';
+import { nestLifetimes, type StackEvent } from './nesting.ts';
 import { coverOf, OccupiedIntervals } from './occupied.ts';
 import type { ParsedHistory, Span, ElementSpan } from './parse-history.ts';
-import { merge, type EmptyObservation, type LinearizationPoint } from './sequence.ts';
+import { mergeByCallTime, type EmptyObservation, type LinearizationPoint } from './sequence.ts';
 
 /** Maximum number of guesses. */
-const ATTEMPTS = 20;
+const MAX_GUESSES = 20;
 
-export function stack(reading: ParsedHistory, budget: Budget): Answer {
+export function stack(reading: ParsedHistory, budget: Budget): AlgorithmResult {
   const { stays, takes } = reading;
   const answer = orderAsStack(stays, reading, budget);
   if (answer.kind === 'valid' || takes.length === 0) return answer;
@@ -38,12 +38,12 @@ export function stack(reading: ParsedHistory, budget: Budget): Answer {
  * Assigns the pops of unknown outcome to the elements with the earliest deadlines. If the result cannot be nested,
  * retries with earlier deadlines for the elements involved.
  */
-function assignUnknownPops(reading: ParsedHistory, called: readonly Span[], budget: Budget): Answer {
+function assignUnknownPops(reading: ParsedHistory, called: readonly Span[], budget: Budget): AlgorithmResult {
   let left = deadlines(reading, budget);
   // Pair the earliest deadline with the earliest call. If this pairing misses a deadline, every pairing does.
   const isLate = ({ by }: Deadline, i: number): boolean => by < (called[i]?.call ?? Infinity);
   if (left.some(isLate)) return { kind: 'invalid' };
-  for (let attempt = 0; attempt < ATTEMPTS && !left.some(isLate); attempt++) {
+  for (let attempt = 0; attempt < MAX_GUESSES && !left.some(isLate); attempt++) {
     const taken = new Map(left.map(({ stay }, i) => [stay, called[i]]));
     const answer = orderAsStack(
       reading.stays.map((stay) => ({ ...stay, remove: stay.remove ?? taken.get(stay) })),
@@ -78,21 +78,21 @@ function orderAsStack(
   stays: readonly ElementSpan[],
   { empties, others }: ParsedHistory,
   budget: Budget,
-): Answer {
+): AlgorithmResult {
   const lifetimes = stays.map(lifetime);
   const occupied = new OccupiedIntervals(lifetimes);
   const glimpses: EmptyObservation[] = [];
   for (const empty of empties) {
     const at = occupied.freeFrom(empty.call);
-    if (at > empty.return) return invalid(coverOf(lifetimes, empty.call, empty.return), empty);
+    if (at > empty.return) return invalidResult(coverOf(lifetimes, empty.call, empty.return), empty);
     glimpses.push({ empty, at });
   }
-  const nesting = nest(lifetimes.filter(isCertain), budget);
-  if (nesting.kind === 'bottomless') return invalid(coveringLifetimes(nesting.stretch));
+  const nesting = nestLifetimes(lifetimes.filter(isCertain), budget);
+  if (nesting.kind === 'bottomless') return invalidResult(coveringLifetimes(nesting.stretch));
   const passing = lifetimes.filter((one) => !isCertain(one)).flatMap(immediatePushAndPop);
   return {
     kind: 'valid',
-    witness: merge(mergeEmptyObservations(nesting.moves, glimpses), [...others, ...passing]),
+    witness: mergeByCallTime(mergeEmptyObservations(nesting.moves, glimpses), [...others, ...passing]),
   };
 }
 
@@ -142,7 +142,7 @@ function mergeEmptyObservations(
   return moments;
 }
 
-function invalid(lifetimes: readonly Lifetime[], ...seen: readonly Span[]): Answer {
+function invalidResult(lifetimes: readonly Lifetime[], ...seen: readonly Span[]): AlgorithmResult {
   const suspects = new Set(seen.map(({ id }) => id));
   for (const { insert, remove } of lifetimes) {
     suspects.add(insert.id);

@@ -13,7 +13,7 @@ import { register } from '../models/register.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
 import { kvStep, randomHistory, registerStep } from '../testing/random-history.ts';
 import { Random } from '../testing/random.ts';
-import { simulate, type KvOperation, type Simulation } from '../testing/simulate.ts';
+import { simulate, type KvOperation, type SimulationSettings } from '../testing/simulate.ts';
 import { timeline } from '../testing/timeline.ts';
 import { verifyWitness } from '../verify.ts';
 import { general } from './general.ts';
@@ -59,7 +59,7 @@ describe('agrees with the just-in-time search', () => {
     { get: 5, put: 3, cas: 2, append: 0, delete: 0 },
     { get: 4, put: 2, cas: 1, append: 2, delete: 1 },
   ];
-  const settings = (seed: number): Simulation => ({
+  const settings = (seed: number): SimulationSettings => ({
     seed,
     operations: 20 + (seed % 80),
     clients: 2 + (seed % 5),

@@ -8,16 +8,16 @@
  * has fewer subsets to try. Either search can decide the history, but each is exponentially slower than the other on
  * some histories.
  */
-import type { Algorithm, Answer, Progress } from '../algorithm.ts';
+import type { Algorithm, AlgorithmResult, Progress } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model, Operation } from '../model.ts';
 import { layOut } from './layout.ts';
-import { Search, type Unknowns } from './search.ts';
+import { Search, type UnknownOrder } from './search.ts';
 import { Steps } from './steps.ts';
 
 /** Steps in the first turn (an amount per operation plus a fixed amount), and the growth factor per turn. */
 const STEPS_PER_OPERATION = 8;
-const STEPS = 1000;
+const BASE_STEPS = 1000;
 const BUDGET_GROWTH = 2;
 /** The `early` search gets this many times more steps, because most histories are valid. */
 const EARLY_SHARE = 2;
@@ -42,15 +42,15 @@ class General<S, I, O> implements Algorithm {
     this.#budget = budget;
   }
 
-  run(): Answer {
+  run(): AlgorithmResult {
     const steps = new Steps(this.#model, this.#budget);
     const layout = layOut(this.#operations, steps, this.#budget);
     const hold = (): void => {
       this.#budget.hold(this.#searches.reduce((sum, { bytes }) => sum + bytes, steps.bytes));
     };
-    const ways: readonly Unknowns[] = layout.lost.length > 0 ? ['early', 'late'] : ['late'];
+    const ways: readonly UnknownOrder[] = layout.lost.length > 0 ? ['early', 'late'] : ['late'];
     this.#searches = ways.map((unknowns) => new Search(layout, unknowns, steps, this.#budget, hold));
-    for (let turn = STEPS + STEPS_PER_OPERATION * layout.count; ; turn *= BUDGET_GROWTH) {
+    for (let turn = BASE_STEPS + STEPS_PER_OPERATION * layout.count; ; turn *= BUDGET_GROWTH) {
       for (const search of this.#searches) {
         const found = search.run(search.unknowns === 'early' ? EARLY_SHARE * turn : turn);
         if (found === true) return { kind: 'valid', witness: search.longest };

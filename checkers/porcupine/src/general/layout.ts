@@ -35,7 +35,7 @@ export interface Layout {
   /** Operations of unknown outcome, in call order. */
   readonly lost: readonly UnknownOperation[];
   /** Operations of unknown outcome grouped by class, in order of each group's first call. */
-  readonly groups: readonly Group[];
+  readonly groups: readonly UnknownGroup[];
 }
 
 /** An operation of unknown outcome. */
@@ -46,7 +46,7 @@ export interface UnknownOperation {
 }
 
 /** Operations of unknown outcome of one class. They are interchangeable, so the earliest is used first. */
-export interface Group {
+export interface UnknownGroup {
   readonly of: number;
   /** Indices into `lost`. */
   readonly members: readonly number[];

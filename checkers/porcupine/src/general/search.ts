@@ -24,7 +24,7 @@ import { EMPTY_SET, Sets } from './sets.ts';
 import { NO_STATE, type Steps } from './steps.ts';
 
 /** When to try operations of unknown outcome: before completed operations, or after them and only if it matters. */
-export type Unknowns = 'early' | 'late';
+export type UnknownOrder = 'early' | 'late';
 
 /**
  * Priorities for trying operations of known outcome: first those that keep the state, then the operation that must
@@ -51,7 +51,7 @@ export class Search<S, I, O> {
   readonly #budget: Budget;
   readonly #hold: () => void;
   readonly #sets: Sets;
-  readonly unknowns: Unknowns;
+  readonly unknowns: UnknownOrder;
   readonly #memo: Memo;
   readonly #remaining: RemainingOperations;
   #state: number;
@@ -83,7 +83,13 @@ export class Search<S, I, O> {
   readonly #tries: Float64Array;
 
   /** `hold` is a callback that checks the memory limit, called when memory use may have grown. */
-  constructor(layout: Layout, unknowns: Unknowns, steps: Steps<S, I, O>, budget: Budget, hold: () => void) {
+  constructor(
+    layout: Layout,
+    unknowns: UnknownOrder,
+    steps: Steps<S, I, O>,
+    budget: Budget,
+    hold: () => void,
+  ) {
     this.#layout = layout;
     this.unknowns = unknowns;
     this.#steps = steps;

@@ -6,7 +6,7 @@
  * independent evidence.
  */
 import type { Budget } from '../budget.ts';
-import { Keys } from '../key.ts';
+import { KeyInterner } from '../key.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { NO_ENTRY, Pairs } from '../pairs.ts';
 import { StateTable } from '../states.ts';
@@ -19,7 +19,7 @@ export class Steps<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #budget: Budget;
   readonly #states: StateTable<S>;
-  readonly #keys = new Keys();
+  readonly #keys = new KeyInterner();
   /** Maps (input number, output number) to a class. */
   readonly #byKeys = new Pairs();
   readonly #samples: Operation<I, O>[] = [];

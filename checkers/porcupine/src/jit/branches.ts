@@ -21,12 +21,12 @@
  */
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, CAS, REJECT, UPDATE, WRITE } from '../kinds.ts';
-import type { Problem } from './compile.ts';
+import type { SearchProblem } from './compile.ts';
 import { Lookahead } from './lookahead.ts';
-import { has, lowest } from './slots.ts';
+import { hasSlot, lowestSlot } from './slots.ts';
 import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE, type Position } from './position.ts';
 
-const NONE = -1;
+const NO_INDEX = -1;
 
 /**
  * Fixed priorities of search choices; lower is tried first. A choice that makes a pending operation legal ranks between
@@ -43,7 +43,7 @@ export class Branches {
   /** The rank of each choice. Lower ranks are tried first. */
   readonly #ranks: Int32Array;
   readonly #position: Position;
-  readonly #problem: Problem;
+  readonly #problem: SearchProblem;
   readonly #lookahead: Lookahead;
   readonly #updates: boolean;
   readonly #knownAttempts: boolean;
@@ -54,8 +54,8 @@ export class Branches {
   readonly #unknown: readonly number[];
   readonly #writers: Int32Array;
   /** The classes of cas operations of unknown outcome, indexed by the state they store and the state they expect. */
-  readonly #attemptsTo: Chains;
-  readonly #attemptsFrom: Chains;
+  readonly #attemptsTo: ClassLists;
+  readonly #attemptsFrom: ClassLists;
   /** The latest return of a failed cas whose expected state an operation of unknown outcome can produce. */
   #unknownRejected = -1;
   /** The states worth reaching before the returning operation is linearized. If `#any` is set, every state may be. */
@@ -79,9 +79,9 @@ export class Branches {
     this.#targets = new Int32Array(this.#targeted.length);
     this.#awaitedUntil = new Int32Array(states.size);
     this.#awaitedIn = new Int32Array(states.size);
-    this.#writers = new Int32Array(states.size).fill(NONE);
-    this.#attemptsTo = new Chains(states.size, classes.size);
-    this.#attemptsFrom = new Chains(states.size, classes.size);
+    this.#writers = new Int32Array(states.size).fill(NO_INDEX);
+    this.#attemptsTo = new ClassLists(states.size, classes.size);
+    this.#attemptsFrom = new ClassLists(states.size, classes.size);
     this.choices = new Int32Array(2 + slots + classes.size);
     this.#ranks = new Int32Array(this.choices.length);
     this.#unknown = [...problem.seen.keys()];
@@ -134,8 +134,8 @@ export class Branches {
     const of = classOf[operation]!;
     const kind = classes.kind[of]!;
     const slot = slotOf[operation]!;
-    const hidden = has(position.either, slot);
-    const result = has(position.pure, slot) ? NO_STATE : position.resultOf(CHOICE_TAKE);
+    const hidden = hasSlot(position.either, slot);
+    const result = hasSlot(position.pure, slot) ? NO_STATE : position.resultOf(CHOICE_TAKE);
     if (hidden && !this.#addReturnChoices(kind, result)) return;
     if (!hidden && result !== NO_STATE) this.#add(CHOICE_TAKE, PRIORITY_OWN);
     this.#aim(kind);
@@ -189,7 +189,7 @@ export class Branches {
     for (let w = 0; w < position.words; w++) {
       const open = (position.total[w]! | position.partial[w]!) & ~position.done[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
-        const operation = position.occupant[lowest(w, left)]!;
+        const operation = position.occupant[lowestSlot(w, left)]!;
         if (operation === position.deadline) continue;
         if (horizon.lastRejectOf(classes.to[classOf[operation]!]!) > event) return false;
       }
@@ -215,7 +215,7 @@ export class Branches {
         left !== 0;
         left &= left - 1
       ) {
-        const operation = position.occupant[lowest(w, left)]!;
+        const operation = position.occupant[lowestSlot(w, left)]!;
         const of = classOf[operation]!;
         if (classes.kind[of] === REJECT) this.#any = true;
         else {
@@ -271,7 +271,7 @@ export class Branches {
     for (let w = 0; w < position.words; w++) {
       const open = (position.total[w]! | position.partial[w]!) & ~position.done[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
-        const slot = lowest(w, left);
+        const slot = lowestSlot(w, left);
         if (slot === deadlineSlot) continue;
         const kind = classes.kind[classOf[position.occupant[slot]!]!];
         const result = position.resultOf(FIRST_SLOT_CHOICE + slot);
@@ -355,14 +355,14 @@ export class Branches {
     for (let w = 0; w < position.words && !more; w++) {
       const open = position.total[w]! & ~position.done[w]! & ~position.either[w]!;
       for (let left = open; left !== 0 && !more; left &= left - 1) {
-        const other = lowest(w, left);
+        const other = lowestSlot(w, left);
         more = other !== slot && other !== except;
       }
     }
     if (!more || opaque || this.#updates) return more;
     for (let w = 0; w < position.words; w++) {
       for (let left = position.partial[w]! & ~position.done[w]!; left !== 0; left &= left - 1) {
-        if (classes.from[classOf[position.occupant[lowest(w, left)]!]!] === position.state) return true;
+        if (classes.from[classOf[position.occupant[lowestSlot(w, left)]!]!] === position.state) return true;
       }
     }
     const attempts = this.#attemptsFrom;
@@ -384,13 +384,13 @@ export class Branches {
 }
 
 /** Linked lists of classes by state, stored in two arrays to avoid allocating a list per state. */
-class Chains {
+class ClassLists {
   readonly #first: Int32Array;
   readonly #next: Int32Array;
 
   constructor(states: number, classes: number) {
-    this.#first = new Int32Array(states).fill(NONE);
-    this.#next = new Int32Array(classes).fill(NONE);
+    this.#first = new Int32Array(states).fill(NO_INDEX);
+    this.#next = new Int32Array(classes).fill(NO_INDEX);
   }
 
   add(state: number, of: number): void {
@@ -400,7 +400,7 @@ class Chains {
 
   /** Returns the first class of a state, or a negative number if there is none. `next` is negative at the end. */
   first(state: number): number {
-    return this.#first[state] ?? NONE;
+    return this.#first[state] ?? NO_INDEX;
   }
 
   next(of: number): number {

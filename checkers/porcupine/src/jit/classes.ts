@@ -3,7 +3,7 @@
  * model's `step` is called once per (state, class) pair, and never for effects that declare their result.
  */
 import type { Budget } from '../budget.ts';
-import { Keys } from '../key.ts';
+import { KeyInterner } from '../key.ts';
 import { ATTEMPT, CAS, NONE, NOOP, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
 import { ABSENT, type StateTable } from '../states.ts';
@@ -27,7 +27,7 @@ export class Classes<S, I, O> {
   /** Open-addressing table keyed by (kind, from, to). Holds the class number plus 1, or 0 for an empty slot. */
   #byStates = new Int32Array(1 << 6);
   #tableEntryCount = 0;
-  readonly #keys = new Keys();
+  readonly #keys = new KeyInterner();
   readonly #results = new Map<number, number>();
   readonly #model: Model<S, I, O>;
   readonly #states: StateTable<S>;

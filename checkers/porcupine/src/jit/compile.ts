@@ -28,7 +28,7 @@ import type { History } from '../zones/history.ts';
 const NO_CLASS = -1;
 
 /** The numeric form of a partition, which is all that the search uses. Operations are identified by position. */
-export interface Problem {
+export interface SearchProblem {
   /**
    * The calls and returns in time order, encoded as `operation * 2` for a call and `operation * 2 + 1` for a return.
    */
@@ -59,8 +59,8 @@ export interface Problem {
   readonly opaque: boolean;
 }
 
-/** A `Problem` with the operations, classes and states that its numbers refer to. */
-export interface CompiledProblem<S, I, O> extends Problem {
+/** A `SearchProblem` with the operations, classes and states that its numbers refer to. */
+export interface CompiledProblem<S, I, O> extends SearchProblem {
   readonly given: PartitionOperations<I, O>;
   /** The index in `given` of each operation. Operations are numbered in call order. */
   readonly positions: Int32Array;
@@ -184,7 +184,11 @@ function isAnyUnseen(seen: ObservedRanges): boolean {
   return false;
 }
 
-function dropUnseen(columns: Columns, seen: ObservedRanges, { kind, from }: Problem['classes']): Columns {
+function dropUnseen(
+  columns: Columns,
+  seen: ObservedRanges,
+  { kind, from }: SearchProblem['classes'],
+): Columns {
   if (!isAnyUnseen(seen)) return columns;
   const { classOf, return: end } = columns;
   let rejects = 0;

@@ -14,7 +14,7 @@ import type { Classes } from './classes.ts';
 import { ATTEMPT, CAS, READ, WRITE } from '../kinds.ts';
 import type { ObservationHorizon, ObservedOperations } from './horizon.ts';
 
-const NEVER = -1;
+const NEVER_NEEDED = -1;
 const UNSET = -2;
 /** Sentinels for a state that no operation produces, and for a state that several operations produce. */
 const NO_SUPPLIER = -1;
@@ -39,11 +39,11 @@ export class StateDemand {
     initial: number,
   ) {
     this.#horizon = horizon;
-    this.#lastObservingCall = new Int32Array(states).fill(NEVER);
-    this.#lastNeedingCall = new Int32Array(states).fill(NEVER);
+    this.#lastObservingCall = new Int32Array(states).fill(NEVER_NEEDED);
+    this.#lastNeedingCall = new Int32Array(states).fill(NEVER_NEEDED);
     this.#lastSupplyingReturn = new Int32Array(states).fill(UNSET);
     this.#supplier = new Int32Array(states).fill(NO_SUPPLIER);
-    const direct = new Int32Array(states).fill(NEVER);
+    const direct = new Int32Array(states).fill(NEVER_NEEDED);
     const source = new Uint8Array(states);
     source[initial] = 1;
     for (let i = 0; i < operations.count; i++) {
@@ -70,12 +70,12 @@ export class StateDemand {
 
   /** Returns the last call of an operation that needs the state, or a state derived from it by appends alone. */
   dueUntil(state: number): number {
-    return this.#lastNeedingCall[state] ?? NEVER;
+    return this.#lastNeedingCall[state] ?? NEVER_NEEDED;
   }
 
   /** Returns the last call of an operation that needs exactly this state. */
   calledUntil(state: number): number {
-    return this.#lastObservingCall[state] ?? NEVER;
+    return this.#lastObservingCall[state] ?? NEVER_NEEDED;
   }
 
   /**
@@ -91,14 +91,14 @@ export class StateDemand {
    * before `event`.
    */
   isExhausted(state: number, event: number): boolean {
-    return (this.#lastSupplyingReturn[state] ?? NEVER) <= event;
+    return (this.#lastSupplyingReturn[state] ?? NEVER_NEEDED) <= event;
   }
 
   #demand(state: number, source: Uint8Array): void {
     const called = this.#lastObservingCall[state]!;
     for (let at = state; at >= 0 && this.#lastNeedingCall[at]! < called;) {
       this.#lastNeedingCall[at] = called;
-      at = source[at] === 1 ? NEVER : this.#horizon.parentOf(at);
+      at = source[at] === 1 ? NEVER_NEEDED : this.#horizon.parentOf(at);
     }
   }
 
@@ -106,7 +106,7 @@ export class StateDemand {
     const path: number[] = [];
     let at = state;
     for (; at >= 0 && this.#lastSupplyingReturn[at] === UNSET; at = this.#horizon.parentOf(at)) path.push(at);
-    let supplied = at >= 0 ? this.#lastSupplyingReturn[at]! : NEVER;
+    let supplied = at >= 0 ? this.#lastSupplyingReturn[at]! : NEVER_NEEDED;
     let supplier = at >= 0 ? this.#supplier[at]! : NO_SUPPLIER;
     for (const step of path.reverse()) {
       supplied = Math.max(supplied, direct[step]!);

@@ -18,7 +18,7 @@ import { ATTEMPT, CAS, READ, REJECT, UPDATE } from '../kinds.ts';
 import type { Model } from '../model.ts';
 import type { StateTable } from '../states.ts';
 
-const NEVER = -1;
+const NEVER_OBSERVED = -1;
 const NO_PARENT = -1;
 
 /** An operation's class, and the positions of its call and return among the events. */
@@ -38,7 +38,7 @@ export class ObservationHorizon<S, I, O> {
   /** For each state, the last return of a failed cas that expected the state. */
   readonly lastReject: number[] = [];
   /** The maximum of `lastReject` over all states. */
-  latestReject = NEVER;
+  latestReject = NEVER_OBSERVED;
   /** True if the history has operations such as append and the model lists a state's predecessors (`lineage`). */
   readonly updates: boolean;
   readonly #parent: number[] = [];
@@ -72,7 +72,7 @@ export class ObservationHorizon<S, I, O> {
 
   /** Returns the event position of the last return of an operation that observes the state, or -1. */
   lastOf(state: number): number {
-    return this.last[state] ?? NEVER;
+    return this.last[state] ?? NEVER_OBSERVED;
   }
 
   firstOf(state: number): number {
@@ -80,7 +80,7 @@ export class ObservationHorizon<S, I, O> {
   }
 
   lastRejectOf(state: number): number {
-    return this.lastReject[state] ?? NEVER;
+    return this.lastReject[state] ?? NEVER_OBSERVED;
   }
 
   /** Returns the state from which one append-like operation leads to `state`, or -1 if none is known. */
@@ -90,7 +90,7 @@ export class ObservationHorizon<S, I, O> {
 
   /** Returns the first call and last return among observers of states matching `of`. `last` is -1 if there are none. */
   window(of: (state: S) => boolean): { first: number; last: number } {
-    const window = { first: Infinity, last: NEVER };
+    const window = { first: Infinity, last: NEVER_OBSERVED };
     for (const state of this.#furthest()) {
       if (!of(this.#states.get(state))) continue;
       // An observer of a state also observes the state's ancestors, so the earliest matching ancestor is observed for
@@ -110,7 +110,7 @@ export class ObservationHorizon<S, I, O> {
     if (this.#leaves === undefined) {
       const hasChild = new Set(this.#parent);
       this.#leaves = [...this.last.keys()].filter(
-        (state) => this.lastOf(state) !== NEVER && !hasChild.has(state),
+        (state) => this.lastOf(state) !== NEVER_OBSERVED && !hasChild.has(state),
       );
     }
     return this.#leaves;
@@ -149,8 +149,8 @@ export class ObservationHorizon<S, I, O> {
   #grow(): void {
     while (this.last.length < this.#states.size) {
       this.first.push(Infinity);
-      this.last.push(NEVER);
-      this.lastReject.push(NEVER);
+      this.last.push(NEVER_OBSERVED);
+      this.lastReject.push(NEVER_OBSERVED);
     }
   }
 
@@ -166,7 +166,7 @@ export class ObservationHorizon<S, I, O> {
       for (const of of attempts) {
         const from = classes.from[of]!;
         const to = classes.to[of]!;
-        if (this.lastOf(to) === NEVER) continue;
+        if (this.lastOf(to) === NEVER_OBSERVED) continue;
         if (this.firstOf(from) <= this.firstOf(to) && this.lastOf(from) >= this.lastOf(to)) continue;
         this.#observe(from, this.firstOf(to), this.lastOf(to));
         news = true;

@@ -1,5 +1,11 @@
 /** The `jit` algorithm: compiles the partition, runs the just-in-time search and builds the witness. */
-import { LazyLinearization, type Algorithm, type Answer, type Progress, type Read } from '../algorithm.ts';
+import {
+  LazyLinearization,
+  type Algorithm,
+  type AlgorithmResult,
+  type Progress,
+  type HistoryOrUndecided,
+} from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import type { History } from '../zones/history.ts';
@@ -12,7 +18,7 @@ export function jit<S, I, O>(
   model: Model<S, I, O>,
   given: PartitionOperations<I, O>,
   budget: Budget,
-  read?: () => Read<S, I, O>,
+  read?: () => HistoryOrUndecided<S, I, O>,
 ): Algorithm {
   return new Jit(model, given, budget, read);
 }
@@ -21,7 +27,7 @@ class Jit<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
   readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
-  readonly #read: (() => Read<S, I, O>) | undefined;
+  readonly #read: (() => HistoryOrUndecided<S, I, O>) | undefined;
   #compiledProblem: CompiledProblem<S, I, O> | undefined;
   #search: Search | undefined;
 
@@ -29,7 +35,7 @@ class Jit<S, I, O> implements Algorithm {
     model: Model<S, I, O>,
     given: PartitionOperations<I, O>,
     budget: Budget,
-    read: (() => Read<S, I, O>) | undefined,
+    read: (() => HistoryOrUndecided<S, I, O>) | undefined,
   ) {
     this.#model = model;
     this.#givenOperations = given;
@@ -37,7 +43,7 @@ class Jit<S, I, O> implements Algorithm {
     this.#read = read;
   }
 
-  run(): Answer {
+  run(): AlgorithmResult {
     const history = this.#history();
     const compiled = history
       ? compileRead(this.#model, history, this.#budget)

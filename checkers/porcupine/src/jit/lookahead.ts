@@ -4,15 +4,15 @@
  * only at that operation's return, after trying everything in between.
  */
 import { CAS, READ, UPDATE, WRITE } from '../kinds.ts';
-import type { Problem } from './compile.ts';
-import { lowest } from './slots.ts';
+import type { SearchProblem } from './compile.ts';
+import { lowestSlot } from './slots.ts';
 import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE, type Position } from './position.ts';
 
-const NONE = -1;
+const NO_INDEX = -1;
 
 export class Lookahead {
   readonly #position: Position;
-  readonly #problem: Problem;
+  readonly #problem: SearchProblem;
   /** For each state, the class that writes it with unknown outcome (if any), and the number of such writes. */
   readonly #writers: Int32Array;
   readonly #writes: Int32Array;
@@ -21,7 +21,7 @@ export class Lookahead {
     this.#position = position;
     this.#problem = position.problem;
     const { classes, classOf, slotOf, states } = this.#problem;
-    this.#writers = new Int32Array(states.size).fill(NONE);
+    this.#writers = new Int32Array(states.size).fill(NO_INDEX);
     this.#writes = new Int32Array(states.size);
     for (let operation = 0; operation < classOf.length; operation++) {
       const of = classOf[operation]!;
@@ -72,7 +72,7 @@ export class Lookahead {
     for (let w = 0; w < position.words; w++) {
       const open = position.pure[w]! | position.total[w]! | position.partial[w]!;
       for (let left = open & ~position.done[w]! & ~position.either[w]!; left !== 0; left &= left - 1) {
-        const operation = position.occupant[lowest(w, left)]!;
+        const operation = position.occupant[lowestSlot(w, left)]!;
         if (returnedAt[operation]! >= due) continue;
         if (returnedAt[operation]! < called) return true;
         const kind = classes.kind[classOf[operation]!]!;
@@ -127,8 +127,8 @@ export class Lookahead {
 
   /** Returns whether a write of unknown outcome that has not been linearized can produce the state, now or later. */
   #isWrittenAgain(state: number): boolean {
-    const writer = this.#writers[state] ?? NONE;
-    return writer !== NONE && this.#position.used[writer]! < this.#writes[state]!;
+    const writer = this.#writers[state] ?? NO_INDEX;
+    return writer !== NO_INDEX && this.#position.used[writer]! < this.#writes[state]!;
   }
 
   /** Returns whether a pending operation, other than the one in slot `except`, is legal only in this state. */
@@ -138,7 +138,7 @@ export class Lookahead {
     for (let w = 0; w < position.words; w++) {
       const undone = (position.pure[w]! | position.partial[w]!) & ~position.done[w]! & ~position.either[w]!;
       for (let left = undone; left !== 0; left &= left - 1) {
-        const slot = lowest(w, left);
+        const slot = lowestSlot(w, left);
         const of = classOf[position.occupant[slot]!]!;
         if (slot === except || classes.from[of] !== state) continue;
         if (classes.kind[of] === READ || classes.kind[of] === CAS) return true;

@@ -17,9 +17,9 @@
  */
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, CAS, OPAQUE, UPDATE, WRITE } from '../kinds.ts';
-import type { Problem } from './compile.ts';
+import type { SearchProblem } from './compile.ts';
 import { EMPTY_MULTISET, SpentTable } from './spent.ts';
-import { lowest } from './slots.ts';
+import { lowestSlot } from './slots.ts';
 
 /** Choice: the returning operation counts as already linearized. */
 export const CHOICE_PASS = 0;
@@ -48,9 +48,9 @@ export class Position {
   readonly called: Int32Array;
   readonly used: Int32Array;
   readonly spentTable = new SpentTable();
-  readonly problem: Problem;
+  readonly problem: SearchProblem;
 
-  constructor(problem: Problem) {
+  constructor(problem: SearchProblem) {
     this.problem = problem;
     this.state = problem.initial;
     this.words = Math.ceil(problem.slots / 32);
@@ -174,7 +174,7 @@ export class Position {
 
   /** Returns the state after the pending operation selected by the lowest set bit of `slots`, without applying it. */
   #stateAfterLowest(word: number, slots: number): number {
-    const slot = lowest(word, slots);
+    const slot = lowestSlot(word, slots);
     const { classes, classOf } = this.problem;
     return classes.peek(this.state, classOf[this.occupant[slot]!]!);
   }

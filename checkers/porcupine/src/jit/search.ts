@@ -14,20 +14,20 @@
  */
 import type { Budget } from '../budget.ts';
 import { Branches } from './branches.ts';
-import type { Problem } from './compile.ts';
+import type { SearchProblem } from './compile.ts';
 import { Memo } from './memo.ts';
 import { FIRST_SLOT_CHOICE, Position } from './position.ts';
 
 /** The state number that stands in the memo for all states that no later operation observes. */
 const UNOBSERVED_STATE = -1;
 const FRAME_SIZE = 5;
-const SAMPLES = 64;
+const MAX_SAMPLES = 64;
 
 /** A path of the search: one choice for each call of `Position.apply`. */
-export type Choices = Int32Array;
+export type SearchPath = Int32Array;
 
 export class Search {
-  readonly #problem: Problem;
+  readonly #problem: SearchProblem;
   readonly #budget: Budget;
   readonly #position: Position;
   readonly #branches: Branches;
@@ -46,12 +46,12 @@ export class Search {
   /** If true, the search collects paths to the configurations at the furthest return reached. */
   readonly #isSampling: boolean;
   #sampled = -1;
-  #samples: Choices[] = [];
+  #samples: SearchPath[] = [];
   #moreSamples = false;
   /** For each class, the number of times an operation of unknown outcome was linearized. */
   readonly tries: Float64Array;
 
-  constructor(problem: Problem, budget: Budget, sampling = false) {
+  constructor(problem: SearchProblem, budget: Budget, sampling = false) {
     this.#problem = problem;
     this.#budget = budget;
     this.#isSampling = sampling;
@@ -71,17 +71,17 @@ export class Search {
   }
 
   /** A path to `furthest`. */
-  get longest(): Choices {
+  get longest(): SearchPath {
     return this.#position.event > this.#furthest ? this.#choices.copy() : this.#longest.copy();
   }
 
-  /** Up to `SAMPLES` paths to configurations at `furthest`. `more` is true if there were more paths. */
-  get samples(): { readonly ways: readonly Choices[]; readonly more: boolean } {
+  /** Up to `MAX_SAMPLES` paths to configurations at `furthest`. `more` is true if there were more paths. */
+  get samples(): { readonly ways: readonly SearchPath[]; readonly more: boolean } {
     return { ways: this.#samples, more: this.#moreSamples };
   }
 
   /** The choices of the current path. After success, they describe the linearization. */
-  get choices(): Choices {
+  get choices(): SearchPath {
     return this.#choices.copy();
   }
 
@@ -172,7 +172,7 @@ export class Search {
       this.#samples = [];
       this.#moreSamples = false;
     }
-    if (this.#samples.length < SAMPLES) this.#samples.push(this.#choices.copy());
+    if (this.#samples.length < MAX_SAMPLES) this.#samples.push(this.#choices.copy());
     else this.#moreSamples = true;
   }
 

@@ -6,7 +6,7 @@
  * All multisets are stored consecutively in one array, because a hundred thousand separate objects would burden the
  * garbage collector. They are located by hash and compared exactly.
  */
-import { spread } from '../models/hash.ts';
+import { scatterHash } from '../models/hash.ts';
 import { NO_ENTRY, Pairs } from '../pairs.ts';
 
 export const EMPTY_MULTISET = 0;
@@ -66,7 +66,7 @@ export class SpentTable {
     const end = this.#write(start, id, of);
     const hash = (this.#heads[HEADER_SIZE * id + HASH_OFFSET]! + classHash(of)) | 0;
     const mask = this.#numbers.length - 1;
-    let at = spread(hash) & mask;
+    let at = scatterHash(hash) & mask;
     for (; this.#numbers[at] !== EMPTY_MULTISET; at = (at + 1) & mask) {
       const known = this.#numbers[at]!;
       if (this.#heads[HEADER_SIZE * known + HASH_OFFSET] === hash && this.#equals(known, start, end))
@@ -115,7 +115,7 @@ export class SpentTable {
     this.#numbers = new Int32Array(2 * this.#numbers.length);
     const mask = this.#numbers.length - 1;
     for (let id = 1; id < this.#size; id++) {
-      let at = spread(this.#heads[HEADER_SIZE * id + HASH_OFFSET]!) & mask;
+      let at = scatterHash(this.#heads[HEADER_SIZE * id + HASH_OFFSET]!) & mask;
       while (this.#numbers[at] !== EMPTY_MULTISET) at = (at + 1) & mask;
       this.#numbers[at] = id;
     }

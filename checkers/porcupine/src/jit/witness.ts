@@ -6,10 +6,10 @@
  */
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, NOOP, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
-import type { Problem } from './compile.ts';
+import type { SearchProblem } from './compile.ts';
 import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE } from './position.ts';
-import type { Choices } from './search.ts';
-import { has, lowest } from './slots.ts';
+import type { SearchPath } from './search.ts';
+import { hasSlot, lowestSlot } from './slots.ts';
 
 export interface Linearization {
   /** Positions of the operations, in linearization order. */
@@ -19,16 +19,16 @@ export interface Linearization {
 }
 
 /** Replays `choices`. The result covers only as much of the history as the choices do. */
-export function linearize(problem: Problem, choices: Choices): Linearization {
+export function linearize(problem: SearchProblem, choices: SearchPath): Linearization {
   return new WitnessBuilder(problem).follow(choices);
 }
 
-const NONE = -1;
+const NO_INDEX = -1;
 /** The list's head node. The node of an operation is its number + 1. */
 const HEAD_NODE = 0;
 
 class WitnessBuilder {
-  readonly #problem: Problem;
+  readonly #problem: SearchProblem;
   #state: number;
   /** The linearization so far, as a doubly linked list: the successor and predecessor of each entry. */
   readonly #next: Int32Array;
@@ -42,7 +42,7 @@ class WitnessBuilder {
   readonly #bySlot: Int32Array;
   /**
    * For each pending operation, by concurrency slot: the list node after which (or before which) the operation may have
-   * run, or `NONE`.
+   * run, or `NO_INDEX`.
    */
   readonly #insertAfter: Int32Array;
   readonly #insertBefore: Int32Array;
@@ -53,21 +53,21 @@ class WitnessBuilder {
   readonly #unusedByClass: Int32Array;
   readonly #unusedBefore: Int32Array;
 
-  constructor(problem: Problem) {
+  constructor(problem: SearchProblem) {
     const { slots, classOf, classes, initial } = problem;
     this.#problem = problem;
     this.#state = initial;
-    this.#next = new Int32Array(classOf.length + 1).fill(NONE);
-    this.#previous = new Int32Array(classOf.length + 1).fill(NONE);
+    this.#next = new Int32Array(classOf.length + 1).fill(NO_INDEX);
+    this.#previous = new Int32Array(classOf.length + 1).fill(NO_INDEX);
     this.#open = new Int32Array(Math.ceil(slots / 32));
-    this.#bySlot = new Int32Array(slots).fill(NONE);
-    this.#insertAfter = new Int32Array(slots).fill(NONE);
-    this.#insertBefore = new Int32Array(slots).fill(NONE);
-    this.#unusedByClass = new Int32Array(classes.size).fill(NONE);
-    this.#unusedBefore = new Int32Array(classOf.length).fill(NONE);
+    this.#bySlot = new Int32Array(slots).fill(NO_INDEX);
+    this.#insertAfter = new Int32Array(slots).fill(NO_INDEX);
+    this.#insertBefore = new Int32Array(slots).fill(NO_INDEX);
+    this.#unusedByClass = new Int32Array(classes.size).fill(NO_INDEX);
+    this.#unusedBefore = new Int32Array(classOf.length).fill(NO_INDEX);
   }
 
-  follow(choices: Choices): Linearization {
+  follow(choices: SearchPath): Linearization {
     const { events, slotOf } = this.#problem;
     let made = 0;
     for (let e = 0; e < events.length; e++) {
@@ -86,7 +86,7 @@ class WitnessBuilder {
   }
 
   #isOpen(slot: number): boolean {
-    return has(this.#open, slot);
+    return hasSlot(this.#open, slot);
   }
 
   #call(operation: number): void {
@@ -114,7 +114,7 @@ class WitnessBuilder {
       this.#close(slot);
     } else if (choice === CHOICE_TAKE) {
       this.#close(slot);
-      this.#linearize(deadline, classOf[deadline]!, NONE);
+      this.#linearize(deadline, classOf[deadline]!, NO_INDEX);
     } else {
       this.#forget(slot);
       if (choice < FIRST_SLOT_CHOICE + slots) {
@@ -137,7 +137,7 @@ class WitnessBuilder {
     const hides = classes.kind[of] === WRITE;
     for (let w = 0; w < this.#open.length; w++) {
       for (let left = this.#open[w]!; left !== 0; left &= left - 1) {
-        const slot = lowest(w, left);
+        const slot = lowestSlot(w, left);
         if (hides && slot !== deadlineSlot && !this.#mayHaveRun(slot)) {
           if (isTotal(classes.kind[classOf[this.#bySlot[slot]!]!]!)) this.#insertBefore[slot] = operation + 1;
         }
@@ -167,8 +167,8 @@ class WitnessBuilder {
   }
 
   #forget(slot: number): void {
-    this.#insertAfter[slot] = NONE;
-    this.#insertBefore[slot] = NONE;
+    this.#insertAfter[slot] = NO_INDEX;
+    this.#insertBefore[slot] = NO_INDEX;
   }
 
   #close(slot: number): void {
@@ -182,7 +182,7 @@ class WitnessBuilder {
     this.#previous[place] = behind;
     this.#next[place] = next;
     this.#next[behind] = place;
-    if (next === NONE) this.#tail = place;
+    if (next === NO_INDEX) this.#tail = place;
     else this.#previous[next] = place;
     this.#placedCount++;
   }

@@ -7,9 +7,9 @@ import { describe, expect, test } from 'vitest';
 import { checkOperations } from '../check.ts';
 import { ILLEGAL, type Model } from '../model.ts';
 import { online } from '../online/online.ts';
-import { disagreement } from '../testing/conforms.ts';
+import { firstDisagreement } from '../testing/conforms.ts';
 import { domains } from '../testing/domains.ts';
-import { resultOf, same } from '../testing/effects.ts';
+import { resultOf, areStatesEqual } from '../testing/effects.ts';
 import { eventsOf } from '../testing/events.ts';
 import { modelOf, randomHistory } from '../testing/histories.ts';
 import { Random } from '../testing/random.ts';
@@ -44,7 +44,8 @@ describe.each(Object.keys(models))('%s', (name) => {
         const said = JSON.stringify({ input, output, effect, from: model.describeState?.(from) });
         if (pure) expect(result === ILLEGAL || model.equal!(from, result), said).toBe(true);
         if (effect?.kind === 'update') expect(result, said).not.toBe(ILLEGAL);
-        else if (effect) expect(same(model, result, resultOf(model, effect, from)), said).toBe(true);
+        else if (effect)
+          expect(areStatesEqual(model, result, resultOf(model, effect, from)), said).toBe(true);
       }
     }
   });
@@ -92,7 +93,7 @@ describe.each(Object.keys(models))('%s', (name) => {
     for (let i = 0; i < HISTORIES; i++) {
       const path = Array.from({ length: 8 }, () => steps[random.int(steps.length)]!);
       const operations = path.map(({ input, output }) => [input, output] as const);
-      expect(disagreement(model, operations), JSON.stringify(path)).toBe(-1);
+      expect(firstDisagreement(model, operations), JSON.stringify(path)).toBe(-1);
     }
   });
 

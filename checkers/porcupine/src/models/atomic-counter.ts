@@ -3,13 +3,13 @@
  * (fetch-and-add), so the first result of each function decides which, and all later results must agree.
  */
 import { ILLEGAL, type Model } from '../model.ts';
-import { amount, type CounterInput } from './counter.ts';
+import { integerAmount, type CounterInput } from './counter.ts';
 import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
 
-const UPDATES = ['add', 'inc', 'dec'] as const;
+const UPDATE_FUNCTIONS = ['add', 'inc', 'dec'] as const;
 
 export type AtomicCounterState = { readonly sum: number } & {
-  readonly [f in (typeof UPDATES)[number]]?: 'old' | 'new';
+  readonly [f in (typeof UPDATE_FUNCTIONS)[number]]?: 'old' | 'new';
 };
 
 export function atomicCounter(initial = 0): Model<AtomicCounterState, CounterInput, Answer> {
@@ -18,7 +18,7 @@ export function atomicCounter(initial = 0): Model<AtomicCounterState, CounterInp
     init: () => ({ sum: initial }),
     step(state, input, output) {
       if (input.f === 'read') return output === undefined || state.sum === output.value ? state : ILLEGAL;
-      const sum = state.sum + amount(input);
+      const sum = state.sum + integerAmount(input);
       const result = output?.value;
       if (typeof result !== 'number') return { ...state, sum };
       if (result !== sum && result !== state.sum) return ILLEGAL;
@@ -26,14 +26,14 @@ export function atomicCounter(initial = 0): Model<AtomicCounterState, CounterInp
       const returns = result === sum ? 'new' : 'old';
       return (state[input.f] ?? returns) === returns ? { ...state, sum, [input.f]: returns } : ILLEGAL;
     },
-    equal: (a, b) => a.sum === b.sum && UPDATES.every((f) => a[f] === b[f]),
+    equal: (a, b) => a.sum === b.sum && UPDATE_FUNCTIONS.every((f) => a[f] === b[f]),
     hash: ({ sum }) => sum,
     partition: byKey,
     keyOf,
     pure: (input) => input.f === 'read',
     describeOperation: (input, output) => describeStep(input, output, 'refused'),
     describeState(state) {
-      const known = UPDATES.flatMap((f) => (state[f] ? [`${f} returns the ${state[f]} value`] : []));
+      const known = UPDATE_FUNCTIONS.flatMap((f) => (state[f] ? [`${f} returns the ${state[f]} value`] : []));
       return known.length === 0 ? String(state.sum) : `${state.sum} (${known.join(', ')})`;
     },
   };

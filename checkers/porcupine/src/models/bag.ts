@@ -15,10 +15,10 @@ import { container } from './container.ts';
 import { joinHash } from './list.ts';
 import { byKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import type { QueueInput } from './queue.ts';
-import { entries, get, hashOf, put, sameMap, without, type TextMap } from './text-map.ts';
+import { entries, get, hashOf, put, sameMap, withoutKey, type TextMap } from './text-map.ts';
 import { describeValue, type Value } from './value.ts';
 
-interface Level {
+interface BagLevel {
   /** Count of each element, keyed by its serialized value. */
   readonly elements: TextMap<number>;
   readonly size: number;
@@ -27,9 +27,9 @@ interface Level {
 }
 
 /** Levels from oldest to newest. There is always at least one level. */
-export type BagState = readonly Level[];
+export type BagState = readonly BagLevel[];
 
-const EMPTY_LEVEL: Level = { elements: null, size: 0, lost: 0 };
+const EMPTY_LEVEL: BagLevel = { elements: null, size: 0, lost: 0 };
 const EMPTY_BAG: BagState = [EMPTY_LEVEL];
 
 export function bag(): Model<BagState, QueueInput, Answer> {
@@ -41,7 +41,7 @@ export function bag(): Model<BagState, QueueInput, Answer> {
         case 'enqueue':
           return changeAt(state, state.length - 1, describeValue(input.value), 1);
         case 'dequeue':
-          if (output === undefined) return lose(state);
+          if (output === undefined) return removeUnknownElement(state);
           return removeElement(state, removedElement(output));
         default:
           throw new TypeError(`an unordered queue has no operation ${JSON.stringify(input)}`);
@@ -66,13 +66,13 @@ function removeElement(state: BagState, value: Value): BagState | Illegal {
   if (value === null) return sizeOf(state) === 0 ? state : ILLEGAL;
   const text = describeValue(value);
   const newest = state.findLastIndex(({ elements }) => get(elements, text) !== undefined);
-  return newest < 0 ? ILLEGAL : normal(changeAt(state, newest, text, -1));
+  return newest < 0 ? ILLEGAL : normalizeLevels(changeAt(state, newest, text, -1));
 }
 
-function lose(state: BagState): BagState | Illegal {
+function removeUnknownElement(state: BagState): BagState | Illegal {
   if (sizeOf(state) === 0) return state;
   const closed = state.map((level, i) => (i === state.length - 1 ? { ...level, lost: 1 } : level));
-  return normal([...closed, EMPTY_LEVEL]);
+  return normalizeLevels([...closed, EMPTY_LEVEL]);
 }
 
 function sizeOf(state: BagState): number {
@@ -83,7 +83,7 @@ function changeAt(state: BagState, at: number, text: string, by: 1 | -1): BagSta
   return state.map((level, i) => {
     if (i !== at) return level;
     const count = (get(level.elements, text) ?? 0) + by;
-    const elements = count === 0 ? without(level.elements, text) : put(level.elements, text, count);
+    const elements = count === 0 ? withoutKey(level.elements, text) : put(level.elements, text, count);
     return { ...level, elements, size: level.size + by };
   });
 }
@@ -92,8 +92,8 @@ function changeAt(state: BagState, at: number, text: string, by: 1 | -1): BagSta
  * Normalizes the levels. Drops old levels whose elements are all lost, and moves the losses of an empty level to the
  * previous level. Returns `ILLEGAL` if there are too few elements for the losses.
  */
-function normal(levels: BagState): BagState | Illegal {
-  const kept: Level[] = [];
+function normalizeLevels(levels: BagState): BagState | Illegal {
+  const kept: BagLevel[] = [];
   let left = 0;
   for (const [i, level] of levels.entries()) {
     left += level.size - level.lost;
@@ -111,7 +111,7 @@ function sameBag(a: BagState, b: BagState): boolean {
   return a.every((level, i) => level.lost === b[i]!.lost && sameMap(level.elements, b[i]!.elements));
 }
 
-function describeLevel({ elements, lost }: Level): string {
+function describeLevel({ elements, lost }: BagLevel): string {
   const all = [...entries(elements)].flatMap(([text, count]) => Array.from({ length: count }, () => text));
   return lost === 0 ? `[${all.join(',')}]` : `[${all.join(',')}] less ${lost} of all until here`;
 }

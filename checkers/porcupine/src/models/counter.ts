@@ -12,7 +12,7 @@ export function counter(initial = 0): Model<number, CounterInput, Answer> {
     name: 'counter',
     init: () => initial,
     step(state, input, output) {
-      if (input.f !== 'read') return state + amount(input);
+      if (input.f !== 'read') return state + integerAmount(input);
       return output === undefined || state === output.value ? state : ILLEGAL;
     },
     equal: (a, b) => a === b,
@@ -21,7 +21,7 @@ export function counter(initial = 0): Model<number, CounterInput, Answer> {
     keyOf,
     pure: (input) => input.f === 'read',
     effect(input, output) {
-      if (input.f !== 'read') return { kind: amount(input) === 0 ? 'noop' : 'update' };
+      if (input.f !== 'read') return { kind: integerAmount(input) === 0 ? 'noop' : 'update' };
       if (output === undefined) return { kind: 'noop' };
       return typeof output.value === 'number' ? { kind: 'read', state: output.value } : undefined;
     },
@@ -31,7 +31,7 @@ export function counter(initial = 0): Model<number, CounterInput, Answer> {
 }
 
 /** Integers only: a sum of fractions depends on the order of additions. */
-export function amount(input: Exclude<CounterInput, { f: 'read' }>): number {
+export function integerAmount(input: Exclude<CounterInput, { f: 'read' }>): number {
   switch (input.f) {
     case 'inc':
       return 1;

@@ -10,7 +10,7 @@
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { holderOf, type Holder, type LockInput } from './holder.ts';
 import { describeLocking } from './mutex.ts';
-import { byKey, change, keyOf, type Answer } from './observe.ts';
+import { byKey, conditionalStep, keyOf, type Answer } from './observe.ts';
 
 export interface FencedState {
   readonly holder: Holder | null;
@@ -36,10 +36,10 @@ export function fencedMutex(options: FencedMutexOptions = {}): Model<FencedState
         case 'acquire': {
           const last = lastTokenAfter(state.last, tokenOf(output), noToken);
           if (last === ILLEGAL) return ILLEGAL;
-          return change(state, { holder, last }, state.holder === null, output);
+          return conditionalStep(state, { holder, last }, state.holder === null, output);
         }
         case 'release':
-          return change(state, { ...state, holder: null }, state.holder === holder, output);
+          return conditionalStep(state, { ...state, holder: null }, state.holder === holder, output);
         default:
           throw new TypeError(`a fenced mutex has no operation ${JSON.stringify(input)}`);
       }

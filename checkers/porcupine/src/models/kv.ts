@@ -6,8 +6,8 @@
  * hashes match.
  */
 import { ILLEGAL, type Model } from '../model.ts';
-import { EMPTY_HASH, extend } from './hash.ts';
-import { byKey, describe, effectOfCas, effectOfRead, keyOf, type Answer } from './observe.ts';
+import { EMPTY_HASH, extendHash } from './hash.ts';
+import { byKey, describeCall, effectOfCas, effectOfRead, keyOf, type Answer } from './observe.ts';
 import { describeValue, hashOfValue, sameValue, type Value } from './value.ts';
 
 export type KvInput = { readonly key?: string } & (
@@ -49,7 +49,7 @@ export function kv(): Model<KvState, KvInput, KvOutput> {
         case 'delete':
           return null;
         case 'append':
-          return append(state, input.value);
+          return appendText(state, input.value);
         case 'cas': {
           const matches = sameValue(valueOf(state), input.value[0]);
           if (output?.ok !== undefined && output.ok !== matches) return ILLEGAL;
@@ -85,7 +85,7 @@ export function kv(): Model<KvState, KvInput, KvOutput> {
     },
     lineage: prefixes,
     text: (state) => (state === null ? '' : textOf(state)),
-    describeOperation: (input, output) => describe(input, output, input.f === 'get'),
+    describeOperation: (input, output) => describeCall(input, output, input.f === 'get'),
     describeState: (state) => describeValue(valueOf(state)),
   };
 }
@@ -110,10 +110,10 @@ function sameState(a: KvState, b: KvState): boolean {
   return hashOf(a) === hashOf(b) && valueOf(a) === valueOf(b);
 }
 
-function append(state: KvState, text: string): KvState {
+function appendText(state: KvState, text: string): KvState {
   if (state === null) return text;
   const before = textOf(state);
-  return before === undefined ? state : new AppendedString(before + text, extend(hashOf(state), text));
+  return before === undefined ? state : new AppendedString(before + text, extendHash(hashOf(state), text));
 }
 
 /** Yields the state and, for a string, its prefixes from longest to shortest, then null (the missing key). */
@@ -123,7 +123,7 @@ function* prefixes(state: KvState): Iterable<KvState> {
   if (text === undefined) return;
   const hashes = new Int32Array(text.length + 1);
   hashes[0] = EMPTY_HASH;
-  for (let i = 0; i < text.length; i++) hashes[i + 1] = extend(hashes[i]!, text[i]!);
+  for (let i = 0; i < text.length; i++) hashes[i + 1] = extendHash(hashes[i]!, text[i]!);
   for (let end = text.length - 1; end >= 0; end--) yield new AppendedString(text.slice(0, end), hashes[end]!);
   yield null;
 }

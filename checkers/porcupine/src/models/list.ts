@@ -13,9 +13,9 @@ export interface List {
   readonly hash: number;
 }
 
-export const EMPTY: List = { head: null, tail: undefined, size: 0, hash: 0 };
+export const EMPTY_LIST: List = { head: null, tail: undefined, size: 0, hash: 0 };
 
-const BASE = 0x01000193;
+const HASH_BASE = 0x01000193;
 
 export function prepend(head: Value, tail: List): List {
   return { head, tail, size: tail.size + 1, hash: joinHash(tail.hash, spreadHash(head)) };
@@ -23,13 +23,13 @@ export function prepend(head: Value, tail: List): List {
 
 /** The hash of a sequence, extended by one element. */
 export function joinHash(sequence: number, element: number): number {
-  return (Math.imul(sequence, BASE) + element) | 0;
+  return (Math.imul(sequence, HASH_BASE) + element) | 0;
 }
 
 /** Removes the first element's contribution from the hash of a sequence of `size` elements. */
 export function withoutFirst(sequence: number, first: number, size: number): number {
   let power = 1;
-  for (let factor = BASE, left = size - 1; left > 0; left >>>= 1, factor = Math.imul(factor, factor)) {
+  for (let factor = HASH_BASE, left = size - 1; left > 0; left >>>= 1, factor = Math.imul(factor, factor)) {
     if (left & 1) power = Math.imul(power, factor);
   }
   return (sequence - Math.imul(first, power)) | 0;
@@ -58,7 +58,7 @@ export function* elements(list: List): Iterable<Value> {
 
 /** Builds a list in reverse order: the last value becomes the head. */
 export function reversedList(values: Iterable<Value>): List {
-  let list = EMPTY;
+  let list = EMPTY_LIST;
   for (const value of values) list = prepend(value, list);
   return list;
 }

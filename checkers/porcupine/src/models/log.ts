@@ -5,7 +5,7 @@
  * A log shares its earlier entries with the log that it extends. The lineage of a log is its prefixes.
  */
 import { ILLEGAL, type Effect, type Model } from '../model.ts';
-import { elements, EMPTY, prepend, reversedList, sameList, type List } from './list.ts';
+import { elements, EMPTY_LIST, prepend, reversedList, sameList, type List } from './list.ts';
 import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
 import { describeValue, isList, sameValue, type Value } from './value.ts';
 
@@ -21,7 +21,7 @@ export type LogState = List;
 export function log(): Model<LogState, LogInput, Answer> {
   return {
     name: 'log',
-    init: () => EMPTY,
+    init: () => EMPTY_LIST,
     step(state, input, output) {
       switch (input.f) {
         case 'append': {

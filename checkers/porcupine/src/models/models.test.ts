@@ -6,7 +6,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ILLEGAL, type Effect, type Illegal, type Model } from '../model.ts';
-import { resultOf, same } from '../testing/effects.ts';
+import { resultOf, areStatesEqual } from '../testing/effects.ts';
 import { kv, type KvInput } from './kv.ts';
 import { register, type RegisterInput } from './register.ts';
 import type { Value } from './value.ts';
@@ -93,7 +93,7 @@ describe.each([
         const effect = model.effect!(step, answer)!;
         const result = model.step(from, step, answer);
         if (effect.kind === 'update') updates(model, effect, from, result);
-        else expect(same(model, result, resultOf(model, effect, from))).toBe(true);
+        else expect(areStatesEqual(model, result, resultOf(model, effect, from))).toBe(true);
       }),
       { numRuns: draws(20_000) },
     );

@@ -14,7 +14,7 @@
  */
 import { ILLEGAL, type Model } from '../model.ts';
 import { describeStep, type Answer } from './observe.ts';
-import { entries, get, hashOf, put, sameMap, without, type TextMap } from './text-map.ts';
+import { entries, get, hashOf, put, sameMap, withoutKey, type TextMap } from './text-map.ts';
 import { describeValue, isList, sameValue, type Value } from './value.ts';
 
 export interface MultiRegisterInput {
@@ -33,7 +33,7 @@ export interface MultiRegisterOptions {
 export type MultiRegisterState = TextMap<Value>;
 
 /** One access to one register. `seen` is undefined if the result is unknown. */
-type Access =
+type RegisterAccess =
   | { readonly f: 'read'; readonly key: string; readonly seen: Value | undefined }
   | { readonly f: 'write'; readonly key: string; readonly value: Value };
 
@@ -41,7 +41,7 @@ export function multiRegister(
   options: MultiRegisterOptions = {},
 ): Model<MultiRegisterState, MultiRegisterInput, Answer> {
   const { initial = {}, nullReads = 'null' } = options;
-  const accesses = (input: MultiRegisterInput, output: Answer | undefined): readonly Access[] => {
+  const accesses = (input: MultiRegisterInput, output: Answer | undefined): readonly RegisterAccess[] => {
     const all = accessesOf(input, output);
     if (nullReads === 'null') return all;
     return all.map((access) =>
@@ -50,11 +50,11 @@ export function multiRegister(
   };
   return {
     name: 'multi-register',
-    init: () => Object.entries(initial).reduce<MultiRegisterState>(assign, null),
+    init: () => Object.entries(initial).reduce<MultiRegisterState>(assignRegister, null),
     step(state, input, output) {
       let next = state;
       for (const access of accesses(input, output)) {
-        if (access.f === 'write') next = assign(next, [access.key, access.value]);
+        if (access.f === 'write') next = assignRegister(next, [access.key, access.value]);
         else if (access.seen !== undefined && !sameValue(get(next, access.key) ?? null, access.seen))
           return ILLEGAL;
       }
@@ -74,39 +74,43 @@ export function multiRegister(
   };
 }
 
-function assign(state: MultiRegisterState, [key, value]: readonly [string, Value]): MultiRegisterState {
-  return value === null ? without(state, key) : put(state, key, value);
+function assignRegister(
+  state: MultiRegisterState,
+  [key, value]: readonly [string, Value],
+): MultiRegisterState {
+  return value === null ? withoutKey(state, key) : put(state, key, value);
 }
 
-function accessesOf(input: MultiRegisterInput, output: Answer | undefined): readonly Access[] {
+function accessesOf(input: MultiRegisterInput, output: Answer | undefined): readonly RegisterAccess[] {
   const { f, key, value = null } = input;
   const answer = output?.value;
   if (f !== 'txn' && f !== 'read' && f !== 'write') throw unsupportedOperationError(input);
   if (key !== undefined && f === 'read') return [{ f, key, seen: output && (answer ?? null) }];
   if (key !== undefined && f === 'write') return [{ f, key, value }];
   const asked = stepsOf(value);
-  if (asked !== undefined && (f === 'txn' || asked.length > 0)) return steps(asked, input, output);
+  if (asked !== undefined && (f === 'txn' || asked.length > 0))
+    return transactionAccesses(asked, input, output);
   if (f === 'write' && isRecord(value)) {
     return Object.entries(value).map(([register, written]) => ({ f, key: register, value: written }));
   }
   if (f !== 'read') throw unsupportedOperationError(input);
-  return reads(value, input, output);
+  return readAccesses(value, input, output);
 }
 
 /**
  * Returns the accesses of a transaction. The result repeats the steps with read values filled in. If the result has no
  * value, the read values come from the argument, in which null means unknown.
  */
-function steps(
-  asked: readonly Step[],
+function transactionAccesses(
+  asked: readonly MicroOp[],
   input: MultiRegisterInput,
   output: Answer | undefined,
-): readonly Access[] {
+): readonly RegisterAccess[] {
   const answer = output?.value ?? undefined;
   const answered = answer === undefined ? undefined : stepsOf(answer);
   if (answer !== undefined && answered?.length !== asked.length)
     throw unsupportedOperationError(input, answer);
-  return asked.map(({ f, key, value }, i): Access => {
+  return asked.map(({ f, key, value }, i): RegisterAccess => {
     const told = answered?.[i];
     if (told !== undefined && (told.f !== f || told.key !== key))
       throw unsupportedOperationError(input, answer);
@@ -117,7 +121,11 @@ function steps(
 }
 
 /** Returns the accesses of a multi-key read. A requested register that is missing from the result held null. */
-function reads(asked: Value, input: MultiRegisterInput, output: Answer | undefined): readonly Access[] {
+function readAccesses(
+  asked: Value,
+  input: MultiRegisterInput,
+  output: Answer | undefined,
+): readonly RegisterAccess[] {
   const names = isList(asked) ? asked.map(textOf) : isRecord(asked) ? Object.keys(asked) : [];
   const answer = output?.value ?? undefined;
   if (answer === undefined) {
@@ -129,13 +137,13 @@ function reads(asked: Value, input: MultiRegisterInput, output: Answer | undefin
   return [...all].map((key) => ({ f: 'read', key, seen: answer[key] ?? null }));
 }
 
-interface Step {
+interface MicroOp {
   readonly f: 'read' | 'write';
   readonly key: string;
   readonly value: Value;
 }
 
-const FUNCTIONS: ReadonlyMap<Value, Step['f']> = new Map([
+const FUNCTIONS: ReadonlyMap<Value, MicroOp['f']> = new Map([
   ['r', 'read'],
   ['read', 'read'],
   ['w', 'write'],
@@ -143,9 +151,9 @@ const FUNCTIONS: ReadonlyMap<Value, Step['f']> = new Map([
 ]);
 
 /** Parses a list of steps. Returns undefined if the value is not such a list. */
-function stepsOf(value: Value): readonly Step[] | undefined {
+function stepsOf(value: Value): readonly MicroOp[] | undefined {
   if (!isList(value)) return undefined;
-  const found = value.flatMap((step): Step[] => {
+  const found = value.flatMap((step): MicroOp[] => {
     if (!isList(step)) return [];
     const [f = null, key, argument = null] = step;
     const name = FUNCTIONS.get(f);

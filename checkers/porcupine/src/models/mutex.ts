@@ -8,10 +8,10 @@
  */
 import type { Model } from '../model.ts';
 import { holderOf, type Holder, type LockInput } from './holder.ts';
-import { byKey, change, describeStep, effectOfChange, keyOf, type Answer } from './observe.ts';
+import { byKey, conditionalStep, describeStep, effectOfChange, keyOf, type Answer } from './observe.ts';
 import { describeValue } from './value.ts';
 
-const FREE = null;
+const UNLOCKED = null;
 
 /** Null if the lock is free. Otherwise the holder, or true if the holder is not tracked. */
 export type MutexState = Holder | true | null;
@@ -29,16 +29,16 @@ function lockOf(
   owner: (input: LockInput) => Holder | true,
 ): Model<MutexState, LockInput, Answer> {
   const ends = (input: LockInput): readonly [from: MutexState, to: MutexState] => {
-    if (input.f === 'acquire') return [FREE, owner(input)];
-    if (input.f === 'release') return [owner(input), FREE];
+    if (input.f === 'acquire') return [UNLOCKED, owner(input)];
+    if (input.f === 'release') return [owner(input), UNLOCKED];
     throw new TypeError(`a mutex has no operation ${JSON.stringify(input)}`);
   };
   return {
     name,
-    init: () => FREE,
+    init: () => UNLOCKED,
     step(state, input, output) {
       const [from, to] = ends(input);
-      return change(state, to, state === from, output);
+      return conditionalStep(state, to, state === from, output);
     },
     equal: (a, b) => a === b,
     hash: describeValue,
@@ -46,7 +46,7 @@ function lockOf(
     keyOf,
     effect: (input, output) => effectOfChange(...ends(input), output),
     describeOperation: (input, output) => describeLocking(input, output),
-    describeState: (state) => (state === FREE ? 'free' : state === true ? 'held' : `held by ${state}`),
+    describeState: (state) => (state === UNLOCKED ? 'free' : state === true ? 'held' : `held by ${state}`),
   };
 }
 

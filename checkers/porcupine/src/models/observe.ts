@@ -26,7 +26,7 @@ export function keyOf({ key }: { readonly key?: string }): string {
 }
 
 /** Steps a conditional operation that leads from the current state `from` to `to` if its precondition `is` holds. */
-export function change<S>(from: S, to: S, is: boolean, answer: Answer | undefined): S | Illegal {
+export function conditionalStep<S>(from: S, to: S, is: boolean, answer: Answer | undefined): S | Illegal {
   if (answer?.ok === false) return is ? ILLEGAL : from;
   if (is) return to;
   return answer === undefined ? from : ILLEGAL;
@@ -58,7 +58,7 @@ export function byKey<I extends { readonly key?: string }, O>(
 }
 
 /** Formats an operation: `put x 3 → ok`, `get x → 3`, `cas x 3 4 → mismatch`, or `→ ?` if the result is unknown. */
-export function describe(
+export function describeCall(
   input: { readonly f: string; readonly key?: string; readonly value?: Value },
   answer: Answer | undefined,
   isRead: boolean,
@@ -73,7 +73,7 @@ export function describe(
   return answer.ok === false ? `${asked} → mismatch` : `${asked} → ok`;
 }
 
-/** Like `describe`, but with a model-specific word for a refusal: `dequeue → empty`. */
+/** Like `describeCall`, but with a model-specific word for a refusal: `dequeue → empty`. */
 export function describeStep(
   { f, key, value }: { readonly f: string; readonly key?: string; readonly value?: Value },
   answer: Answer | undefined,

@@ -3,7 +3,7 @@
  * elements, and a dequeue of unknown outcome removes the smallest.
  */
 import type { Model } from '../model.ts';
-import { elements, EMPTY, prepend, sameList, type List } from './list.ts';
+import { elements, EMPTY_LIST, prepend, sameList, type List } from './list.ts';
 import { byKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { removeHead } from './stack.ts';
 import { describeValue } from './value.ts';
@@ -16,11 +16,11 @@ export type PriorityQueueInput = { readonly key?: string } & (
 export function priorityQueue(): Model<List, PriorityQueueInput, Answer> {
   return {
     name: 'priority-queue',
-    init: () => EMPTY,
+    init: () => EMPTY_LIST,
     step(state, input, output) {
       switch (input.f) {
         case 'enqueue':
-          return insert(state, input.value);
+          return insertSorted(state, input.value);
         case 'dequeue':
           return removeHead(state, output);
         default:
@@ -33,14 +33,14 @@ export function priorityQueue(): Model<List, PriorityQueueInput, Answer> {
     keyOf,
     effect(input, output) {
       if (input.f === 'enqueue' || output === undefined) return { kind: 'update' };
-      return removedElement(output) === null ? { kind: 'read', state: EMPTY } : undefined;
+      return removedElement(output) === null ? { kind: 'read', state: EMPTY_LIST } : undefined;
     },
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => describeValue([...elements(state)]),
   };
 }
 
-function insert(state: List, value: number): List {
+function insertSorted(state: List, value: number): List {
   if (typeof value !== 'number') throw new TypeError(`a priority is a number, not ${JSON.stringify(value)}`);
   const smaller: number[] = [];
   let rest = state;

@@ -9,7 +9,7 @@ import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { container } from './container.ts';
 import {
   elements,
-  EMPTY,
+  EMPTY_LIST,
   spreadHash,
   joinHash,
   prepend,
@@ -34,7 +34,7 @@ export interface QueueState {
   readonly hash: number;
 }
 
-const EMPTY_QUEUE: QueueState = { front: EMPTY, back: EMPTY, size: 0, hash: 0 };
+const EMPTY_QUEUE: QueueState = { front: EMPTY_LIST, back: EMPTY_LIST, size: 0, hash: 0 };
 
 export function fifoQueue(): Model<QueueState, QueueInput, Answer> {
   return {
@@ -77,7 +77,7 @@ function dequeue(state: QueueState, answer: Answer | undefined): QueueState | Il
   if (expected !== undefined && (expected === null || !sameValue(head, expected))) return ILLEGAL;
   return {
     front: tail!,
-    back: turned ? EMPTY : state.back,
+    back: turned ? EMPTY_LIST : state.back,
     size: state.size - 1,
     hash: withoutFirst(state.hash, spreadHash(head), state.size),
   };

@@ -6,30 +6,30 @@
 import type { Model } from '../model.ts';
 import { holderOf, type Holder, type LockInput } from './holder.ts';
 import { describeLocking } from './mutex.ts';
-import { byKey, change, keyOf, type Answer } from './observe.ts';
+import { byKey, conditionalStep, keyOf, type Answer } from './observe.ts';
 
 export interface ReentrantState {
   readonly holder: Holder | null;
   readonly holds: number;
 }
 
-const FREE: ReentrantState = { holder: null, holds: 0 };
+const UNLOCKED: ReentrantState = { holder: null, holds: 0 };
 
 export function reentrantMutex(most = Infinity): Model<ReentrantState, LockInput, Answer> {
   return {
     name: 'reentrant-mutex',
-    init: () => FREE,
+    init: () => UNLOCKED,
     step(state, input, output) {
       const holder = holderOf(input);
       const isHolder = state.holder === holder;
       switch (input.f) {
         case 'acquire': {
           const may = state.holder === null || (isHolder && state.holds < most);
-          return change(state, { holder, holds: state.holds + 1 }, may, output);
+          return conditionalStep(state, { holder, holds: state.holds + 1 }, may, output);
         }
         case 'release': {
-          const left = state.holds === 1 ? FREE : { holder, holds: state.holds - 1 };
-          return change(state, left, isHolder, output);
+          const left = state.holds === 1 ? UNLOCKED : { holder, holds: state.holds - 1 };
+          return conditionalStep(state, left, isHolder, output);
         }
         default:
           throw new TypeError(`a reentrant mutex has no operation ${JSON.stringify(input)}`);

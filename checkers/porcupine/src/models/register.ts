@@ -1,6 +1,6 @@
 /** A register with read, write and compare-and-set. If operations have keys, each key is a separate register. */
 import { ILLEGAL, type Model } from '../model.ts';
-import { byKey, describe, effectOfCas, effectOfRead, keyOf, type Answer } from './observe.ts';
+import { byKey, describeCall, effectOfCas, effectOfRead, keyOf, type Answer } from './observe.ts';
 import { describeValue, hashOfValue, sameValue, type Value } from './value.ts';
 
 export type RegisterInput = { readonly key?: string } & (
@@ -48,7 +48,7 @@ export function register(initial: Value = null): Model<Value, RegisterInput, Reg
           return undefined;
       }
     },
-    describeOperation: (input, output) => describe(input, output, input.f === 'read'),
+    describeOperation: (input, output) => describeCall(input, output, input.f === 'read'),
     describeState: describeValue,
   };
 }

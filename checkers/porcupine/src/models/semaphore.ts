@@ -4,7 +4,7 @@
  * available. For a release, it means that too few were acquired.
  */
 import type { Model } from '../model.ts';
-import { byKey, change, describeStep, keyOf, type Answer } from './observe.ts';
+import { byKey, conditionalStep, describeStep, keyOf, type Answer } from './observe.ts';
 
 export interface SemaphoreInput {
   readonly f: 'acquire' | 'release';
@@ -23,9 +23,9 @@ export function semaphore(permits: number): Model<number, SemaphoreInput, Answer
       if (!isCount(count)) throw new TypeError(`a semaphore has no operation ${JSON.stringify(input)}`);
       switch (input.f) {
         case 'acquire':
-          return change(state, state - count, state >= count, output);
+          return conditionalStep(state, state - count, state >= count, output);
         case 'release':
-          return change(state, state + count, state + count <= permits, output);
+          return conditionalStep(state, state + count, state + count <= permits, output);
         default:
           throw new TypeError(`a semaphore has no operation ${JSON.stringify(input)}`);
       }

@@ -14,7 +14,7 @@ import {
   type Partition,
 } from '../model.ts';
 import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
-import { entries, get, hashOf, hasOnly, put, sameMap, sizeOf, without, type TextMap } from './text-map.ts';
+import { entries, get, hashOf, hasOnly, put, sameMap, sizeOf, withoutKey, type TextMap } from './text-map.ts';
 import { describeValue, isList, type Value } from './value.ts';
 
 export type SetInput = { readonly key?: string } & (
@@ -34,7 +34,7 @@ export function set(): Model<SetState, SetInput, Answer> {
         case 'add':
           return put(state, describeValue(input.value), true);
         case 'remove':
-          return without(state, describeValue(input.value));
+          return withoutKey(state, describeValue(input.value));
         case 'contains': {
           const found = get(state, describeValue(input.value)) === true;
           return output === undefined || found === membershipResult(output) ? state : ILLEGAL;

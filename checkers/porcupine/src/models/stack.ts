@@ -4,7 +4,7 @@
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { container } from './container.ts';
-import { elements, EMPTY, prepend, sameList, type List } from './list.ts';
+import { elements, EMPTY_LIST, prepend, sameList, type List } from './list.ts';
 import { byKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
 
@@ -16,7 +16,7 @@ export type StackInput = { readonly key?: string } & (
 export function stack(): Model<List, StackInput, Answer> {
   return {
     name: 'stack',
-    init: () => EMPTY,
+    init: () => EMPTY_LIST,
     step(state, input, output) {
       switch (input.f) {
         case 'push':
@@ -34,7 +34,7 @@ export function stack(): Model<List, StackInput, Answer> {
     collection: container('lifo', 'push'),
     effect(input, output) {
       if (input.f === 'push' || output === undefined) return { kind: 'update' };
-      return removedElement(output) === null ? { kind: 'read', state: EMPTY } : undefined;
+      return removedElement(output) === null ? { kind: 'read', state: EMPTY_LIST } : undefined;
     },
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => describeValue([...elements(state)]),

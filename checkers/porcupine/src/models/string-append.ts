@@ -4,7 +4,7 @@
  */
 import type { Model } from '../model.ts';
 import { kv, type KvInput, type KvState } from './kv.ts';
-import { byKey, describe, keyOf, type Answer } from './observe.ts';
+import { byKey, describeCall, keyOf, type Answer } from './observe.ts';
 
 export type StringAppendInput = { readonly key?: string } & (
   | { readonly f: 'append'; readonly value: string }
@@ -23,7 +23,8 @@ export function stringAppend(): Model<KvState, StringAppendInput, Answer> {
     keyOf,
     effect: (input, output) => store.effect!(toKvInput(input), observedOutput(input, output)),
     lineage: (state) => store.lineage!(state),
-    describeOperation: (input, output) => describe(input, observedOutput(input, output), input.f === 'read'),
+    describeOperation: (input, output) =>
+      describeCall(input, observedOutput(input, output), input.f === 'read'),
     describeState: (state) => store.describeState!(state),
   };
 }

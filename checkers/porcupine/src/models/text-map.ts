@@ -39,29 +39,29 @@ export function get<V extends Value>(map: TextMap<V>, key: string): V | undefine
 }
 
 export function put<V extends Value>(map: TextMap<V>, key: string, value: V): Node<V> {
-  if (map === null) return leaf(key, value);
+  if (map === null) return leafNode(key, value);
   if (key === map.key) {
-    return sameValue(map.value, value) ? map : join(leaf(key, value), map.left, map.right);
+    return sameValue(map.value, value) ? map : withChildren(leafNode(key, value), map.left, map.right);
   }
   if (key < map.key) {
     const left = put(map.left, key, value);
-    if (!isAbove(left, map)) return join(map, left, map.right);
-    return join(left, left.left, join(map, left.right, map.right));
+    if (!isAbove(left, map)) return withChildren(map, left, map.right);
+    return withChildren(left, left.left, withChildren(map, left.right, map.right));
   }
   const right = put(map.right, key, value);
-  if (!isAbove(right, map)) return join(map, map.left, right);
-  return join(right, join(map, map.left, right.left), right.right);
+  if (!isAbove(right, map)) return withChildren(map, map.left, right);
+  return withChildren(right, withChildren(map, map.left, right.left), right.right);
 }
 
-export function without<V extends Value>(map: TextMap<V>, key: string): TextMap<V> {
+export function withoutKey<V extends Value>(map: TextMap<V>, key: string): TextMap<V> {
   if (map === null) return null;
-  if (key === map.key) return merge(map.left, map.right);
+  if (key === map.key) return mergeMaps(map.left, map.right);
   if (key < map.key) {
-    const left = without(map.left, key);
-    return left === map.left ? map : join(map, left, map.right);
+    const left = withoutKey(map.left, key);
+    return left === map.left ? map : withChildren(map, left, map.right);
   }
-  const right = without(map.right, key);
-  return right === map.right ? map : join(map, map.left, right);
+  const right = withoutKey(map.right, key);
+  return right === map.right ? map : withChildren(map, map.left, right);
 }
 
 export function sameMap<V extends Value>(a: TextMap<V>, b: TextMap<V>): boolean {
@@ -84,12 +84,12 @@ export function* entries<V extends Value>(map: TextMap<V>): Iterable<readonly [s
   yield* entries(map.right);
 }
 
-function leaf<V extends Value>(key: string, value: V): Node<V> {
+function leafNode<V extends Value>(key: string, value: V): Node<V> {
   const hash = hashOfText(`${JSON.stringify(key)}:${describeValue(value)}`);
   return { key, value, rank: hashOfText(key), left: null, right: null, size: 1, hash, ownHash: hash };
 }
 
-function join<V extends Value>(root: Node<V>, left: TextMap<V>, right: TextMap<V>): Node<V> {
+function withChildren<V extends Value>(root: Node<V>, left: TextMap<V>, right: TextMap<V>): Node<V> {
   const { key, value, rank, ownHash } = root;
   const size = 1 + sizeOf(left) + sizeOf(right);
   const hash = (ownHash + hashOf(left) + hashOf(right)) | 0;
@@ -98,12 +98,12 @@ function join<V extends Value>(root: Node<V>, left: TextMap<V>, right: TextMap<V
 }
 
 /** Merges two maps. Every key of `left` must be less than every key of `right`. */
-function merge<V extends Value>(left: TextMap<V>, right: TextMap<V>): TextMap<V> {
+function mergeMaps<V extends Value>(left: TextMap<V>, right: TextMap<V>): TextMap<V> {
   if (left === null) return right;
   if (right === null) return left;
   return isAbove(left, right)
-    ? join(left, left.left, merge(left.right, right))
-    : join(right, merge(left, right.left), right.right);
+    ? withChildren(left, left.left, mergeMaps(left.right, right))
+    : withChildren(right, mergeMaps(left, right.left), right.right);
 }
 
 function isAbove<V extends Value>(a: Node<V>, b: Node<V>): boolean {

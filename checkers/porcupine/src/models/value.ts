@@ -1,5 +1,5 @@
 /** The value of a register or key: any JSON value, compared by content. */
-import { EMPTY_HASH, extend } from './hash.ts';
+import { EMPTY_HASH, extendHash } from './hash.ts';
 
 export type Value = string | number | boolean | null | readonly Value[] | { readonly [name: string]: Value };
 
@@ -9,11 +9,11 @@ export function sameValue(a: Value, b: Value): boolean {
   return describeValue(a) === describeValue(b);
 }
 
-/** Hashes a value by content. The hash of a string can be extended incrementally with `extend`. */
+/** Hashes a value by content. The hash of a string can be extended incrementally with `extendHash`. */
 export function hashOfValue(value: Value): number {
-  if (typeof value === 'string') return extend(EMPTY_HASH, value);
-  if (typeof value === 'number') return Number.isInteger(value) ? value | 0 : extend(1, String(value));
-  return value === null ? 0 : extend(1, describeValue(value));
+  if (typeof value === 'string') return extendHash(EMPTY_HASH, value);
+  if (typeof value === 'number') return Number.isInteger(value) ? value | 0 : extendHash(1, String(value));
+  return value === null ? 0 : extendHash(1, describeValue(value));
 }
 
 /** Serializes a value canonically, independently of property order. */

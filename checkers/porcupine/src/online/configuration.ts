@@ -79,7 +79,7 @@ export function padWithPending(slots: readonly number[], length: number): number
   return copy;
 }
 
-export function spend<S>(
+export function withSpentOperation<S>(
   spent: readonly UnknownClass<S>[],
   one: UnknownClass<S>,
 ): readonly UnknownClass<S>[] {

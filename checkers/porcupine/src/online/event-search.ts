@@ -5,7 +5,7 @@
  */
 import { CAS } from '../kinds.ts';
 import type { Action } from './action.ts';
-import { Configuration, LINEARIZED, MAYBE_LINEARIZED, PENDING, spend } from './configuration.ts';
+import { Configuration, LINEARIZED, MAYBE_LINEARIZED, PENDING, withSpentOperation } from './configuration.ts';
 import { costly } from './costly.ts';
 import { COMPARED_PER_STEP, type Expansion } from './expansion.ts';
 import { Frontier } from './frontier.ts';
@@ -97,7 +97,7 @@ export class EventSearch<S, I> {
     { slot, action }: OnlineOperation<S, I>,
   ): readonly Configuration<S>[] {
     if (!action) return from;
-    return map(from, (configuration) => {
+    return mapIfChanged(from, (configuration) => {
       const next = action.result(configuration.state);
       if (action.isPure) return next ? configuration.withSlot(slot, LINEARIZED) : configuration;
       return next === configuration.state ? configuration.withSlot(slot, MAYBE_LINEARIZED) : configuration;
@@ -149,7 +149,9 @@ export class EventSearch<S, I> {
     for (const configuration of from) {
       const rest = configuration.withSlot(slot, PENDING);
       const isSpent = configuration.slots[slot] === LINEARIZED;
-      after.add(isSpent ? new Configuration(rest.slots, spend(rest.spent, unknown!), rest.path) : rest);
+      after.add(
+        isSpent ? new Configuration(rest.slots, withSpentOperation(rest.spent, unknown!), rest.path) : rest,
+      );
     }
     return after.configurations;
   }
@@ -160,7 +162,7 @@ export class EventSearch<S, I> {
    */
   resolve(from: readonly Configuration<S>[], operation: OnlineOperation<S, I>): readonly Configuration<S>[] {
     const { slot, asked, action, call } = operation;
-    if (!action || (asked && isSame(asked, action))) return from;
+    if (!action || (asked && isSameAction(asked, action))) return from;
     const resolved: Configuration<S>[] = [];
     for (const configuration of from) {
       const mark = resolvedMark(configuration, slot, call, asked, action);
@@ -174,11 +176,11 @@ export class EventSearch<S, I> {
    */
   without(from: readonly Configuration<S>[], slot: number): readonly Configuration<S>[] {
     const kept = from.filter(({ slots }) => slots[slot] !== LINEARIZED);
-    return map(kept, (configuration) => configuration.withSlot(slot, PENDING));
+    return mapIfChanged(kept, (configuration) => configuration.withSlot(slot, PENDING));
   }
 }
 
-function isSame<S>(a: Action<S>, b: Action<S>): boolean {
+function isSameAction<S>(a: Action<S>, b: Action<S>): boolean {
   return a.kind === b.kind && a.from === b.from && a.to === b.to && (a.isTotal || a.isPure);
 }
 
@@ -197,7 +199,7 @@ function resolvedMark<S>(
 }
 
 /** Like `Array.map`, but returns the original array if no item changes. */
-function map<T>(list: readonly T[], change: (item: T) => T): readonly T[] {
+function mapIfChanged<T>(list: readonly T[], change: (item: T) => T): readonly T[] {
   let changed: T[] | undefined;
   list.forEach((item, i) => {
     const next = change(item);

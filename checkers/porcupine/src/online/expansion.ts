@@ -24,7 +24,7 @@ import {
   MAYBE_LINEARIZED,
   padWithPending,
   PENDING,
-  spend,
+  withSpentOperation,
 } from './configuration.ts';
 import { isAtLeast, type ComparisonContext, type OpenOperations } from './frontier.ts';
 import type { OnlineOperation } from './operation.ts';
@@ -209,7 +209,7 @@ export class Expansion<S, I> {
     }
     const { at } = this.#moment;
     const path = state === from.state ? from.path : { state, at, previous: from.path };
-    const spent = unknown ? spend(from.spent, unknown) : from.spent;
+    const spent = unknown ? withSpentOperation(from.spent, unknown) : from.spent;
     return new Configuration(slots, spent, path, this.#isDead(state, slots));
   }
 

@@ -22,7 +22,7 @@
  * Operations whose outcome stays unknown are only counted (see `UnknownOperations`). Because the base is complete, an
  * operation that took effect in every base configuration took effect in every linearization.
  */
-import type { Keys } from '../key.ts';
+import type { KeyInterner } from '../key.ts';
 import type { Model } from '../model.ts';
 import { actionOf } from './action.ts';
 import { Configuration, countOf, type VisitedState } from './configuration.ts';
@@ -58,7 +58,7 @@ type FinalVerdict = Pick<OnlineKeyVerdict, 'verdict' | 'blocked' | 'reason'>;
 export class KeyChecker<S, I, O> {
   readonly #key: string;
   readonly #model: Model<S, I, O>;
-  readonly #keys: Keys;
+  readonly #keys: KeyInterner;
   readonly #memory: number;
   readonly #exactLimits: SearchLimits;
   readonly #chunk: number;
@@ -77,7 +77,7 @@ export class KeyChecker<S, I, O> {
   #ended: FinalVerdict | undefined;
   #lateResultReason: OnlineUnknownReason | undefined;
 
-  constructor(key: string, model: Model<S, I, O>, keys: Keys, options: OnlineOptions) {
+  constructor(key: string, model: Model<S, I, O>, keys: KeyInterner, options: OnlineOptions) {
     this.#key = key;
     this.#model = model;
     this.#keys = keys;

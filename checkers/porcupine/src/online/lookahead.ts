@@ -25,7 +25,7 @@ import type { State, StatePool } from './state-pool.ts';
 import type { UnknownClass, UnknownOperations } from './unknown.ts';
 
 /** An operation that observes a state, and the interval during which the operation is pending. */
-interface Observer {
+interface StateObserver {
   /**
    * The observer's slot, by which a configuration records whether the observer took effect.
    * `NO_SLOT` in histories with operations such as append, which have too many observers to track.
@@ -41,7 +41,7 @@ export class Lookahead<S, I> {
   /** The outlook is valid for events before this position. */
   readonly limit: number;
   readonly #open: readonly (OnlineOperation<S, I> | undefined)[];
-  readonly #observers: ReadonlyMap<State<S>, readonly Observer[]>;
+  readonly #observers: ReadonlyMap<State<S>, readonly StateObserver[]>;
   /** For each state, the last event at which a failed cas expects the state or a state derived from it. */
   readonly #rejected: ReadonlyMap<State<S>, number>;
   readonly #lastReject: number;
@@ -51,7 +51,7 @@ export class Lookahead<S, I> {
   private constructor(
     limit: number,
     open: readonly (OnlineOperation<S, I> | undefined)[],
-    observers: ReadonlyMap<State<S>, readonly Observer[]>,
+    observers: ReadonlyMap<State<S>, readonly StateObserver[]>,
     rejected: ReadonlyMap<State<S>, number>,
     shown: () => ReadonlySet<UnknownClass<S>>,
   ) {
@@ -60,7 +60,7 @@ export class Lookahead<S, I> {
     this.#observers = observers;
     this.#rejected = rejected;
     this.#lastReject = Math.max(-1, ...rejected.values());
-    this.#observedAppends = lazily(shown);
+    this.#observedAppends = memoized(shown);
   }
 
   /**
@@ -89,12 +89,12 @@ export class Lookahead<S, I> {
     if (actions.some(({ kind }) => kind === PURE || kind === OPAQUE)) return undefined;
     const grows = actions.some(({ kind }) => kind === UPDATE);
     if (grows && !model.lineage) return undefined;
-    const observers = new Map<State<S>, Observer[]>();
+    const observers = new Map<State<S>, StateObserver[]>();
     const rejected = new Map<State<S>, number>();
-    const note = ({ kind, from }: Action<S>, observer: Observer): void => {
+    const note = ({ kind, from }: Action<S>, observer: StateObserver): void => {
       if (kind !== READ && kind !== CAS && kind !== ATTEMPT && kind !== REJECT) return;
       const seen = grows ? origins(from!, observer) : [from!];
-      for (const state of seen) add(observers, state, observer);
+      for (const state of seen) addToList(observers, state, observer);
       if (kind !== REJECT) return;
       for (const state of grows ? grown(from!) : [from!])
         rejected.set(state, Math.max(rejected.get(state) ?? -1, observer.end));
@@ -105,7 +105,7 @@ export class Lookahead<S, I> {
      * Returns the state and the earlier states from which operations such as append derived it, nearest first. Stops
      * before the first state that is already known to be observed until `end` or later.
      */
-    const origins = (state: State<S>, { end }: Observer): State<S>[] => {
+    const origins = (state: State<S>, { end }: StateObserver): State<S>[] => {
       const found: State<S>[] = [];
       for (const origin of model.lineage!(state.value)) {
         const one = states.intern(origin);
@@ -193,13 +193,13 @@ function lastMoment<S, I>({ status, end }: OnlineOperation<S, I>): number {
   return status === 'returned' ? end : Infinity;
 }
 
-function add<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
+function addToList<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   const list = lists.get(key);
   if (list) list.push(value);
   else lists.set(key, [value]);
 }
 
-function lazily<T>(make: () => T): () => T {
+function memoized<T>(make: () => T): () => T {
   let made: { readonly value: T } | undefined;
   return () => (made ??= { value: make() }).value;
 }

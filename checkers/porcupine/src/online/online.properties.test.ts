@@ -12,7 +12,7 @@ import { register, type RegisterInput, type RegisterOutput } from '../models/reg
 import { isLinearizable } from '../testing/brute-force.ts';
 import { eventsOf } from '../testing/events.ts';
 import { Random } from '../testing/random.ts';
-import { simulate, withStaleRead, type KvOperation, type Simulation } from '../testing/simulate.ts';
+import { simulate, withStaleRead, type KvOperation, type SimulationSettings } from '../testing/simulate.ts';
 import { online, type OnlineEvent } from './online.ts';
 import { draws } from '../testing/draws.ts';
 
@@ -157,7 +157,7 @@ function mutate(history: readonly KvOperation[], random: Random): KvOperation[] 
 }
 
 describe('histories of a correct store', () => {
-  const sizes: readonly Omit<Simulation, 'seed' | 'weights'>[] = [
+  const sizes: readonly Omit<SimulationSettings, 'seed' | 'weights'>[] = [
     { operations: 2_000, clients: 10, keys: 2, unknown: 0 },
     { operations: 2_000, clients: 10, keys: 2, unknown: 0.01 },
     { operations: 2_000, clients: 20, keys: 5, unknown: 0.05 },
@@ -176,7 +176,7 @@ describe('histories of a correct store', () => {
     }
   });
 
-  const mixes: readonly Simulation['weights'][] = [
+  const mixes: readonly SimulationSettings['weights'][] = [
     { get: 1, put: 1, cas: 0, append: 0, delete: 0 },
     { get: 3, put: 2, cas: 3, append: 0, delete: 1 },
     { get: 3, put: 1, cas: 1, append: 3, delete: 0 },

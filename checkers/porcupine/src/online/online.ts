@@ -3,7 +3,7 @@
  * It gives the same verdicts as the whole-history checks, without storing the history. See `KeyChecker`.
  */
 import { MalformedHistory, type Event } from '../events.ts';
-import { Keys } from '../key.ts';
+import { KeyInterner } from '../key.ts';
 import type { Model, Verdict } from '../model.ts';
 import { KeyChecker } from './key-checker.ts';
 import type { OnlineOperation } from './operation.ts';
@@ -44,7 +44,7 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
     );
   const checkers = new Map<string, KeyChecker<S, I, O>>();
   const pending = new Map<number, PendingOperation<S, I, O>>();
-  const keys = new Keys();
+  const keys = new KeyInterner();
 
   const checkerOf = (key: string): KeyChecker<S, I, O> => {
     const known = checkers.get(key);

@@ -9,7 +9,7 @@ import { collection, type CollectionInput, type CollectionOutput } from './colle
  * operation that only one of the two allows, or -1. Skips illegal operations, repeated insertions of an element, and
  * operations without a collection event.
  */
-export function disagreement<S, I, O>(
+export function firstDisagreement<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly (readonly [input: I, output: O | undefined])[],
 ): number {

@@ -22,44 +22,44 @@ export interface Domain {
   answers(input: StepInput): readonly StepAnswer[];
 }
 
-const DONE: StepAnswer = {};
-const REFUSED: StepAnswer = { ok: false };
+const OK_ANSWER: StepAnswer = {};
+const REFUSED_ANSWER: StepAnswer = { ok: false };
 
 const readAnswers = (values: readonly Value[]): StepAnswer[] => values.map((value) => ({ value }));
 const inputsFor = (f: string, values: readonly Value[]): StepInput[] => values.map((value) => ({ f, value }));
 const repeatInput = (count: number, f: string): StepInput[] => Array.from({ length: count }, () => ({ f }));
 
-const CAS = inputsFor('cas', [
+const CAS_INPUTS = inputsFor('cas', [
   [null, 1],
   [1, 2],
   [2, 1],
   [1, 1],
 ]);
 
-const register: Domain = {
-  inputs: [...repeatInput(4, 'read'), ...inputsFor('write', [1, 2, null]), ...CAS],
-  answers: ({ f }) => answersOf(f, { read: readAnswers([null, 1, 2]), cas: [{ ok: true }, REFUSED] }),
+const registerDomain: Domain = {
+  inputs: [...repeatInput(4, 'read'), ...inputsFor('write', [1, 2, null]), ...CAS_INPUTS],
+  answers: ({ f }) => answersOf(f, { read: readAnswers([null, 1, 2]), cas: [{ ok: true }, REFUSED_ANSWER] }),
 };
 
 function containerOf(put: string, take: string, values: readonly Value[]): Domain {
   return {
     inputs: [...inputsFor(put, values), ...repeatInput(values.length, take)],
-    answers: ({ f }) => answersOf(f, { [take]: [...readAnswers(values), REFUSED] }),
+    answers: ({ f }) => answersOf(f, { [take]: [...readAnswers(values), REFUSED_ANSWER] }),
   };
 }
 
-const SUBSETS = [[], [1], [2], [1, 2], [2, 1]];
-const LOGS = [[], [1], [2], [1, 1], [1, 2], [2, 1], [2, 2], [1, 2, 1]];
+const SET_VALUES = [[], [1], [2], [1, 2], [2, 1]];
+const LOG_VALUES = [[], [1], [2], [1, 1], [1, 2], [2, 1], [2, 2], [1, 2, 1]];
 
-const LOCKS: readonly StepInput[] = ['a', 'b'].flatMap((client) => [
+const LOCK_INPUTS: readonly StepInput[] = ['a', 'b'].flatMap((client) => [
   { f: 'acquire', client },
   { f: 'release', client },
 ]);
-const lock: Domain = { inputs: LOCKS, answers: () => [DONE, DONE, REFUSED] };
+const lockDomain: Domain = { inputs: LOCK_INPUTS, answers: () => [OK_ANSWER, OK_ANSWER, REFUSED_ANSWER] };
 
 export const domains: Readonly<Record<string, Domain>> = {
-  register,
-  'cas-register': register,
+  register: registerDomain,
+  'cas-register': registerDomain,
   'multi-register': {
     inputs: [
       ...inputsFor('write', [{ x: 1 }, { y: 2 }, { x: 1, y: 2 }, { x: 2, y: null }]),
@@ -76,7 +76,7 @@ export const domains: Readonly<Record<string, Domain>> = {
         ],
       ]),
     ],
-    answers: ({ f, value }) => (f === 'write' ? [DONE] : multiRegisterAnswers(value!)),
+    answers: ({ f, value }) => (f === 'write' ? [OK_ANSWER] : multiRegisterAnswers(value!)),
   },
   kv: {
     inputs: [
@@ -91,7 +91,7 @@ export const domains: Readonly<Record<string, Domain>> = {
       ]),
     ],
     answers: ({ f }) =>
-      answersOf(f, { get: readAnswers([null, '', 'a', 'b', 'ab']), cas: [{ ok: true }, REFUSED] }),
+      answersOf(f, { get: readAnswers([null, '', 'a', 'b', 'ab']), cas: [{ ok: true }, REFUSED_ANSWER] }),
   },
   'string-append': {
     inputs: [...repeatInput(3, 'read'), ...inputsFor('append', ['a', 'b', 'ab', ''])],
@@ -99,7 +99,8 @@ export const domains: Readonly<Record<string, Domain>> = {
   },
   log: {
     inputs: [...inputsFor('append', [1, 2, 1]), ...repeatInput(2, 'read'), ...inputsFor('read', [1, 2])],
-    answers: ({ f }) => answersOf(f, { append: [DONE, ...readAnswers([0, 1, 2])], read: readAnswers(LOGS) }),
+    answers: ({ f }) =>
+      answersOf(f, { append: [OK_ANSWER, ...readAnswers([0, 1, 2])], read: readAnswers(LOG_VALUES) }),
   },
   'fifo-queue': containerOf('enqueue', 'dequeue', [1, 2, 3]),
   'unordered-queue': containerOf('enqueue', 'dequeue', [1, 2, 3]),
@@ -113,7 +114,7 @@ export const domains: Readonly<Record<string, Domain>> = {
     answers: ({ f }) =>
       answersOf(f, {
         contains: readAnswers([true, false]),
-        read: [DONE, ...readAnswers([...SUBSETS, [1, 1]])],
+        read: [OK_ANSWER, ...readAnswers([...SET_VALUES, [1, 1]])],
       }),
   },
   counter: {
@@ -132,19 +133,22 @@ export const domains: Readonly<Record<string, Domain>> = {
       ...repeatInput(1, 'dec'),
       ...repeatInput(2, 'read'),
     ],
-    answers: ({ f }) => [...readAnswers([-1, 0, 1, 2, 3]), ...(f === 'read' ? [] : [DONE])],
+    answers: ({ f }) => [...readAnswers([-1, 0, 1, 2, 3]), ...(f === 'read' ? [] : [OK_ANSWER])],
   },
   'unique-ids': {
     inputs: repeatInput(1, 'generate'),
-    answers: () => [...readAnswers([1, 2, 3, 4, 5, 6]), DONE],
+    answers: () => [...readAnswers([1, 2, 3, 4, 5, 6]), OK_ANSWER],
   },
-  mutex: { ...lock, inputs: [...repeatInput(3, 'acquire'), ...repeatInput(3, 'release')] },
-  'owned-mutex': lock,
-  'reentrant-mutex': { ...lock, options: { mostHolds: 2 } },
+  mutex: { ...lockDomain, inputs: [...repeatInput(3, 'acquire'), ...repeatInput(3, 'release')] },
+  'owned-mutex': lockDomain,
+  'reentrant-mutex': { ...lockDomain, options: { mostHolds: 2 } },
   'fenced-mutex': {
-    inputs: LOCKS,
+    inputs: LOCK_INPUTS,
     answers: ({ f }) =>
-      answersOf(f, { acquire: [...readAnswers([0, 1, 2, 3]), DONE, REFUSED], release: [DONE, REFUSED] }),
+      answersOf(f, {
+        acquire: [...readAnswers([0, 1, 2, 3]), OK_ANSWER, REFUSED_ANSWER],
+        release: [OK_ANSWER, REFUSED_ANSWER],
+      }),
   },
   semaphore: {
     options: { permits: 2 },
@@ -154,7 +158,7 @@ export const domains: Readonly<Record<string, Domain>> = {
       ...inputsFor('acquire', [2]),
       ...inputsFor('release', [2]),
     ],
-    answers: () => [DONE, DONE, REFUSED],
+    answers: () => [OK_ANSWER, OK_ANSWER, REFUSED_ANSWER],
   },
 };
 
@@ -162,7 +166,7 @@ function answersOf(
   f: string,
   byFunction: Readonly<Record<string, readonly StepAnswer[]>>,
 ): readonly StepAnswer[] {
-  return byFunction[f] ?? [DONE];
+  return byFunction[f] ?? [OK_ANSWER];
 }
 
 function multiRegisterAnswers(asked: Value): readonly StepAnswer[] {

@@ -23,7 +23,7 @@ export function resultOf<S>(
   }
 }
 
-export function same<S>(model: Model<S>, a: S | Illegal, b: S | Illegal): boolean {
+export function areStatesEqual<S>(model: Model<S>, a: S | Illegal, b: S | Illegal): boolean {
   if (a === ILLEGAL || b === ILLEGAL) return a === b;
   return model.equal!(a, b);
 }

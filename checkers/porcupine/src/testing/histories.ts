@@ -15,7 +15,7 @@ export function modelOf(name: string): Model {
   return models[name]!.make(domains[name]!.options);
 }
 
-interface Draft {
+interface PlannedOperation {
   readonly call: number;
   readonly return: number;
   /** The time at which the operation takes effect, or Infinity if it never does. */
@@ -26,7 +26,7 @@ interface Draft {
 
 export function randomHistory(name: string, random: Random, most = 6): SmallHistory {
   const domain = domains[name]!;
-  const drafts = Array.from({ length: random.int(most) + 1 }, () => draft(domain, random));
+  const drafts = Array.from({ length: random.int(most) + 1 }, () => planOperation(domain, random));
   const answers = answersOfCorrect(modelOf(name), drafts, domain, random);
   const lies = random.int(4) === 0 ? 0 : 0.5;
   return drafts.map((one, id): Operation<StepInput, StepAnswer> => {
@@ -37,7 +37,7 @@ export function randomHistory(name: string, random: Random, most = 6): SmallHist
   });
 }
 
-function draft(domain: Domain, random: Random): Draft {
+function planOperation(domain: Domain, random: Random): PlannedOperation {
   const call = random.int(16);
   const length = random.int(6);
   const isLost = random.int(6) === 0;
@@ -57,11 +57,11 @@ function draft(domain: Domain, random: Random): Draft {
  */
 function answersOfCorrect(
   model: Model,
-  drafts: readonly Draft[],
+  drafts: readonly PlannedOperation[],
   domain: Domain,
   random: Random,
-): ReadonlyMap<Draft, StepAnswer> {
-  const answers = new Map<Draft, StepAnswer>();
+): ReadonlyMap<PlannedOperation, StepAnswer> {
+  const answers = new Map<PlannedOperation, StepAnswer>();
   let state = model.init();
   for (const one of [...drafts].sort((a, b) => a.at - b.at)) {
     const all = domain.answers(one.input);

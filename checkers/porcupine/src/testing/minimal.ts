@@ -25,23 +25,23 @@ export function whyNotMinimal<S, I, O>(
   const others = seen.filter((operation) => !ids.has(operation.id));
   if (!minimal) return 'it was not found out whether it is minimal';
   if (!ids.has(blocked.id)) return 'it lacks the operation that nothing explains';
-  if (!contradict(model, needed, others)) return 'some of the others make it valid';
+  if (!isAlwaysInvalid(model, needed, others)) return 'some of the others make it valid';
   for (const one of needed) {
     // Skip the operation at which the check failed: another operation that returned at the same time may be a violation
     // too.
     if (one === blocked) continue;
     const rest = needed.filter((operation) => operation !== one);
-    if (contradict(model, rest, [...others, one])) return `operation ${one.id} could be left out`;
+    if (isAlwaysInvalid(model, rest, [...others, one])) return `operation ${one.id} could be left out`;
   }
   return undefined;
 }
 
 /** Returns whether `needed` is non-linearizable together with every subset of `others`, including the empty subset. */
-function contradict<S, I, O>(
+function isAlwaysInvalid<S, I, O>(
   model: Model<S, I, O>,
   needed: readonly Operation<I, O>[],
   others: readonly Operation<I, O>[],
 ): boolean {
   if (isLinearizable(model, needed)) return false;
-  return others.every((other, i) => contradict(model, [...needed, other], others.slice(i + 1)));
+  return others.every((other, i) => isAlwaysInvalid(model, [...needed, other], others.slice(i + 1)));
 }

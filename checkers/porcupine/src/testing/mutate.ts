@@ -44,7 +44,7 @@ const MUTATIONS = {
 };
 
 export type Mutation = keyof typeof MUTATIONS;
-export const mutations = Object.keys(MUTATIONS) as readonly Mutation[];
+export const MUTATION_NAMES = Object.keys(MUTATIONS) as readonly Mutation[];
 
 export function mutate(history: readonly KvOperation[], how: Mutation, random: Random): KvOperation[] {
   return MUTATIONS[how](history, random);

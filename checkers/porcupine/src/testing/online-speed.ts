@@ -6,11 +6,11 @@ import { fileURLToPath } from 'node:url';
 import { kv, type KvInput, type KvOutput } from '../models/kv.ts';
 import { online, type OnlineEvent } from '../online/online.ts';
 import { eventsOf } from './events.ts';
-import { simulate, type Simulation } from './simulate.ts';
+import { simulate, type SimulationSettings } from './simulate.ts';
 
 const DEFAULT_WEIGHTS = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
 const READS_AND_WRITES = { get: 1, put: 1, cas: 0, append: 0, delete: 0 };
-const CASES: Readonly<Record<string, Omit<Simulation, 'seed' | 'operations'>>> = {
+const CASES: Readonly<Record<string, Omit<SimulationSettings, 'seed' | 'operations'>>> = {
   '10 clients, 1 register': { clients: 10, keys: 1, weights: READS_AND_WRITES, unknown: 0 },
   '10 clients, 1 register, with cas': { clients: 10, keys: 1, weights: DEFAULT_WEIGHTS, unknown: 0 },
   '10 clients, 1 register, 1 % unknown': { clients: 10, keys: 1, weights: READS_AND_WRITES, unknown: 0.01 },
@@ -33,7 +33,7 @@ const CASES: Readonly<Record<string, Omit<Simulation, 'seed' | 'operations'>>> =
 };
 
 /** Checks the events and returns the measurements as one line. */
-function measure(name: string, events: readonly OnlineEvent<KvInput, KvOutput>[]): string {
+function measureOnlineCheck(name: string, events: readonly OnlineEvent<KvInput, KvOutput>[]): string {
   const checker = online(kv());
   let most = 0;
   let states = 0;
@@ -61,7 +61,7 @@ function measure(name: string, events: readonly OnlineEvent<KvInput, KvOutput>[]
 function main(count: number, seed: number): void {
   for (const [name, options] of Object.entries(CASES)) {
     const events = eventsOf(simulate({ ...options, operations: count / 2, seed }));
-    process.stdout.write(`${measure(name, events)}\n`);
+    process.stdout.write(`${measureOnlineCheck(name, events)}\n`);
   }
 }
 

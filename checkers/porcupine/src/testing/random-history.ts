@@ -7,12 +7,12 @@ import type { KvInput, KvOutput } from '../models/kv.ts';
 import type { RegisterInput, RegisterOutput } from '../models/register.ts';
 import type { Random } from './random.ts';
 
-type Step<I, O> = readonly [input: I, output: O | undefined];
+type InputAndOutput<I, O> = readonly [input: I, output: O | undefined];
 
 export function randomHistory<I, O>(
   random: Random,
   most: number,
-  step: (random: Random) => Step<I, O>,
+  step: (random: Random) => InputAndOutput<I, O>,
 ): Operation<I, O>[] {
   const span = 3 + random.int(12);
   return Array.from({ length: random.int(most + 1) }, (_, id) => {
@@ -24,7 +24,7 @@ export function randomHistory<I, O>(
   });
 }
 
-export function registerStep(random: Random): Step<RegisterInput, RegisterOutput> {
+export function registerStep(random: Random): InputAndOutput<RegisterInput, RegisterOutput> {
   const value = (): number | null => pick(random, [null, 1, 2]);
   switch (random.weighted({ read: 2, write: 1, cas: 2 })) {
     case 'read':
@@ -36,7 +36,7 @@ export function registerStep(random: Random): Step<RegisterInput, RegisterOutput
   }
 }
 
-export function kvStep(random: Random): Step<KvInput, KvOutput> {
+export function kvStep(random: Random): InputAndOutput<KvInput, KvOutput> {
   const value = (): string | null => pick(random, [null, '', 'a', 'b', 'ab']);
   switch (random.weighted({ get: 3, put: 2, append: 3, delete: 1, cas: 3 })) {
     case 'get':

@@ -25,7 +25,7 @@ const CLIENT_TIMEOUT = 100;
 
 export function simulateCollection(options: CollectionSimulation): CollectionOperation[] {
   const random = new Random(options.seed);
-  const drafts = schedule(options, random);
+  const drafts = scheduleOperations(options, random);
   const inside = new CollectionState(options.kind, random);
   const outputs = new Map<number, CollectionOutput>();
   const effects = drafts.filter(({ effect }) => effect < Infinity).sort((a, b) => a.effect - b.effect);
@@ -36,12 +36,15 @@ export function simulateCollection(options: CollectionSimulation): CollectionOpe
   });
 }
 
-interface Draft extends CollectionOperation {
+interface PlannedOperation extends CollectionOperation {
   readonly effect: number;
 }
 
 /** Chooses the times of all operations. After an unknown outcome, the client continues as a new process. */
-function schedule({ operations, clients, weights, unknown }: CollectionSimulation, random: Random): Draft[] {
+function scheduleOperations(
+  { operations, clients, weights, unknown }: CollectionSimulation,
+  random: Random,
+): PlannedOperation[] {
   const free = Array.from({ length: clients }, (_, process) => ({ process, at: random.real() * 10 }));
   let processes = clients;
   return Array.from({ length: operations }, (_, id) => {

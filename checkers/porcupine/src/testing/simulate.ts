@@ -7,7 +7,7 @@ import { kv, valueOf, type KvInput, type KvOutput, type KvState } from '../model
 import type { Value } from '../models/value.ts';
 import { Random } from './random.ts';
 
-export interface Simulation {
+export interface SimulationSettings {
   readonly seed: number;
   readonly operations: number;
   readonly clients: number;
@@ -23,7 +23,7 @@ export interface Simulation {
 
 export type KvOperation = Operation<KvInput, KvOutput>;
 
-interface Draft {
+interface PlannedOperation {
   readonly id: number;
   readonly process: number;
   readonly key: string;
@@ -39,9 +39,9 @@ const BURST_PERIOD = 5000;
 const BURST_DURATION = 1000;
 const CLIENT_TIMEOUT = 100;
 
-export function simulate(options: Simulation): KvOperation[] {
+export function simulate(options: SimulationSettings): KvOperation[] {
   const random = new Random(options.seed);
-  const drafts = schedule(options, random);
+  const drafts = scheduleOperations(options, random);
   const byEffect = drafts.filter(({ apply }) => apply !== Infinity).sort((a, b) => a.apply - b.apply);
   const model = kv();
   const states = new Map<string, KvState>();
@@ -61,7 +61,7 @@ export function simulate(options: Simulation): KvOperation[] {
     const input = draft.input!;
     const next = model.step(state, input, undefined);
     if (next === ILLEGAL) throw new Error('every operation is legal when its answer is open');
-    draft.output = answer(input, valueOf(state));
+    draft.output = outputFor(input, valueOf(state));
     states.set(draft.key, next);
   }
   callUntil(Infinity);
@@ -81,7 +81,10 @@ export function simulate(options: Simulation): KvOperation[] {
  * Chooses when each operation is called, takes effect and returns. After an unknown outcome, the client continues as a
  * new process.
  */
-function schedule({ operations, clients, keys, unknown, bursts }: Simulation, random: Random): Draft[] {
+function scheduleOperations(
+  { operations, clients, keys, unknown, bursts }: SimulationSettings,
+  random: Random,
+): PlannedOperation[] {
   const free = Array.from({ length: clients }, (_, process) => ({ process, at: random.real() * 10 }));
   free.sort((a, b) => a.at - b.at);
   let processes = clients;
@@ -96,7 +99,7 @@ function schedule({ operations, clients, keys, unknown, bursts }: Simulation, ra
     const returned = lost ? Infinity : apply + random.real() * 10;
     next.at = lost ? call + CLIENT_TIMEOUT : returned + random.real() * 2;
     if (lost) next.process = processes++;
-    sink(free);
+    siftDown(free);
     const never = lost && random.real() < 0.5;
     return {
       id,
@@ -110,7 +113,7 @@ function schedule({ operations, clients, keys, unknown, bursts }: Simulation, ra
 }
 
 /** Restores the order of a min-heap, keyed by `at`, in which only the root may be out of place. */
-function sink(heap: { at: number }[]): void {
+function siftDown(heap: { at: number }[]): void {
   const moved = heap[0]!;
   let hole = 0;
   for (let child = 1; child < heap.length; child = 2 * hole + 1) {
@@ -135,7 +138,7 @@ function inputOf(f: KvInput['f'], key: string, present: Value, value: () => stri
   }
 }
 
-function answer(input: KvInput, value: Value): KvOutput {
+function outputFor(input: KvInput, value: Value): KvOutput {
   if (input.f === 'get') return { value };
   return input.f === 'cas' ? { ok: input.value[0] === value } : {};
 }

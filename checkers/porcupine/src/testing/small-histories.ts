@@ -7,7 +7,7 @@ import { valueOf, type KvState } from '../models/kv.ts';
 import type { Value } from '../models/value.ts';
 import type { Random } from './random.ts';
 
-export interface Mix {
+export interface OperationWeights {
   readonly read: number;
   readonly write: number;
   readonly cas: number;
@@ -17,7 +17,7 @@ export interface Mix {
   readonly values: 'unique' | 'few';
 }
 
-interface Draft {
+interface OperationTimes {
   readonly call: number;
   readonly return: number;
   readonly apply: number;
@@ -25,11 +25,15 @@ interface Draft {
 
 const MAX_OPERATIONS = 7;
 
-export function smallHistory<S, I, O>(random: Random, mix: Mix, model: Model<S, I, O>): Operation<I, O>[] {
+export function smallHistory<S, I, O>(
+  random: Random,
+  mix: OperationWeights,
+  model: Model<S, I, O>,
+): Operation<I, O>[] {
   const isRegister = model.name === 'register';
   const count = 1 + random.int(MAX_OPERATIONS);
   const span = 2 + random.int(3 * count);
-  const drafts: Draft[] = Array.from({ length: count }, () => {
+  const drafts: OperationTimes[] = Array.from({ length: count }, () => {
     const call = random.int(span);
     const length = random.int(1 + random.int(span));
     if (random.real() >= mix.unknown)

@@ -22,18 +22,18 @@ export interface Comparison {
   readonly by: string;
 }
 
-type Decide = (model: Model, history: SmallHistory) => Verdict | 'inapplicable';
+type VerdictFunction = (model: Model, history: SmallHistory) => Verdict | 'inapplicable';
 
 /** Runs only `auto`, the default algorithm selection. */
-const DEFAULT_ALGORITHM: Readonly<Record<string, Decide>> = {
+const DEFAULT_ALGORITHM: Readonly<Record<string, VerdictFunction>> = {
   auto: (model, history) => checkOperations(model, history).verdict,
 };
-const ALL_ALGORITHMS: Readonly<Record<string, Decide>> = {
+const ALL_ALGORITHMS: Readonly<Record<string, VerdictFunction>> = {
   ...DEFAULT_ALGORITHM,
-  jit: by('jit'),
-  general: by('general'),
-  zones: by('zones'),
-  distinct: by('distinct'),
+  jit: verdictBy('jit'),
+  general: verdictBy('general'),
+  zones: verdictBy('zones'),
+  distinct: verdictBy('distinct'),
   online(model, history) {
     const checker = online(model);
     for (const event of eventsOf(history)) checker.push(event);
@@ -42,7 +42,7 @@ const ALL_ALGORITHMS: Readonly<Record<string, Decide>> = {
   },
 };
 
-function by(algorithm: AlgorithmName): Decide {
+function verdictBy(algorithm: AlgorithmName): VerdictFunction {
   return (model, history) => {
     const { verdict, partitions } = checkOperations(model, history, { algorithm });
     const passes = partitions.some(({ reason }) => reason?.kind === 'inapplicable');
@@ -60,19 +60,21 @@ export function compare(name: string, history: SmallHistory, deciding = DEFAULT_
   return { expected, found: expected, by: 'all' };
 }
 
-function disagree(name: string, history: SmallHistory): boolean {
+function algorithmsDisagree(name: string, history: SmallHistory): boolean {
   const { expected, found } = compare(name, history, ALL_ALGORITHMS);
   return expected !== found;
 }
 
 /** Removes operations from the history for as long as an algorithm still disagrees with brute force. */
-function smallest(name: string, history: SmallHistory): SmallHistory {
-  const less = history.map((_, i) => history.toSpliced(i, 1)).find((shorter) => disagree(name, shorter));
-  return less === undefined ? history : smallest(name, less);
+function shrinkDisagreement(name: string, history: SmallHistory): SmallHistory {
+  const less = history
+    .map((_, i) => history.toSpliced(i, 1))
+    .find((shorter) => algorithmsDisagree(name, shorter));
+  return less === undefined ? history : shrinkDisagreement(name, less);
 }
 
 export function explainDisagreement(name: string, history: SmallHistory): string {
-  const small = smallest(name, history);
+  const small = shrinkDisagreement(name, history);
   const { expected, found, by } = compare(name, small, ALL_ALGORITHMS);
   return `${name}: ${expected} by definition, ${found} by ${by}\n${drawHistory(modelOf(name), small)}`;
 }

@@ -10,35 +10,35 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { checkOperations } from '../check.ts';
 import { kv } from '../models/kv.ts';
-import { simulate, withStaleRead, type KvOperation, type Simulation } from './simulate.ts';
+import { simulate, withStaleRead, type KvOperation, type SimulationSettings } from './simulate.ts';
 
 const DEFAULT_WEIGHTS = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
 const REGISTER_WEIGHTS = { get: 6, put: 4, cas: 0, append: 0, delete: 0 };
 const APPEND_WEIGHTS = { get: 5, put: 2, cas: 1, append: 2, delete: 0 };
 const APPEND_HEAVY = { get: 5, put: 0.05, cas: 0, append: 5, delete: 0 };
 
-type Case = Omit<Simulation, 'seed'>;
+type BenchmarkCase = Omit<SimulationSettings, 'seed'>;
 
-const CASES: Readonly<Record<string, Case>> = {
-  ...cases('kv', 1_000_000, [50], [10, 100, 1000], [0.05], DEFAULT_WEIGHTS),
-  ...cases('register', 100_000, [5, 20, 50], [1], [0, 0.05], REGISTER_WEIGHTS),
-  ...cases('cas register', 100_000, [5, 20, 50], [1], [0, 0.05], DEFAULT_WEIGHTS),
-  ...cases('appends', 100_000, [50], [10], [0.01, 0.05], APPEND_WEIGHTS),
-  ...cases('long appends', 100_000, [50], [10], [0.05], APPEND_HEAVY),
-  ...cases('kv', 100_000, [10, 50], [10], [0.01, 0.05], DEFAULT_WEIGHTS),
+const CASES: Readonly<Record<string, BenchmarkCase>> = {
+  ...casesFor('kv', 1_000_000, [50], [10, 100, 1000], [0.05], DEFAULT_WEIGHTS),
+  ...casesFor('register', 100_000, [5, 20, 50], [1], [0, 0.05], REGISTER_WEIGHTS),
+  ...casesFor('cas register', 100_000, [5, 20, 50], [1], [0, 0.05], DEFAULT_WEIGHTS),
+  ...casesFor('appends', 100_000, [50], [10], [0.01, 0.05], APPEND_WEIGHTS),
+  ...casesFor('long appends', 100_000, [50], [10], [0.05], APPEND_HEAVY),
+  ...casesFor('kv', 100_000, [10, 50], [10], [0.01, 0.05], DEFAULT_WEIGHTS),
 };
 
-function cases(
+function casesFor(
   name: string,
   operations: number,
   clients: readonly number[],
   keys: readonly number[],
   unknown: readonly number[],
-  weights: Case['weights'],
-): Record<string, Case> {
+  weights: BenchmarkCase['weights'],
+): Record<string, BenchmarkCase> {
   const all = clients.flatMap((c) =>
     keys.flatMap((k) =>
-      unknown.map((share): [string, Case] => [
+      unknown.map((share): [string, BenchmarkCase] => [
         `${name}, ${operations / 1000}k ops, ${c} clients, ${k} keys, ${share * 100} % unknown`,
         { operations, clients: c, keys: k, unknown: share, weights },
       ]),
@@ -48,7 +48,7 @@ function cases(
 }
 
 /** Checks the history and returns the measurements as one line. */
-export function measure(name: string, history: readonly KvOperation[]): string {
+export function measureCheck(name: string, history: readonly KvOperation[]): string {
   const unknown = history.filter((operation) => operation.return === Infinity).length;
   (globalThis as { gc?: () => void }).gc?.();
   const held = process.memoryUsage().rss;
@@ -87,7 +87,7 @@ function main(): void {
       if (!chosen[i] || (i > 0 && options.weights.append > 0)) return;
       const history = i === 0 ? valid : withStaleRead(valid, i === 1 ? 0.5 : 0.99);
       for (let run = 0; history && run < Number(values.runs); run++)
-        process.stdout.write(`${measure(variant, history)}\n`);
+        process.stdout.write(`${measureCheck(variant, history)}\n`);
     });
   }
 }

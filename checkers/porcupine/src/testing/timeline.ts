@@ -43,7 +43,7 @@ export function timeline<I = DrawnInput, O = DrawnOutput>(drawing: string): Oper
   });
 }
 
-const REFUSALS: ReadonlySet<string> = new Set(['mismatch', 'empty', 'refused']);
+const REFUSAL_WORDS: ReadonlySet<string> = new Set(['mismatch', 'empty', 'refused']);
 
 /** Returns the non-empty lines, and removes the common indentation from all lines after the first. */
 function dedentedLines(drawing: string): string[] {
@@ -56,7 +56,7 @@ function outputOf(text: string | undefined): DrawnOutput | undefined {
   if (text === undefined) return {};
   if (text === '?') return undefined;
   if (text === 'ok') return { ok: true };
-  return REFUSALS.has(text) ? { ok: false } : { value: parse(text) };
+  return REFUSAL_WORDS.has(text) ? { ok: false } : { value: parse(text) };
 }
 
 function parse(text: string): Value {

@@ -30,10 +30,10 @@ export interface Blocks {
   readonly last: Float64Array;
 }
 
-type Times = Pick<History<unknown, unknown, unknown>, 'call' | 'return' | 'scratch'>;
+type OperationTimes = Pick<History<unknown, unknown, unknown>, 'call' | 'return' | 'scratch'>;
 
 export function blocksOf(
-  history: Times,
+  history: OperationTimes,
   { maker }: Versions,
   evidence: Evidence,
   until: number,
@@ -98,7 +98,7 @@ export function blocksOf(
     first[b] = f;
     last[b] = s;
   }
-  if (seen <= live) return { suspects: cycle(maker, evidence, root, next) };
+  if (seen <= live) return { suspects: cycleEvidence(maker, evidence, root, next) };
   return {
     next,
     firstReturn,
@@ -118,7 +118,7 @@ function conflictOf(
   b: number,
   { root, next, first }: Pick<Blocks, 'root' | 'next' | 'first'>,
   { versionOf, shownBy }: Evidence,
-  { call, return: end, scratch }: Times,
+  { call, return: end, scratch }: OperationTimes,
 ): Violation {
   const blockOf = scratch.int32(next.length, NONE);
   for (const block of [a, b]) for (let v = root[block]!; v !== NONE; v = next[v]!) blockOf[v] = block;
@@ -141,7 +141,7 @@ function conflictOf(
 }
 
 /** Returns the operations that show a cycle: states that each derive from another, with no write to start the chain. */
-function cycle(
+function cycleEvidence(
   maker: Versions['maker'],
   { shownBy, parent }: Evidence,
   root: Int32Array,

@@ -8,7 +8,7 @@ import type { History, Undecided } from './history.ts';
 import { CAS, NOOP, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 
 /** The result for a prefix. A valid prefix gives the positions of its operations in linearization order. */
-export type Decision = Int32Array | Violation | Undecided;
+export type PrefixResult = Int32Array | Violation | Undecided;
 
 export interface ExplainedPrefix {
   readonly completions: number;
@@ -22,13 +22,13 @@ export interface ExplainedPrefix {
   readonly violation: Violation | undefined;
 }
 
-type Times = Pick<History<unknown, unknown, unknown>, 'kindOf' | 'return'>;
+type ReturnTimes = Pick<History<unknown, unknown, unknown>, 'kindOf' | 'return'>;
 
 /** Finds the longest linearizable prefix. `violation` is a violation of the whole history. */
 export function explainedBefore(
-  history: Times,
+  history: ReturnTimes,
   violation: Violation,
-  decide: (until: number) => Decision,
+  decide: (until: number) => PrefixResult,
 ): ExplainedPrefix {
   const returns = returnsOf(history);
   let high = returns.length - 1;
@@ -113,7 +113,7 @@ export function pendingEffectsAreUnchanged<S, I, O>(
 }
 
 /** Returns the finite return times in ascending order. Those of a recording are usually already sorted. */
-function returnsOf({ return: end }: Times): Float64Array {
+function returnsOf({ return: end }: ReturnTimes): Float64Array {
   const returns = new Float64Array(end.length);
   let count = 0;
   let last = -Infinity;
@@ -144,7 +144,7 @@ function upTo(ascending: Float64Array, limit: number): number {
  * Returns the last return time among the completed operations that show a violation. If some of those operations are
  * read-only, only the read-only ones count.
  */
-function lastReturn({ kindOf, return: end }: Times, { suspects }: Violation): number | undefined {
+function lastReturn({ kindOf, return: end }: ReturnTimes, { suspects }: Violation): number | undefined {
   const known = suspects.filter((i) => i >= 0 && end[i] !== Infinity);
   const looked = known.filter((i) => kindOf[i] === READ || kindOf[i] === REJECT || kindOf[i] === NOOP);
   const times = (looked.length > 0 ? looked : known).map((i) => end[i]!);

@@ -18,7 +18,7 @@ import type { Budget } from '../budget.ts';
 import { sortByTime } from '../by-time.ts';
 import { rowLinearizationOf } from './linearization.ts';
 import { provenBeforeAndAfter, provenWithoutLaterWrite, type PartitionFacts } from './failed-cas.ts';
-import type { Decision } from './first-violation.ts';
+import type { PrefixResult } from './first-violation.ts';
 import { undecided } from './history.ts';
 import { ATTEMPT, NONE, NOOP, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import { Slots } from './slots.ts';
@@ -28,7 +28,7 @@ import { INITIAL_VERSION } from './versions.ts';
 const MAX_BLOCKS_EXAMINED = 256;
 
 /** Places all operations, except unneeded operations of unknown outcome. */
-export function placeOperations<S, I, O>(known: PartitionFacts<S, I, O>, budget: Budget): Decision {
+export function placeOperations<S, I, O>(known: PartitionFacts<S, I, O>, budget: Budget): PrefixResult {
   const { history, until } = known;
   const { count, kindOf, return: end, scratch } = history;
   const lookers = scratch.int32(count);
@@ -40,13 +40,13 @@ export function placeOperations<S, I, O>(known: PartitionFacts<S, I, O>, budget:
     if (wrong) return wrong;
     lookers[looking++] = i;
   }
-  const sweep = new Sweep(known, budget);
+  const sweep = new PlacementSweep(known, budget);
   if (sweep.run(lookers.subarray(0, looking))) return rowLinearizationOf(known, sweep.slots);
   const wrong = sweep.stuck === NONE ? undefined : provenWithoutLaterWrite(known, sweep.stuck);
   return wrong ?? undecided('a failed cas fits nowhere in this order');
 }
 
-class Sweep<S, I, O> {
+class PlacementSweep<S, I, O> {
   /** The first failed compare-and-set for which no position in the linearization was found. */
   stuck = NONE;
   readonly slots: Slots;

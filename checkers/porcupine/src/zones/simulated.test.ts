@@ -5,13 +5,13 @@
  * @module-tag drawn
  */
 import { describe, expect, test } from 'vitest';
-import type { Answer, MakeAlgorithm } from '../algorithm.ts';
+import type { AlgorithmResult, MakeAlgorithm } from '../algorithm.ts';
 import { Budget, OutOfBudget } from '../budget.ts';
 import { jit } from '../jit/jit.ts';
 import { kv } from '../models/kv.ts';
 import type { Value } from '../models/value.ts';
 import { Random } from '../testing/random.ts';
-import { simulate, type KvOperation, type Simulation } from '../testing/simulate.ts';
+import { simulate, type KvOperation, type SimulationSettings } from '../testing/simulate.ts';
 import { verifyWitness } from '../verify.ts';
 import { zones } from './zones.ts';
 import { draws } from '../testing/draws.ts';
@@ -27,7 +27,7 @@ const WEIGHTS = {
   appends: { get: 5, put: 1, append: 5, cas: 0, delete: 0 },
   'appends and cas': { get: 4, put: 1, append: 4, cas: 2, delete: 0 },
   deletes: { get: 5, put: 4, append: 0, cas: 1, delete: 0.2 },
-} satisfies Record<string, Simulation['weights']>;
+} satisfies Record<string, SimulationSettings['weights']>;
 
 describe.each(Object.entries(WEIGHTS))('%s', (name, weights) => {
   test('the zones algorithm agrees with the search on generated histories', { timeout: 600_000 }, () => {
@@ -59,7 +59,7 @@ describe.each(Object.entries(WEIGHTS))('%s', (name, weights) => {
   });
 });
 
-function decided(make: MakeAlgorithm, history: readonly KvOperation[]): Answer {
+function decided(make: MakeAlgorithm, history: readonly KvOperation[]): AlgorithmResult {
   try {
     return make(kv(), { operations: history }, new Budget({ timeout: MILLISECONDS })).run();
   } catch (error) {

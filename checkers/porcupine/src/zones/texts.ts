@@ -16,7 +16,7 @@ export const SEVERAL_PRODUCERS = -3;
 export type Producer = number;
 
 /** A candidate decomposition: the last append, and the string before that append. */
-interface Split {
+interface AppendSplit {
   readonly append: number;
   readonly before: string;
 }
@@ -64,9 +64,9 @@ export class Texts {
     }
   }
 
-  #splits(text: string): Split[] {
+  #splits(text: string): AppendSplit[] {
     if (this.#producers.has(text)) return [];
-    const splits: Split[] = [];
+    const splits: AppendSplit[] = [];
     for (const length of this.#lengths) {
       if (length > text.length) continue;
       const append = this.#appends.get(text.slice(text.length - length));
@@ -89,9 +89,9 @@ export class Texts {
     return this.#baseLengths.has(text.length) && this.#bases.has(text);
   }
 
-  #combine(text: string, splits: readonly Split[]): Producer {
+  #combine(text: string, splits: readonly AppendSplit[]): Producer {
     let made: Producer = (this.#isBase(text) ? this.#bases.get(text) : undefined) ?? NO_PRODUCER;
-    let only: Split | undefined;
+    let only: AppendSplit | undefined;
     for (const split of splits) {
       const before = this.#producers.get(split.before)!;
       if (before === NO_PRODUCER) continue;

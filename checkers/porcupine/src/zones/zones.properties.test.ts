@@ -11,7 +11,7 @@ import { kv } from '../models/kv.ts';
 import { register } from '../models/register.ts';
 import { isLinearizable } from '../testing/brute-force.ts';
 import { Random } from '../testing/random.ts';
-import { smallHistory, type Mix } from '../testing/small-histories.ts';
+import { smallHistory, type OperationWeights } from '../testing/small-histories.ts';
 import { verifyWitness } from '../verify.ts';
 import { zones } from './zones.ts';
 import { draws } from '../testing/draws.ts';
@@ -34,7 +34,7 @@ function agrees<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O
   else expect(answer.suspects!.length).toBeGreaterThan(0);
 }
 
-const MIXES: Readonly<Record<string, Mix>> = {
+const MIXES: Readonly<Record<string, OperationWeights>> = {
   'unique values': { read: 4, write: 4, cas: 0, append: 0, unknown: 0.1, values: 'unique' },
   'cas and unknown outcomes': { read: 3, write: 2, cas: 5, append: 0, unknown: 0.4, values: 'unique' },
   'few values': { read: 4, write: 3, cas: 2, append: 0, unknown: 0.2, values: 'few' },

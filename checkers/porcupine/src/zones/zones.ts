@@ -7,12 +7,12 @@
  * Time and memory are nearly linear, so the search memory limit is not enforced. Histories that this algorithm cannot
  * decide are left to a search.
  */
-import { LazyLinearization, type Algorithm, type Answer, type Progress } from '../algorithm.ts';
+import { LazyLinearization, type Algorithm, type AlgorithmResult, type Progress } from '../algorithm.ts';
 import { OutOfBudget, type Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import { blocksOf } from './blocks.ts';
 import { evidenceOf } from './evidence.ts';
-import { explainedBefore, pendingEffectsAreUnchanged, type Decision } from './first-violation.ts';
+import { explainedBefore, pendingEffectsAreUnchanged, type PrefixResult } from './first-violation.ts';
 import { prefixUntil, toNumberedHistory, undecided, type History, type Undecided } from './history.ts';
 import { NONE } from '../kinds.ts';
 import { orderOf } from './order.ts';
@@ -50,14 +50,15 @@ class Zones<S, I, O> implements Algorithm {
     this.#read = read;
   }
 
-  run(): Answer {
+  run(): AlgorithmResult {
     const history = this.#read?.() ?? toNumberedHistory(this.#model, this.#givenOperations);
     if ('why' in history) return history;
     const versions = versionsOf(this.#model, history, this.#budget);
     if ('why' in versions) return versions;
     const { scratch } = history;
     const lease = scratch.lease;
-    const decide = (until: number): Decision => scratch.within(() => this.#decide(history, versions, until));
+    const decide = (until: number): PrefixResult =>
+      scratch.within(() => this.#decide(history, versions, until));
     const decision = decide(Number.MAX_VALUE);
     if ('why' in decision) return decision;
     if (!('suspects' in decision)) return this.#valid(history, decision);
@@ -90,7 +91,7 @@ class Zones<S, I, O> implements Algorithm {
     }
   }
 
-  #valid(history: History<S, I, O>, order: Int32Array): Answer {
+  #valid(history: History<S, I, O>, order: Int32Array): AlgorithmResult {
     // The fast verifier (`verify-rows.ts`) needs the original operation order, and cannot handle appends.
     const isRead =
       this.#read !== undefined && history.given === this.#givenOperations && history.appends.size === 0;
@@ -98,7 +99,7 @@ class Zones<S, I, O> implements Algorithm {
     return new LazyLinearization(() => idsOf(history, order), course);
   }
 
-  #decide(whole: History<S, I, O>, versions: Versions, until: number): Decision {
+  #decide(whole: History<S, I, O>, versions: Versions, until: number): PrefixResult {
     const history = prefixUntil(whole, until);
     const evidence = evidenceOf(history, versions, until, this.#budget);
     if ('suspects' in evidence) return evidence;

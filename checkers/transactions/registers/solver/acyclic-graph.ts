@@ -5,7 +5,7 @@
 import type { Budget } from '../../../budget.ts';
 import type { Graph } from '../../graph.ts';
 import { Integers } from '../../integers.ts';
-import type { Ordering } from '../order.ts';
+import type { NodeOrder } from '../order.ts';
 
 export interface Cycle {
   /** Each node has an edge to the next, and the last to the first. */
@@ -24,7 +24,7 @@ interface Adjacency {
 }
 
 export class AcyclicGraph {
-  readonly ordering: Ordering;
+  readonly ordering: NodeOrder;
   readonly #forward: Adjacency;
   readonly #backward: Adjacency;
   readonly #labels = new Integers();
@@ -36,7 +36,7 @@ export class AcyclicGraph {
   readonly #parentEdges: Int32Array;
   #search = 0;
 
-  constructor(graph: Graph, ordering: Ordering, budget: Budget, onMove: (node: number) => void) {
+  constructor(graph: Graph, ordering: NodeOrder, budget: Budget, onMove: (node: number) => void) {
     budget.spend(4 * (graph.nodes + graph.edges));
     this.ordering = { nodes: ordering.nodes.slice(), positions: ordering.positions.slice() };
     this.#budget = budget;
@@ -61,8 +61,8 @@ export class AcyclicGraph {
       if (descendants === undefined) return this.#cycle(from, to, label);
       this.#reorder(this.#reach(this.#backward, from, to, low, high)!, descendants);
     }
-    link(this.#forward, from, to);
-    link(this.#backward, to, from);
+    addEdge(this.#forward, from, to);
+    addEdge(this.#backward, to, from);
     this.#labels.push(label);
     return undefined;
   }
@@ -141,7 +141,7 @@ export class AcyclicGraph {
   }
 }
 
-function link({ last, previous, ends }: Adjacency, node: number, end: number): void {
+function addEdge({ last, previous, ends }: Adjacency, node: number, end: number): void {
   previous.push(last[node]!);
   last[node] = ends.length;
   ends.push(end);

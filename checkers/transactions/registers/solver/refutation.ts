@@ -4,7 +4,7 @@ import type { Graph } from '../../graph.ts';
 import type { Choice, Clause } from './solver.ts';
 
 /** What a refutation depends on. */
-export interface Core<C> {
+export interface UnsatCore<C> {
   readonly choices: readonly C[];
   /** The places of the graph's edges that the cycles use, as paths. */
   readonly paths: readonly (readonly number[])[];
@@ -16,7 +16,7 @@ export function verifyRefutation<C extends Choice>(
   contradiction: Clause<C>,
   options: readonly (readonly number[])[],
   budget: Budget,
-): Core<C> {
+): UnsatCore<C> {
   const choices: C[] = [];
   const paths: (readonly number[])[] = [];
   const clauses = new Set([contradiction]);

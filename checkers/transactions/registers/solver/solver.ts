@@ -7,7 +7,7 @@
  */
 import type { Budget } from '../../../budget.ts';
 import type { Graph } from '../../graph.ts';
-import type { Ordering } from '../order.ts';
+import type { NodeOrder } from '../order.ts';
 import { AcyclicGraph } from './acyclic-graph.ts';
 
 /** At least one option must hold. */
@@ -34,13 +34,13 @@ export interface Clause<C> {
 }
 
 export type Solution<C> =
-  | { readonly ordering: Ordering }
+  | { readonly ordering: NodeOrder }
   /** `contradiction` is the empty clause. `options` has the edges of each variable. */
   | { readonly contradiction: Clause<C>; readonly options: readonly (readonly number[])[] };
 
 export function solve<C extends Choice>(
   graph: Graph,
-  ordering: Ordering,
+  ordering: NodeOrder,
   source: ChoiceSource<C>,
   budget: Budget,
 ): Solution<C> {
@@ -71,7 +71,7 @@ class Solver<C extends Choice> {
   #pending: C[] = [];
   #bytes = 0;
 
-  constructor(graph: Graph, ordering: Ordering, source: ChoiceSource<C>, budget: Budget) {
+  constructor(graph: Graph, ordering: NodeOrder, source: ChoiceSource<C>, budget: Budget) {
     this.#graph = new AcyclicGraph(graph, ordering, budget, (node) => source.moved(node));
     this.#source = source;
     this.#budget = budget;

@@ -1,11 +1,11 @@
 /** Decides what a first plan runs, which services its faults hit, and which of these decisions are guesses. */
 import { refusalsOf, type Service } from '../../../compose/project.ts';
 import { SetupError } from '../../../hosts/prepare.ts';
-import { namesOf, type ClientChoice, type Remark } from './clients/choice.ts';
+import { namesOf, type ClientChoice, type OptionalRemark } from './clients/choice.ts';
 import { clientFor } from './clients/index.ts';
 import { productNamed } from './products.ts';
-import { partOf, uses, type ServiceRole } from './roles.ts';
-import { systemUnderTest, type Group } from './system-under-test.ts';
+import { roleOfService, usesService, type ServiceRole } from './roles.ts';
+import { systemUnderTest, type ServiceGroup } from './system-under-test.ts';
 
 export interface Design {
   /** The name of the product, or the image if the product is unknown. */
@@ -26,7 +26,7 @@ export interface Design {
 
 /** `preferred` are the services that the user has named. Throws `SetupError` if the system under test cannot run. */
 export function designOf(services: readonly Service[], preferred: readonly string[] = []): Design {
-  const parts = services.map(partOf);
+  const parts = services.map(roleOfService);
   const system = systemUnderTest(parts, preferred);
   if (system === undefined)
     throw new SetupError(`nothing keeps running: ${namesOf(services)} seem to be one-time jobs`);
@@ -77,7 +77,7 @@ export function designOf(services: readonly Service[], preferred: readonly strin
   };
 }
 
-function titleOf({ product, services }: Group): string {
+function titleOf({ product, services }: ServiceGroup): string {
   return product === undefined ? (services[0]!.model.image ?? 'a built image') : productNamed(product).title;
 }
 
@@ -89,7 +89,7 @@ function omittedOf(parts: readonly ServiceRole[], required: readonly Service[]):
   const runnable = parts.filter(({ service }) => blockerOf(service) === undefined);
   const kept = new Set(runnable.filter((part) => !isBystander(part) || required.includes(part.service)));
   for (const { service } of kept)
-    for (const other of runnable) if (uses(service, other.service)) kept.add(other);
+    for (const other of runnable) if (usesService(service, other.service)) kept.add(other);
   return parts
     .filter((part) => !kept.has(part))
     .map(({ service, role }) => {
@@ -111,6 +111,6 @@ function withDependencies(services: readonly Service[], all: readonly Service[])
   return [...found];
 }
 
-function applicableRemarks(remarks: readonly Remark[]): readonly string[] {
+function applicableRemarks(remarks: readonly OptionalRemark[]): readonly string[] {
   return remarks.filter((remark) => typeof remark === 'string');
 }

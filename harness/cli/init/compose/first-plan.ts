@@ -24,28 +24,30 @@ export function firstPlan(design: Design, { name, files, module, isSelection }: 
   const listedJobs = jobs.filter(({ isAwaited }) => !isAwaited);
   const client = Object.entries({ to: clientNodesOf(choice), module, ...choice.client });
   const system = [
-    `compose: ${flow(files.length === 1 ? files[0] : files)}`,
-    isSubset && `services: ${flow(services.map((service) => service.name))}`,
+    `compose: ${toFlowYaml(files.length === 1 ? files[0] : files)}`,
+    isSubset && `services: ${toFlowYaml(services.map((service) => service.name))}`,
     '# Services that run once and exit. A service whose completion another one awaits need not be listed.',
-    listedJobs.length > 0 ? `jobs: ${flow(listedJobs.map((service) => service.name))}` : '# jobs: [setup]',
+    listedJobs.length > 0
+      ? `jobs: ${toFlowYaml(listedJobs.map((service) => service.name))}`
+      : '# jobs: [setup]',
     choice.name && `name: ${choice.name} # supplies the client and the probes`,
-    choice.options && `options: ${flow(choice.options)}`,
+    choice.options && `options: ${toFlowYaml(choice.options)}`,
     module && '# For an HTTP API, a mapping of requests can replace the module. See docs/guides/clients.md.',
     'client:',
-    ...client.map(([field, value]) => value !== undefined && `  ${field}: ${flow(value)}`),
-    choice.login && `login: ${flow(choice.login)}`,
+    ...client.map(([field, value]) => value !== undefined && `  ${field}: ${toFlowYaml(value)}`),
+    choice.login && `login: ${toFlowYaml(choice.login)}`,
     module && '# Unless the services have health checks, add `ready` so that clients wait for them, as in',
-    module && `# kinds: ${flow({ [choice.to[0]!.kind]: { ready: choice.client?.['options'] } })}`,
+    module && `# kinds: ${toFlowYaml({ [choice.to[0]!.kind]: { ready: choice.client?.['options'] } })}`,
     "# For `faultline explore`, make snapshots and log segments small in the services' settings, and add what applies:",
     !choice.name && "# status: { http: 'GET :8080/status', role: state, term: term, commit: commitIndex }",
-    !choice.name && targets.length > 1 && `# replicaGroups: ${flow([targets.map(({ kind }) => kind)])}`,
+    !choice.name && targets.length > 1 && `# replicaGroups: ${toFlowYaml([targets.map(({ kind }) => kind)])}`,
     "# actions: { compact: { command: 'ctl compact' } }",
   ];
   const lines = [
     `# Tests ${printableLine(design.title)} under faults. See docs/guides/compose.md in the faultline package.`,
     ...[...edits, ...guesses].map((text) => `# TODO: ${printableLine(text)}`),
     ...notes.map((text) => `# Note: ${text}`),
-    `name: ${flow(name)}`,
+    `name: ${toFlowYaml(name)}`,
     'system:',
     ...system.flatMap((line) => (line ? `  ${line}` : [])),
     choice.workload === 'queue'
@@ -70,13 +72,13 @@ function faultsOf({ targets, others, client }: Design): readonly string[] {
   const among = (services: readonly Service[]): string =>
     services.length === targets.length + others.length
       ? ''
-      : `, among: ${flow(services.map(({ kind }) => kind))}`;
+      : `, among: ${toFlowYaml(services.map(({ kind }) => kind))}`;
   const nodes = clientNodesOf(client);
   const served = client.isSingle ? 1 : sizeOf({ services: client.to });
   const size = sizeOf({ services: targets });
   const crashed =
     served === 1
-      ? `target: ${flow(nodes[0])}`
+      ? `target: ${toFlowYaml(nodes[0])}`
       : `target: ${client.hasLeader ? 'leader' : 'one'}${among(client.to)}`;
   return [
     `  - { fault: partition, shape: ${size > 1 ? 'one' : 'clients'}${among(targets)}, after: 2s, every: 10s, for: 2s }`,
@@ -90,7 +92,7 @@ function faultsOf({ targets, others, client }: Design): readonly string[] {
 }
 
 /** Formats a value as it must be written inside a flow collection. */
-function flow(value: unknown): string {
+function toFlowYaml(value: unknown): string {
   const text = stringify([value], {
     collectionStyle: 'flow',
     flowCollectionPadding: false,

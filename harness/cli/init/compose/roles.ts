@@ -32,7 +32,7 @@ export interface ServiceRole {
   readonly isGuess?: boolean;
 }
 
-export function partOf(service: Service): ServiceRole {
+export function roleOfService(service: Service): ServiceRole {
   if (service.isAwaited) return { service, role: 'job' };
   const commands = commandsOf(service);
   const images = imageNamesOf(service);
@@ -98,7 +98,7 @@ export function portsOf({ model: { ports, expose } }: Service): readonly number[
 }
 
 /** Returns whether `service` depends on `other`, or has one of its host names or addresses in its configuration. */
-export function uses(service: Service, other: Service): boolean {
+export function usesService(service: Service, other: Service): boolean {
   return (
     service !== other &&
     (Object.hasOwn(service.model.depends_on, other.name) || isNamedIn(textOf(service), other))

@@ -1,20 +1,20 @@
 /** Groups the servers of a compose project into systems, and chooses the one to test. */
 import type { Service } from '../../../compose/project.ts';
 import { productNamed, type ProductName } from './products.ts';
-import { portsOf, uses, type ServiceRole } from './roles.ts';
+import { portsOf, usesService, type ServiceRole } from './roles.ts';
 
 /** The services that run one product or, if the product is unknown, one image. */
-export interface Group {
+export interface ServiceGroup {
   readonly product: ProductName | undefined;
   readonly signs: readonly string[];
   readonly services: readonly Service[];
 }
 
-export interface SystemUnderTest extends Group {
+export interface SystemUnderTest extends ServiceGroup {
   /** The servers of other groups that the system needs, such as ZooKeeper for Kafka. */
   readonly supporting: readonly Service[];
   /** Other groups that could as well be meant. */
-  readonly rivals: readonly Group[];
+  readonly rivals: readonly ServiceGroup[];
 }
 
 /** `preferred` are the services that the user has named. Returns undefined if no service keeps running. */
@@ -30,18 +30,18 @@ export function systemUnderTest(
     running,
   ].find((list) => list.length > 0);
   const groups = groupsOf(candidates ?? []);
-  const needs = (group: Group, other: Group): boolean =>
-    group !== other && group.services.some((one) => other.services.some((used) => uses(one, used)));
-  const isCoordinating = (group: Group): boolean =>
+  const needs = (group: ServiceGroup, other: ServiceGroup): boolean =>
+    group !== other && group.services.some((one) => other.services.some((used) => usesService(one, used)));
+  const isCoordinating = (group: ServiceGroup): boolean =>
     group.product !== undefined &&
     productNamed(group.product).isCoordinator === true &&
     groups.some((other) => needs(other, group) && (other.product !== undefined || sizeOf(other) > 1));
-  const isApplication = (group: Group): boolean =>
+  const isApplication = (group: ServiceGroup): boolean =>
     group.product === undefined &&
     group.services.some((service) => portsOf(service).length > 0) &&
     groups.some((other) => needs(group, other));
   // Earlier criteria decide first.
-  const rankOf = (group: Group): readonly number[] =>
+  const rankOf = (group: ServiceGroup): readonly number[] =>
     [
       group.services.some(isNamed),
       !isCoordinating(group),
@@ -63,7 +63,7 @@ export function systemUnderTest(
     (other) => needs(chosen, other) && (chosen.product === undefined || isCoordinating(other)),
   );
   const isReplicatedProduct = chosen.product !== undefined && sizeOf(chosen) > 1;
-  const isRival = (other: Group): boolean =>
+  const isRival = (other: ServiceGroup): boolean =>
     (other.services.some(isNamed) || !chosen.services.some(isNamed)) &&
     !(isCoordinating(other) && chosen.product !== undefined) &&
     !(isReplicatedProduct && sizeOf(other) === 1);
@@ -74,11 +74,11 @@ export function systemUnderTest(
   };
 }
 
-export function sizeOf({ services }: Pick<Group, 'services'>): number {
+export function sizeOf({ services }: Pick<ServiceGroup, 'services'>): number {
   return services.reduce((sum, { replicas }) => sum + replicas, 0);
 }
 
-function groupsOf(parts: readonly ServiceRole[]): readonly Group[] {
+function groupsOf(parts: readonly ServiceRole[]): readonly ServiceGroup[] {
   const keyOf = ({ product, service: { model, image } }: ServiceRole): string =>
     product ??
     (model.build && model.image === undefined ? `${model.build.context} ${model.build.dockerfile}` : image);

@@ -10,7 +10,7 @@ import { shellWord } from '../../../words/shell-words.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { printError, stderr, stdout } from '../../output.ts';
 import { createProject } from '../create-project.ts';
-import { LabError, MANIFEST, readLayout, type Layout } from './layout.ts';
+import { LabError, MANIFEST_FILE, readLayout, type Layout } from './layout.ts';
 import { projectFiles } from './project-files.ts';
 
 const manifestSchema = z.object({
@@ -90,7 +90,7 @@ async function writeUntilItBuilds(folder: string, layout: Layout, plan: string):
 function replaceGoFiles(folder: string, files: ReadonlyMap<string, string>, plan: string): void {
   for (const file of readManifest(folder)?.files ?? []) rmSync(join(folder, file), { force: true });
   const manifest: Manifest = { plan, files: [...files.keys()].sort() };
-  writeFileSync(join(folder, MANIFEST), `${JSON.stringify(manifest, null, 2)}\n`);
+  writeFileSync(join(folder, MANIFEST_FILE), `${JSON.stringify(manifest, null, 2)}\n`);
   for (const [file, content] of files) {
     makeFolder(dirname(join(folder, file)));
     writeFileSync(join(folder, file), content);
@@ -98,6 +98,6 @@ function replaceGoFiles(folder: string, files: ReadonlyMap<string, string>, plan
 }
 
 function readManifest(folder: string): Manifest | undefined {
-  if (!existsSync(join(folder, MANIFEST))) return undefined;
-  return manifestSchema.safeParse(JSON.parse(readFileSync(join(folder, MANIFEST), 'utf8'))).data;
+  if (!existsSync(join(folder, MANIFEST_FILE))) return undefined;
+  return manifestSchema.safeParse(JSON.parse(readFileSync(join(folder, MANIFEST_FILE), 'utf8'))).data;
 }

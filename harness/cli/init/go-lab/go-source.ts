@@ -1,6 +1,6 @@
 /** Reads imports and declarations from Go source that is formatted as gofmt does. */
 
-export interface Import {
+export interface GoImport {
   readonly path: string;
   /** The identifier by which the file refers to the package. */
   readonly name: string;
@@ -15,7 +15,7 @@ export function withoutComments(source: string): string {
   return source.replace(COMMENT_OR_LITERAL, (match) => (match.startsWith('/') ? '' : match));
 }
 
-export function importsOf(source: string): readonly Import[] {
+export function importsOf(source: string): readonly GoImport[] {
   const blocks = withoutComments(source).match(IMPORT_PATTERN) ?? [];
   const specs = blocks.flatMap((block) => [
     ...block.slice('import'.length).matchAll(/(?:([\w.]+) +)?"([^"]+)"/g),

@@ -9,13 +9,13 @@ export class LabError extends Error {
 }
 
 /** The file that lists what `init --from` wrote. A directory with this file is a generated project, not a lab. */
-export const MANIFEST = '.faultline-lab.json';
+export const MANIFEST_FILE = '.faultline-lab.json';
 
 /**
  * The lab packages that can be tested, most advanced lab first. MIT 6.5840 has used the names ending in 1 since 2025.
  */
-const SERVICES = ['kvraft1', 'kvraft', 'raft1', 'raft', 'kvsrv1', 'kvsrv'] as const;
-export type Service = (typeof SERVICES)[number];
+const LAB_SERVICES = ['kvraft1', 'kvraft', 'raft1', 'raft', 'kvsrv1', 'kvsrv'] as const;
+export type LabService = (typeof LAB_SERVICES)[number];
 
 export interface Layout {
   /** The directory that contains `labrpc`. */
@@ -24,7 +24,7 @@ export interface Layout {
   readonly moduleRoot: string | undefined;
   /** The import path of `root`. */
   readonly prefix: string;
-  readonly service: Service;
+  readonly service: LabService;
   /** Whether the lab's server constructors take a `TesterClnt` argument, as they do since 2026. */
   readonly hasTesterClient: boolean;
 }
@@ -37,7 +37,7 @@ export function readLayout(path: string): Layout {
     throw new LabError(`${path}: no such directory`);
   const folder = resolve(path);
   const root = labRoot(path);
-  const moduleRoot = ancestors(root).find((parent) => existsSync(join(parent, 'go.mod')));
+  const moduleRoot = ancestorFolders(root).find((parent) => existsSync(join(parent, 'go.mod')));
   const prefix = moduleRoot === undefined ? DEFAULT_MODULE : importPath(moduleRoot, root);
   const service = serviceOf(root, folder);
   const hasTesterClient = goFiles(join(root, service)).some(({ source }) =>
@@ -71,7 +71,7 @@ export function isTestHelper({ source }: GoFile): boolean {
 
 function labRoot(path: string): string {
   const isRoot = (folder: string): boolean =>
-    existsSync(join(folder, 'labrpc')) && !existsSync(join(folder, MANIFEST));
+    existsSync(join(folder, 'labrpc')) && !existsSync(join(folder, MANIFEST_FILE));
   const below = (folder: string, depth: number): string[] => {
     if (isRoot(folder)) return [folder];
     if (depth === 0) return [];
@@ -79,7 +79,7 @@ function labRoot(path: string): string {
       .filter((entry) => entry.isDirectory() && !/^(\.|node_modules$|pkg$)/.test(entry.name))
       .flatMap((entry) => below(join(folder, entry.name), depth - 1));
   };
-  const above = ancestors(resolve(path)).slice(0, 3).find(isRoot);
+  const above = ancestorFolders(resolve(path)).slice(0, 3).find(isRoot);
   const [first, ...others] = above === undefined ? below(path, SEARCH_DEPTH) : [above];
   if (first === undefined) throw new LabError(`${path} does not contain the labs: found no labrpc directory`);
   if (others.length > 0)
@@ -90,9 +90,10 @@ function labRoot(path: string): string {
 }
 
 /** Returns the service whose directory contains `folder`, or for the labs' root, the first implemented service. */
-function serviceOf(root: string, folder: string): Service {
+function serviceOf(root: string, folder: string): LabService {
   const [asked = ''] = relative(root, folder).split(sep);
-  const candidates = asked === '' || asked === '..' ? SERVICES : SERVICES.filter((name) => name === asked);
+  const candidates =
+    asked === '' || asked === '..' ? LAB_SERVICES : LAB_SERVICES.filter((name) => name === asked);
   if (candidates.length === 0) {
     throw new LabError(
       `only Raft and the key-value labs run as separate servers; use "faultline go-test" for ${basename(folder)}`,
@@ -107,7 +108,7 @@ function serviceOf(root: string, folder: string): Service {
  * Returns whether the student has implemented the service: its code sends more RPCs than the course's starter code,
  * which sends none except for Raft's RequestVote.
  */
-function isImplemented(root: string, service: Service): boolean {
+function isImplemented(root: string, service: LabService): boolean {
   const files = goFiles(join(root, service)).filter((file) => !isTestHelper(file));
   const code = files.map(({ source }) => withoutComments(source)).join('\n');
   const calls = code.match(/\.Call\(/g)?.length ?? 0;
@@ -121,6 +122,6 @@ function importPath(moduleRoot: string, folder: string): string {
   return [name, ...relative(moduleRoot, folder).split(sep)].filter((part) => part !== '').join('/');
 }
 
-function ancestors(folder: string): readonly string[] {
-  return dirname(folder) === folder ? [folder] : [folder, ...ancestors(dirname(folder))];
+function ancestorFolders(folder: string): readonly string[] {
+  return dirname(folder) === folder ? [folder] : [folder, ...ancestorFolders(dirname(folder))];
 }

@@ -1,5 +1,5 @@
 /** Generates the `main.go` that starts a lab's servers and clerks, with the signatures of the lab's year. */
-import type { Layout, Service } from './layout.ts';
+import type { Layout, LabService } from './layout.ts';
 
 interface LabWiring {
   /** Import specs, with paths relative to the labs' root. */
@@ -33,7 +33,7 @@ const onRaft = (applyPackage: string): Pick<LabWiring, 'server' | 'clerk'> => ({
   clerk: ['return raftkv.MakeClerk(ends)'],
 });
 
-const wirings = ({ hasTesterClient }: Layout): { readonly [service in Service]: LabWiring } => ({
+const wiringByService = ({ hasTesterClient }: Layout): { readonly [service in LabService]: LabWiring } => ({
   kvraft1: {
     imports: [TESTER_IMPORT],
     persister: 'tester.MakePersister()',
@@ -65,7 +65,7 @@ const wirings = ({ hasTesterClient }: Layout): { readonly [service in Service]: 
 });
 
 export function mainFile(layout: Layout): string {
-  const { imports, persister, server, clerk } = wirings(layout)[layout.service];
+  const { imports, persister, server, clerk } = wiringByService(layout)[layout.service];
   const specs = ['"faultline"', `lab "${layout.service}"`, '"labrpc"', ...imports];
   const indented = (depth: number, lines: readonly string[]): string =>
     lines.map((line) => `${'\t'.repeat(depth)}${line}\n`).join('');

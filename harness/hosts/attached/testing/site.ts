@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { onTestFinished, vi } from 'vitest';
 
 const CLI_PATH = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));
-export const SECRET = 's3cr3t-of-the-test';
+export const TEST_SECRET = 's3cr3t-of-the-test';
 export const POLL_OPTIONS = { timeout: 60_000 };
 
 export async function untilListening(port: number): Promise<void> {
@@ -59,7 +59,7 @@ export class Site {
   faultline(args: readonly string[], env: object = {}) {
     return execa(process.execPath, [CLI_PATH, ...args], {
       cwd: this.folder,
-      env: { SECRET, ...env },
+      env: { SECRET: TEST_SECRET, ...env },
       stdin: 'ignore',
       reject: false,
       all: true,

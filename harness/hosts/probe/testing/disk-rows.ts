@@ -4,11 +4,18 @@ import { LOSSES, DISK_FAULT_KINDS } from '../../../../nemesis/entry.ts';
 import type { Losses } from '../../../../nemesis/host.ts';
 import type { HostDefinition } from '../../definition.ts';
 import type { Observation } from './probe-run.ts';
-import { durations, expectAtLeast, results, values, type Entry, type Row } from './row.ts';
+import {
+  observedDurations,
+  expectAtLeast,
+  distinctResults,
+  observedValues,
+  type FaultEntry,
+  type Row,
+} from './row.ts';
 import type { ProbeObservations } from './seen.ts';
 
 const SLOW_DISK_MS = 200;
-const ARM_ACTION: Entry = { fault: 'do', target: 'n1', run: 'arm' };
+const ARM_ACTION: FaultEntry = { fault: 'do', target: 'n1', run: 'arm' };
 
 /**
  * The disk states that may remain after each kind of power loss, as patterns for the probe's report `PAGES EARLY-NAMES
@@ -28,7 +35,7 @@ export function diskRows({ runs }: HostDefinition): readonly Row[] {
   const crash = { fault: 'crash', target: 'n1' } as const;
   return [
     ...DISK_FAULT_KINDS.map((trouble) => DISK_FAULT_ROWS[trouble]),
-    { modules: moduleCrash, programs: rowWithUnsyncedData, maelstrom: restart, running: restart }[runs](
+    { modules: moduleCrash, programs: rowWithUnsyncedData, maelstrom: restartRow, running: restartRow }[runs](
       'crash',
       crash,
     ),
@@ -36,7 +43,7 @@ export function diskRows({ runs }: HostDefinition): readonly Row[] {
     ...LOSSES.map((loses) =>
       rowWithUnsyncedData(`power-loss, ${loses}`, { fault: 'power-loss', target: 'n1', loses }, loses),
     ),
-    flip,
+    flipRow,
   ];
 }
 
@@ -59,7 +66,7 @@ function startOf({ host, before, since }: ProbeObservations, node: string, isGra
   return starts[0]!;
 }
 
-function restart(name: string, entry: Entry): Row {
+function restartRow(name: string, entry: FaultEntry): Row {
   const node = String(entry['target']);
   return {
     name,
@@ -67,16 +74,16 @@ function restart(name: string, entry: Entry): Row {
     stops: node,
     during({ during }) {
       expect(during(node, 'beat')).toEqual([]);
-      expect(results(during('n2', 'dial', node))).not.toContain('ok');
+      expect(distinctResults(during('n2', 'dial', node))).not.toContain('ok');
     },
     after: (seen) => void startOf(seen, node),
   };
 }
 
 /** The test case for a crash of a JavaScript system, after which a prefix of the unsynced writes may remain. */
-function moduleCrash(name: string, entry: Entry): Row {
+function moduleCrash(name: string, entry: FaultEntry): Row {
   return {
-    ...restart(name, entry),
+    ...restartRow(name, entry),
     once(seen) {
       const previous = seen.before('n1', 'start').at(-1)!;
       const writes = seen.before('n1', 'unsynced-write').filter(({ began }) => began >= previous.ended);
@@ -85,14 +92,14 @@ function moduleCrash(name: string, entry: Entry): Row {
   };
 }
 
-function rowWithUnsyncedData(name: string, entry: Entry, loses: Losses | 'nothing' = 'nothing'): Row {
+function rowWithUnsyncedData(name: string, entry: FaultEntry, loses: Losses | 'nothing' = 'nothing'): Row {
   const { always, once } = EXPECTED_DISK_STATES[loses];
   const sceneOf = (seen: ProbeObservations): string => {
     const { pages, early, late } = startOf(seen, 'n1', entry.fault === 'shutdown').scene!;
     return `${pages} ${early} ${late}`;
   };
   return {
-    ...restart(name, entry),
+    ...restartRow(name, entry),
     prepare: ARM_ACTION,
     after: (seen) => expect(sceneOf(seen)).toMatch(always),
     ...(once && { once: (seen: ProbeObservations) => expect(sceneOf(seen)).toMatch(once) }),
@@ -100,24 +107,25 @@ function rowWithUnsyncedData(name: string, entry: Entry, loses: Losses | 'nothin
 }
 
 const syncsAgain = ({ after }: ProbeObservations): void =>
-  expect(results(after('n1', 'sync'))).toContain('ok');
+  expect(distinctResults(after('n1', 'sync'))).toContain('ok');
 
 const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], Row> = {
   slow: {
     name: 'disk, slow',
     entry: { fault: 'disk', target: 'n1', trouble: 'slow', delay: `${SLOW_DISK_MS}ms` },
     during({ during }) {
-      expectAtLeast(durations(during('n1', 'sync')), SLOW_DISK_MS - 1);
-      expect(results(during('n1', 'sync'))).toEqual(['ok']);
+      expectAtLeast(observedDurations(during('n1', 'sync')), SLOW_DISK_MS - 1);
+      expect(distinctResults(during('n1', 'sync'))).toEqual(['ok']);
     },
-    after: ({ after }) => expect(Math.min(...durations(after('n1', 'sync')))).toBeLessThan(SLOW_DISK_MS - 1),
+    after: ({ after }) =>
+      expect(Math.min(...observedDurations(after('n1', 'sync')))).toBeLessThan(SLOW_DISK_MS - 1),
   },
   fail: {
     name: 'disk, fail',
     entry: { fault: 'disk', target: 'n1', trouble: 'fail' },
     during({ during }) {
-      expect(results(during('n1', 'sync'))).toEqual(['EIO']);
-      expect(results(during('n2', 'sync'))).toEqual(['ok']);
+      expect(distinctResults(during('n1', 'sync'))).toEqual(['EIO']);
+      expect(distinctResults(during('n2', 'sync'))).toEqual(['ok']);
     },
     after: syncsAgain,
   },
@@ -126,19 +134,19 @@ const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], Row> = {
     entry: { fault: 'disk', target: 'n1', trouble: 'full' },
     during({ host, during }) {
       // In a JavaScript system an append cannot fail, so the sync reports the error.
-      expect(results(during('n1', host.runs === 'programs' ? 'write' : 'sync'))).toEqual(['ENOSPC']);
+      expect(distinctResults(during('n1', host.runs === 'programs' ? 'write' : 'sync'))).toEqual(['ENOSPC']);
       expect(during('n1', 'read')).not.toEqual([]);
     },
     after: syncsAgain,
   },
 };
 
-const flip: Row = {
-  ...restart('flip', { fault: 'flip', target: 'n3' }),
+const flipRow: Row = {
+  ...restartRow('flip', { fault: 'flip', target: 'n3' }),
   after(seen) {
     startOf(seen, 'n3');
     // In this probe, a read reports how many stored bits differ from what was written.
-    expect(new Set(values(seen.before('n3', 'read')))).toEqual(new Set([0]));
-    expect(new Set(values(seen.after('n3', 'read')))).toEqual(new Set([1]));
+    expect(new Set(observedValues(seen.before('n3', 'read')))).toEqual(new Set([0]));
+    expect(new Set(observedValues(seen.after('n3', 'read')))).toEqual(new Set([1]));
   },
 };

@@ -3,21 +3,21 @@ import { expect } from 'vitest';
 import { DIRECTIONS, type Direction } from '../../../../nemesis/entry.ts';
 import type { CutMode } from '../../../../nemesis/host.ts';
 import type { HostDefinition } from '../../definition.ts';
-import { arrivals, durations, expectAtLeast, results, type Row } from './row.ts';
+import { arrivals, observedDurations, expectAtLeast, distinctResults, type Row } from './row.ts';
 import type { ProbeObservations } from './seen.ts';
 
 const DELAY_MS = 80;
 
 export function networkRows({ cutModes }: HostDefinition): readonly Row[] {
   return [
-    ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => partition(mode, direction))),
+    ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => partitionRow(mode, direction))),
     ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => clientPartition(mode, direction))),
-    delay,
-    ...packets,
+    delayRow,
+    ...packetRows,
   ];
 }
 
-function partition(mode: CutMode, direction: Direction): Row {
+function partitionRow(mode: CutMode, direction: Direction): Row {
   const links = [
     { from: 'n1', to: 'n2', isCut: direction !== 'in' },
     { from: 'n2', to: 'n1', isCut: direction !== 'out' },
@@ -56,7 +56,7 @@ function checkConnections(
   isCut: boolean,
 ): void {
   // A round trip needs both directions. On a busy machine any dial may time out.
-  const dials = results(during(from, 'dial', to));
+  const dials = distinctResults(during(from, 'dial', to));
   if (mode === 'stall') {
     expect(dials, `${from} dials ${to}`).toEqual(['timeout']);
     expect(during(from, 'stream', to), 'streams that broke').toEqual([]);
@@ -65,7 +65,7 @@ function checkConnections(
       dials.filter((result) => result !== 'timeout'),
       `${from} dials ${to}`,
     ).toEqual(['reset']);
-    if (isCut) expect(results(since(from, 'stream', to))).toContain('reset');
+    if (isCut) expect(distinctResults(since(from, 'stream', to))).toContain('reset');
   }
   // Datagrams need no acknowledgements, so they show the open direction. Hosts without packets carry only TCP.
   if (host.faults.includes('packet') || host.needsMachines)
@@ -96,22 +96,22 @@ function clientPartition(mode: CutMode, direction: Direction): Row {
   };
 }
 
-const delay: Row = {
+const delayRow: Row = {
   name: 'delay',
   entry: { fault: 'delay', delay: `${DELAY_MS}ms` },
   during(seen) {
-    expectAtLeast(durations(arrivals(seen, 'during', 'n1', 'n2')), DELAY_MS - 1);
+    expectAtLeast(observedDurations(arrivals(seen, 'during', 'n1', 'n2')), DELAY_MS - 1);
     if (seen.host.runs === 'programs')
-      expectAtLeast(durations(seen.during('n1', 'dial', 'n2')), 2 * DELAY_MS - 2);
+      expectAtLeast(observedDurations(seen.during('n1', 'dial', 'n2')), 2 * DELAY_MS - 2);
   },
   after: (seen) =>
-    expect(Math.min(...durations(arrivals(seen, 'after', 'n1', 'n2')))).toBeLessThan(DELAY_MS - 1),
+    expect(Math.min(...observedDurations(arrivals(seen, 'after', 'n1', 'n2')))).toBeLessThan(DELAY_MS - 1),
 };
 
 /** Returns the send times of the messages or datagrams that n2 received from n1, in order of arrival. */
 const sendTimes = (select: ProbeObservations['during']): number[] =>
   select('n2', 'message', 'n1').map(({ began }) => began);
-const ascending = (times: readonly number[]): number[] => times.toSorted((a, b) => a - b);
+const sortAscending = (times: readonly number[]): number[] => times.toSorted((a, b) => a - b);
 
 function expectUndisturbed({ after }: ProbeObservations): void {
   const times = sendTimes(after);
@@ -119,7 +119,7 @@ function expectUndisturbed({ after }: ProbeObservations): void {
   expect(new Set(times).size).toBe(times.length);
 }
 
-const packets: readonly Row[] = [
+const packetRows: readonly Row[] = [
   {
     name: 'packet, loss',
     entry: { fault: 'packet', loss: '100%' },
@@ -139,7 +139,7 @@ const packets: readonly Row[] = [
   {
     name: 'packet, reorder',
     entry: { fault: 'packet', reorder: '50%' },
-    during: ({ during }) => expect(sendTimes(during)).not.toEqual(ascending(sendTimes(during))),
+    during: ({ during }) => expect(sendTimes(during)).not.toEqual(sortAscending(sendTimes(during))),
     after: expectUndisturbed,
   },
 ];

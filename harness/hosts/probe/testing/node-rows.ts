@@ -1,15 +1,15 @@
 /** Test cases for faults of a node's processes, its clock and the clients, with what the probe nodes must observe. */
 import { expect } from 'vitest';
-import { values, type Row } from './row.ts';
+import { observedValues, type Row } from './row.ts';
 import type { ProbeObservations } from './seen.ts';
 
 const CLOCK_OFFSET_MS = -600_000;
 
 /** Returns how far the clock of `node` is from that of n2, in multiples of the offset. */
-const offsets = (select: ProbeObservations['during'], node: string): number[] =>
-  values(select('n2', 'clock', node)).map((error) => Math.abs(Math.round(error / CLOCK_OFFSET_MS)));
+const clockOffsets = (select: ProbeObservations['during'], node: string): number[] =>
+  observedValues(select('n2', 'clock', node)).map((error) => Math.abs(Math.round(error / CLOCK_OFFSET_MS)));
 const hasTrueTime = ({ after }: ProbeObservations): void =>
-  expect(Math.abs(values(after('n2', 'clock', 'n1')).at(-1)!)).toBeLessThan(100);
+  expect(Math.abs(observedValues(after('n2', 'clock', 'n1')).at(-1)!)).toBeLessThan(100);
 
 /** Requests that were sent before the fault may still arrive at its beginning. */
 function hearsNoClient({ during, completions }: ProbeObservations): void {
@@ -40,8 +40,8 @@ export const nodeRows: readonly Row[] = [
     entry: { fault: 'clock', target: 'n1', mode: 'bump', offset: `${CLOCK_OFFSET_MS / 1000}s` },
     stops: 'n1',
     during({ during }) {
-      expect(values(during('n2', 'clock', 'n1')).at(-1)).toBeCloseTo(CLOCK_OFFSET_MS, -3);
-      expect(new Set(offsets(during, 'n3'))).toEqual(new Set([0]));
+      expect(observedValues(during('n2', 'clock', 'n1')).at(-1)).toBeCloseTo(CLOCK_OFFSET_MS, -3);
+      expect(new Set(clockOffsets(during, 'n3'))).toEqual(new Set([0]));
     },
     after: hasTrueTime,
   },
@@ -66,7 +66,7 @@ export const nodeRows: readonly Row[] = [
       period: '200ms',
     },
     stops: 'n1',
-    during: ({ during }) => expect(offsets(during, 'n1').join('')).toMatch(/^[01]*10+1[01]*$/),
+    during: ({ during }) => expect(clockOffsets(during, 'n1').join('')).toMatch(/^[01]*10+1[01]*$/),
     after: hasTrueTime,
   },
 ];

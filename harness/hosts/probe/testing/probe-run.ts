@@ -16,7 +16,7 @@ const SSH_CONFIG = process.env['MACHINES_SSH_CONFIG'];
 /** The hosts that start their own nodes. Host `attached` cannot run a probe; see `attached/attached.test.ts`. */
 export const PROBED_HOSTS = HOSTS.filter((name) => hosts[name].runs !== 'running');
 export const NODES = ['n1', 'n2', 'n3'];
-const fixture = (name: string): string => join(import.meta.dirname, '..', 'fixtures', name);
+const fixturePath = (name: string): string => join(import.meta.dirname, '..', 'fixtures', name);
 
 /** One line of a node's report. Times are in ms on a clock that all nodes share. */
 export interface Observation {
@@ -128,7 +128,7 @@ export class ProbeRun {
 
 function systemOf(kind: SystemKind, reports: string, exits: string): object {
   const nodes = NODES.length;
-  if (kind === 'modules') return { name: fixture('system.mjs'), nodes, options: { exits } };
+  if (kind === 'modules') return { name: fixturePath('system.mjs'), nodes, options: { exits } };
   // A version manager's `python3` is a script that would slow down every restart.
   const python = execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], {
     encoding: 'utf8',
@@ -138,16 +138,16 @@ function systemOf(kind: SystemKind, reports: string, exits: string): object {
       protocol: 'maelstrom',
       nodes,
       names: NODES,
-      command: [python, '-S', fixture('maelstrom.py'), reports, exits],
+      command: [python, '-S', fixturePath('maelstrom.py'), reports, exits],
     };
   return {
     nodes,
-    command: [python, '-S', fixture('program.py'), '{node}', '{ip}', '{data}', reports, exits, '{peers}'],
+    command: [python, '-S', fixturePath('program.py'), '{node}', '{ip}', '{data}', reports, exits, '{peers}'],
     lists: { peers: { of: 'others', each: '{node}={host}' } },
     ports: [8080, 8081],
     ready: { http: 'GET :8080/ready' },
     marks: { put: 'received put' },
     actions: { wave: { http: 'POST :8080/action/wave' }, arm: { http: 'POST :8080/action/arm' } },
-    client: { module: fixture('client.mjs'), operations: ['get', 'put', 'cas'] },
+    client: { module: fixturePath('client.mjs'), operations: ['get', 'put', 'cas'] },
   };
 }

@@ -6,21 +6,21 @@ import type { FaultName } from '../../../../nemesis/faults.ts';
 import { NODES, type Observation } from './probe-run.ts';
 import type { ProbeObservations } from './seen.ts';
 
-export type Entry = { readonly fault: FaultName; readonly [field: string]: unknown };
-type Check = (seen: ProbeObservations) => void;
+export type FaultEntry = { readonly fault: FaultName; readonly [field: string]: unknown };
+type ObservationCheck = (seen: ProbeObservations) => void;
 
 export interface Row {
   readonly name: string;
-  readonly entry: Entry;
+  readonly entry: FaultEntry;
   /** A fault that runs before each round of `entry`. */
-  readonly prepare?: Entry;
+  readonly prepare?: FaultEntry;
   /** The node that the fault keeps from reporting. All others must keep running. */
   readonly stops?: string;
   /** A check that must pass while the fault is active, and must fail without the fault. */
-  readonly during: Check;
-  readonly after?: Check;
+  readonly during: ObservationCheck;
+  readonly after?: ObservationCheck;
   /** For faults with a random effect: a check that must pass after some round. The fault is repeated until then. */
-  readonly once?: Check;
+  readonly once?: ObservationCheck;
 }
 
 /**
@@ -53,11 +53,11 @@ export function arrivals(
   return seen[when](to, seen.host.runs === 'programs' ? 'line' : 'message', from);
 }
 
-export const results = (seen: readonly Observation[]): unknown[] => [
+export const distinctResults = (seen: readonly Observation[]): unknown[] => [
   ...new Set(seen.map(({ result }) => result)),
 ];
-export const values = (seen: readonly Observation[]): number[] => seen.map(({ value }) => value!);
-export const durations = (seen: readonly Observation[]): number[] =>
+export const observedValues = (seen: readonly Observation[]): number[] => seen.map(({ value }) => value!);
+export const observedDurations = (seen: readonly Observation[]): number[] =>
   seen.map(({ began, ended }) => ended - began);
 
 export function expectAtLeast(numbers: readonly number[], least: number): void {

@@ -9,8 +9,8 @@ import type { NemesisEntry } from '../../../../nemesis/faults.ts';
 import type { RunHandle } from '../../../runner/live.ts';
 import { hosts, type HostName } from '../../registry.ts';
 import { ProbeRun, type Observation } from './probe-run.ts';
-import { arrivals, checkAfter, checkDuring, durations, type Entry, type Row } from './row.ts';
-import { observationsIn, type ProbeObservations, type Window } from './seen.ts';
+import { arrivals, checkAfter, checkDuring, observedDurations, type FaultEntry, type Row } from './row.ts';
+import { observationsIn, type ProbeObservations, type FaultWindow } from './seen.ts';
 
 const MAX_ROUNDS = 10;
 /** Rounds in virtual time are scheduled in advance, and the seed fixes their outcome. */
@@ -59,14 +59,14 @@ async function retryRow(
 }
 
 /** The machine's monotonic time in ms. The probe nodes read the same clock. */
-const now = (): number => Number(process.hrtime.bigint()) / 1e6;
+const monotonicMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
 async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
   // List the faults in the plan so that the host prepares for them, but schedule them after the test has ended.
   const entries = [...new Set(rows.flatMap(({ prepare, entry }) => (prepare ? [prepare, entry] : [entry])))];
   const nemesis = entries.map((entry) => ({ ...entry, after: '20m', every: '10m', for: '1s' }));
   const plan = await probe.plan({ nemesis, time: '60m' });
-  const resolved = (entry: Entry): NemesisEntry => plan.nemesis[entries.indexOf(entry)]!;
+  const resolved = (entry: FaultEntry): NemesisEntry => plan.nemesis[entries.indexOf(entry)]!;
   const stop = new AbortController();
   const steps: { readonly op: Op; readonly at: number }[] = [];
   let onHandle: (handle: RunHandle) => void;
@@ -74,10 +74,10 @@ async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableR
   const running = probe.run(plan, {
     signal: stop.signal,
     onEvent: (event) =>
-      event.kind === 'fault' && event.op.type !== 'invoke' && steps.push({ op: event.op, at: now() }),
+      event.kind === 'fault' && event.op.type !== 'invoke' && steps.push({ op: event.op, at: monotonicMs() }),
     live: { onHandle: (handle) => onHandle(handle) },
   });
-  const until = (window: Window, check: (seen: ProbeObservations) => void): Promise<ProbeObservations> =>
+  const until = (window: FaultWindow, check: (seen: ProbeObservations) => void): Promise<ProbeObservations> =>
     vi.waitFor(() => {
       const seen = observationsIn(window, hosts[probe.host], probe.observations(), probe.history());
       check(seen);
@@ -87,21 +87,21 @@ async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableR
 
   async function apply(
     handle: RunHandle,
-    entry: Entry,
+    entry: FaultEntry,
     check?: (seen: ProbeObservations) => void,
-  ): Promise<Window> {
-    const requested = now();
+  ): Promise<FaultWindow> {
+    const requested = monotonicMs();
     await vi.waitUntil(() => handle.startFault(resolved(entry)), POLL_OPTIONS);
     const { op: start, at: started } = await nextStep();
     expect(start).toMatchObject({ type: 'ok' });
-    const active: Window = { ...OPEN_WINDOW, requested, started, ops: [start.index, Infinity] };
+    const active: FaultWindow = { ...OPEN_WINDOW, requested, started, ops: [start.index, Infinity] };
     const failure =
       check &&
       (await until(active, check).then(
         () => undefined,
         (error: unknown) => error,
       ));
-    const stopping = now();
+    const stopping = monotonicMs();
     handle.healFault();
     const { op: end, at: stopped } = await nextStep();
     if (failure !== undefined) throw failure;
@@ -114,7 +114,7 @@ async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableR
       handed,
       running.then(() => Promise.reject(new Error('the run ended'))),
     ]);
-    const started = now();
+    const started = monotonicMs();
     const control = await until(
       { ...OPEN_WINDOW, requested: started, started, ops: [0, Infinity] },
       checkControl,
@@ -144,14 +144,14 @@ function checkControl(seen: ProbeObservations): void {
   // On a busy machine, everything may be slow for a while.
   const syncs = seen.during('n1', 'sync');
   for (const timed of [arrivals(seen, 'during', 'n1', 'n2'), ...(syncs.length > 0 ? [syncs] : [])])
-    expect(Math.min(...durations(timed))).toBeLessThan(70);
+    expect(Math.min(...observedDurations(timed))).toBeLessThan(70);
 }
 
 async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
   const nemesis: object[] = [];
   let time = SLOT_MS;
   /** Returns the lane of the entry. */
-  const schedule = (entry: Entry, duration: number): number => {
+  const schedule = (entry: FaultEntry, duration: number): number => {
     nemesis.push({ ...entry, after: `${time}ms`, for: `${duration}ms`, every: '60m' });
     time += 2 * duration;
     return nemesis.length - 1;
@@ -165,11 +165,11 @@ async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
   const plan = await probe.plan({ nemesis, time: `${time}ms` });
   await probe.run(plan, { signal: new AbortController().signal, onEvent: () => {} });
   const [history, observations] = [probe.history(), probe.observations()];
-  const origin = originOf(history, observations);
+  const origin = historyClockOrigin(history, observations);
   const earliest = (op: Op | undefined): number => (op ? origin.min + op.time / 1e6 : Infinity);
   const latest = (op: Op): number => origin.max + op.time / 1e6;
   const stepsOf = (lane: number): Op[] => history.filter((op) => op.process === `nemesis-${lane}`);
-  const see = (window: Window): ProbeObservations =>
+  const see = (window: FaultWindow): ProbeObservations =>
     observationsIn(window, hosts[probe.host], observations, history);
 
   const errors = new Map<Row, unknown>();
@@ -210,7 +210,7 @@ async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
  * Returns bounds for the time on the probe's clock at which the history's clock was zero. The bounds follow from the
  * probe receiving each put between the put's invocation and its completion.
  */
-function originOf(
+function historyClockOrigin(
   history: readonly Op[],
   observations: readonly Observation[],
 ): { min: number; max: number } {

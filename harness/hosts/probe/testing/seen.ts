@@ -7,7 +7,7 @@ import type { HostDefinition } from '../../definition.ts';
 import type { Observation } from './probe-run.ts';
 
 /** The times of one fault on the probe's clock, in ms. A time that has not come yet is `Infinity`. */
-export interface Window {
+export interface FaultWindow {
   readonly requested: number;
   /** The fault is certainly active from `started` to `stopping`. */
   readonly started: number;
@@ -19,36 +19,36 @@ export interface Window {
   readonly ops: readonly [number, number];
 }
 
-type Select = (node: string, kind: string, peer?: string) => readonly Observation[];
+type SelectObservations = (node: string, kind: string, peer?: string) => readonly Observation[];
 
 export interface ProbeObservations {
   readonly host: HostDefinition;
   /** Observations that ended before the fault was requested. */
-  readonly before: Select;
+  readonly before: SelectObservations;
   /** Observations that began and ended while the fault was certainly active. */
-  readonly during: Select;
+  readonly during: SelectObservations;
   /** Observations that ended after the fault was requested. */
-  readonly since: Select;
+  readonly since: SelectObservations;
   /** Observations that began after the fault was undone. */
-  readonly after: Select;
+  readonly after: SelectObservations;
   /** Completions of the puts to n1 that began and ended while the fault was active. */
   readonly completions: readonly Op[];
 }
 
 export function observationsIn(
-  { requested, started, stopping, stopped, next, ops: [first, last] }: Window,
+  { requested, started, stopping, stopped, next, ops: [first, last] }: FaultWindow,
   host: HostDefinition,
   observations: readonly Observation[],
   history: readonly Op[],
 ): ProbeObservations {
   const select =
-    (isInTime: (seen: Observation) => boolean): Select =>
+    (isInTime: (seen: Observation) => boolean): SelectObservations =>
     (node, kind, peer) =>
       observations.filter(
         (seen) => isInTime(seen) && seen.node === node && seen.kind === kind && seen.peer === peer,
       );
   // A message to a node whose clock is set back seems to end before it began.
-  const between = (from: number, to: number): Select =>
+  const between = (from: number, to: number): SelectObservations =>
     select(({ began, ended }) => Math.min(began, ended) > from && Math.max(began, ended) < to);
   const puts = history.filter(({ f, index }) => f === 'put' && index > first && index < last);
   const completions = puts

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import type { Inode, Inodes } from './inodes.ts';
 
-export interface Owner {
+export interface FileOwner {
   readonly uid: number;
   readonly gid: number;
 }
@@ -55,7 +55,7 @@ export function setAttributes(
   }
 }
 
-export function setOwner(path: string, { uid, gid }: Owner): void {
+export function setOwner(path: string, { uid, gid }: FileOwner): void {
   const stat = lstatSync(path);
   if (stat.uid !== uid || stat.gid !== gid) lchownSync(path, uid, gid);
 }

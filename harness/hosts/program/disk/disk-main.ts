@@ -23,8 +23,8 @@ const { ENODEV, ENOENT, EINTR, EAGAIN } = constants.errno;
 const [folder = '', latency, flag] = process.argv.slice(2);
 process.umask(0); // the kernel has already applied the program's umask
 process.chdir(folder); // after the mount, the backing folder is reachable only through the working directory
-const device = openSync('/dev/fuse', 'r+');
-const message = Buffer.alloc(REQUEST_SIZE);
+const fuseDevice = openSync('/dev/fuse', 'r+');
+const requestBuffer = Buffer.alloc(REQUEST_SIZE);
 
 const health = new Health(Number(latency));
 const files = new Files('.', { logsNames: flag === '--log-names' });
@@ -58,35 +58,35 @@ const { ready, refuse } = serveHost<DiskCalls>({
   flip: (where) => flipStored('.', where),
 });
 
-const owner = `user_id=${process.getuid?.()},group_id=${process.getgid?.()}`;
-const options = `fd=3,rootmode=40000,${owner},allow_other,default_permissions`;
+const ownerOptions = `user_id=${process.getuid?.()},group_id=${process.getgid?.()}`;
+const options = `fd=3,rootmode=40000,${ownerOptions},allow_other,default_permissions`;
 const mount = spawn('mount', ['-i', '-t', 'fuse', 'faultline', folder, '-o', options], {
-  stdio: ['ignore', 'ignore', 'pipe', device],
+  stdio: ['ignore', 'ignore', 'pipe', fuseDevice],
 });
-let complaint = '';
-mount.stderr?.on('data', (text) => (complaint += text));
+let mountErrors = '';
+mount.stderr?.on('data', (text) => (mountErrors += text));
 mount.once('error', (error) => refuse(error.message));
 mount.once('close', (code) => {
-  if (code !== 0) refuse(complaint.trim() || `mount ended with ${code}`);
+  if (code !== 0) refuse(mountErrors.trim() || `mount ended with ${code}`);
   else {
-    serve();
+    serveRequests();
     ready();
   }
 });
 
 /** Serves requests one at a time, in order. A delayed sync does not block the others. */
-function serve(): void {
-  read(device, message, 0, message.length, null, (error, length) => {
-    if (error === null) requests.answer(readRequest(message.subarray(0, length)));
+function serveRequests(): void {
+  read(fuseDevice, requestBuffer, 0, requestBuffer.length, null, (error, length) => {
+    if (error === null) requests.answer(readRequest(requestBuffer.subarray(0, length)));
     else if (errnoOf(error) === ENODEV) process.kill(process.pid, 'SIGKILL'); // the file system was unmounted
     else if (![ENOENT, EINTR, EAGAIN].includes(errnoOf(error))) throw error;
-    serve();
+    serveRequests();
   });
 }
 
 function send(message: Uint8Array[]): void {
   try {
-    writevSync(device, message);
+    writevSync(fuseDevice, message);
   } catch (error) {
     if (errnoOf(error) !== ENOENT) throw error; // ENOENT: the requesting process was killed
   }

@@ -15,7 +15,7 @@ import type { DiskCalls } from './control.ts';
 import type { FlippedBit } from './flip.ts';
 import { syncFilter } from './sync-filter.ts';
 
-const DEVICE = '/dev/fuse';
+const FUSE_DEVICE = '/dev/fuse';
 
 export interface DiskOptions {
   /** Whether a power loss may undo creates, removes and renames. */
@@ -26,7 +26,7 @@ export interface DiskOptions {
   readonly within?: readonly string[];
 }
 
-interface Watch {
+interface OperationWatch {
   /** Resolves with the file operation that the disk has suspended, or with null if the wait or the disk ends first. */
   readonly reached: Promise<FileOperation | null>;
   /** Ends the wait, and resumes the suspended operation. Never rejects. */
@@ -50,10 +50,10 @@ export class Disk {
     { logsNames = false, syncLatency = 0, within = [] }: DiskOptions = {},
   ): Promise<Disk> {
     try {
-      closeSync(openSync(DEVICE, 'r+'));
+      closeSync(openSync(FUSE_DEVICE, 'r+'));
     } catch (error) {
-      const advice = `run as root, or allow access with \`sudo chmod 666 ${DEVICE}\`; in a container, add \`--device ${DEVICE}\``;
-      throw new Error(`power losses and disk faults need ${DEVICE} (${errorText(error)}): ${advice}`, {
+      const advice = `run as root, or allow access with \`sudo chmod 666 ${FUSE_DEVICE}\`; in a container, add \`--device ${FUSE_DEVICE}\``;
+      throw new Error(`power losses and disk faults need ${FUSE_DEVICE} (${errorText(error)}): ${advice}`, {
         cause: error,
       });
     }
@@ -112,7 +112,7 @@ export class Disk {
    * Waits for a moment (a fault's trigger point, such as a given sync). The disk then suspends that request and all
    * later changes until the wait is released.
    */
-  watch(moment: Moment): Watch {
+  watch(moment: Moment): OperationWatch {
     const id = this.#nextWatch++;
     return {
       reached: this.#helper.call('watch', id, moment).catch(() => null),

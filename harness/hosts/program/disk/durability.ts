@@ -12,7 +12,7 @@ import { NameLog } from './name-log.ts';
 import type { UndoLog } from './undo-log.ts';
 
 /** Call it when the sync has succeeded. It makes durable what was written before the sync started. */
-export type Commit = () => void;
+export type CommitSync = () => void;
 
 export class Durability {
   readonly names: NameLog;
@@ -44,15 +44,15 @@ export class Durability {
   }
 
   /** `data` is the result of starting the sync in the file's undo log. */
-  syncFile(inode: Inode, data: Commit): Commit {
+  syncFile(inode: Inode, data: CommitSync): CommitSync {
     return this.#sync([inode], [data]);
   }
 
-  syncFolder(folder: Inode): Commit {
+  syncFolder(folder: Inode): CommitSync {
     return this.#sync([], [this.names.sync(folder)]);
   }
 
-  syncAll(): Commit {
+  syncAll(): CommitSync {
     const inodes = [...this.#unsynced];
     return this.#sync(inodes, [...inodes.map(({ undo }) => undo.sync()), this.names.sync('all')]);
   }
@@ -81,7 +81,7 @@ export class Durability {
   }
 
   /** Every sync commits the journal. */
-  #sync(inodes: readonly Inode[], commits: readonly Commit[]): Commit {
+  #sync(inodes: readonly Inode[], commits: readonly CommitSync[]): CommitSync {
     const position = this.#journal.next;
     return () => {
       this.#journal.commit(position);

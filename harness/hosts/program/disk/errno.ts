@@ -1,19 +1,19 @@
 /** Helpers for errno values. */
 import { constants } from 'node:os';
 
-type Name = keyof typeof constants.errno;
+type ErrnoName = keyof typeof constants.errno;
 
 /** An error with a negative `errno`, like those that `node:fs` throws. */
 export class SystemError extends Error {
   readonly errno: number;
 
-  constructor(name: Name) {
+  constructor(name: ErrnoName) {
     super(name);
     this.errno = -constants.errno[name];
   }
 }
 
-export function failure(name: Name): never {
+export function throwErrno(name: ErrnoName): never {
   throw new SystemError(name);
 }
 

@@ -11,20 +11,20 @@ import {
   type BigIntStats,
 } from 'node:fs';
 import type { Losses } from '../../../../nemesis/host.ts';
-import { setAttributes, statOf, type Attributes, type Owner } from './attributes.ts';
-import { Durability, type Commit } from './durability.ts';
-import { failure } from './errno.ts';
-import { Folders, type Entry } from './folders.ts';
+import { setAttributes, statOf, type Attributes, type FileOwner } from './attributes.ts';
+import { Durability, type CommitSync } from './durability.ts';
+import { throwErrno } from './errno.ts';
+import { Folders, type FolderEntry } from './folders.ts';
 import { Inodes, type Inode } from './inodes.ts';
 import { Journal } from './journal.ts';
 import type { UndoneChanges } from './losses.ts';
 import { dataPages, PAGE, ZERO_PAGE, type Range } from './pages.ts';
 
-export interface Changes extends Attributes {
+export interface AttributeChanges extends Attributes {
   readonly size?: number | undefined;
 }
 
-export interface OpenedEntry extends Entry {
+export interface OpenedEntry extends FolderEntry {
   readonly handle: number;
 }
 
@@ -49,7 +49,7 @@ export class Files {
     return statOf(this.#inodes, this.#inodes.get(id));
   }
 
-  change(id: number, { size, ...attributes }: Changes): void {
+  change(id: number, { size, ...attributes }: AttributeChanges): void {
     const inode = this.#inodes.get(id);
     if (size !== undefined) this.#inodes.withFile(inode, (file) => this.#resize(inode, file, size));
     setAttributes(this.#inodes, inode, attributes);
@@ -67,7 +67,7 @@ export class Files {
     return this.#registerHandle(inode, openSync(this.#inodes.path(inode), isWritten ? 'r+' : 'r'));
   }
 
-  create(folder: number, name: string, mode: number, isNew: boolean, owner: Owner): OpenedEntry {
+  create(folder: number, name: string, mode: number, isNew: boolean, owner: FileOwner): OpenedEntry {
     const path = this.#inodes.pathOf(this.#inodes.get(folder), name);
     const exists = this.folders.has(folder, name);
     const file = openSync(path, O_CREAT | O_RDWR | (isNew ? O_EXCL : 0), mode);
@@ -78,7 +78,7 @@ export class Files {
   }
 
   /** Creates a file without a name, as `O_TMPFILE` does. */
-  createUnnamed(folder: number, mode: number, { uid, gid }: Owner): OpenedEntry {
+  createUnnamed(folder: number, mode: number, { uid, gid }: FileOwner): OpenedEntry {
     const file = openSync(this.#inodes.path(this.#inodes.get(folder)), O_TMPFILE | O_RDWR, mode);
     const stat = fstatSync(file);
     if (stat.uid !== uid || stat.gid !== gid) fchownSync(file, uid, gid);
@@ -142,16 +142,16 @@ export class Files {
   }
 
   /** Starts a sync of a file, or of the pages that `range` touches. */
-  sync(handle: number, range?: Range): Commit {
+  sync(handle: number, range?: Range): CommitSync {
     const inode = this.#inodeOfHandle(handle);
     return this.#durability.syncFile(inode, range ? inode.undo.syncRange(handle, range) : inode.undo.sync());
   }
 
-  syncFolder(id: number): Commit {
+  syncFolder(id: number): CommitSync {
     return this.#durability.syncFolder(this.#inodes.get(id));
   }
 
-  syncAll(): Commit {
+  syncAll(): CommitSync {
     return this.#durability.syncAll();
   }
 
@@ -182,7 +182,7 @@ export class Files {
   }
 
   #inodeOfHandle(handle: number): Inode {
-    return this.#open.get(handle) ?? failure('EBADF');
+    return this.#open.get(handle) ?? throwErrno('EBADF');
   }
 
   #resize(inode: Inode, file: number, size: number, perform = (): void => ftruncateSync(file, size)): void {

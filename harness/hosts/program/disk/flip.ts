@@ -1,7 +1,7 @@
 /** Simulates bit rot by flipping one bit in the files of a program that is down. */
 import { closeSync, openSync, readSync, readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { flip } from '../../os/flip-bit.ts';
+import { flipBitInFile } from '../../os/flip-bit.ts';
 
 export interface FlippedBit {
   /** Path relative to the program's folder. */
@@ -30,7 +30,7 @@ export function flipStored(directory: string, where: number): FlippedBit | undef
   for (const { file, start, length } of blocks) {
     if (byte < length) {
       const offset = start + byte;
-      flip(`${directory}/${file}`, offset, bit % 8);
+      flipBitInFile(`${directory}/${file}`, offset, bit % 8);
       return { file, offset };
     }
     byte -= length;

@@ -14,15 +14,15 @@ import {
   unlinkSync,
   type BigIntStats,
 } from 'node:fs';
-import { setOwner, type Owner } from './attributes.ts';
+import { setOwner, type FileOwner } from './attributes.ts';
 import type { Durability } from './durability.ts';
-import { failure } from './errno.ts';
+import { throwErrno } from './errno.ts';
 import { ROOT, type Inode, type Inodes } from './inodes.ts';
-import type { Name, Removal } from './name-log.ts';
+import type { DirectoryName, PendingRemoval } from './name-log.ts';
 import { linkOpenFile } from './native.ts';
 import { DIRECTORY_TYPE, typeOf, type DirectoryEntry } from './protocol.ts';
 
-export interface Entry {
+export interface FolderEntry {
   readonly id: number;
   readonly stat: BigIntStats;
 }
@@ -36,7 +36,7 @@ export class Folders {
     this.#durability = durability;
   }
 
-  lookup(folder: number, name: string): Entry {
+  lookup(folder: number, name: string): FolderEntry {
     const { inode, stat } = this.#inodes.named(this.#inodes.get(folder), name);
     return { id: inode.id, stat };
   }
@@ -62,33 +62,33 @@ export class Folders {
     return readlinkSync(this.#inodes.path(this.#inodes.get(id)));
   }
 
-  symlink(folder: number, name: string, target: string, owner: Owner): Entry {
+  symlink(folder: number, name: string, target: string, owner: FileOwner): FolderEntry {
     return this.make(folder, name, owner, (path) => symlinkSync(target, path));
   }
 
-  mkdir(folder: number, name: string, mode: number, owner: Owner): Entry {
+  mkdir(folder: number, name: string, mode: number, owner: FileOwner): FolderEntry {
     return this.make(folder, name, owner, (path) => mkdirSync(path, { mode }));
   }
 
   /** Creates a regular file, socket or FIFO, depending on the type bits of `mode`. */
-  mknod(folder: number, name: string, mode: number, owner: Owner): Entry {
+  mknod(folder: number, name: string, mode: number, owner: FileOwner): FolderEntry {
     const type = mode & constants.S_IFMT;
     const isSpecial = type === constants.S_IFSOCK || type === constants.S_IFIFO;
-    if (!isSpecial && type !== constants.S_IFREG) failure('EPERM');
+    if (!isSpecial && type !== constants.S_IFREG) throwErrno('EPERM');
     const made = this.make(folder, name, owner, (path) => closeSync(openSync(path, 'wx', mode & 0o7777)));
     if (!isSpecial) return made;
     this.#inodes.get(made.id).type = BigInt(type);
     return this.lookup(folder, name);
   }
 
-  link(id: number, folder: number, name: string): Entry {
+  link(id: number, folder: number, name: string): FolderEntry {
     const inode = this.#inodes.get(id);
     (inode.names.length === 0 ? linkOpenFile : linkSync)(this.#inodes.path(inode), this.#path(folder, name));
     return this.created(folder, name);
   }
 
   /** Calls `create` with the backing path of a new entry. */
-  make(folder: number, name: string, owner: Owner, create: (path: string) => void): Entry {
+  make(folder: number, name: string, owner: FileOwner, create: (path: string) => void): FolderEntry {
     const path = this.#path(folder, name);
     create(path);
     setOwner(path, owner);
@@ -96,7 +96,7 @@ export class Folders {
   }
 
   /** Records a name that has just been created. */
-  created(folder: number, name: string): Entry {
+  created(folder: number, name: string): FolderEntry {
     this.#durability.names.created({ folder: this.#inodes.get(folder), name });
     return this.lookup(folder, name);
   }
@@ -125,7 +125,7 @@ export class Folders {
     const target = { folder: this.#inodes.get(toFolder), name: toName };
     const { inode } = this.#inodes.named(source.folder, name);
     const replaced = this.has(toFolder, toName) ? this.#inodes.named(target.folder, toName) : undefined;
-    if (replaced !== undefined && !mayReplace) failure('EEXIST');
+    if (replaced !== undefined && !mayReplace) throwErrno('EEXIST');
     if (replaced?.inode === inode) return; // both names are hard links to the same file, so the rename changes nothing
     const removal = this.#removeWithUndo(replaced && target, () =>
       move(this.#path(folder, name), this.#path(toFolder, toName)),
@@ -141,7 +141,7 @@ export class Folders {
   }
 
   /** Calls `remove`, which unlinks or replaces the entry `place`. Returns the data needed to undo the removal. */
-  #removeWithUndo(place: Name | undefined, remove: () => void): Removal | undefined {
+  #removeWithUndo(place: DirectoryName | undefined, remove: () => void): PendingRemoval | undefined {
     const removal = place && this.#durability.names.beforeRemoval(place);
     try {
       remove();
@@ -153,7 +153,7 @@ export class Folders {
   }
 
   /** Drops a name, and the undo log if the file is gone for good. `stat` must predate the removal. */
-  #dropName(inode: Inode, { folder, name }: Name, stat: BigIntStats): void {
+  #dropName(inode: Inode, { folder, name }: DirectoryName, stat: BigIntStats): void {
     const isLast = stat.nlink === 1n || stat.isDirectory();
     this.#inodes.unname(inode, folder, name, isLast);
     if (isLast && !this.#durability.names.mayRestore(inode)) this.#durability.discard(inode);

@@ -10,7 +10,7 @@ import { REAL_TIME, type DiskTime } from './time.ts';
 /** Longest hold in ms. Prevents a deadlock if starting the fault needs the disk. */
 const HOLD_LIMIT = 10_000;
 
-interface Watch {
+interface PendingWatch {
   readonly matcher: MomentMatcher;
   readonly resolve: (operation: FileOperation | null) => void;
 }
@@ -19,7 +19,7 @@ interface Watch {
 type Continuation = (isCancelled: boolean) => void;
 
 export class OperationGate {
-  readonly #watches = new Map<number, Watch>();
+  readonly #watches = new Map<number, PendingWatch>();
   /** The ids of the watches whose moment was reached. All requests wait while this set is not empty. */
   readonly #holders = new Set<number>();
   #queue: Continuation[] = [];
@@ -52,7 +52,7 @@ export class OperationGate {
   }
 
   /** Like `watch`, with a callback. */
-  observe(id: number, moment: Moment, resolve: Watch['resolve']): void {
+  observe(id: number, moment: Moment, resolve: PendingWatch['resolve']): void {
     this.#watches.set(id, { matcher: new MomentMatcher(moment), resolve });
   }
 

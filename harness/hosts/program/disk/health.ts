@@ -3,7 +3,7 @@
  * failures are counted.
  */
 import type { DiskCounters, DiskFault } from '../../../../nemesis/host.ts';
-import { SystemError, failure } from './errno.ts';
+import { SystemError, throwErrno } from './errno.ts';
 import { REAL_TIME, type DiskTime } from './time.ts';
 
 export class Health {
@@ -48,14 +48,14 @@ export class Health {
 
   /** Call before each request. Throws EIO while the power is off. */
   check(): void {
-    if (!this.#hasPower) failure('EIO');
+    if (!this.#hasPower) throwErrno('EIO');
   }
 
   /** Call before each request that needs space. Throws ENOSPC if the disk is full. */
   grow(): void {
     if (!this.isFull) return;
     this.#count({ failed: 1 });
-    failure('ENOSPC');
+    throwErrno('ENOSPC');
   }
 
   /**
@@ -67,7 +67,7 @@ export class Health {
     if (trouble?.kind === 'full' && isSynced) return done();
     if (trouble?.kind === 'full') this.grow();
     this.#count({ failed: trouble?.kind === 'fail' ? 1 : 0, slowed: trouble?.kind === 'slow' ? 1 : 0 });
-    if (trouble?.kind === 'fail') failure('EIO');
+    if (trouble?.kind === 'fail') throwErrno('EIO');
     const delay = this.#latency + (trouble?.kind === 'slow' ? trouble.delay : 0);
     if (delay === 0) return done();
     const wake = (isLost: boolean): void => {

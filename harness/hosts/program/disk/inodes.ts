@@ -3,7 +3,7 @@
  * removed while still open or comes from `O_TMPFILE`.
  */
 import { chmodSync, closeSync, lstatSync, openSync, statSync, type BigIntStats } from 'node:fs';
-import { failure } from './errno.ts';
+import { throwErrno } from './errno.ts';
 import type { Journal } from './journal.ts';
 import { UndoLog } from './undo-log.ts';
 
@@ -37,7 +37,7 @@ export class Inodes {
   }
 
   get(id: number): Inode {
-    return this.#byId.get(id) ?? failure('ESTALE');
+    return this.#byId.get(id) ?? throwErrno('ESTALE');
   }
 
   withBacking(number: bigint): Inode | undefined {
@@ -70,7 +70,7 @@ export class Inodes {
     const [link] = inode.names;
     if (link !== undefined) return this.pathOf(link.folder, link.name);
     const [file] = inode.open;
-    return file === undefined ? failure('ESTALE') : `/proc/self/fd/${file}`;
+    return file === undefined ? throwErrno('ESTALE') : `/proc/self/fd/${file}`;
   }
 
   pathOf(folder: Inode, name: string): string {

@@ -1,7 +1,7 @@
 /** Selects the unsynced pages that survive each kind of power loss, and summarises the lost data. */
 import type { DataLoss, Losses } from '../../../../nemesis/host.ts';
 import type { Random } from '../../../../nemesis/random.ts';
-import type { Survivors } from './undo-log.ts';
+import type { SelectSurvivingPages } from './undo-log.ts';
 
 /** How many files and names the history lists for one power loss. */
 const MAX_LISTED = 10;
@@ -11,7 +11,7 @@ export interface UndoneChanges {
   readonly names: DataLoss['names'];
 }
 
-export function survivorsOf(loses: Losses, random: Random): Survivors {
+export function survivorsOf(loses: Losses, random: Random): SelectSurvivingPages {
   if (loses === 'unsynced') return () => [];
   if (loses === 'pages') return (pages) => pages.filter(() => random.int(2) === 0);
   return (pages) => pages.slice(0, random.int(pages.length + 1));

@@ -27,13 +27,13 @@ import type { Journal } from './journal.ts';
  */
 const MAX_CHANGES = 500;
 
-export interface Name {
+export interface DirectoryName {
   readonly folder: Inode;
   readonly name: string;
 }
 
 /** A file or folder that is about to lose a name. */
-export interface Removal {
+export interface PendingRemoval {
   readonly inode: Inode;
   /** Restores the file or folder under that name. */
   restore(): void;
@@ -41,14 +41,14 @@ export interface Removal {
   release(): void;
 }
 
-interface Change {
+interface NameChange {
   readonly position: number;
   /** The position after the previous change to a name. */
   readonly afterPrevious: number;
   readonly description: string;
   /** A sync of any of these folders makes the change durable. */
   readonly folders: readonly Inode[];
-  readonly removal: Removal | undefined;
+  readonly removal: PendingRemoval | undefined;
   undo(): void;
 }
 
@@ -67,7 +67,7 @@ export class NameLog {
   readonly #inodes: Inodes;
   readonly #onGone: (inode: Inode) => void;
   /** The pending changes, oldest first. */
-  #changes: Change[] = [];
+  #changes: NameChange[] = [];
   #afterLast = 0;
 
   /**
@@ -92,7 +92,7 @@ export class NameLog {
   }
 
   /** Call before `place` is removed or replaced, and pass the result to `removed` or `renamed`. */
-  beforeRemoval(place: Name): Removal | undefined {
+  beforeRemoval(place: DirectoryName): PendingRemoval | undefined {
     if (!this.#isEnabled) return undefined;
     const { inode, stat } = this.#inodes.named(place.folder, place.name);
     // A socket or FIFO cannot be restored, so its removal is durable, and so are the changes before it.
@@ -122,18 +122,18 @@ export class NameLog {
     };
   }
 
-  created(place: Name): void {
+  created(place: DirectoryName): void {
     this.#add(`create ${this.#relativePath(place)}`, [place.folder], undefined, () =>
       this.#removeTree(place),
     );
   }
 
-  removed(place: Name, removal: Removal | undefined): void {
+  removed(place: DirectoryName, removal: PendingRemoval | undefined): void {
     if (removal === undefined) this.clear();
     else this.#add(`remove ${this.#relativePath(place)}`, [place.folder], removal, () => removal.restore());
   }
 
-  renamed(from: Name, to: Name, replaced: Removal | undefined): void {
+  renamed(from: DirectoryName, to: DirectoryName, replaced: PendingRemoval | undefined): void {
     this.#add(
       `rename ${this.#relativePath(from)} to ${this.#relativePath(to)}`,
       [from.folder, to.folder],
@@ -153,7 +153,7 @@ export class NameLog {
     const limit = this.#journal.next;
     return () => {
       const synced = new Set([scope]);
-      const durable = new Set<Change>();
+      const durable = new Set<NameChange>();
       // Making a change durable also makes durable the earlier changes in every folder that the change touches or
       // removes.
       for (const change of this.#changes.toReversed()) {
@@ -193,7 +193,12 @@ export class NameLog {
     this.#drop(() => true);
   }
 
-  #add(description: string, folders: readonly Inode[], removal: Removal | undefined, undo: () => void): void {
+  #add(
+    description: string,
+    folders: readonly Inode[],
+    removal: PendingRemoval | undefined,
+    undo: () => void,
+  ): void {
     if (!this.#isEnabled) return this.#journal.commit();
     const position = this.#journal.add();
     this.#changes.push({ position, afterPrevious: this.#afterLast, description, folders, removal, undo });
@@ -204,14 +209,14 @@ export class NameLog {
     oldest.removal?.release();
   }
 
-  #drop(isDurable: (change: Change) => boolean): void {
+  #drop(isDurable: (change: NameChange) => boolean): void {
     const durable = this.#changes.filter(isDurable);
     this.#changes = this.#changes.filter((change) => !isDurable(change));
     for (const { removal } of durable) removal?.release();
   }
 
   /** Removes a tree. Undoing the creation of a folder also loses its synced contents. */
-  #removeTree(place: Name): void {
+  #removeTree(place: DirectoryName): void {
     const path = this.#path(place);
     const { inode, stat } = this.#inodes.named(place.folder, place.name);
     if (stat.isDirectory()) {
@@ -221,11 +226,11 @@ export class NameLog {
     this.#inodes.unname(inode, place.folder, place.name, stat.isDirectory() || stat.nlink === 1n);
   }
 
-  #path({ folder, name }: Name): string {
+  #path({ folder, name }: DirectoryName): string {
     return this.#inodes.pathOf(folder, name);
   }
 
-  #relativePath(place: Name): string {
+  #relativePath(place: DirectoryName): string {
     return this.#inodes.relative(this.#path(place));
   }
 }

@@ -2,20 +2,20 @@
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import type Koffi from 'koffi';
-import { failure } from './errno.ts';
+import { throwErrno } from './errno.ts';
 
 const [SEEK_DATA, SEEK_HOLE] = [3, 4];
 const [AT_FDCWD, AT_SYMLINK_FOLLOW] = [-100, 0x400];
 
-interface Calls {
+interface NativeCalls {
   lseek(file: number, offset: number, whence: number): number;
   linkat(fromFolder: number, from: string, toFolder: number, to: string, flags: number): number;
   errno(): number;
 }
 
-let nativeCalls: Calls | null | undefined;
+let nativeCalls: NativeCalls | null | undefined;
 
-function calls(): Calls | null {
+function loadNativeCalls(): NativeCalls | null {
   if (nativeCalls !== undefined) return nativeCalls;
   try {
     if (process.platform !== 'linux') return (nativeCalls = null);
@@ -33,7 +33,7 @@ function calls(): Calls | null {
 
 /** Yields the parts of [from, to) that may hold data, skipping holes where possible. Moves the file's offset. */
 export function* dataRanges(file: number, from: number, to: number): Generator<readonly [number, number]> {
-  const native = calls();
+  const native = loadNativeCalls();
   for (let at = from; at < to;) {
     const start = native?.lseek(file, at, SEEK_DATA) ?? -1;
     if (start < 0) {
@@ -48,14 +48,14 @@ export function* dataRanges(file: number, from: number, to: number): Generator<r
 }
 
 export function canLinkOpenFiles(): boolean {
-  return calls() !== null;
+  return loadNativeCalls() !== null;
 }
 
 /** Gives a name to a file that was opened with `O_TMPFILE`. `from` is its path in `/proc/self/fd`. */
 export function linkOpenFile(from: string, to: string): void {
-  const native = calls() ?? failure('EPERM');
+  const native = loadNativeCalls() ?? throwErrno('EPERM');
   if (native.linkat(AT_FDCWD, from, AT_FDCWD, to, AT_SYMLINK_FOLLOW) === 0) return;
   const code = native.errno();
   const [name = 'EIO'] = Object.entries(constants.errno).find(([, number]) => number === code) ?? [];
-  failure(name as keyof typeof constants.errno);
+  throwErrno(name as keyof typeof constants.errno);
 }

@@ -45,7 +45,7 @@ export function dataPages(file: number, { from, to }: Range): Pages {
 }
 
 /** Drops the pages that lie inside a range, and zeroes the covered part of those at its ends. */
-export function erase(pages: Pages, range: Range): void {
+export function eraseRange(pages: Pages, range: Range): void {
   for (const [page, bytes] of pages) {
     if (!touches(page, range)) continue;
     const [start, end] = [Math.max(0, range.from - page * PAGE), Math.min(PAGE, range.to - page * PAGE)];

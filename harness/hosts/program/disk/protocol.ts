@@ -1,7 +1,7 @@
 /** FUSE kernel protocol messages, as defined in <linux/fuse.h>: version 7.31, little-endian. */
 import { isUtf8 } from 'node:buffer';
 import type { BigIntStats, Dirent, StatsFsBase } from 'node:fs';
-import { failure } from './errno.ts';
+import { throwErrno } from './errno.ts';
 
 /** Request opcodes. Any other request gets ENOSYS, and the kernel manages without it. */
 export const OPCODES = {
@@ -65,7 +65,7 @@ export interface Request {
   readonly uid: number;
   readonly gid: number;
   /** The request's body, which is valid only until the next request is read. */
-  readonly body: Body;
+  readonly body: RequestBody;
 }
 
 export function readRequest(message: Buffer): Request {
@@ -75,12 +75,12 @@ export function readRequest(message: Buffer): Request {
     node: Number(message.readBigUInt64LE(16)),
     uid: message.readUInt32LE(24),
     gid: message.readUInt32LE(28),
-    body: new Body(message.subarray(HEADER_SIZE)),
+    body: new RequestBody(message.subarray(HEADER_SIZE)),
   };
 }
 
 /** Reads the fields of a request by byte offset. */
-export class Body {
+export class RequestBody {
   readonly bytes: Buffer;
 
   constructor(bytes: Buffer) {
@@ -98,7 +98,7 @@ export class Body {
   /** Returns the NUL-terminated name at offset `at`. */
   text(at: number): string {
     const bytes = this.bytes.subarray(at, this.bytes.indexOf(0, at));
-    return isUtf8(bytes) ? bytes.toString() : failure('EILSEQ');
+    return isUtf8(bytes) ? bytes.toString() : throwErrno('EILSEQ');
   }
 
   /** Two names, one after the other. */
@@ -108,7 +108,11 @@ export class Body {
 }
 
 /** Encodes a reply. `errno` is 0 or positive. */
-export function reply(unique: bigint, errno: number, body: Uint8Array = new Uint8Array()): Uint8Array[] {
+export function encodeReply(
+  unique: bigint,
+  errno: number,
+  body: Uint8Array = new Uint8Array(),
+): Uint8Array[] {
   const header = Buffer.alloc(REPLY_HEADER);
   header.writeUInt32LE(REPLY_HEADER + body.length, 0);
   header.writeInt32LE(-errno, 4);
@@ -120,7 +124,7 @@ export function reply(unique: bigint, errno: number, body: Uint8Array = new Uint
 const ATTRIBUTES_VALID = 3600;
 
 /** Encodes the `init` reply: no write-back cache, and large writes in one request. */
-export function initReply(body: Body): Buffer {
+export function initReply(body: RequestBody): Buffer {
   const out = Buffer.alloc(64);
   const flags = { asyncRead: 1 << 0, bigWrites: 1 << 5, maxPages: 1 << 22 };
   out.writeUInt32LE(7, 0);
@@ -135,7 +139,7 @@ export function initReply(body: Body): Buffer {
   return out;
 }
 
-function attributes(id: number, stat: BigIntStats): Buffer {
+function encodeAttributes(id: number, stat: BigIntStats): Buffer {
   const out = Buffer.alloc(88);
   const times = [stat.atimeNs, stat.mtimeNs, stat.ctimeNs];
   [BigInt(id), stat.size, stat.blocks].forEach((value, index) => out.writeBigUInt64LE(value, index * 8));
@@ -151,7 +155,7 @@ function attributes(id: number, stat: BigIntStats): Buffer {
 export function attributesReply(id: number, stat: BigIntStats): Buffer {
   const out = Buffer.alloc(16);
   out.writeBigUInt64LE(BigInt(ATTRIBUTES_VALID), 0);
-  return Buffer.concat([out, attributes(id, stat)]);
+  return Buffer.concat([out, encodeAttributes(id, stat)]);
 }
 
 /** Encodes a lookup reply. Names are never cached, because after a power loss they map to fresh, uncached inodes. */
@@ -159,7 +163,7 @@ export function entryReply(id: number, stat: BigIntStats): Buffer {
   const out = Buffer.alloc(40);
   out.writeBigUInt64LE(BigInt(id), 0);
   out.writeBigUInt64LE(BigInt(ATTRIBUTES_VALID), 24);
-  return Buffer.concat([out, attributes(id, stat)]);
+  return Buffer.concat([out, encodeAttributes(id, stat)]);
 }
 
 /** Encodes an open reply that keeps the file's page cache. */

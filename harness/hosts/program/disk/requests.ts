@@ -1,14 +1,14 @@
 /** Decodes the kernel's FUSE requests, executes them on `Files` and sends the replies. */
 import { constants, statfsSync } from 'node:fs';
-import { SystemError, errnoOf, failure } from './errno.ts';
-import type { Changes, Files } from './files.ts';
-import type { Entry } from './folders.ts';
+import { SystemError, errnoOf, throwErrno } from './errno.ts';
+import type { AttributeChanges, Files } from './files.ts';
+import type { FolderEntry } from './folders.ts';
 import type { OperationGate } from './gate.ts';
 import type { Health } from './health.ts';
 import { canLinkOpenFiles } from './native.ts';
 import { operationOf } from './operations.ts';
 import {
-  Body,
+  RequestBody,
   OPCODES,
   SETATTR_FLAGS,
   attributesReply,
@@ -16,7 +16,7 @@ import {
   entryReply,
   initReply,
   openReply,
-  reply,
+  encodeReply,
   statfsReply,
   writeReply,
   type DirectoryEntry,
@@ -24,10 +24,10 @@ import {
 } from './protocol.ts';
 import { IOCTL_FILTERED, IOCTL_SYNC_ALL } from './sync-filter.ts';
 
-type Answer = Uint8Array | undefined;
-type SuccessCallback = (answer?: Answer) => void;
-type Fail = (error: unknown) => void;
-type Send = (message: Uint8Array[]) => void;
+type ReplyBody = Uint8Array | undefined;
+type SuccessCallback = (answer?: ReplyBody) => void;
+type ErrorCallback = (error: unknown) => void;
+type SendReply = (message: Uint8Array[]) => void;
 
 /** Mode flags of `fallocate`. */
 const KEEP_SIZE = 1;
@@ -43,14 +43,14 @@ export class Requests {
   readonly #health: Health;
   readonly #gate: OperationGate;
   readonly #root: string;
-  readonly #send: Send;
+  readonly #send: SendReply;
   /** Snapshots of the folders being listed, by handle. */
   readonly #folders = new Map<number, readonly DirectoryEntry[]>();
   #nextFolder = 1;
   /** Whether the running program's `sync` and `syncfs` calls reach the disk (`sync-filter.ts`). */
   seesSyncfs = false;
 
-  constructor(parts: { files: Files; health: Health; gate: OperationGate; root: string; send: Send }) {
+  constructor(parts: { files: Files; health: Health; gate: OperationGate; root: string; send: SendReply }) {
     this.#files = parts.files;
     this.#health = parts.health;
     this.#gate = parts.gate;
@@ -64,14 +64,14 @@ export class Requests {
     if (op === OPCODES.forget) return this.#files.forget(node);
     if (op === OPCODES.batchForget) return this.#forgetAll(request);
     if (op === OPCODES.interrupt) return;
-    const send: SuccessCallback = (answer) => this.#send(reply(unique, 0, answer));
-    const fail: Fail = (error) => this.#send(reply(unique, errnoOf(error)));
+    const send: SuccessCallback = (answer) => this.#send(encodeReply(unique, 0, answer));
+    const fail: ErrorCallback = (error) => this.#send(encodeReply(unique, errnoOf(error)));
     try {
       if (op !== OPCODES.release && op !== OPCODES.releasedir && op !== OPCODES.init) this.#health.check();
       const operation = operationOf(request, this.#files);
       if (operation === undefined) return this.#execute(request, send, fail);
       // The request may outlive the buffer that it was read into.
-      const copy = { ...request, body: new Body(Buffer.from(body.bytes)) };
+      const copy = { ...request, body: new RequestBody(Buffer.from(body.bytes)) };
       const gate = this.#gate;
       if (gate.isHolding) return gate.defer(() => this.answer(copy));
       gate.pass('before', operation, (isCancelled) => {
@@ -84,10 +84,10 @@ export class Requests {
   }
 
   /** Calls either `succeed` or `fail`, which for a slow sync happens later. */
-  #execute(request: Request, succeed: SuccessCallback, fail: Fail): void {
+  #execute(request: Request, succeed: SuccessCallback, fail: ErrorCallback): void {
     const { op, node, body } = request;
     const files = this.#files;
-    const sync = (isSynced: boolean, commit: () => void, answer?: Answer): void => {
+    const sync = (isSynced: boolean, commit: () => void, answer?: ReplyBody): void => {
       const done = (): void => {
         commit();
         succeed(answer);
@@ -105,7 +105,7 @@ export class Requests {
     }
   }
 
-  #handleRequest(request: Request): Answer {
+  #handleRequest(request: Request): ReplyBody {
     const { op, node, body, uid, gid } = request;
     const disk = this.#files;
     const { folders } = disk;
@@ -115,7 +115,7 @@ export class Requests {
       case OPCODES.init:
         return initReply(body);
       case OPCODES.lookup:
-        return entry(folders.lookup(node, body.text(0)));
+        return encodeEntry(folders.lookup(node, body.text(0)));
       case OPCODES.getattr:
         return attributesReply(node, disk.stat(node));
       case OPCODES.setattr:
@@ -125,12 +125,12 @@ export class Requests {
         return Buffer.from(folders.readlink(node));
       case OPCODES.symlink: {
         const [name, target] = body.texts(0);
-        return entry(folders.symlink(node, name, target, owner));
+        return encodeEntry(folders.symlink(node, name, target, owner));
       }
       case OPCODES.mknod:
-        return entry(folders.mknod(node, body.text(16), body.u32(0), owner));
+        return encodeEntry(folders.mknod(node, body.text(16), body.u32(0), owner));
       case OPCODES.mkdir:
-        return entry(folders.mkdir(node, body.text(8), body.u32(0) & 0o7777, owner));
+        return encodeEntry(folders.mkdir(node, body.text(8), body.u32(0) & 0o7777, owner));
       case OPCODES.unlink:
         return void folders.unlink(node, body.text(0));
       case OPCODES.rmdir:
@@ -140,18 +140,18 @@ export class Requests {
       case OPCODES.rename2:
         return this.#rename(request, 16, body.u32(8));
       case OPCODES.link:
-        return entry(folders.link(body.u64(0), node, body.text(8)));
+        return encodeEntry(folders.link(body.u64(0), node, body.text(8)));
       case OPCODES.open:
         return openReply(disk.open(node, (body.u32(0) & ACCESS_MODE_MASK) !== constants.O_RDONLY));
       case OPCODES.create: {
         const isNew = (body.u32(0) & constants.O_EXCL) !== 0;
         const made = disk.create(node, body.text(16), body.u32(4) & 0o7777, isNew, owner);
-        return Buffer.concat([entry(made), openReply(made.handle)]);
+        return Buffer.concat([encodeEntry(made), openReply(made.handle)]);
       }
       case OPCODES.tmpfile: {
-        if (!canLinkOpenFiles()) failure('ENOSYS');
+        if (!canLinkOpenFiles()) throwErrno('ENOSYS');
         const made = disk.createUnnamed(node, body.u32(4) & 0o7777, owner);
-        return Buffer.concat([entry(made), openReply(made.handle)]);
+        return Buffer.concat([encodeEntry(made), openReply(made.handle)]);
       }
       case OPCODES.read:
         return disk.read(body.u64(0), body.u64(8), body.u32(16));
@@ -174,24 +174,24 @@ export class Requests {
         this.#folders.delete(body.u64(0));
         return undefined;
       case OPCODES.ioctl:
-        if (body.u32(12) !== IOCTL_FILTERED) failure('ENOTTY');
+        if (body.u32(12) !== IOCTL_FILTERED) throwErrno('ENOTTY');
         this.seesSyncfs = true;
         return IOCTL_DONE;
       case OPCODES.destroy:
         return undefined;
       default:
-        return failure('ENOSYS');
+        return throwErrno('ENOSYS');
     }
   }
 
-  #write({ body }: Request): Answer {
+  #write({ body }: Request): ReplyBody {
     const [handle, offset, size] = [body.u64(0), body.u64(8), body.u32(16)];
     const written = this.#files.write(handle, offset, body.bytes.subarray(40, 40 + size));
     return writeReply(written);
   }
 
-  #rename({ node, body }: Request, names: number, flags: number): Answer {
-    if ((flags & ~NO_REPLACE) !== 0) failure('EINVAL');
+  #rename({ node, body }: Request, names: number, flags: number): ReplyBody {
+    if ((flags & ~NO_REPLACE) !== 0) throwErrno('EINVAL');
     const [from, to] = body.texts(names);
     return void this.#files.folders.rename(node, from, body.u64(0), to, flags !== NO_REPLACE);
   }
@@ -201,7 +201,7 @@ export class Requests {
     const to = from + body.u64(16);
     if (mode === 0) this.#files.extend(handle, to);
     else if (mode === (PUNCH_HOLE | KEEP_SIZE)) this.#files.punch(handle, { from, to });
-    else if (mode !== KEEP_SIZE) failure('EOPNOTSUPP');
+    else if (mode !== KEEP_SIZE) throwErrno('EOPNOTSUPP');
   }
 
   #forgetAll({ body }: Request): void {
@@ -221,11 +221,11 @@ const SPACE_CONSUMING_OPCODES: ReadonlySet<number> = new Set([
   OPCODES.fallocate,
 ]);
 
-function entry({ id, stat }: Entry): Buffer {
+function encodeEntry({ id, stat }: FolderEntry): Buffer {
   return entryReply(id, stat);
 }
 
-function changesOf({ body }: Request): Changes {
+function changesOf({ body }: Request): AttributeChanges {
   const fields = body.u32(0);
   const now = Date.now() / 1000;
   const has = (field: number): boolean => (fields & field) !== 0;

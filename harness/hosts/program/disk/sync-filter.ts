@@ -14,7 +14,7 @@ export const IOCTL_FILTERED = 0xfa01;
 export const IOCTL_SYNC_ALL = 0xfa02;
 
 /** The audit architecture, and the numbers of `seccomp`, `sync` and `syncfs`. */
-const SYSCALLS: { readonly [arch: string]: readonly number[] } = {
+const SYSCALL_NUMBERS: { readonly [arch: string]: readonly number[] } = {
   x64: [0xc000003e, 317, 162, 306],
   arm64: [0xc00000b7, 277, 81, 267],
 };
@@ -73,7 +73,7 @@ const WRAPPER_SCRIPT = String.raw`
 
 /** Returns the arguments to put before a command whose disk is mounted at `folder`. */
 export function syncFilter(folder: string, perl: string | undefined): readonly string[] {
-  const syscalls = SYSCALLS[process.arch];
+  const syscalls = SYSCALL_NUMBERS[process.arch];
   if (syscalls === undefined || perl === undefined) return [];
   return ['env', 'PERL_BADLANG=0', perl, '-e', WRAPPER_SCRIPT, '--', folder, ...syscalls.map(String)];
 }

@@ -9,7 +9,7 @@ import { ftruncateSync, fstatSync, writeSync } from 'node:fs';
 import type { Journal } from './journal.ts';
 import {
   dataPages,
-  erase,
+  eraseRange,
   PAGE,
   pagesIn,
   readPage,
@@ -23,20 +23,20 @@ import {
 const MAX_PENDING_CHANGES = 8;
 
 /** Given the numbers of a file's unsynced pages in ascending order, returns those that reached the disk anyway. */
-export type Survivors = (pages: readonly number[]) => readonly number[];
+export type SelectSurvivingPages = (pages: readonly number[]) => readonly number[];
 
 /** The resize or punched hole that began an epoch. */
-interface Change {
+interface SizeChange {
   readonly position: number;
   /** The data that it removed. */
   readonly removed: Pages;
 }
 
 /** The writes up to the next sync or change. */
-interface Epoch {
+interface WriteEpoch {
   readonly number: number;
   readonly sizeBefore: number;
-  readonly change: Change | undefined;
+  readonly change: SizeChange | undefined;
   /** The file's size if the epoch's changes are kept and its writes are undone. Undefined if none set the size. */
   newSize: number | undefined;
   /** The ranges that its changes removed, which also discards earlier writes to them. */
@@ -52,7 +52,7 @@ interface Epoch {
 export class UndoLog {
   readonly #journal: Journal;
   /** Oldest first. */
-  #epochs: Epoch[] = [];
+  #epochs: WriteEpoch[] = [];
   #nextEpoch = 0;
 
   constructor(journal: Journal) {
@@ -115,7 +115,7 @@ export class UndoLog {
    * Undoes the changes from position `cut` of the journal on, and all unsynced pages except the survivors. Returns the
    * number of bytes that changed.
    */
-  undo(file: number, cut: number, survivors: Survivors): number {
+  undo(file: number, cut: number, survivors: SelectSurvivingPages): number {
     const epochs = this.#epochs;
     this.clear();
     const firstLost = epochs.findIndex(({ change }) => change !== undefined && change.position >= cut);
@@ -125,7 +125,7 @@ export class UndoLog {
     );
     const sizeAtCut = lost[0]?.sizeBefore ?? fstatSync(file).size;
     const epoch = mergeEpochs(epochs);
-    if (epoch === undefined) return restore(file, restored, sizeAtCut);
+    if (epoch === undefined) return restorePages(file, restored, sizeAtCut);
 
     const firstLateAppend = epoch.appends.find(({ position }) => position > cut);
     const maxSize = Math.max(durableSize(epoch), firstLateAppend?.size ?? sizeAtCut);
@@ -134,7 +134,7 @@ export class UndoLog {
     for (const page of kept) epoch.pages.delete(page);
     for (const [page, bytes] of epoch.pages) restored.set(page, bytes);
     const endOfKept = ((kept.at(-1) ?? -1) + 1) * PAGE;
-    return restore(file, restored, Math.max(durableSize(epoch), Math.min(maxSize, endOfKept)));
+    return restorePages(file, restored, Math.max(durableSize(epoch), Math.min(maxSize, endOfKept)));
   }
 
   /** Makes the file's current contents durable. */
@@ -157,7 +157,7 @@ export class UndoLog {
     const journal = this.#journal;
     const oldest = this.#epochs.flatMap(({ change }) => change ?? []).at(-MAX_PENDING_CHANGES);
     if (oldest !== undefined) journal.commit(oldest.position);
-    const epochs: Epoch[] = [];
+    const epochs: WriteEpoch[] = [];
     for (const epoch of this.#epochs) {
       const previous = epochs.at(-1);
       const isCommitted = epoch.change !== undefined && epoch.change.position < journal.committed;
@@ -169,8 +169,8 @@ export class UndoLog {
     epochs[0]!.erased = [];
   }
 
-  #begin(size: number, change?: Change): Epoch {
-    const epoch: Epoch = {
+  #begin(size: number, change?: SizeChange): WriteEpoch {
+    const epoch: WriteEpoch = {
       number: this.#nextEpoch++,
       sizeBefore: size,
       change,
@@ -192,13 +192,13 @@ export class UndoLog {
   }
 }
 
-const durableSize = ({ newSize, sizeBefore }: Epoch): number => newSize ?? sizeBefore;
+const durableSize = ({ newSize, sizeBefore }: WriteEpoch): number => newSize ?? sizeBefore;
 
 /** Joins epochs into the first one. All their changes count as durable. */
-function mergeEpochs([first, ...rest]: readonly Epoch[]): Epoch | undefined {
+function mergeEpochs([first, ...rest]: readonly WriteEpoch[]): WriteEpoch | undefined {
   if (first === undefined) return undefined;
   for (const { newSize, erased, pages, appends, isClosed } of rest) {
-    for (const range of erased) erase(first.pages, range);
+    for (const range of erased) eraseRange(first.pages, range);
     first.erased = [...first.erased, ...erased];
     first.newSize = newSize ?? first.newSize;
     for (const [page, bytes] of pages) if (!first.pages.has(page)) first.pages.set(page, bytes);
@@ -209,7 +209,7 @@ function mergeEpochs([first, ...rest]: readonly Epoch[]): Epoch | undefined {
 }
 
 /** Gives the file a size and writes pages back. Returns the number of bytes that changed. */
-function restore(file: number, pages: Pages, size: number): number {
+function restorePages(file: number, pages: Pages, size: number): number {
   const before = fstatSync(file).size;
   let changed = Math.abs(before - size);
   ftruncateSync(file, size);

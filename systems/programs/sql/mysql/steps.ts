@@ -8,7 +8,7 @@ const SELECT_BY_SECONDARY_KEY = `${SELECT_VALUE} where sk = {key}`;
 const SECONDARY_INDEX = { schema: ['create index by_sk on lists{table} (sk)'] };
 const NEEDS_PRIMARY = { needsPrimary: true };
 
-export const READS = [
+export const READ_FORMS = [
   form('primary-key', SELECT_BY_ID),
   form('secondary-key', SELECT_BY_SECONDARY_KEY, SECONDARY_INDEX),
   form('scan', `${SELECT_VALUE} where id + 0 = {key}`),

@@ -1,11 +1,11 @@
 /** PostgreSQL's tables, settings and transaction control, from the manual's reference of SQL commands. */
 import { form, type Catalogue, type Form } from '../catalogue.ts';
 import { MAINTENANCE_FORMS } from './maintenance.ts';
-import { INSERT_FORMS, RANGE_FORMS, READS, SELECT_FORMS, writes } from './steps.ts';
+import { INSERT_FORMS, RANGE_FORMS, READ_FORMS, SELECT_FORMS, writes } from './steps.ts';
 import { STORE_STATEMENTS, STORE_SCHEMA } from './store.ts';
 
 /** `lists` holds a list or a register in `val`; `sk` repeats `id`. `members` holds the rows that predicates select. */
-function tables(name: string, { columns = '', suffix = '', then = [] as readonly string[] } = {}): Form {
+function tableForm(name: string, { columns = '', suffix = '', then = [] as readonly string[] } = {}): Form {
   return form(name, [
     `create table lists{table} (id int primary key, sk int not null, val text, writes int not null default 0${columns})${suffix}`,
     ...then,
@@ -13,18 +13,18 @@ function tables(name: string, { columns = '', suffix = '', then = [] as readonly
   ]);
 }
 
-const partition = (name: string, bound: string): string =>
+const createPartitionSql = (name: string, bound: string): string =>
   `create table lists{table}_${name} partition of lists{table} ${bound}`;
 
-const TABLES = [
-  tables('plain-table'),
-  tables('sparse-pages', { suffix: ' with (fillfactor = 10)' }),
-  tables('eager-autovacuum', {
+const TABLE_FORMS = [
+  tableForm('plain-table'),
+  tableForm('sparse-pages', { suffix: ' with (fillfactor = 10)' }),
+  tableForm('eager-autovacuum', {
     suffix:
       ' with (autovacuum_vacuum_threshold = 1, autovacuum_vacuum_scale_factor = 0, autovacuum_freeze_min_age = 0)',
   }),
   // Unused rows give the indexes several levels, and make scans, index builds and vacuums long enough to overlap writes.
-  tables('large-table', {
+  tableForm('large-table', {
     then: [
       `insert into lists{table} (id, sk, val) select n, n, '-1' from generate_series(500000001, 500020000) n`,
       // Pages then count as full after a few updates, which makes the server prune them often.
@@ -32,16 +32,18 @@ const TABLES = [
       'analyze lists{table}',
     ],
   }),
-  tables('hash-partitions', {
+  tableForm('hash-partitions', {
     suffix: ' partition by hash (id)',
-    then: [0, 1, 2].map((part) => partition(`p${part}`, `for values with (modulus 3, remainder ${part})`)),
+    then: [0, 1, 2].map((part) =>
+      createPartitionSql(`p${part}`, `for values with (modulus 3, remainder ${part})`),
+    ),
   }),
-  tables('range-partitions', {
+  tableForm('range-partitions', {
     suffix: ' partition by range (id)',
-    then: [partition('low', 'for values from (0) to (50)'), partition('rest', 'default')],
+    then: [createPartitionSql('low', 'for values from (0) to (50)'), createPartitionSql('rest', 'default')],
   }),
   // An attached partition may order its columns differently, so the server must convert each row.
-  tables('attached-partition', {
+  tableForm('attached-partition', {
     suffix: ' partition by list (id)',
     then: [
       'create table lists{table}_all (writes int not null default 0, val text, sk int not null, id int not null)',
@@ -49,25 +51,25 @@ const TABLES = [
     ],
   }),
   // Pad each row beyond the TOAST threshold, so that the server stores even short values out of line.
-  tables('toasted-values', {
+  tableForm('toasted-values', {
     columns: `, pad text default repeat('x', 2100)`,
     then: ['alter table lists{table} alter pad set storage plain, alter val set storage external'],
   }),
-  tables('row-trigger', {
+  tableForm('row-trigger', {
     then: [
       `create or replace function unchanged() returns trigger language plpgsql as 'begin return new; end'`,
       'create trigger unchanged before insert or update on lists{table} for each row execute procedure unchanged()',
     ],
   }),
-  tables('after-trigger', {
+  tableForm('after-trigger', {
     then: [
       `create or replace function ignored() returns trigger language plpgsql as 'begin return null; end'`,
       'create constraint trigger ignored after insert or update or delete on lists{table} deferrable initially deferred for each row execute procedure ignored()',
     ],
   }),
-  tables('generated-column', { columns: ', size int generated always as (length(val)) stored' }),
+  tableForm('generated-column', { columns: ', size int generated always as (length(val)) stored' }),
   // Checks of a foreign key take shared row locks, which creates multixacts.
-  tables('foreign-key', {
+  tableForm('foreign-key', {
     columns: ', owner int default 0 references owners deferrable initially deferred',
   }),
 ];
@@ -104,7 +106,7 @@ const SETTING_FORMS = [
   settingForm('wal-compression', 'wal_compression = on'),
 ];
 
-const BEGIN = 'begin isolation level {isolation}';
+const BEGIN_SQL = 'begin isolation level {isolation}';
 
 export const catalogue: Catalogue = {
   schema: [...STORE_SCHEMA, 'create table owners (id int primary key)', 'insert into owners values (0)'],
@@ -118,21 +120,21 @@ export const catalogue: Catalogue = {
     pollInterval: 10,
   },
   forms: {
-    table: TABLES,
+    table: TABLE_FORMS,
     setting: SETTING_FORMS,
     maintenance: MAINTENANCE_FORMS,
     begin: [
-      form('begin', BEGIN),
-      form('read-only', `${BEGIN} read only`, { only: 'reads' }),
-      form('deferrable', `${BEGIN} read only deferrable`, { only: 'reads' }),
-      form('early-snapshot', [BEGIN, 'select 1']),
-      form('early-xid', [BEGIN, 'select txid_current()'], { needsPrimary: true }),
-      form('subtransaction', [BEGIN, 'savepoint whole']),
+      form('begin', BEGIN_SQL),
+      form('read-only', `${BEGIN_SQL} read only`, { only: 'reads' }),
+      form('deferrable', `${BEGIN_SQL} read only deferrable`, { only: 'reads' }),
+      form('early-snapshot', [BEGIN_SQL, 'select 1']),
+      form('early-xid', [BEGIN_SQL, 'select txid_current()'], { needsPrimary: true }),
+      form('subtransaction', [BEGIN_SQL, 'savepoint whole']),
       // A session caches 64 subtransaction IDs. With more, other sessions must look them up in pg_subtrans.
       form(
         'many-subtransactions',
         [
-          BEGIN,
+          BEGIN_SQL,
           'do $$ begin for i in 1..70 loop begin insert into scratch values (i); exception when division_by_zero then end; end loop; end $$',
         ],
         { schema: ['create table if not exists scratch (n int)'], needsPrimary: true, weight: 0.2 },
@@ -149,7 +151,7 @@ export const catalogue: Catalogue = {
         weight: 0.1,
       }),
     ],
-    r: READS,
+    r: READ_FORMS,
     append: writes('append', (old) => `${old} || ',' || `),
     w: writes('write', () => ''),
     insert: INSERT_FORMS,

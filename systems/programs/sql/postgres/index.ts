@@ -28,11 +28,11 @@ interface PgClient {
   readonly connection: EventEmitter & { readonly stream: { destroy(): void } };
 }
 
-interface Pg {
+interface PgLibrary {
   readonly Client: new (options: { readonly [option: string]: unknown }) => PgClient;
 }
 
-const pg = (): Pg => fromProject('pg', 'PostgreSQL', (require) => require('pg')) as Pg;
+const loadPg = (): PgLibrary => fromProject('pg', 'PostgreSQL', (require) => require('pg')) as PgLibrary;
 
 /**
  * SQLSTATEs that are raised before the commit record is written. In `CommitTransaction` (xact.c), deferred constraints
@@ -62,7 +62,7 @@ export const postgres: Dialect = {
   levels: ['read committed', 'repeatable read', 'serializable'],
   defaultLevel: 'read committed',
   catalogue,
-  load: () => void pg(),
+  load: () => void loadPg(),
   connect,
   async isStandby(connection) {
     try {
@@ -90,7 +90,7 @@ async function connect(
   isolation = 'read committed',
 ): Promise<Connection> {
   // The client library takes every setting that is left out from a PG* variable or from ~/.pgpass.
-  const client = new (pg().Client)({
+  const client = new (loadPg().Client)({
     stream: () => socketTo(address),
     // The client library uses the host only as the name that the server's certificate must have.
     host: address.tls?.servername ?? address.host,

@@ -4,7 +4,7 @@
  */
 import { form } from '../catalogue.ts';
 
-const alter = (...changes: readonly string[]): string[] =>
+const alterStatements = (...changes: readonly string[]): string[] =>
   changes.map((change) => `alter table lists{table} ${change}`);
 
 const eachIndex = (method: string, call: string): string =>
@@ -63,17 +63,17 @@ export const MAINTENANCE_FORMS = [
     CHECK_INDEXES,
   ]),
   form('check-indexes', CHECK_INDEXES),
-  form('add-column', alter('drop column if exists extra', 'add column extra int')),
+  form('add-column', alterStatements('drop column if exists extra', 'add column extra int')),
   form(
     'validate-constraint',
-    alter(
+    alterStatements(
       'drop constraint if exists same_keys',
       'add constraint same_keys check (sk <= id) not valid',
       'validate constraint same_keys',
     ),
   ),
-  form('replica-identity', alter('replica identity full', 'replica identity default')),
-  form('set-fillfactor', alter('set (fillfactor = 50)', 'reset (fillfactor)')),
+  form('replica-identity', alterStatements('replica identity full', 'replica identity default')),
+  form('set-fillfactor', alterStatements('set (fillfactor = 50)', 'reset (fillfactor)')),
   form('clean-gin', eachIndex('gin', 'gin_clean_pending_list')),
   form('summarize-brin', eachIndex('brin', 'brin_summarize_new_values')),
   form(

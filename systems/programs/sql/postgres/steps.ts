@@ -5,17 +5,17 @@ const SELECT_VALUE = 'select val from lists{table}';
 const SELECT_BY_ID = `${SELECT_VALUE} where id = {key}`;
 const SELECT_BY_SECONDARY_KEY = `${SELECT_VALUE} where sk = {key}`;
 
-const index = (
+const indexSchema = (
   name: string,
   definition: string,
   table = 'lists',
 ): { readonly schema: readonly string[] } => ({
   schema: [`create index if not exists ${table}{table}_${name} on ${table}{table} ${definition}`],
 });
-const SECONDARY_INDEX = index('sk', '(sk)');
+const SECONDARY_INDEX = indexSchema('sk', '(sk)');
 const NEEDS_PRIMARY = { needsPrimary: true };
 
-export const READS = [
+export const READ_FORMS = [
   form('primary-key', SELECT_BY_ID),
   form('secondary-key', SELECT_BY_SECONDARY_KEY, SECONDARY_INDEX),
   form('scan', `${SELECT_VALUE} where id + 0 = {key}`),
@@ -32,9 +32,13 @@ export const READS = [
   form(
     'row-comparison',
     `${SELECT_VALUE} where (sk, id) >= ({key}, {key}) and (sk, id) <= ({key}, {key})`,
-    index('pair', '(sk, id)'),
+    indexSchema('pair', '(sk, id)'),
   ),
-  form('second-column', `${SELECT_VALUE} where sk + 4 = {key} + 4`, index('second', '((id % 2), (sk + 4))')),
+  form(
+    'second-column',
+    `${SELECT_VALUE} where sk + 4 = {key} + 4`,
+    indexSchema('second', '((id % 2), (sk + 4))'),
+  ),
   form('aggregate', `select string_agg(val, ',') from lists{table} where sk = {key}`),
   form('sample', `${SELECT_VALUE} tablesample bernoulli (100) where id = {key}`),
   form('cursor', [`declare c cursor for ${SELECT_BY_ID}`, 'fetch all from c', 'close c']),
@@ -49,39 +53,43 @@ export const READS = [
   form(
     'index-only',
     `${SELECT_VALUE} where sk + 1 = {key} + 1 and sk = {key}`,
-    index('covering', '(sk, val)'),
+    indexSchema('covering', '(sk, val)'),
   ),
-  form('included-column', SELECT_BY_SECONDARY_KEY, index('including', '(sk) include (val)')),
+  form('included-column', SELECT_BY_SECONDARY_KEY, indexSchema('including', '(sk) include (val)')),
   form(
     'partial-index',
     `${SELECT_BY_SECONDARY_KEY} and val is not null`,
-    index('partial', '(sk) where val is not null'),
+    indexSchema('partial', '(sk) where val is not null'),
   ),
-  form('hash-index', `${SELECT_VALUE} where sk + 2 = {key} + 2`, index('hash', 'using hash ((sk + 2))')),
+  form(
+    'hash-index',
+    `${SELECT_VALUE} where sk + 2 = {key} + 2`,
+    indexSchema('hash', 'using hash ((sk + 2))'),
+  ),
   form(
     'gin-index',
     `${SELECT_VALUE} where array[sk] @> array[{key}]`,
-    index('gin', 'using gin ((array[sk]))'),
+    indexSchema('gin', 'using gin ((array[sk]))'),
   ),
   form(
     'gin-direct-index',
     `${SELECT_VALUE} where array[id] @> array[{key}]`,
-    index('gin_direct', 'using gin ((array[id])) with (fastupdate = off)'),
+    indexSchema('gin_direct', 'using gin ((array[id])) with (fastupdate = off)'),
   ),
   form(
     'gist-index',
     `${SELECT_VALUE} where point(sk, 0) ~= point({key}, 0)`,
-    index('gist', 'using gist (point(sk, 0))'),
+    indexSchema('gist', 'using gist (point(sk, 0))'),
   ),
   form(
     'spgist-index',
     `${SELECT_VALUE} where point(0, sk) ~= point(0, {key})`,
-    index('spgist', 'using spgist (point(0, sk))'),
+    indexSchema('spgist', 'using spgist (point(0, sk))'),
   ),
   form(
     'brin-index',
     `${SELECT_VALUE} where sk + 3 = {key} + 3`,
-    index('brin', 'using brin ((sk + 3)) with (pages_per_range = 1)'),
+    indexSchema('brin', 'using brin ((sk + 3)) with (pages_per_range = 1)'),
   ),
   form('for-update', `${SELECT_BY_ID} for update`, NEEDS_PRIMARY),
   form('for-no-key-update', `${SELECT_BY_SECONDARY_KEY} for no key update`, {
@@ -166,7 +174,7 @@ export function writes(verb: string, prefix: (old: string) => string): readonly 
     form('update-if-same-address', unlessChanged('ctid')),
     form('update-if-same-version', unlessChanged('xmin')),
     form('update-if-same-value', unlessChanged('val')),
-    form('update-indexed-column', `${upsert}, writes = t.writes + 1`, index('writes', '(writes)')),
+    form('update-indexed-column', `${upsert}, writes = t.writes + 1`, indexSchema('writes', '(writes)')),
     form('lock-then-update', [{ always: `${SELECT_BY_ID} for update` }, update, upsert]),
     form('upgrade-lock', [{ always: `${SELECT_BY_ID} for key share` }, update, upsert]),
     form('writable-cte', [`with u as (${update} returning id) select id from u`, upsert]),
@@ -228,7 +236,7 @@ export function writes(verb: string, prefix: (old: string) => string): readonly 
 
 const INSERT_MEMBER = 'insert into members{table} (grp, id)';
 const SELECT_GROUP = 'select id from members{table} where grp = {key}';
-const GROUP_INDEX = index('grp', '(grp, id)', 'members');
+const GROUP_INDEX = indexSchema('grp', '(grp, id)', 'members');
 
 export const INSERT_FORMS = [
   form('insert', `${INSERT_MEMBER} values ({key}, {value})`),
@@ -252,17 +260,17 @@ export const SELECT_FORMS = [
   form(
     'select-by-hash',
     'select id from members{table} where grp + 2 = {key} + 2',
-    index('hash', 'using hash ((grp + 2))', 'members'),
+    indexSchema('hash', 'using hash ((grp + 2))', 'members'),
   ),
   form(
     'select-by-gin',
     'select id from members{table} where array[grp] @> array[{key}]',
-    index('gin', 'using gin ((array[grp]))', 'members'),
+    indexSchema('gin', 'using gin ((array[grp]))', 'members'),
   ),
   form(
     'select-by-brin',
     'select id from members{table} where grp + 3 = {key} + 3',
-    index('brin', 'using brin ((grp + 3)) with (pages_per_range = 1)', 'members'),
+    indexSchema('brin', 'using brin ((grp + 3)) with (pages_per_range = 1)', 'members'),
   ),
 ];
 
@@ -272,6 +280,6 @@ export const RANGE_FORMS = [
   form(
     'range-by-gist',
     'select id from members{table} where point(grp, id) <@ box(point({key}, {low}), point({key}, {high}))',
-    index('gist', 'using gist (point(grp, id))', 'members'),
+    indexSchema('gist', 'using gist (point(grp, id))', 'members'),
   ),
 ];

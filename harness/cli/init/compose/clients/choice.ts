@@ -1,8 +1,8 @@
 /** The client that `init` chooses for a system, and the steps that the choices for all products share. */
 import type { Service } from '../../../../compose/project.ts';
-import { mountedText, settingOf, textOf, wordsOf } from '../../../../compose/settings.ts';
+import { mountedText, settingOf, textOf, commandWordsOf } from '../../../../compose/settings.ts';
 import { commandsOf, dockerfileOf } from '../commands.ts';
-import { portsOf, uses } from '../roles.ts';
+import { portsOf, usesService } from '../roles.ts';
 
 export interface ClientChoice {
   /** The built-in system that supplies the client. */
@@ -22,15 +22,15 @@ export interface ClientChoice {
   /** The npm package that the client needs. */
   readonly library?: string;
   /** Choices that may be wrong. Each names the field to check. */
-  readonly guesses?: readonly Remark[];
+  readonly guesses?: readonly OptionalRemark[];
   /** What must be changed before the plan can work. */
-  readonly edits?: readonly Remark[];
+  readonly edits?: readonly OptionalRemark[];
   /** What the user should know to interpret the verdict. */
-  readonly notes?: readonly Remark[];
+  readonly notes?: readonly OptionalRemark[];
 }
 
 /** False or undefined if the remark does not apply. */
-export type Remark = string | false | undefined;
+export type OptionalRemark = string | false | undefined;
 
 export interface Login {
   readonly user?: string | undefined;
@@ -39,7 +39,7 @@ export interface Login {
 }
 
 /** `members` are the services that run the product, and `all` those of the whole project. */
-export type Chooser = (members: readonly Service[], all: readonly Service[]) => ClientChoice;
+export type ClientChooser = (members: readonly Service[], all: readonly Service[]) => ClientChoice;
 
 const REPLICA_NAME = /replica(?!tion)|slave|standby|secondary|follower|read(er|only)?($|[^a-z])/i;
 const PRIMARY_NAME = /master|primary|source|leader|main|writer?($|[^a-z])/i;
@@ -60,7 +60,7 @@ export function referenceTo(service: Service, ...names: readonly string[]): stri
 }
 
 /** Returns whether any of the services' commands, variables, scripts, health checks or Dockerfiles matches. */
-export function mentions(services: readonly Service[], pattern: RegExp): boolean {
+export function anyServiceMentions(services: readonly Service[], pattern: RegExp): boolean {
   return services.some((service) =>
     pattern.test(
       [textOf(service), service.model.healthcheck?.test?.join(' '), dockerfileOf(service)].join('\n'),
@@ -71,7 +71,7 @@ export function mentions(services: readonly Service[], pattern: RegExp): boolean
 /** Returns whether the command names a script or a configuration file that no mount supplies. */
 export function hasHiddenConfiguration(service: Service): boolean {
   const words = commandsOf(service).flatMap((command) => command.split(' '));
-  const paths = [...wordsOf(service), ...words].map((word) => word.replace(/^--?[\w.-]+=/, ''));
+  const paths = [...commandWordsOf(service), ...words].map((word) => word.replace(/^--?[\w.-]+=/, ''));
   const isVisible = (name: string): boolean =>
     paths.some((path) => path.endsWith(name) && mountedText(service, path) !== undefined);
   return paths.some(
@@ -83,14 +83,18 @@ export function namesOf(services: readonly Service[]): string {
   return services.map(({ kind }) => kind).join(', ');
 }
 
-export interface Ports {
+export interface PortChoice {
   /** The value of `client.port`: undefined if all servers use the usual port. */
   readonly port: number | { readonly [kind: string]: number } | undefined;
-  readonly guess: Remark;
+  readonly guess: OptionalRemark;
 }
 
 /** `settings` hold a port, or an address that ends with one. Without them, a service's only published port is a guess. */
-export function portsFor(services: readonly Service[], usual: number, ...settings: readonly string[]): Ports {
+export function portsFor(
+  services: readonly Service[],
+  usual: number,
+  ...settings: readonly string[]
+): PortChoice {
   const guessed: Service[] = [];
   const entries = services.map((service) => {
     const given = settings
@@ -118,7 +122,7 @@ export function portsFor(services: readonly Service[], usual: number, ...setting
 export function primaryOf(
   members: readonly Service[],
   isReplica: (service: Service) => boolean,
-): { readonly primary: Service; readonly guess: Remark } {
+): { readonly primary: Service; readonly guess: OptionalRemark } {
   const narrowed = (services: readonly Service[], keep: (service: Service) => boolean): readonly Service[] =>
     services.some(keep) ? services.filter(keep) : services;
   const writable = narrowed(members, (service) => !isReplica(service));
@@ -127,7 +131,7 @@ export function primaryOf(
     narrowed(writable, ({ name }) => !REPLICA_NAME.test(name)),
     ({ name }) => PRIMARY_NAME.test(name),
   );
-  const first = narrowed(named, (service) => !writable.some((other) => uses(service, other)));
+  const first = narrowed(named, (service) => !writable.some((other) => usesService(service, other)));
   const primary = first[0]!;
   const reason =
     named.length === 1
@@ -138,7 +142,7 @@ export function primaryOf(
   return { primary, guess: `check \`client.to\`: ${reason}` };
 }
 
-export function tlsEdit(isUsed: boolean): Remark {
+export function tlsEdit(isUsed: boolean): OptionalRemark {
   return (
     isUsed &&
     'edit `system`: the service requires TLS, so add `tls: { ca: FILE }` and, if needed, `cert` and `key`'
@@ -146,7 +150,7 @@ export function tlsEdit(isUsed: boolean): Remark {
 }
 
 /** Asks for a job if nothing in the project forms the cluster. */
-export function formingEdit(isFormed: boolean, what: string, command: string): Remark {
+export function formingEdit(isFormed: boolean, what: string, command: string): OptionalRemark {
   return (
     !isFormed &&
     `edit the compose file or an override: no service visibly ${what}; add one that runs \`${command}\`, and list it in \`jobs\``

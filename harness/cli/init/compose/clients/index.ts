@@ -1,26 +1,26 @@
 /** Chooses the client for the system under test: a built-in one where the protocol fits, or else a module to fill in. */
 import type { Service } from '../../../../compose/project.ts';
-import { wordsOf } from '../../../../compose/settings.ts';
+import { commandWordsOf } from '../../../../compose/settings.ts';
 import { commandsOf } from '../commands.ts';
 import type { ProductName } from '../products.ts';
-import { sizeOf, type Group } from '../system-under-test.ts';
+import { sizeOf, type ServiceGroup } from '../system-under-test.ts';
 import {
   firstSetting,
   formingEdit,
-  mentions,
+  anyServiceMentions,
   namesOf,
   portsFor,
   primaryOf,
   referenceTo,
   tlsEdit,
-  type Chooser,
+  type ClientChooser,
   type ClientChoice,
 } from './choice.ts';
 import { moduleClient } from './module.ts';
 import { redisClient } from './redis.ts';
 import { cockroachClient, mysqlClient, postgresClient, tidbClient, yugabyteClient } from './sql.ts';
 
-const etcdClient: Chooser = (members) => {
+const etcdClient: ClientChooser = (members) => {
   const urls = [
     'listen-client-urls',
     'ETCD_LISTEN_CLIENT_URLS',
@@ -56,7 +56,7 @@ const etcdClient: Chooser = (members) => {
   };
 };
 
-const mongodbClient: Chooser = (members, all) => {
+const mongodbClient: ClientChooser = (members, all) => {
   const routers = members.filter(
     (one) =>
       commandsOf(one).some((command) => /^mongos\b/.test(command)) ||
@@ -80,7 +80,8 @@ const mongodbClient: Chooser = (members, all) => {
   const isSetUpByImage = members.some((one) =>
     firstSetting(one, 'MONGODB_REPLICA_SET_MODE', 'MONGODB_SHARDING_MODE'),
   );
-  const isFormed = set === undefined || isSetUpByImage || mentions(all, /rs\.initiate|replSetInitiate/);
+  const isFormed =
+    set === undefined || isSetUpByImage || anyServiceMentions(all, /rs\.initiate|replSetInitiate/);
   const needsLogin = firstSetting(to[0]!, 'keyFile', 'auth', 'security.keyFile') !== undefined;
   return {
     name: 'mongodb',
@@ -113,7 +114,7 @@ const mongodbClient: Chooser = (members, all) => {
   };
 };
 
-const rabbitmqClient: Chooser = (members, all) => {
+const rabbitmqClient: ClientChooser = (members, all) => {
   const first = members[0]!;
   const { port, guess } = portsFor(
     members,
@@ -125,7 +126,7 @@ const rabbitmqClient: Chooser = (members, all) => {
   const password = referenceTo(first, 'RABBITMQ_DEFAULT_PASS', 'RABBITMQ_PASSWORD', 'default_pass');
   const user = firstSetting(first, 'RABBITMQ_DEFAULT_USER', 'RABBITMQ_USERNAME', 'default_user') ?? 'guest';
   const isCluster =
-    mentions(all, /join_cluster|cluster_formation|cluster_nodes/) ||
+    anyServiceMentions(all, /join_cluster|cluster_formation|cluster_nodes/) ||
     members.some((one) => firstSetting(one, 'RABBITMQ_CLUSTER_NODE_NAME', 'CLUSTER_WITH'));
   const host = firstSetting(first, 'RABBITMQ_DEFAULT_VHOST', 'default_vhost') ?? '/';
   return {
@@ -148,20 +149,20 @@ const rabbitmqClient: Chooser = (members, all) => {
   };
 };
 
-const seaweedfsClient: Chooser = (members) => {
+const seaweedfsClient: ClientChooser = (members) => {
   const to = members.filter(
     (one) =>
-      wordsOf(one).some((word) => /^(filer|-filer(=true)?|-s3)$/.test(word)) &&
-      !wordsOf(one).some((word) => /^(s3|webdav|mount)$/.test(word)),
+      commandWordsOf(one).some((word) => /^(filer|-filer(=true)?|-s3)$/.test(word)) &&
+      !commandWordsOf(one).some((word) => /^(s3|webdav|mount)$/.test(word)),
   );
   if (to.length === 0) return moduleClient(members, undefined);
-  const isFiler = wordsOf(to[0]!).includes('filer');
+  const isFiler = commandWordsOf(to[0]!).includes('filer');
   const { port, guess } = portsFor(to.slice(0, 1), 8888, isFiler ? 'port' : 'filer.port');
   // Filers with separate stores exchange their changes asynchronously.
   return { name: 'seaweedfs', to: to.slice(0, 1), isSingle: true, client: { port }, guesses: [guess] };
 };
 
-const CHOOSERS: { readonly [product in ProductName]?: Chooser } = {
+const CLIENT_CHOOSERS: { readonly [product in ProductName]?: ClientChooser } = {
   cockroach: cockroachClient,
   etcd: etcdClient,
   mongodb: mongodbClient,
@@ -174,6 +175,6 @@ const CHOOSERS: { readonly [product in ProductName]?: Chooser } = {
   yugabyte: yugabyteClient,
 };
 
-export function clientFor({ product, services }: Group, all: readonly Service[]): ClientChoice {
-  return (product && CHOOSERS[product]?.(services, all)) ?? moduleClient(services, product);
+export function clientFor({ product, services }: ServiceGroup, all: readonly Service[]): ClientChoice {
+  return (product && CLIENT_CHOOSERS[product]?.(services, all)) ?? moduleClient(services, product);
 }

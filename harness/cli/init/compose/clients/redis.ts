@@ -8,12 +8,12 @@ import {
   formingEdit,
   hasHiddenConfiguration,
   isEnabled,
-  mentions,
+  anyServiceMentions,
   portsFor,
   primaryOf,
   referenceTo,
   tlsEdit,
-  type Chooser,
+  type ClientChooser,
   type ClientChoice,
 } from './choice.ts';
 
@@ -21,15 +21,15 @@ const FAILOVER_NOTE =
   'Redis replicates asynchronously, so a failover can lose acknowledged writes; the run reports that as a violation';
 
 /** Bitnami's images of Redis and Valkey have the same variables, with different prefixes. */
-const variables = (...names: readonly string[]): readonly string[] =>
+const bitnamiVariables = (...names: readonly string[]): readonly string[] =>
   names.flatMap((name) => [`REDIS_${name}`, `VALKEY_${name}`]);
 
-export const redisClient: Chooser = (members, all) => {
+export const redisClient: ClientChooser = (members, all) => {
   const sentinels = members.filter(isSentinel);
   const servers = members.length > sentinels.length ? members.filter((one) => !isSentinel(one)) : members;
   const isFormed =
-    mentions(all, /--cluster\s+create|redis-trib\S*\s+create|cluster\s+meet/i) ||
-    all.some((one) => isEnabled(one, ...variables('CLUSTER_CREATOR')));
+    anyServiceMentions(all, /--cluster\s+create|redis-trib\S*\s+create|cluster\s+meet/i) ||
+    all.some((one) => isEnabled(one, ...bitnamiVariables('CLUSTER_CREATOR')));
   const clustered = isFormed && !servers.some(isClustered) ? servers : servers.filter(isClustered);
   if (clustered.length > 0) {
     const base = connectionTo(clustered);
@@ -49,7 +49,7 @@ export const redisClient: Chooser = (members, all) => {
 
 function sentinelClient(servers: readonly Service[], sentinels: readonly Service[]): ClientChoice {
   const base = connectionTo(servers);
-  const { port, guess } = portsFor(sentinels, 26_379, 'port', ...variables('SENTINEL_PORT_NUMBER'));
+  const { port, guess } = portsFor(sentinels, 26_379, 'port', ...bitnamiVariables('SENTINEL_PORT_NUMBER'));
   const group =
     /sentinel\s+monitor\s+([\w.-]+)\s/i.exec(sentinels.map(textOf).join('\n'))?.[1] ??
     firstSetting(sentinels[0]!, 'REDIS_MASTER_SET', 'VALKEY_PRIMARY_SET', 'MASTER_NAME');
@@ -74,14 +74,14 @@ function connectionTo(servers: readonly Service[]) {
   const first = servers[0]!;
   // The official image ignores REDIS_PASSWORD, and a server without a password refuses a login.
   const readsVariables = !/^((docker\.io\/)?(library|valkey)\/)?(redis|valkey)([:@]|$)/.test(first.image);
-  const isTls = firstSetting(first, 'port') === '0' || isEnabled(first, ...variables('TLS_ENABLED'));
+  const isTls = firstSetting(first, 'port') === '0' || isEnabled(first, ...bitnamiVariables('TLS_ENABLED'));
   const { port, guess } = portsFor(
     servers,
     6379,
-    ...(isTls ? ['tls-port'] : ['port', ...(readsVariables ? variables('PORT_NUMBER', 'PORT') : [])]),
+    ...(isTls ? ['tls-port'] : ['port', ...(readsVariables ? bitnamiVariables('PORT_NUMBER', 'PORT') : [])]),
   );
 
-  const password = referenceTo(first, 'requirepass', ...(readsVariables ? variables('PASSWORD') : []));
+  const password = referenceTo(first, 'requirepass', ...(readsVariables ? bitnamiVariables('PASSWORD') : []));
   const isHidden =
     password === undefined && (firstSetting(first, 'aclfile') !== undefined || hasHiddenConfiguration(first));
   return {
@@ -113,6 +113,6 @@ function isClustered(service: Service): boolean {
 }
 
 function isReplica(service: Service): boolean {
-  const mode = firstSetting(service, ...variables('REPLICATION_MODE')) ?? '';
+  const mode = firstSetting(service, ...bitnamiVariables('REPLICATION_MODE')) ?? '';
   return firstSetting(service, 'replicaof', 'slaveof') !== undefined || /slave|replica/.test(mode);
 }

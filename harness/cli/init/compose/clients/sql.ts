@@ -1,20 +1,20 @@
 /** Chooses the clients for PostgreSQL, MySQL and the databases that speak their protocols. */
 import type { Service } from '../../../../compose/project.ts';
-import { wordsOf } from '../../../../compose/settings.ts';
+import { commandWordsOf } from '../../../../compose/settings.ts';
 import { commandsOf, imageNamesOf } from '../commands.ts';
 import { sizeOf } from '../system-under-test.ts';
 import {
   firstSetting,
   formingEdit,
   isEnabled,
-  mentions,
+  anyServiceMentions,
   portsFor,
   primaryOf,
   referenceTo,
-  type Chooser,
+  type ClientChooser,
   type ClientChoice,
   type Login,
-  type Remark,
+  type OptionalRemark,
 } from './choice.ts';
 import { moduleClient } from './module.ts';
 
@@ -26,7 +26,7 @@ const FAILOVER_NOTE =
 const unknownPassword = (user: string): string =>
   `check \`login\`: the password of ${user} is not visible in the compose file; export it as DB_PASSWORD, or remove \`password\` if the service needs none`;
 
-export const postgresClient: Chooser = (members) => {
+export const postgresClient: ClientChooser = (members) => {
   const servers = members.filter(
     (one) => !commandsOf(one).some((command) => /^pg_autoctl create monitor/.test(command)),
   );
@@ -94,16 +94,17 @@ function isStandby(service: Service): boolean {
   return copies || /slave|replica/.test(mode) || firstSetting(service, 'REPLICATE_FROM') !== undefined;
 }
 
-export const mysqlClient: Chooser = (members, all) => {
+export const mysqlClient: ClientChooser = (members, all) => {
   const isGalera = members.some(
     (one) =>
       isEnabled(one, 'wsrep-on') ||
       firstSetting(one, 'wsrep-cluster-address') !== undefined ||
       imageNamesOf(one).some((image) => /galera|xtradb/.test(image)),
   );
-  const isGroup = !isGalera && members.length > 1 && mentions(all, /group[-_]replication|createCluster/i);
+  const isGroup =
+    !isGalera && members.length > 1 && anyServiceMentions(all, /group[-_]replication|createCluster/i);
   // Until the group is started, every member takes writes of its own.
-  const isStarted = mentions(all, /start\s+group_replication|createCluster/i);
+  const isStarted = anyServiceMentions(all, /start\s+group_replication|createCluster/i);
   const { primary, guess } = primaryOf(members, isMysqlReplica);
   const to = isGalera || (isGroup && isStarted) ? members : [primary];
   const ports = portsFor(to, 3306, 'port', 'MYSQL_TCP_PORT', 'MYSQL_PORT_NUMBER', 'MARIADB_PORT_NUMBER');
@@ -127,7 +128,7 @@ export const mysqlClient: Chooser = (members, all) => {
   };
 };
 
-function mysqlLogin(service: Service): { readonly login: Login; readonly guess?: Remark } {
+function mysqlLogin(service: Service): { readonly login: Login; readonly guess?: OptionalRemark } {
   const root = referenceTo(service, 'MYSQL_ROOT_PASSWORD', 'MARIADB_ROOT_PASSWORD');
   const isOpen = [
     'MYSQL_ALLOW_EMPTY_PASSWORD',
@@ -157,7 +158,7 @@ function isMysqlReplica(service: Service): boolean {
     isEnabled(service, 'read-only', 'super-read-only') ||
     /slave|replica/.test(mode) ||
     firstSetting(service, 'MARIADB_MASTER_HOST', 'MYSQL_MASTER_HOST') !== undefined ||
-    mentions([service], /change\s+(master|replication\s+source)\s+to/i)
+    anyServiceMentions([service], /change\s+(master|replication\s+source)\s+to/i)
   );
 }
 
@@ -169,15 +170,17 @@ function primarySearchClient(dialect: 'postgres' | 'mysql', to: readonly Service
     : { to, name: dialect, hasLeader: size > 1 };
 }
 
-export const cockroachClient: Chooser = (members, all) => {
+export const cockroachClient: ClientChooser = (members, all) => {
   const first = members[0]!;
   const { port, guess } = portsFor(members, 26_257, 'sql-addr', 'listen-addr', 'port');
   const isSecure =
-    !wordsOf(first).some((word) => /^--insecure(=true)?$/.test(word)) &&
+    !commandWordsOf(first).some((word) => /^--insecure(=true)?$/.test(word)) &&
     !isEnabled(first, 'COCKROACH_INSECURE');
   const needsInit = members.every((one) => firstSetting(one, 'join') !== undefined);
   const isFormed =
-    !needsInit || all.some((one) => wordsOf(one).includes('init')) || mentions(all, /cockroach\S*\s+init/);
+    !needsInit ||
+    all.some((one) => commandWordsOf(one).includes('init')) ||
+    anyServiceMentions(all, /cockroach\S*\s+init/);
   return {
     to: members,
     client: { sql: 'postgres', port: port ?? 26_257, database: 'defaultdb', isolation: 'serializable' },
@@ -192,7 +195,7 @@ export const cockroachClient: Chooser = (members, all) => {
   };
 };
 
-export const yugabyteClient: Chooser = (members) => {
+export const yugabyteClient: ClientChooser = (members) => {
   const servers = members.filter(
     (one) => !commandsOf(one).some((command) => command.startsWith('yb-master')),
   );
@@ -210,7 +213,7 @@ export const yugabyteClient: Chooser = (members) => {
   };
 };
 
-export const tidbClient: Chooser = (members) => {
+export const tidbClient: ClientChooser = (members) => {
   const to = members.filter(
     (one) =>
       imageNamesOf(one).includes('tidb') ||
