@@ -27,12 +27,13 @@ wait
 run() { timeout 300 node "$main" run "$@" --out "$scratch/out/$name"; }
 contained() { FAULTLINE_SANDBOX=container "$@"; }
 printed() { grep -q -- "$1" "$scratch/$name.log" || { echo "not printed: $1" && return 1; }; }
-# Succeeds if the run's only violation is of the checker $1, and is explained as one of the other arguments.
+# Succeeds if only the checker $1 has findings, and the kind of at least one is among the other arguments.
 violates() {
-  node -e 'const [file, checker, ...patterns] = process.argv.slice(1);
-    const { checks, explanation } = require(file);
-    assert.deepEqual(checks.filter((one) => one.verdict === "invalid").map((one) => one.checker), [checker]);
-    assert.ok(patterns.includes(explanation.pattern), explanation.pattern);' "$scratch/out/$name/latest/verdict.json" "$@"
+  node -e 'const [file, checker, ...kinds] = process.argv.slice(1);
+    const signatures = require(file).findings.map(({ signature }) => signature);
+    assert.ok(signatures.every((one) => one.startsWith(`${checker}: `)), signatures.join());
+    assert.ok(kinds.some((kind) => signatures.includes(`${checker}: ${kind}`)), signatures.join());' \
+    "$scratch/out/$name/latest/verdict.json" "$@"
 }
 has_no_secret() { ! grep -r open-sesame "$scratch/out/$name" "$scratch/$name.log" "$@"; }
 
