@@ -78,7 +78,7 @@ module.exports = {
       from: { path: '^systems/', pathNot: [tests, ...testingSystems] },
       to: { path: testingSystems },
     },
-    only('checkers', HISTORY, '^systems/contract\\.ts$'),
+    only('checkers', HISTORY, '^systems/(contract|kit/first-reports)\\.ts$'),
     only('nemesis', HISTORY, '^systems/contract\\.ts$'),
     only('workloads', HISTORY, '^checkers/', '^systems/contract\\.ts$'),
     {

@@ -23,7 +23,7 @@ export interface ChangedInput extends Pick<Input, 'path' | 'kind'> {
 }
 
 /** Returns the inputs at their present paths. Returns none for the run of an earlier release. */
-export function readInputs(folder: string): readonly Input[] {
+function readInputs(folder: string): readonly Input[] {
   const file = join(folder, INPUTS_FILE);
   let inputs: readonly Input[];
   try {

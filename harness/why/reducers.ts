@@ -29,7 +29,7 @@ export interface HoldAccess<Case> {
   withList(of: Case, list: readonly Hold[]): Case;
 }
 
-export const isSameHold = (one: Hold, other: Hold): boolean =>
+const isSameHold = (one: Hold, other: Hold): boolean =>
   (['node', 'binary', 'at', 'from', 'pass'] as const).every((field) => one[field] === other[field]);
 
 /** Removes the holds that began at `at` or later, or never, from a case that lists its holds. */

@@ -4,9 +4,9 @@ import type { NodeId } from '../../systems/contract.ts';
 export const FILE_OPERATIONS = ['create', 'write', 'sync', 'rename', 'remove'] as const;
 
 /** Operations on connections between nodes. `transfer`: the node has sent `bytes` in a row, and is about to send more. */
-export const NETWORK_OPERATIONS = ['connect', 'accept', 'transfer'] as const;
+const NETWORK_OPERATIONS = ['connect', 'accept', 'transfer'] as const;
 /** Events that the harness sees itself. `reply`: a client has received the acknowledgement of a write. */
-export const HARNESS_EVENTS = ['reply', 'action', 'role-change', 'term-change'] as const;
+const HARNESS_EVENTS = ['reply', 'action', 'role-change', 'term-change'] as const;
 /** `enter`: a thread has called `function`. */
 export const OPERATIONS = [...FILE_OPERATIONS, ...NETWORK_OPERATIONS, ...HARNESS_EVENTS, 'enter'] as const;
 

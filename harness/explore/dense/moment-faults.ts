@@ -53,12 +53,7 @@ export function drawAtMoment(
 }
 
 /** Returns parameters with which a fault hits the node that has reached a moment or a mark. */
-export function atTrigger(
-  fault: FaultName,
-  space: FaultSpace,
-  scene: RunDimensions,
-  random: Random,
-): DrawnFields {
+function atTrigger(fault: FaultName, space: FaultSpace, scene: RunDimensions, random: Random): DrawnFields {
   if (fault !== 'partition')
     return {
       ...drawParameters(fault, { space, scene, triggered: true, always: false, random }),

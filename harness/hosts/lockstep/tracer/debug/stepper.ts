@@ -39,7 +39,7 @@ export interface StepperOwner {
   onEvent(thread: Thread, event: ThreadEvent): void;
 }
 
-export const instructionOf = ({ tid }: Thread): number => peekUser(tid, REGISTER.rip);
+const instructionOf = ({ tid }: Thread): number => peekUser(tid, REGISTER.rip);
 
 export class Stepper {
   readonly #owner: StepperOwner;

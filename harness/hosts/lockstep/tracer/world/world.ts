@@ -6,7 +6,7 @@ import { Binaries } from '../../binaries/binary.ts';
 import type { HoldOptions } from '../../holds/hold.ts';
 import type { StepLog } from '../../step-log.ts';
 import { Breakpoints } from '../breakpoints/breakpoints.ts';
-import type { Dumps } from '../dumps/dumps.ts';
+import type { Observer } from '../schedule/observer.ts';
 import type { Tool } from '../schedule/tool.ts';
 import { Holds } from '../holds/holds.ts';
 import { Clock, MILLISECOND } from './clock.ts';
@@ -71,7 +71,8 @@ export class World {
   readonly breakpoints = new Breakpoints(binaries);
   /** Undefined if threads are not held. */
   holds: Holds | undefined;
-  dumps: Dumps | undefined;
+  /** Undefined if the run takes no dumps. */
+  dumps: (Observer & { stalled(): void }) | undefined;
   tool: Tool | undefined;
   /** The first process. The run ends with it. */
   root: Process | undefined;
