@@ -5,6 +5,7 @@
  */
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { keyName, keyNumber } from './objects.ts';
+import { TransactionSteps } from './transaction-steps.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 
 /** The default number of writes per key. */
@@ -47,42 +48,26 @@ export const longFork: Workload = {
 };
 
 class TransactionGenerator implements Generator {
-  readonly #write: 'append' | 'w';
-  readonly #random: Random;
-  /** The active keys and their write counts. */
-  readonly #activeKeys: { key: string; written: number }[];
-  #keys: number;
-  readonly #maxSteps: number;
-  readonly #writesPerKey: number;
+  readonly #steps: TransactionSteps;
 
   constructor(write: 'append' | 'w', options: WorkloadOptions, random: Random) {
     const { keys, txnLength = DEFAULT_MAX_STEPS, writesPerKey = DEFAULT_WRITES_PER_KEY } = options;
-    this.#maxSteps = txnLength;
-    this.#writesPerKey = writesPerKey;
-    this.#write = write;
-    this.#random = random;
-    this.#keys = keys;
-    this.#activeKeys = Array.from({ length: keys }, (_, index) => ({ key: keyName(index + 1), written: 0 }));
+    this.#steps = new TransactionSteps(
+      { write, activeKeys: keys, maxSteps: txnLength, writesPerKey, keyAt: (index) => keyName(index + 1) },
+      random,
+    );
   }
 
   next(): Invocation {
-    const steps = Array.from({ length: 1 + this.#random.int(this.#maxSteps) }, (): Json => {
-      const at = this.#random.int(this.#activeKeys.length);
-      const { key } = this.#activeKeys[at]!;
-      if (this.#random.int(2) === 0) return ['r', key, null];
-      const written = ++this.#activeKeys[at]!.written;
-      if (written === this.#writesPerKey) this.#activeKeys[at] = { key: keyName(++this.#keys), written: 0 };
-      return [this.#write, key, written];
-    });
-    return { f: 'txn', value: steps };
+    return { f: 'txn', value: this.#steps.draw() };
   }
 
   listed({ value }: Invocation): void {
-    this.#keys = Math.max(this.#keys, ...keysOf(value).map(keyNumber));
+    this.#steps.keyCount = Math.max(this.#steps.keyCount, ...keysOf(value).map(keyNumber));
   }
 
   final(): readonly Invocation[] {
-    return readsOf(this.#keys);
+    return readsOf(this.#steps.keyCount);
   }
 }
 

@@ -26,3 +26,7 @@ export function pairOf(value: Json | undefined): readonly [Json, Json] | undefin
 export function keyedCas(value: Json | undefined): readonly [Json, Json] | undefined {
   return isList(value) && value.length === 3 ? pairOf([value[0]!, value.slice(1)]) : undefined;
 }
+
+export function isPresent(shape: Shape): boolean {
+  return shape !== 'nothing';
+}

@@ -1,5 +1,6 @@
 /** Maelstrom's transaction workloads, which read and write unique integers in lists or registers. */
-import type { Invocation, Json } from '../../systems/contract.ts';
+import type { Invocation } from '../../systems/contract.ts';
+import { TransactionSteps } from '../transaction-steps.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { translateFunctions } from './wording.ts';
 
@@ -30,41 +31,25 @@ export const txnRwRegister: Workload = {
 
 class TransactionGenerator implements Generator {
   readonly takesTurns = true;
-  readonly #write: 'append' | 'w';
-  readonly #random: Random;
-  /** The active keys and their write counts. */
-  readonly #activeKeys: { key: number; written: number }[];
-  #keys: number;
-  readonly #maxSteps: number;
-  readonly #writesPerKey: number;
+  readonly #steps: TransactionSteps;
 
   constructor(write: 'append' | 'w', options: WorkloadOptions, random: Random) {
     const { keys, txnLength = MAX_STEPS, writesPerKey = DEFAULT_WRITES_PER_KEY } = options;
-    this.#maxSteps = txnLength;
-    this.#writesPerKey = writesPerKey;
-    this.#write = write;
-    this.#random = random;
-    this.#activeKeys = Array.from({ length: keys }, (_, key) => ({ key, written: 0 }));
-    this.#keys = keys;
+    this.#steps = new TransactionSteps(
+      { write, activeKeys: keys, maxSteps: txnLength, writesPerKey, keyAt: (index) => index },
+      random,
+    );
   }
 
   next(): Invocation {
-    const steps = Array.from({ length: 1 + this.#random.int(this.#maxSteps) }, () => this.#step());
-    return { f: 'txn', value: steps };
+    return { f: 'txn', value: this.#steps.draw() };
   }
 
   /** Reads every key, to reveal as much of the write order as possible. */
   final(): readonly Invocation[] {
-    return Array.from({ length: this.#keys }, (_, key) => ({ f: 'txn', value: [['r', key, null]] }));
-  }
-
-  #step(): Json {
-    const at = this.#random.int(this.#activeKeys.length);
-    const object = this.#activeKeys[at]!;
-    const { key } = object;
-    if (this.#random.int(2) === 0) return ['r', key, null];
-    const value = ++object.written;
-    if (value === this.#writesPerKey) this.#activeKeys[at] = { key: this.#keys++, written: 0 };
-    return [this.#write, key, value];
+    return Array.from({ length: this.#steps.keyCount }, (_, key) => ({
+      f: 'txn',
+      value: [['r', key, null]],
+    }));
   }
 }

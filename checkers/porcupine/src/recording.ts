@@ -4,6 +4,7 @@
  * partitions (see `MAX_EAGER_PARTITIONS`). Each operation is stored as a numeric *row* of 32 bytes (`rows.ts`). The operation object
  * is retained only if the caller does not store it.
  */
+import { withDoubleCapacity } from './grow.ts';
 import { OperationValidator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
 import { Replay } from './replay.ts';
@@ -178,10 +179,4 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     this.#slabUsed += floats;
     return chunkOf(this.#slab.subarray(begin, begin + floats));
   };
-}
-
-function withDoubleCapacity(before: Int32Array): Int32Array {
-  const after = new Int32Array(2 * before.length);
-  after.set(before);
-  return after;
 }

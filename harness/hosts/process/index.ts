@@ -17,6 +17,7 @@ import type {
 import type { ClientEnv, Json, NodeId, NodeStatus } from '../../../systems/contract.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { Host, HostOptions, ObservedMessage } from '../host.ts';
+import { startOrStop } from '../start-host.ts';
 import { runAction } from '../act.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 import { absoluteSystem, nodesNamed } from '../system.ts';
@@ -42,14 +43,7 @@ export async function startProcessHost(options: HostOptions): Promise<Host> {
       throw new Error(`invalid node name: ${JSON.stringify(node)}`);
   }
   if (new Set(options.nodes).size !== options.nodes.length) throw new Error('two nodes have the same name');
-  const host = new ProcessHost(options);
-  try {
-    await host.start();
-    return host;
-  } catch (error) {
-    await host.stop();
-    throw error;
-  }
+  return startOrStop(new ProcessHost(options));
 }
 
 class ProcessHost implements Host {

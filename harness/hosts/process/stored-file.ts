@@ -14,7 +14,8 @@ import * as fs from 'node:fs';
 import { promisify } from 'node:util';
 import type { DiskCompletion, DiskToken } from '../../../systems/contract.ts';
 import { InjectedDiskError, type DiskHealth } from './disk-health.ts';
-import { concatenateShortPieces, writeAt } from './write-at.ts';
+import { writeAt } from './write-at.ts';
+import { type FileStep, countSyncs, batchLength, mergeAppends } from './file-steps.ts';
 
 const open = promisify(fs.open);
 const truncate = promisify(fs.ftruncate);
@@ -28,13 +29,6 @@ const unlink = promisify(fs.unlink);
 const MAX_BUFFERED_BYTES = 4 * 1024 * 1024;
 /** Write-back delay in ms. Operating systems also flush dirty pages after a few seconds. */
 const WRITE_BACK = 5_000;
-
-type FileStep =
-  | { readonly kind: 'append'; readonly bytes: Uint8Array }
-  | { readonly kind: 'truncate'; readonly size: number }
-  | { readonly kind: 'sync'; readonly token: DiskToken }
-  | { readonly kind: 'replace'; readonly token: DiskToken; readonly bytes: Uint8Array }
-  | { readonly kind: 'remove' };
 
 export class StoredFile {
   readonly #directory: string;
@@ -307,36 +301,6 @@ export class StoredFile {
 /** Node file names cannot begin with a dot, so this path cannot collide with one. */
 function temporaryPath(directory: string, name: string): string {
   return `${directory}/.${name}.new`;
-}
-
-function countSyncs(steps: readonly FileStep[]): number {
-  return steps.filter(({ kind }) => kind === 'sync' || kind === 'replace').length;
-}
-
-/** Returns the number of leading steps that can run as one batch. */
-function batchLength(steps: readonly FileStep[]): number {
-  const group = (step: FileStep | undefined) =>
-    step?.kind === 'replace' || step?.kind === 'remove' ? step.kind : 'extend';
-  const end = steps.findIndex((step) => group(step) !== group(steps[0]));
-  return end === -1 ? steps.length : end;
-}
-
-type MergedStep =
-  | { readonly kind: 'append'; readonly pieces: readonly Uint8Array[] }
-  | (FileStep & { readonly kind: 'truncate' });
-
-/** Yields a batch's appends and truncations, merging adjacent appends. */
-function* mergeAppends(batch: readonly FileStep[]): Generator<MergedStep> {
-  let parts: Uint8Array[] = [];
-  for (const step of batch) {
-    if (step.kind === 'append') parts.push(step.bytes);
-    else if (step.kind === 'truncate') {
-      if (parts.length > 0) yield { kind: 'append', pieces: concatenateShortPieces(parts) };
-      parts = [];
-      yield step;
-    }
-  }
-  if (parts.length > 0) yield { kind: 'append', pieces: concatenateShortPieces(parts) };
 }
 
 async function syncDirectory(directory: string): Promise<void> {

@@ -23,6 +23,7 @@ import type { Address, ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../fields/topology.ts';
 import type { Host, HostStatus } from '../host.ts';
+import { startOrStop } from '../start-host.ts';
 import { rethrowAsSetupError, SetupError } from '../prepare.ts';
 import { uniformRandom } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
@@ -42,14 +43,7 @@ import { startInOrder } from './start-order.ts';
 
 /** Starts every node and resolves when the system is ready. Stops everything before rejecting. */
 export async function startProgramHost(backend: Backend, options: ProgramHostOptions): Promise<Host> {
-  const host = new ProgramHost(backend, options);
-  try {
-    await host.start();
-    return host;
-  } catch (error) {
-    await host.stop();
-    throw error;
-  }
+  return startOrStop(new ProgramHost(backend, options));
 }
 
 class ProgramHost implements Host {

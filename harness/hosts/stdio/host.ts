@@ -11,6 +11,7 @@ import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/co
 import type { Command } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import type { Host, HostOptions } from '../host.ts';
+import { startOrStop } from '../start-host.ts';
 import { SetupError } from '../prepare.ts';
 import { EndOfTurn } from '../os/end-of-turn.ts';
 import { uniformRandom } from '../os/random.ts';
@@ -55,14 +56,7 @@ export interface StdioHostOptions extends Pick<
 
 /** Starts every node and resolves when all have answered `init`. Stops them all before it rejects. */
 export async function startStdioHost(options: StdioHostOptions): Promise<Host> {
-  const host = new StdioHost(options);
-  try {
-    await host.start();
-    return host;
-  } catch (error) {
-    await host.stop();
-    throw error;
-  }
+  return startOrStop(new StdioHost(options));
 }
 
 class StdioHost implements Host {

@@ -14,6 +14,7 @@ import {
   ineffectiveOptions,
   MARK_PATTERNS,
   MARKS,
+  serverCommandLine,
   settingsOf,
   whySpins,
 } from './shared.ts';
@@ -70,17 +71,7 @@ export const system: ProgramSystem = {
     ports: [REDIS_PORT],
     command: ({ address, data, options, version }) => ({
       argv: [
-        'redis-server',
-        '--bind',
-        address,
-        '--port',
-        String(REDIS_PORT),
-        '--protected-mode',
-        'no',
-        '--dir',
-        data,
-        '--save',
-        '',
+        ...serverCommandLine(address, data),
         '--appendonly',
         options['save'] === true ? 'no' : 'yes',
         '--appendfsync',

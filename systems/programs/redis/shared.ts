@@ -4,6 +4,7 @@ import type { OptionSpec, OptionValues, RunShape } from '../../contract.ts';
 import type { Action } from '../../program.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
+import { REDIS_PORT } from './client.ts';
 import { SET_TYPES } from './commands.ts';
 import { FORMS, formNames } from './forms.ts';
 import { sendCommand } from './probes.ts';
@@ -13,6 +14,12 @@ const RETRY_TIME = 2000;
 const RETRY_PAUSE = 100;
 /** Errors that mean that the server is already doing such work. */
 const ALREADY_RUNNING = /in progress|INPROG|child process/;
+
+/** The start of a server's command line: its address and data folder, and no periodic snapshots. */
+export function serverCommandLine(address: string, data: string): readonly string[] {
+  const network = ['--bind', address, '--port', String(REDIS_PORT), '--protected-mode', 'no'];
+  return ['redis-server', ...network, '--dir', data, '--save', ''];
+}
 
 export const COMMON_OPTIONS: { readonly [name: string]: OptionSpec } = {
   commands: {

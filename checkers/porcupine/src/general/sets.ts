@@ -2,6 +2,7 @@
  * Interned sets of small integers: equal sets have the same number. A set is a binary tree over 32-bit words, and equal
  * subtrees are shared. Adding an item creates at most one node per tree level, regardless of the set's size.
  */
+import { withDoubleCapacity } from '../grow.ts';
 import { NO_ENTRY, Pairs } from '../pairs.ts';
 
 export const EMPTY_SET = 0;
@@ -82,10 +83,4 @@ export class Sets {
     this.#right[this.#count] = right;
     return this.#count++;
   }
-}
-
-function withDoubleCapacity(items: Int32Array): Int32Array<ArrayBuffer> {
-  const larger = new Int32Array(items.length * 2);
-  larger.set(items);
-  return larger;
 }

@@ -6,6 +6,7 @@
  * All multisets are stored consecutively in one array, because a hundred thousand separate objects would burden the
  * garbage collector. They are located by hash and compared exactly.
  */
+import { withDoubleCapacity } from '../grow.ts';
 import { scatterHash } from '../models/hash.ts';
 import { NO_ENTRY, Pairs } from '../pairs.ts';
 
@@ -120,12 +121,6 @@ export class SpentTable {
       this.#numbers[at] = id;
     }
   }
-}
-
-function withDoubleCapacity(items: Int32Array): Int32Array<ArrayBuffer> {
-  const larger = new Int32Array(2 * items.length);
-  larger.set(items);
-  return larger;
 }
 
 /** Returns the contribution of one operation of the class to a multiset's hash. */

@@ -1,0 +1,143 @@
+/** Checks one partition, verifies the witness of a valid one, and explains an invalid or undecided one. */
+import type { AlgorithmResult, Progress, HistoryOrUndecided } from './algorithm.ts';
+import { Budget, OutOfBudget } from './budget.ts';
+import { algorithmsForSubhistory, choose } from './choose.ts';
+import { costliestOperations } from './costly.ts';
+import { isUnknown } from './jit/compile.ts';
+import { buildCounterexample } from './counterexample.ts';
+import { FirstToDecide } from './first-to-decide.ts';
+import { CONTRADICTORY } from './kinds.ts';
+import type { Model, Operation } from './model.ts';
+import { firstViolation } from './prefix.ts';
+import type { CheckedPartition, CheckOptions, UnknownReason } from './result.ts';
+import type { Rows } from './rows.ts';
+import { Scratch } from './scratch.ts';
+import type { LazyPartition } from './split.ts';
+import { verifyRowLinearization } from './verify-rows.ts';
+import { verificationErrors, verifyWitness } from './verify.ts';
+import { wrongHintReason, historyFromRows } from './zones/history.ts';
+
+export function checkPartition<S, I, O>(
+  model: Model<S, I, O>,
+  part: LazyPartition<I, O>,
+  rows: Rows<S, I, O> | undefined,
+  options: CheckOptions,
+  budget: Budget,
+  scratch: Scratch,
+): CheckedPartition {
+  const start = performance.now();
+  const read = rows && ((): HistoryOrUndecided<S, I, O> => historyFromRows(rows, model, part, scratch));
+  const decision = new FirstToDecide(choose(options.algorithm), model, part, budget, read);
+  // Avoid `{ ...about, ...more }`: each object would get its own hidden class, and there may be a million objects.
+  const result = (
+    more: Omit<CheckedPartition, 'label' | 'operations' | 'algorithm' | 'elapsed'>,
+  ): CheckedPartition => {
+    const { name, why } = decision.chosen;
+    const elapsed = performance.now() - start;
+    const about = { label: part.label, operations: part.length, algorithm: { name, why }, elapsed };
+    return Object.assign(about, more);
+  };
+  try {
+    budget.look();
+    if (rows?.unfit === CONTRADICTORY)
+      return result(internalErrorResult(model, part, wrongHintReason(rows.culprit!)));
+    const answer = decision.run();
+    switch (answer.kind) {
+      case 'valid': {
+        const wrong = whyNotLinearization(model, part, answer, options);
+        if (wrong !== undefined)
+          return result(internalErrorResult(model, part, invalidWitnessMessage(wrong)));
+        return result(options.witness ? { verdict: 'valid', witness: answer.witness } : VALID);
+      }
+      case 'invalid': {
+        if (options.longest === false && !options.counterexample) return result({ verdict: 'invalid' });
+        return result(whyInvalid(model, part.operations, decision, answer.suspects ?? [], options, budget));
+      }
+      case 'undecided': {
+        const reason = reasonOf('inapplicable', answer.why, model, part, NO_PROGRESS);
+        return result({ verdict: 'unknown', reason });
+      }
+    }
+  } catch (error) {
+    if (error instanceof OutOfBudget) {
+      budget.lift();
+      const progress = decision.progress();
+      const reason = reasonOf(error.kind, error.message, model, part, progress);
+      return result({ verdict: 'unknown', reason, longest: progress.longest });
+    }
+    const message = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    return result(internalErrorResult(model, part, message));
+  }
+}
+
+const VALID = { verdict: 'valid' } as const;
+
+/**
+ * Returns why the answer is not a linearization, or undefined if it is one. A witness that is returned to the caller is
+ * always verified against the model's `step`.
+ */
+function whyNotLinearization<S, I, O>(
+  model: Model<S, I, O>,
+  part: LazyPartition<I, O>,
+  answer: Extract<AlgorithmResult, { kind: 'valid' }>,
+  options: CheckOptions,
+): string | undefined {
+  if (!answer.course || options.witness) return verifyWitness(model, part.operations, answer.witness);
+  const { order, columns, initial } = answer.course;
+  const fault = verifyRowLinearization(columns, initial, order);
+  return fault && verificationErrors[fault.kind](part.operations[fault.operation]?.id ?? fault.operation);
+}
+
+const NO_PROGRESS: Progress = { explained: 0, longest: [] };
+
+/** Builds an `unknown` result with no progress, because partial results cannot be trusted after an internal error. */
+function internalErrorResult<S, I, O>(
+  model: Model<S, I, O>,
+  part: LazyPartition<I, O>,
+  message: string,
+): Pick<CheckedPartition, 'verdict' | 'reason'> {
+  return { verdict: 'unknown', reason: reasonOf('internal', message, model, part, NO_PROGRESS) };
+}
+
+function invalidWitnessMessage(wrong: string): string {
+  return `the linearization that was found is invalid: ${wrong}`;
+}
+
+/** Adds details to an `invalid` verdict. The verdict holds even if there is no time to compute the details. */
+function whyInvalid<S, I, O>(
+  model: Model<S, I, O>,
+  operations: readonly Operation<I, O>[],
+  decision: FirstToDecide<S, I, O>,
+  suspects: readonly number[],
+  options: CheckOptions,
+  budget: Budget,
+): Pick<CheckedPartition, 'longest' | 'blocked' | 'counterexample'> & { verdict: 'invalid' } {
+  let progress = NO_PROGRESS;
+  try {
+    progress = decision.progress();
+    const choices = algorithmsForSubhistory(decision.chosen);
+    const decide = (prefix: readonly Operation<I, O>[]): AlgorithmResult =>
+      new FirstToDecide(choices, model, { operations: prefix }, budget).run();
+    const violation = firstViolation(model, operations, progress, suspects, decide, budget);
+    return {
+      verdict: 'invalid',
+      longest: violation.longest,
+      blocked: violation.blocked.id,
+      ...(options.counterexample && { counterexample: buildCounterexample(model, violation, budget) }),
+    };
+  } catch (error) {
+    if (!(error instanceof OutOfBudget)) throw error;
+    return { verdict: 'invalid', longest: progress.longest };
+  }
+}
+
+function reasonOf<S, I, O>(
+  kind: UnknownReason['kind'],
+  message: string,
+  model: Model<S, I, O>,
+  { operations }: LazyPartition<I, O>,
+  { explained, tries }: Progress,
+): UnknownReason {
+  const completions = operations.reduce((count, operation) => count + (isUnknown(operation) ? 0 : 1), 0);
+  return { kind, message, explained, completions, costly: costliestOperations(model, operations, tries) };
+}

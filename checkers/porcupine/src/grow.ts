@@ -1,0 +1,6 @@
+/** Returns a copy of `items` with room for twice as many. */
+export function withDoubleCapacity(items: Int32Array): Int32Array<ArrayBuffer> {
+  const larger = new Int32Array(2 * items.length);
+  larger.set(items);
+  return larger;
+}

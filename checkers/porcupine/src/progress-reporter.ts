@@ -1,0 +1,28 @@
+/** Reports the progress of a check to its caller. */
+import type { CheckOptions } from './result.ts';
+
+const PULSE_MS = 100;
+
+/** Calls `onProgress` at a limited rate. */
+export class ProgressReporter {
+  label = '';
+  decided = 0;
+  readonly #onProgress: CheckOptions['onProgress'];
+  readonly #partitions: number;
+  #last = performance.now();
+
+  constructor({ onProgress }: CheckOptions, partitions: number) {
+    this.#onProgress = onProgress;
+    this.#partitions = partitions;
+  }
+
+  readonly at = (now: number): void => {
+    if (now - this.#last < PULSE_MS) return;
+    this.#last = now;
+    this.tell();
+  };
+
+  tell(): void {
+    this.#onProgress?.({ decided: this.decided, partitions: this.#partitions, label: this.label });
+  }
+}
