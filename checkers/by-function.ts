@@ -8,10 +8,10 @@ export class ByFunction<T> {
   readonly entries = new Map<string, T>();
   readonly #names: string[] = [];
   readonly #values: T[] = [];
-  readonly #make: (f: string) => T;
+  readonly #create: (f: string) => T;
 
   constructor(make: (f: string) => T) {
-    this.#make = make;
+    this.#create = make;
   }
 
   /** Returns the value for the function name `f`, creating the value on first use. */
@@ -22,7 +22,7 @@ export class ByFunction<T> {
   }
 
   #add(f: string): T {
-    const value = this.#make(f);
+    const value = this.#create(f);
     this.entries.set(f, value);
     if (this.#names.length < MAX_LIST_LENGTH) {
       this.#names.push(f);

@@ -37,7 +37,7 @@ export class Pairing {
     this.#index = op.index;
     this.#time = op.time;
     if (!isClientOp(op)) return undefined;
-    return op.type === 'invoke' ? this.#invoke(op) : this.#complete(op);
+    return op.type === 'invoke' ? this.#onInvocation(op) : this.#complete(op);
   }
 
   /** Invocations that have not completed, in the order of their processes. */
@@ -45,7 +45,7 @@ export class Pairing {
     for (const open of this.#processes.values()) if (open !== ENDED_PROCESS) yield open;
   }
 
-  #invoke(op: Op): PairingEvent {
+  #onInvocation(op: Op): PairingEvent {
     const open = this.#processes.get(op.process);
     if (open === ENDED_PROCESS) {
       throw new MalformedHistoryError(op, `process ${op.process} invokes after an op of unknown outcome`);

@@ -46,7 +46,7 @@ class Blocks implements RandomAccessContent {
   /** Where each block starts in the file and in the content. The last entries mark the end. */
   readonly #offsets = [0];
   readonly #positions = [0];
-  #cached: { readonly block: number; readonly bytes: Buffer } | undefined;
+  #cachedBlock: { readonly block: number; readonly bytes: Buffer } | undefined;
 
   /** Ignores an incomplete last block, which a killed writer may leave. */
   constructor(fd: number, fileSize: number) {
@@ -72,13 +72,13 @@ class Blocks implements RandomAccessContent {
   read(buffer: Buffer, offset: number, length: number, position: number): number {
     if (position >= this.size) return 0;
     const block = this.#blockAt(position);
-    if (this.#cached?.block !== block) {
+    if (this.#cachedBlock?.block !== block) {
       const compressed = Buffer.allocUnsafe(this.#offsets[block + 1]! - this.#offsets[block]!);
       readSync(this.#fd, compressed, 0, compressed.length, this.#offsets[block]!);
-      this.#cached = { block, bytes: fromBlocks(compressed) };
+      this.#cachedBlock = { block, bytes: fromBlocks(compressed) };
     }
     const start = position - this.#positions[block]!;
-    return this.#cached.bytes.subarray(start, start + length).copy(buffer, offset);
+    return this.#cachedBlock.bytes.subarray(start, start + length).copy(buffer, offset);
   }
 
   #blockAt(position: number): number {

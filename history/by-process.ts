@@ -5,26 +5,26 @@ import type { ProcessId } from './op.ts';
 const MAX_ARRAY_PROCESS = 1 << 20;
 
 export class ByProcess<T> {
-  readonly #row: (T | undefined)[] = [];
+  readonly #byNumber: (T | undefined)[] = [];
   readonly #otherProcesses = new Map<ProcessId, T>();
 
   get(process: ProcessId): T | undefined {
-    return isArrayIndex(process) ? this.#row[process] : this.#otherProcesses.get(process);
+    return isArrayIndex(process) ? this.#byNumber[process] : this.#otherProcesses.get(process);
   }
 
   /** Setting undefined deletes the entry. */
   set(process: ProcessId, value: T | undefined): void {
     if (isArrayIndex(process)) {
       // Fill gaps, because sparse arrays are slow.
-      while (this.#row.length < process) this.#row.push(undefined);
-      this.#row[process] = value;
+      while (this.#byNumber.length < process) this.#byNumber.push(undefined);
+      this.#byNumber[process] = value;
     } else if (value === undefined) this.#otherProcesses.delete(process);
     else this.#otherProcesses.set(process, value);
   }
 
   /** Yields the values of the array by process number, then the others in insertion order. */
   *values(): Generator<T> {
-    for (const value of this.#row) if (value !== undefined) yield value;
+    for (const value of this.#byNumber) if (value !== undefined) yield value;
     yield* this.#otherProcesses.values();
   }
 }

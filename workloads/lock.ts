@@ -40,7 +40,7 @@ class LockGenerator implements Generator {
   readonly #random: Random;
   /** The names of the locks that have not been retired. */
   readonly #locks: string[];
-  #made: number;
+  #createdCount: number;
   /** The locks held by each process. */
   readonly #heldLocks = new Map<number, string[]>();
   readonly #open = new Map<Invocation, Attempt>();
@@ -49,7 +49,7 @@ class LockGenerator implements Generator {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
     this.#random = random;
     this.#locks = Array.from({ length: keys }, (_, index) => keyName(index + 1));
-    this.#made = keys;
+    this.#createdCount = keys;
   }
 
   /** A process that holds no lock always acquires, and a process that holds every lock always releases. */
@@ -67,7 +67,7 @@ class LockGenerator implements Generator {
   }
 
   listed({ key }: Invocation): void {
-    this.#made = Math.max(this.#made, keyNumber(key));
+    this.#createdCount = Math.max(this.#createdCount, keyNumber(key));
   }
 
   completed(invocation: Invocation, { type }: Completion): void {
@@ -79,7 +79,7 @@ class LockGenerator implements Generator {
     if (type === 'info') {
       // An unknown outcome ends the process, and no other process can release its locks.
       this.#heldLocks.delete(process);
-      for (const lost of new Set([...held, key])) this.#replace(lost);
+      for (const lost of new Set([...held, key])) this.#replaceLock(lost);
     } else if (type === 'ok') {
       const rest = held.filter((other) => other !== key);
       this.#heldLocks.set(process, invocation.f === 'acquire' ? [...rest, key] : rest);
@@ -88,12 +88,12 @@ class LockGenerator implements Generator {
 
   /** Acquires a new lock, because existing locks may be held by clients that have stopped. */
   final(): readonly Invocation[] {
-    return [{ f: 'acquire', key: keyName(this.#made + 1), value: 'the last' }];
+    return [{ f: 'acquire', key: keyName(this.#createdCount + 1), value: 'the last' }];
   }
 
-  #replace(key: string): void {
+  #replaceLock(key: string): void {
     const at = this.#locks.indexOf(key);
-    if (at >= 0) this.#locks[at] = keyName(++this.#made);
+    if (at >= 0) this.#locks[at] = keyName(++this.#createdCount);
   }
 }
 

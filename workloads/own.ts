@@ -145,7 +145,7 @@ class OwnGenerator implements Generator {
   next(): Invocation {
     const f = this.#weights.draw(this.#random);
     const object = this.#objects[this.#random.int(this.#objects.length)]!;
-    const value = this.#value(f, object);
+    const value = this.#drawValue(f, object);
     if (this.#isPut(f)) object.held++;
     return { f, ...keyField(object), ...(value !== undefined && { value }) };
   }
@@ -188,7 +188,7 @@ class OwnGenerator implements Generator {
     return takes !== '' && answers === '';
   }
 
-  #value(f: string, object: ObjectState): Json | undefined {
+  #drawValue(f: string, object: ObjectState): Json | undefined {
     const { value } = this.#definition.functions[f]!;
     if (typeof value === 'string') return value.replaceAll('{n}', String(++object.made));
     if (value !== undefined) {

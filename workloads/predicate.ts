@@ -45,7 +45,10 @@ class PredicateGenerator implements Generator {
   }
 
   next(): Invocation {
-    return { f: 'txn', value: Array.from({ length: 1 + this.#random.int(this.#steps) }, () => this.#step()) };
+    return {
+      f: 'txn',
+      value: Array.from({ length: 1 + this.#random.int(this.#steps) }, () => this.#drawStep()),
+    };
   }
 
   listed({ value }: Invocation): void {
@@ -61,7 +64,7 @@ class PredicateGenerator implements Generator {
     }));
   }
 
-  #step(): Json {
+  #drawStep(): Json {
     const random = this.#random;
     const at = random.int(this.#open.length);
     const { key, left } = this.#open[at]!;

@@ -35,13 +35,13 @@ class SetGenerator implements Generator {
   readonly #random: Random;
   /** The sets that currently receive additions. */
   readonly #activeSets: { key: string; added: number }[];
-  #sets: number;
+  #setCount: number;
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
     this.#random = random;
     this.#activeSets = Array.from({ length: keys }, (_, index) => ({ key: keyName(index + 1), added: 0 }));
-    this.#sets = keys;
+    this.#setCount = keys;
   }
 
   next(): Invocation {
@@ -51,16 +51,16 @@ class SetGenerator implements Generator {
     const { key } = set;
     if (f === 'read') return { f, key };
     const value = ++set.added;
-    if (value === ELEMENTS_PER_SET) this.#activeSets[at] = { key: keyName(++this.#sets), added: 0 };
+    if (value === ELEMENTS_PER_SET) this.#activeSets[at] = { key: keyName(++this.#setCount), added: 0 };
     return { f, key, value };
   }
 
   listed({ key }: Invocation): void {
-    this.#sets = Math.max(this.#sets, keyNumber(key));
+    this.#setCount = Math.max(this.#setCount, keyNumber(key));
   }
 
   final(): readonly Invocation[] {
-    return Array.from({ length: this.#sets }, (_, index) => ({ f: 'read', key: keyName(index + 1) }));
+    return Array.from({ length: this.#setCount }, (_, index) => ({ f: 'read', key: keyName(index + 1) }));
   }
 }
 

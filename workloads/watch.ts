@@ -54,7 +54,7 @@ class WatchGenerator implements Generator {
   #streams = 0;
   /** The highest acknowledged position, and the highest position that a trim has named. */
   #newest = 0;
-  #trimmed = 0;
+  #trimmedUpTo = 0;
 
   constructor({ keys, ops, openAhead }: WorkloadOptions, random: Random) {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
@@ -78,19 +78,19 @@ class WatchGenerator implements Generator {
       const keys = Array.from({ length: Math.min(3, this.#keys) }, (_, at) =>
         keyName(((first + at) % this.#keys) + 1),
       );
-      return { f, value: keys.map((one) => [one, this.#value()]) };
+      return { f, value: keys.map((one) => [one, this.#nextValue()]) };
     }
-    if (f === 'trim' && this.#newest > this.#trimmed) {
+    if (f === 'trim' && this.#newest > this.#trimmedUpTo) {
       const lag = this.#random.int(2) * this.#random.int(MAX_REWIND);
-      this.#trimmed = Math.max(this.#trimmed + 1, this.#newest - lag);
-      return { f, value: this.#trimmed };
+      this.#trimmedUpTo = Math.max(this.#trimmedUpTo + 1, this.#newest - lag);
+      return { f, value: this.#trimmedUpTo };
     }
     const free = this.#watchers.filter(({ isBusy }) => !isBusy);
-    if (f === 'put' || f === 'trim' || free.length === 0) return { f: 'put', key, value: this.#value() };
+    if (f === 'put' || f === 'trim' || free.length === 0) return { f: 'put', key, value: this.#nextValue() };
     const restless = free.filter((watcher) => this.#watchers.indexOf(watcher) < RECONNECTING_WATCHERS);
     const reconnects = f !== 'poll' && restless.length > 0;
     const among = reconnects ? restless : free;
-    return this.#step(among[this.#random.int(among.length)]!, reconnects);
+    return this.#watcherInvocation(among[this.#random.int(among.length)]!, reconnects);
   }
 
   completed({ f, key }: Invocation, { type, value }: Completion): void {
@@ -114,7 +114,7 @@ class WatchGenerator implements Generator {
   final(): readonly Invocation[] {
     const open = this.#watchers.flatMap(({ state, stream }) => (state === 'open' ? stream : []));
     return [
-      { f: 'open', key: FINAL_STREAM, value: { from: this.#trimmed } },
+      { f: 'open', key: FINAL_STREAM, value: { from: this.#trimmedUpTo } },
       ...[...open, FINAL_STREAM].map((key) => ({ f: 'poll', key })),
     ];
   }
@@ -127,20 +127,20 @@ class WatchGenerator implements Generator {
     return this.#newest === 0 || next > this.#newest || items.some((item) => 'ended' in item);
   }
 
-  #step(watcher: Watcher, reconnects: boolean): Invocation {
+  #watcherInvocation(watcher: Watcher, reconnects: boolean): Invocation {
     watcher.isBusy = true;
     if (watcher.state === 'open' && !reconnects) return { f: 'poll', key: watcher.stream };
     if (watcher.state !== 'closed') return { f: 'close', key: watcher.stream };
     // Sometimes rewind, because servers use different code paths for past changes and for new changes.
     if (this.#random.int(3) === 0) watcher.next = Math.max(0, watcher.next - this.#random.int(MAX_REWIND));
     // Mostly skip trimmed positions. Otherwise frequent trims would end every new stream before it delivers anything.
-    if (watcher.next < this.#trimmed && this.#random.int(4) > 0) watcher.next = this.#trimmed;
+    if (watcher.next < this.#trimmedUpTo && this.#random.int(4) > 0) watcher.next = this.#trimmedUpTo;
     if (this.#openAhead !== undefined) watcher.next = this.#newest + 1 + this.#random.int(this.#openAhead);
     watcher.stream = `s${++this.#streams}`;
     return { f: 'open', key: watcher.stream, value: { from: watcher.next } };
   }
 
-  #value(): string {
+  #nextValue(): string {
     return `v${++this.#values}`;
   }
 }

@@ -8,11 +8,11 @@ import { writeHistory } from './write-history.ts';
 
 export class Files {
   readonly #folder: string;
-  readonly #keep: boolean;
+  readonly #keepsFiles: boolean;
 
   constructor(folder: string, keep: boolean) {
     this.#folder = folder;
-    this.#keep = keep;
+    this.#keepsFiles = keep;
   }
 
   /** Calls `use` with the path of the history. */
@@ -30,7 +30,7 @@ export class Files {
     try {
       return await use(path);
     } finally {
-      if (!this.#keep) rmSync(path, { force: true });
+      if (!this.#keepsFiles) rmSync(path, { force: true });
     }
   }
 }

@@ -165,15 +165,18 @@ class RandomChoices {
       case 'dequeue':
         return { f };
       case 'cas':
-        return { f, value: [this.#traffic.values === 'unique' ? seen : this.#value(), this.#value()] };
+        return {
+          f,
+          value: [this.#traffic.values === 'unique' ? seen : this.#nextValue(), this.#nextValue()],
+        };
       case 'append':
-        return { f, value: ` ${String(this.#value())}` };
+        return { f, value: ` ${String(this.#nextValue())}` };
       default:
-        return { f, value: this.#value() };
+        return { f, value: this.#nextValue() };
     }
   }
 
-  #value(): Json {
+  #nextValue(): Json {
     const { values } = this.#traffic;
     const number = values === 'unique' ? ++this.#freshValueCounter : this.int(values);
     return this.#isText ? String(number) : number;

@@ -94,12 +94,12 @@ interface Acknowledgement {
 class RegionJudge implements ObjectJudge<RegionDetails> {
   readonly #writes = new Map<number | string, RegionWrite>();
   /** The acknowledgements, in time order. */
-  readonly #acknowledged: Acknowledgement[] = [];
+  readonly #acknowledgements: Acknowledgement[] = [];
   /** Keyed by the number of settled (long acknowledged) writes, then by the observed write. */
   readonly #observedReads = new Map<number, Map<RegionWrite, ObservedRead>>();
   readonly #badReads: BadRead[] = [];
   #reads = 0;
-  #bounded = 0;
+  #boundedCount = 0;
 
   invoked(invocation: Op): void {
     if (invocation.f !== 'write') return;
@@ -124,19 +124,19 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       this.#badReads.push(...write.seen);
       return;
     }
-    const before = this.#acknowledged.at(-1)?.latest;
+    const before = this.#acknowledgements.at(-1)?.latest;
     const latest = before && before.invoked > write.invoked ? before : write;
-    this.#acknowledged.push({ time: completion.time, latest });
+    this.#acknowledgements.push({ time: completion.time, latest });
   }
 
   finish(): Judgement<RegionDetails> {
-    this.#badReads.push(...this.#inconsistent());
+    this.#badReads.push(...this.#inconsistentReads());
     const bad = this.#badReads.sort((a, b) => a.read - b.read);
     const details: RegionDetails = {
       writes: this.#writes.size,
-      acknowledged: this.#acknowledged.length,
+      acknowledged: this.#acknowledgements.length,
       reads: this.#reads,
-      bounded: this.#bounded,
+      bounded: this.#boundedCount,
       bad: listed(bad, (read) => read),
     };
     if (bad[0]) {
@@ -159,8 +159,8 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     const [value, node] = [completion.value ?? null, completion.node ?? null];
     this.#reads++;
     const settled = this.#acknowledgedBy(invocation.time - MAX_STALENESS_NS);
-    const floor = this.#acknowledged[settled - 1]?.latest;
-    if (floor) this.#bounded++;
+    const floor = this.#acknowledgements[settled - 1]?.latest;
+    if (floor) this.#boundedCount++;
     const { index: read } = invocation;
     const bad = { read, value, node, write: null, after: floor?.invoked ?? null };
     if (value === null) {
@@ -184,7 +184,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   }
 
   /** Returns reads that disagree with an earlier read although every successful write begun so far had settled. */
-  #inconsistent(): BadRead[] {
+  #inconsistentReads(): BadRead[] {
     const succeeded = [...this.#writes.values()].filter(({ ended, failed }) => ended < Infinity && !failed);
     const begunBy = (index: number): number => succeeded.filter(({ invoked }) => invoked < index).length;
     return [...this.#observedReads].flatMap(([settled, sights]) => {
@@ -205,10 +205,10 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
 
   /** Returns the number of writes acknowledged by `time`. */
   #acknowledgedBy(time: number): number {
-    let [from, to] = [0, this.#acknowledged.length];
+    let [from, to] = [0, this.#acknowledgements.length];
     while (from < to) {
       const middle = (from + to) >> 1;
-      if (this.#acknowledged[middle]!.time <= time) from = middle + 1;
+      if (this.#acknowledgements[middle]!.time <= time) from = middle + 1;
       else to = middle;
     }
     return from;

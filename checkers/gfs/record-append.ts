@@ -79,7 +79,7 @@ interface AcknowledgedAppend {
 class RecordJudge implements ObjectJudge<RecordDetails> {
   readonly #appends = new Map<number | string, RecordAppend>();
   /** The acknowledged appends, in order of acknowledgement. */
-  readonly #acknowledged: AcknowledgedAppend[] = [];
+  readonly #acknowledgedAppends: AcknowledgedAppend[] = [];
   readonly #byOffset = new Map<number, RecordAppend>();
   readonly #badRecords: BadRecord[] = [];
   #reads = 0;
@@ -104,7 +104,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     const bad = this.#badRecords.sort((a, b) => a.read - b.read);
     const details: RecordDetails = {
       appended: this.#appends.size,
-      acknowledged: this.#acknowledged.length,
+      acknowledged: this.#acknowledgedAppends.length,
       reads: this.#reads,
       duplicates: this.#duplicates,
       bad: listed(bad, (one) => one),
@@ -117,7 +117,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       return { verdict: 'invalid', summary: `${describeBadRecord(bad[0])}${more}`, anomalies, details };
     }
     if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
-    const summary = `${counted(this.#acknowledged.length, 'record')} acknowledged and found at their offsets, in ${counted(this.#reads, 'read')}`;
+    const summary = `${counted(this.#acknowledgedAppends.length, 'record')} acknowledged and found at their offsets, in ${counted(this.#reads, 'read')}`;
     return { verdict: 'valid', summary, details };
   }
 
@@ -139,7 +139,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       this.#badRecords.push({ why: 'twice', record, offset, append: invoked, read: other.invoked });
     }
     this.#byOffset.set(offset, append);
-    this.#acknowledged.push({ append, name, offset, time });
+    this.#acknowledgedAppends.push({ append, name, offset, time });
   }
 
   #read(invocation: Op, completion: Op): void {
@@ -160,7 +160,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       at.set(offset, name);
     }
     this.#duplicates = entries.length - new Set(at.values()).size;
-    for (const { append, name, offset, time: acknowledged } of this.#acknowledged) {
+    for (const { append, name, offset, time: acknowledged } of this.#acknowledgedAppends) {
       if (acknowledged > time - MAX_STALENESS_NS) break;
       if (at.get(offset) === name) continue;
       const { record, invoked } = append;

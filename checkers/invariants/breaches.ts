@@ -52,10 +52,10 @@ export class Breaches {
   /** Takes the next op of the history and returns any new violations. */
   push(op: Op): readonly InvariantViolation[] {
     const sample = sampleOf(op);
-    return sample === undefined ? [] : this.#observe(sample);
+    return sample === undefined ? [] : this.#observeSample(sample);
   }
 
-  #observe(sample: NodeSample): readonly InvariantViolation[] {
+  #observeSample(sample: NodeSample): readonly InvariantViolation[] {
     const { node, time, index, status } = sample;
     this.#answers.set(node, (this.#answers.get(node) ?? 0) + (status === undefined ? 0 : 1));
     deepFreeze(status?.facts);

@@ -49,7 +49,7 @@ export class Invariants implements Checker {
   readonly #systemInvariants: SystemInvariants | undefined;
   readonly #breaches: Breaches;
   readonly #pairing = new Pairing();
-  #malformed: string | undefined;
+  #malformedReason: string | undefined;
 
   /** `of` holds the system's name and invariants, and is undefined if the system is unknown. */
   constructor(of: SystemInvariants | undefined) {
@@ -58,19 +58,19 @@ export class Invariants implements Checker {
   }
 
   push(op: Op): void {
-    if (this.#malformed !== undefined) return;
+    if (this.#malformedReason !== undefined) return;
     try {
       this.#pairing.push(op);
     } catch (error) {
       if (!(error instanceof MalformedHistoryError)) throw error;
-      this.#malformed = `malformed history: ${error.message}`;
+      this.#malformedReason = `malformed history: ${error.message}`;
       return;
     }
     this.#breaches.push(op);
   }
 
   finish(): CheckResult {
-    if (this.#malformed !== undefined) return this.#result('unknown', this.#malformed, null);
+    if (this.#malformedReason !== undefined) return this.#buildResult('unknown', this.#malformedReason, null);
     const { all, answers } = this.#breaches;
     const details: InvariantsDetails = {
       system: this.#systemInvariants?.system ?? null,
@@ -85,9 +85,10 @@ export class Invariants implements Checker {
     };
     const breaches = all.flatMap(({ breach }) => breach ?? []).sort((a, b) => a.index - b.index);
     const anomalies = breaches.map((breach) => ({ kind: breach.invariant, summary: brokenText([breach]) }));
-    if (breaches.length > 0) return { ...this.#result('invalid', brokenText(breaches), details), anomalies };
+    if (breaches.length > 0)
+      return { ...this.#buildResult('invalid', brokenText(breaches), details), anomalies };
     const lack = this.#whyInconclusive();
-    if (lack !== undefined) return this.#result('unknown', lack, details);
+    if (lack !== undefined) return this.#buildResult('unknown', lack, details);
     const samples = [...answers.values()].reduce((sum, n) => sum + n, 0);
     const untested = this.#untestedInvariants();
     const held = all.map(({ invariant: { name } }) => name).filter((name) => !untested.has(name));
@@ -100,7 +101,7 @@ export class Invariants implements Checker {
       ...[...untested].map(([name, { why }]) => `${name} was not checked: ${why}`),
       ...(this.#systemInvariants?.warnings ?? []),
     ];
-    return { ...this.#result('valid', summary, details), ...(warnings.length > 0 && { warnings }) };
+    return { ...this.#buildResult('valid', summary, details), ...(warnings.length > 0 && { warnings }) };
   }
 
   /** Returns the invariants of a program that had nothing to check, by name. */
@@ -137,7 +138,11 @@ export class Invariants implements Checker {
     return idle && `${idle.invariant.name}: no two nodes reported comparable statuses`;
   }
 
-  #result(verdict: CheckResult['verdict'], summary: string, details: InvariantsDetails | null): CheckResult {
+  #buildResult(
+    verdict: CheckResult['verdict'],
+    summary: string,
+    details: InvariantsDetails | null,
+  ): CheckResult {
     return { checker: 'invariants', verdict, summary, details };
   }
 }

@@ -24,7 +24,7 @@ export class Linearizable implements Checker {
   readonly #model: Model;
   readonly #options: LinearizableOptions;
   readonly #pairing: OperationPairing;
-  #malformed: MalformedHistoryError | undefined;
+  #malformedError: MalformedHistoryError | undefined;
 
   /**
    * `model` is the sequential specification of a single key, with the inputs and outputs that `operations.ts` defines.
@@ -36,17 +36,17 @@ export class Linearizable implements Checker {
   }
 
   push(op: Op): void {
-    if (this.#malformed) return;
+    if (this.#malformedError) return;
     try {
       this.#pairing.push(op);
     } catch (error) {
       if (!(error instanceof MalformedHistoryError)) throw error;
-      this.#malformed = error;
+      this.#malformedError = error;
     }
   }
 
   async finish(): Promise<CheckResult> {
-    if (this.#malformed) return withoutVerdict(`malformed history: ${this.#malformed.message}`);
+    if (this.#malformedError) return withoutVerdict(`malformed history: ${this.#malformedError.message}`);
     const operations = this.#pairing.finish();
     if (operations.length === 0) return withoutVerdict('no operation to check');
     const { explain = true, ...options } = this.#options;

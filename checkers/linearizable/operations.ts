@@ -42,7 +42,7 @@ const NO_EFFECT: Outcome = { kind: 'none' };
 export class OperationReader implements InputReader {
   readonly #model: Model;
   readonly needsProcess: boolean;
-  readonly #observing = new Map<string, boolean>();
+  readonly #isReadOnlyCache = new Map<string, boolean>();
   readonly #nullReads: NullReads;
 
   constructor(model: Model, nullReads: NullReads = 'null') {
@@ -63,21 +63,21 @@ export class OperationReader implements InputReader {
     if (type === 'info') return UNKNOWN_OUTCOME;
     if (type === 'fail') return f === 'cas' && error === MISMATCH ? MISMATCHED : NO_EFFECT;
     if (f === 'cas') return MATCHED;
-    if (this.#nullReads === 'unknown' && (value ?? null) === null && this.#observes(invocation))
+    if (this.#nullReads === 'unknown' && (value ?? null) === null && this.#isReadOnly(invocation))
       return NO_EFFECT;
     if (value === undefined) return NO_OUTPUT;
     // Keep a read's result even if its invocation has the same value.
-    return value === invocation.value && !this.#observes(invocation)
+    return value === invocation.value && !this.#isReadOnly(invocation)
       ? NO_OUTPUT
       : { kind: 'known', output: { value } };
   }
 
   /** Whether the function is read-only. Cached per function, since the argument rarely matters. */
-  #observes(invocation: Op): boolean {
-    let observes = this.#observing.get(invocation.f);
+  #isReadOnly(invocation: Op): boolean {
+    let observes = this.#isReadOnlyCache.get(invocation.f);
     if (observes === undefined) {
       observes = this.isPure(this.inputOf(invocation));
-      this.#observing.set(invocation.f, observes);
+      this.#isReadOnlyCache.set(invocation.f, observes);
     }
     return observes;
   }

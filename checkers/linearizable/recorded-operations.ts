@@ -63,13 +63,13 @@ const VALUE_OUTPUT_CODE = VALUELESS_OUTPUTS.length;
 
 class Chunk {
   #floats: Float64Array;
-  #ints: Int32Array;
+  #intColumns: Int32Array;
   readonly values: (Json | undefined)[] = [];
   readonly results: (Json | undefined)[] = [];
 
   constructor(operations: number) {
     this.#floats = new Float64Array(FLOATS_PER_ROW * operations);
-    this.#ints = new Int32Array(INTS_PER_ROW * operations);
+    this.#intColumns = new Int32Array(INTS_PER_ROW * operations);
   }
 
   get floats(): Float64Array {
@@ -77,17 +77,17 @@ class Chunk {
   }
 
   get ints(): Int32Array {
-    return this.#ints;
+    return this.#intColumns;
   }
 
   /** Grows the chunk to hold an operation at position `at`. */
   reach(at: number): void {
-    if (INTS_PER_ROW * at < this.#ints.length) return;
-    const [floats, ints] = [this.#floats, this.#ints];
+    if (INTS_PER_ROW * at < this.#intColumns.length) return;
+    const [floats, ints] = [this.#floats, this.#intColumns];
     this.#floats = new Float64Array(2 * floats.length);
     this.#floats.set(floats);
-    this.#ints = new Int32Array(2 * ints.length);
-    this.#ints.set(ints);
+    this.#intColumns = new Int32Array(2 * ints.length);
+    this.#intColumns.set(ints);
   }
 }
 
@@ -102,14 +102,14 @@ export interface InputReader {
 class StringInterner {
   readonly texts: (string | undefined)[] = [];
   readonly #numbers = new Map<string | undefined, number>();
-  #last: string | undefined;
+  #lastName: string | undefined;
   #lastNumber = -1;
 
   of(text: string | undefined): number {
-    if (text === this.#last && this.#lastNumber >= 0) return this.#lastNumber;
+    if (text === this.#lastName && this.#lastNumber >= 0) return this.#lastNumber;
     let number = this.#numbers.get(text);
     if (number === undefined) this.#numbers.set(text, (number = this.texts.push(text) - 1));
-    this.#last = text;
+    this.#lastName = text;
     this.#lastNumber = number;
     return number;
   }
@@ -120,7 +120,7 @@ export class RecordedOperations {
   readonly recording: Recording<unknown, Input, Output>;
   readonly #reader: InputReader;
   readonly #chunks: Chunk[] = [];
-  #last = new Chunk(0);
+  #lastChunk = new Chunk(0);
   readonly #functionNames: string[] = [];
   readonly #functions = new ByFunction((f) => this.#functionNames.push(f) - 1);
   readonly #nodes = new StringInterner();
@@ -140,10 +140,10 @@ export class RecordedOperations {
   add(invocation: Op, completion: Op | undefined, output: Output | undefined): void {
     const at = this.#length++ % CHUNK_CAPACITY;
     if (at === 0) {
-      this.#last = new Chunk(this.#chunks.length === 0 ? FIRST_CHUNK_CAPACITY : CHUNK_CAPACITY);
-      this.#chunks.push(this.#last);
+      this.#lastChunk = new Chunk(this.#chunks.length === 0 ? FIRST_CHUNK_CAPACITY : CHUNK_CAPACITY);
+      this.#chunks.push(this.#lastChunk);
     }
-    const chunk = this.#last;
+    const chunk = this.#lastChunk;
     chunk.reach(at);
     const { floats, ints, values, results } = chunk;
     const { index: id, f, key, value } = invocation;
@@ -177,7 +177,7 @@ export class RecordedOperations {
     return {
       id,
       process,
-      input: this.#input(
+      input: this.#buildInput(
         ints[INTS_PER_ROW * at + FUNCTION_COLUMN]!,
         ints[INTS_PER_ROW * at + KEY_COLUMN]!,
         values[at],
@@ -189,7 +189,7 @@ export class RecordedOperations {
     };
   }
 
-  #input(of: number, on: number, value: Json | undefined, process: number): Input {
+  #buildInput(of: number, on: number, value: Json | undefined, process: number): Input {
     const key = on === NO_KEY ? undefined : this.recording.labelOf(on);
     return this.#reader.inputOf({ f: this.#functionNames[of]!, key, value, process });
   }

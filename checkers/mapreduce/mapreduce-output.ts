@@ -45,7 +45,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   readonly #responses: JobResponse[] = [];
   /** The jobs submitted under this key and their expected results, keyed by the job's JSON. */
   readonly #submittedJobs = new Map<string, Json>();
-  readonly #expected = new Map<string, Result>();
+  readonly #expectedResults = new Map<string, Result>();
   /** The index of the first invocation of a run, followed by the counts of refused runs and of all runs. */
   #firstRun = Infinity;
   #refusedCount = 0;
@@ -66,7 +66,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     const result = f === 'output' && value === null ? null : parseResult(value);
     if (result === undefined) throw new MalformedOpError(completion, 'expected the result of a job');
     if (f === 'sequential') {
-      if (result !== null) this.#expected.set(JSON.stringify(invocation.value), result);
+      if (result !== null) this.#expectedResults.set(JSON.stringify(invocation.value), result);
       return;
     }
     const by = f === 'output' ? 'output' : 'run';
@@ -98,7 +98,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
       details,
     });
     if (this.#submittedJobs.size > 1) return unknown('several jobs were submitted with one ID');
-    const unproven = [...this.#submittedJobs.keys()].some((asked) => !this.#expected.has(asked));
+    const unproven = [...this.#submittedJobs.keys()].some((asked) => !this.#expectedResults.has(asked));
     if (unproven && results.length > 0) return unknown('the result of the sequential run is unknown');
     const wasRead = this.#responses.some(({ by, invoked }) => by === 'output' && invoked > (finalReads ?? 0));
     if (details.runs > 0 && !wasRead) return unknown('the output was not read after the last run');
@@ -131,7 +131,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   }
 
   #findWrongResults(): MapReduceDetails['violations'] {
-    const [expected] = [...this.#submittedJobs.keys()].map((asked) => this.#expected.get(asked));
+    const [expected] = [...this.#submittedJobs.keys()].map((asked) => this.#expectedResults.get(asked));
     if (expected === undefined || this.#submittedJobs.size > 1) return [];
     // Report outputs first, because they include the text and give a better message.
     const said = [...this.#responses].sort((a, b) => Number(a.by === 'run') - Number(b.by === 'run'));

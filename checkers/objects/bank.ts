@@ -37,7 +37,7 @@ export function bank(total?: number): Objects {
 class BankJudge implements ObjectJudge<BankDetails> {
   #transfers = 0;
   #reads = 0;
-  #first: BankRead | undefined;
+  #firstRead: BankRead | undefined;
   readonly #errors: BankRead[] = [];
   readonly #total: number | undefined;
   #hasNegative = false;
@@ -63,13 +63,13 @@ class BankJudge implements ObjectJudge<BankDetails> {
       total: totalOf(completion),
       balances: completion.value ?? null,
     };
-    this.#first ??= read;
+    this.#firstRead ??= read;
     this.#hasNegative ||= Object.values(read.balances!).some((balance) => balance < 0);
-    if (read.total !== (this.#total ?? this.#first.total)) this.#errors.push(read);
+    if (read.total !== (this.#total ?? this.#firstRead.total)) this.#errors.push(read);
   }
 
   finish(): Judgement<BankDetails> {
-    const [first, worst] = [this.#first, this.#errors[0]];
+    const [first, worst] = [this.#firstRead, this.#errors[0]];
     const details: BankDetails = {
       transfers: this.#transfers,
       reads: this.#reads,

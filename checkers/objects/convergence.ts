@@ -40,21 +40,21 @@ export type EverywhereDetails = {
 };
 
 export class ConvergenceChecker implements Checker {
-  readonly #set = setFull();
+  readonly #setChecker = setFull();
   readonly #pendingAdds = new Map<ProcessId, Json>();
   readonly #knownElements = new Map<number | string, LostElement>();
   /** The elements in each node's final read. */
-  readonly #last = new Map<string, ReadonlySet<number | string>>();
+  readonly #finalElements = new Map<string, ReadonlySet<number | string>>();
   readonly #finalReads = new FinalReads();
 
   push(op: Op): void {
-    this.#set.push(op);
+    this.#setChecker.push(op);
     this.#finalReads.push(op);
     if (isClientOp(op) && op.f === 'add') this.#add(op);
   }
 
   finish(): CheckResult {
-    const { verdict, summary, details } = this.#set.finish();
+    const { verdict, summary, details } = this.#setChecker.finish();
     const found = (details as ObjectsDetails<SetFullDetails> | null)?.objects[0]?.details;
     if (found == null) return { checker: 'everywhere', verdict, summary, details: null };
     const { reads, isSettled, isComplete, note } = this.#finalReads.finish();
@@ -62,7 +62,7 @@ export class ConvergenceChecker implements Checker {
       if (isList(completion.value)) this.#read(reader, completion.value);
     const missing = this.#findLostElements();
     const lost = isSettled ? missing : [];
-    const nodes = [...this.#last.keys()].sort();
+    const nodes = [...this.#finalElements.keys()].sort();
     const everywhere: EverywhereDetails = {
       nodes,
       acknowledged: found.acknowledged,
@@ -123,7 +123,7 @@ export class ConvergenceChecker implements Checker {
 
   #read(node: string, elements: readonly Json[]): void {
     const there = new Set(elements.map(identity));
-    this.#last.set(node, there);
+    this.#finalElements.set(node, there);
     for (const element of elements) {
       const id = identity(element);
       if (!this.#knownElements.has(id))
@@ -133,7 +133,7 @@ export class ConvergenceChecker implements Checker {
 
   #findLostElements(): readonly LostElement[] {
     return [...this.#knownElements].flatMap(([id, known]) => {
-      const missing = [...this.#last].flatMap(([node, there]) => (there.has(id) ? [] : [node]));
+      const missing = [...this.#finalElements].flatMap(([node, there]) => (there.has(id) ? [] : [node]));
       return missing.length === 0 ? [] : [{ ...known, missing: missing.sort() }];
     });
   }

@@ -72,7 +72,7 @@ export class Draws implements Checker {
     if (this.#unreadable !== undefined) return checkResult('unknown', this.#unreadable);
     if (this.#history.length === 0) return checkResult('unknown', 'no operation to check');
     for (const open of this.#pairing.open()) if (open.f === 'draw') this.#stateOfKey(open).unknown.push(open);
-    for (const [name, key] of this.#keys) this.#attribute(name, key);
+    for (const [name, key] of this.#keys) this.#attributeTokens(name, key);
     if (this.#violation !== undefined) return checkResult('invalid', this.#violation);
     const registers = new Linearizable(register(), this.#options);
     for (const op of this.#history) {
@@ -113,7 +113,7 @@ export class Draws implements Checker {
   }
 
   /** Assigns each token that was read, but that no draw returned, to a draw of unknown outcome. */
-  #attribute(name: string, { unknown, shown }: Key): void {
+  #attributeTokens(name: string, { unknown, shown }: Key): void {
     const invocations = unknown.sort((a, b) => a.index - b.index);
     let next = 0;
     // Maps keep the order in which tokens were first shown.

@@ -83,7 +83,7 @@ class DurableAfter implements Checker {
     );
     const explanations = this.#observations
       .acknowledgementsOf(loss)
-      .map((add) => crashes.flatMap((crash) => this.#suspects(crash, add)));
+      .map((add) => crashes.flatMap((crash) => this.#crashedHolders(crash, add)));
     if (explanations.some((suspects) => suspects.length === 0)) return false;
     const doubtful = explanations.find((suspects) => !suspects.some(({ isHolder }) => isHolder));
     if (doubtful !== undefined) this.#unprovenHolders.set(loss.added, doubtful[0]!.node);
@@ -91,7 +91,7 @@ class DurableAfter implements Checker {
   }
 
   /** An add may reach the node until the kill completes, and the kill may take effect as soon as it is requested. */
-  #suspects(crash: Fault, add: Acknowledgement): readonly CrashedHolder[] {
+  #crashedHolders(crash: Fault, add: Acknowledgement): readonly CrashedHolder[] {
     const killed = crash.started?.index ?? Infinity;
     if (add.invoked > killed) return [];
     const nodes = nodesOf(crash);

@@ -37,7 +37,7 @@ export class FinalReads {
   /** The last read of each process since the last update. */
   readonly #last = new Map<ProcessId, ReadAttempt>();
   /** Processes that have not ended with an unknown outcome. */
-  readonly #live = new Set<ProcessId>();
+  readonly #liveProcesses = new Set<ProcessId>();
   #isRun = false;
   #hasRunnerMark = false;
   #hasFinalFlags = false;
@@ -52,8 +52,8 @@ export class FinalReads {
       this.#quietSince = op.time;
       return;
     }
-    if (op.type === 'info') this.#live.delete(op.process);
-    else this.#live.add(op.process);
+    if (op.type === 'info') this.#liveProcesses.delete(op.process);
+    else this.#liveProcesses.add(op.process);
     if (op.f === 'read') this.#read(op);
     else if (op.type === 'invoke' || op.type === 'ok') {
       this.#last.clear();
@@ -72,7 +72,7 @@ export class FinalReads {
     const note = '; no read is marked as final, so the last read of each process was used';
     const late = this.#lastReads(({ invocation }) => invocation.time - this.#quietSince >= SETTLING_TIME);
     if (late.length > 0) return { ...marked, reads: late, note };
-    const isComplete = [...this.#live].every((process) => this.#last.has(process));
+    const isComplete = [...this.#liveProcesses].every((process) => this.#last.has(process));
     return { reads: this.#lastReads(() => true), isSettled: isComplete && !this.#hasTimes, isComplete, note };
   }
 

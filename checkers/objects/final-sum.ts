@@ -22,35 +22,35 @@ export type FinalSumDetails = {
 
 export class FinalSum implements Checker {
   readonly #pendingAdds = new Map<ProcessId, number>();
-  readonly #sums = new PossibleSums();
+  readonly #possibleSums = new PossibleSums();
   readonly #finalReads = new FinalReads();
   /** Why the history cannot be checked. */
-  #malformed: string | undefined;
+  #malformedReason: string | undefined;
 
   constructor(initial = 0) {
-    this.#sums.add(initial, 'ok');
+    this.#possibleSums.add(initial, 'ok');
   }
 
   push(op: Op): void {
     this.#finalReads.push(op);
     if (!isClientOp(op)) return;
     if (op.f === 'add') this.#add(op);
-    else if (op.f !== 'read') this.#malformed ??= `op ${op.index}, ${op.f}: expected add or read`;
+    else if (op.f !== 'read') this.#malformedReason ??= `op ${op.index}, ${op.f}: expected add or read`;
   }
 
   finish(): CheckResult {
     // An addition that never completed may have taken effect.
-    for (const delta of this.#pendingAdds.values()) this.#sums.add(delta, 'info');
-    const { sure: sum, least, greatest } = this.#sums;
+    for (const delta of this.#pendingAdds.values()) this.#possibleSums.add(delta, 'info');
+    const { sure: sum, least, greatest } = this.#possibleSums;
     const { reads, isSettled, isComplete, note } = this.#finalReads.finish();
     const last = new Map<string, FinalSumDetails['nodes'][string]>();
     for (const { reader, completion } of reads) {
       const { index, value } = completion;
       if (typeof value === 'number') last.set(reader, { index, value });
-      else this.#malformed ??= `op ${index}, read: expected an integer, but found ${excerpt(value)}`;
+      else this.#malformedReason ??= `op ${index}, read: expected an integer, but found ${excerpt(value)}`;
     }
     const wrong = [...last.keys()]
-      .filter((node) => !this.#sums.has(last.get(node)!.value))
+      .filter((node) => !this.#possibleSums.has(last.get(node)!.value))
       .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
     const details: FinalSumDetails = { sum, least, greatest, nodes: Object.fromEntries(last), wrong };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
@@ -59,7 +59,7 @@ export class FinalSum implements Checker {
       summary,
       details,
     });
-    if (this.#malformed !== undefined) return result('unknown', this.#malformed);
+    if (this.#malformedReason !== undefined) return result('unknown', this.#malformedReason);
     const expected = least === greatest ? `${sum}` : `${sum}, or from ${least} to ${greatest}`;
     if (wrong.length > 0) {
       const found = wrong.map((node) => `${last.get(node)!.value} on ${node}`).join(', ');
@@ -74,11 +74,11 @@ export class FinalSum implements Checker {
   #add({ process, type, value, index }: Op): void {
     if (type === 'invoke') {
       if (typeof value === 'number' && Number.isSafeInteger(value)) this.#pendingAdds.set(process, value);
-      else this.#malformed ??= `op ${index}, add: expected an integer`;
+      else this.#malformedReason ??= `op ${index}, add: expected an integer`;
       return;
     }
     const delta = this.#pendingAdds.get(process);
     this.#pendingAdds.delete(process);
-    if (delta !== undefined) this.#sums.add(delta, type);
+    if (delta !== undefined) this.#possibleSums.add(delta, type);
   }
 }

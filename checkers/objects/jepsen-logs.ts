@@ -28,7 +28,7 @@ interface ConsumerState {
 }
 
 export class JepsenLogs implements Checker {
-  readonly #logs: Checker;
+  readonly #logsChecker: Checker;
   readonly #consumers = new Map<ProcessId, ConsumerState>();
   readonly #invocations = new Map<ProcessId, Op>();
   /** The process numbers of a process's open sends. `logs` allows one send per process, so each step gets its own. */
@@ -38,35 +38,35 @@ export class JepsenLogs implements Checker {
   #lastCrash = -1;
 
   constructor(logs: Checker) {
-    this.#logs = logs;
+    this.#logsChecker = logs;
   }
 
   push(op: Op): void {
-    if (!isClientOp(op)) return this.#logs.push(op);
+    if (!isClientOp(op)) return this.#logsChecker.push(op);
     if (op.type === 'invoke') this.#invocations.set(op.process, op);
     const invocation = this.#invocations.get(op.process) ?? op;
     const steps = op.key === undefined ? stepsIn(invocation.value) : undefined;
     if (op.f === 'crash') this.#lastCrash = op.index;
-    else if (op.f === 'assign' || op.f === 'subscribe') this.#assign(op, invocation);
-    else if (steps !== undefined) this.#transaction(op, steps);
+    else if (op.f === 'assign' || op.f === 'subscribe') this.#recordAssign(op, invocation);
+    else if (steps !== undefined) this.#recordTransaction(op, steps);
     else if (op.f === 'txn') throw malformedError(op, 'a list of [:send key value] and [:poll] steps');
-    else if (op.f !== 'debug-topic-partitions') this.#logs.push(op);
+    else if (op.f !== 'debug-topic-partitions') this.#logsChecker.push(op);
   }
 
   finish(): CheckResult | Promise<CheckResult> {
     // Jepsen's final polls continue until every acknowledged message has appeared, so the logs were read to the end.
     for (const { finalAssign, lastPoll } of this.#consumers.values()) {
       if (finalAssign === undefined || lastPoll === undefined || finalAssign.index < this.#lastSend) continue;
-      this.#logs.push({ ...finalAssign, f: 'poll-all', value: keysIn(finalAssign.value) });
-      this.#logs.push({ ...lastPoll, f: 'poll-all', value: {} });
+      this.#logsChecker.push({ ...finalAssign, f: 'poll-all', value: keysIn(finalAssign.value) });
+      this.#logsChecker.push({ ...lastPoll, f: 'poll-all', value: {} });
     }
-    return this.#logs.finish();
+    return this.#logsChecker.finish();
   }
 
-  #assign(op: Op, invocation: Op): void {
+  #recordAssign(op: Op, invocation: Op): void {
     // Faultline's own clients return a map of positions; Jepsen's repeat the list of keys.
     if (op.type === 'invoke' || entriesOf(op.value) !== undefined)
-      return this.#logs.push({ ...op, f: 'assign' });
+      return this.#logsChecker.push({ ...op, f: 'assign' });
     if (op.type === 'fail') return;
     // `history.txt` omits `:seek-to-beginning?`. The final phase there is recognized by the crash that starts it.
     const isFinal = invocation.final === true || (this.#lastCrash > this.#lastSend && op.time === 0);
@@ -75,14 +75,14 @@ export class JepsenLogs implements Checker {
     this.#forgetPositions(op);
   }
 
-  #transaction(op: Op, invoked: readonly MicroOp[]): void {
+  #recordTransaction(op: Op, invoked: readonly MicroOp[]): void {
     const sends = invoked.filter(isSend);
     if (sends.length > 0) this.#lastSend = op.index;
     if (op.type === 'invoke') {
       const senders = sends.map(() => this.#nextSender--);
       this.#senders.set(op.process, senders);
       for (const [at, [, key, value = null]] of sends.entries())
-        this.#logs.push({ ...op, process: senders[at]!, f: 'send', key: nameOf(key ?? null), value });
+        this.#logsChecker.push({ ...op, process: senders[at]!, f: 'send', key: nameOf(key ?? null), value });
       return;
     }
     const completed = op.type === 'ok' ? stepsIn(op.value) : invoked;
@@ -90,7 +90,7 @@ export class JepsenLogs implements Checker {
     if (completed === undefined || sent?.length !== sends.length)
       throw malformedError(op, 'the steps of its invocation, with their results');
     for (const [at, process] of (this.#senders.get(op.process) ?? []).entries())
-      this.#logs.push({ ...op, process, f: 'send', value: sent[at]![2] ?? null });
+      this.#logsChecker.push({ ...op, process, f: 'send', value: sent[at]![2] ?? null });
     for (const step of completed) if (!isSend(step)) this.#poll(op, step);
   }
 
@@ -106,14 +106,14 @@ export class JepsenLogs implements Checker {
     const entries = entriesOf(messages);
     if (entries === undefined) throw malformedError(op, '[:poll {key [[offset value] …]}]');
     const value = Object.fromEntries(entries.map(([key, pairs]) => [nameOf(key), pairs]));
-    this.#logs.push({ ...op, f: 'poll', value });
+    this.#logsChecker.push({ ...op, f: 'poll', value });
     const consumer = this.#consumers.get(op.process);
     if (consumer !== undefined) consumer.lastPoll = op;
     if (consumer?.isSubscribed) this.#forgetPositions(op);
   }
 
   #forgetPositions(op: Op): void {
-    this.#logs.push({ ...op, f: 'assign', type: 'ok', value: {} });
+    this.#logsChecker.push({ ...op, f: 'assign', type: 'ok', value: {} });
   }
 }
 

@@ -67,14 +67,14 @@ export class Logs implements Checker {
     disorder: [],
   };
   /** Why the history cannot be checked. */
-  #malformed: string | undefined;
+  #malformedReason: string | undefined;
 
   push(op: Op): void {
-    if (!isClientOp(op) || this.#malformed !== undefined) return;
+    if (!isClientOp(op) || this.#malformedReason !== undefined) return;
     if (!LOGS_FUNCTIONS.some((f) => f === op.f)) return this.#reject(op, LOGS_FUNCTIONS.join(', '));
     if (op.type === 'invoke') this.#invocations.set(op.process, op);
     if (op.f === 'send') this.#send(op);
-    else if (op.type === 'ok' && op.f === 'assign') this.#assign(op);
+    else if (op.type === 'ok' && op.f === 'assign') this.#recordAssign(op);
     else if (op.type === 'ok' && op.f !== 'commit') this.#poll(op);
   }
 
@@ -98,7 +98,7 @@ export class Logs implements Checker {
       summary,
       details,
     });
-    if (this.#malformed !== undefined) return result('unknown', this.#malformed);
+    if (this.#malformedReason !== undefined) return result('unknown', this.#malformedReason);
     const problems = KINDS.flatMap((kind) => {
       const found = this.#anomalies[kind];
       return found.length === 0
@@ -114,7 +114,7 @@ export class Logs implements Checker {
   }
 
   #reject({ index, f }: Op, expected: string): void {
-    this.#malformed ??= `op ${index}, ${f}: expected ${expected}`;
+    this.#malformedReason ??= `op ${index}, ${f}: expected ${expected}`;
   }
 
   #log(key: string): KnownLog {
@@ -134,7 +134,7 @@ export class Logs implements Checker {
   }
 
   /** The result of an `assign` maps each key to the offset at which the next poll begins. */
-  #assign({ process, value }: Op): void {
+  #recordAssign({ process, value }: Op): void {
     const starts = isObject(value) ? Object.entries(value) : [];
     this.#positions.set(
       process,

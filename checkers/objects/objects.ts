@@ -77,7 +77,7 @@ export class Objects implements Checker {
   push(op: Op): void {
     if (this.#unreadable !== undefined) return;
     try {
-      this.#push(op);
+      this.#addOp(op);
     } catch (error) {
       if (error instanceof MalformedHistoryError) this.#unreadable = `malformed history: ${error.message}`;
       else if (error instanceof MalformedOpError) this.#unreadable = error.message;
@@ -86,8 +86,8 @@ export class Objects implements Checker {
   }
 
   finish(): CheckResult {
-    if (this.#unreadable !== undefined) return this.#result('unknown', this.#unreadable, null);
-    if (this.#objects.size === 0) return this.#result('unknown', 'no operation to check', null);
+    if (this.#unreadable !== undefined) return this.#buildResult('unknown', this.#unreadable, null);
+    if (this.#objects.size === 0) return this.#buildResult('unknown', 'no operation to check', null);
     const found: Anomaly[] = [];
     const objects = [...this.#objects].map(([key, { judge, malformed }]) => {
       const { anomalies = [], ...result } = malformed
@@ -98,11 +98,11 @@ export class Objects implements Checker {
     });
     objects.sort((a, b) => VERDICTS_WORST_FIRST.indexOf(a.verdict) - VERDICTS_WORST_FIRST.indexOf(b.verdict));
     const verdict = composeVerdicts(objects.map((object) => object.verdict));
-    const result = this.#result(verdict, summaryOf(objects), { objects });
+    const result = this.#buildResult(verdict, summaryOf(objects), { objects });
     return found.length === 0 ? result : { ...result, anomalies: firstOfEachKind(found) };
   }
 
-  #push(op: Op): void {
+  #addOp(op: Op): void {
     if (op.process === 'runner' && op.f === 'final-reads') this.#finalReads = op.index;
     else if (op.final) this.#finalReads ??= op.index - 1;
     const paired = this.#pairing.push(op);
@@ -128,7 +128,7 @@ export class Objects implements Checker {
     return object;
   }
 
-  #result(verdict: Verdict, summary: string, details: ObjectsDetails | null): CheckResult {
+  #buildResult(verdict: Verdict, summary: string, details: ObjectsDetails | null): CheckResult {
     return { checker: this.#kind.name, verdict, summary, details };
   }
 }

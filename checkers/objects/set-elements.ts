@@ -73,10 +73,10 @@ export class TrackedElement {
 /** Elements by value. `make` creates new elements. */
 export class ElementTable<E extends TrackedElement> {
   readonly #elements = new Map<number | string, E>();
-  readonly #make: (value: Json) => E;
+  readonly #createElement: (value: Json) => E;
 
   constructor(make: (value: Json) => E) {
-    this.#make = make;
+    this.#createElement = make;
   }
 
   get size(): number {
@@ -90,7 +90,7 @@ export class ElementTable<E extends TrackedElement> {
   of(value: Json): E {
     const id = identity(value);
     let element = this.#elements.get(id);
-    if (!element) this.#elements.set(id, (element = this.#make(value)));
+    if (!element) this.#elements.set(id, (element = this.#createElement(value)));
     return element;
   }
 

@@ -127,8 +127,8 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   }
 
   finish(): Judgement<SetFullDetails> {
-    const details = this.#details();
-    const violations = this.#violations(details);
+    const details = this.#buildDetails();
+    const violations = this.#anomaliesOf(details);
     if (violations.length > 0) return { ...violatedBy(violations), details };
     const summary = stabilitySummary(details);
     return { verdict: details.stable === 0 ? 'unknown' : 'valid', summary, details };
@@ -161,7 +161,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     this.#duplicates.set(element, Math.max(element.times, this.#duplicates.get(element) ?? 0));
   }
 
-  #details(): SetFullDetails {
+  #buildDetails(): SetFullDetails {
     const all = [...this.#elements.all()].map((element) => ({ element, outcome: outcomeOf(element.line) }));
     const asked = all.filter(({ element }) => element.wasAskedFor);
     const ended = (kind: Outcome['kind']): ElementOutcome[] =>
@@ -204,7 +204,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     };
   }
 
-  #violations(details: SetFullDetails): Anomaly[] {
+  #anomaliesOf(details: SetFullDetails): Anomaly[] {
     const { lost, stale, refused, early, phantom, duplicated, order, linearizable } = details;
     const kinds = {
       lost,

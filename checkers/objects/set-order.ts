@@ -53,20 +53,20 @@ export class SetOrder {
     if (this.#violation) return;
     const size = elements.length;
     this.#reads.push({ invoked: invocation.index, completed: completion.index, place: 2 * size });
-    const at = this.#position(size);
+    const at = this.#lowerBound(size);
     const below = this.#sizes[at - 1] ?? 0;
     const above = this.#sizes[at];
     const upper = above ?? Infinity;
     let shared = 0;
     for (const { level } of elements) {
       if (level > upper || (level === Infinity && above !== undefined)) {
-        this.#incomparable(above!, invocation);
+        this.#reportIncomparable(above!, invocation);
         return;
       }
       if (level <= below) shared++;
     }
     if (shared < below) {
-      this.#incomparable(below, invocation);
+      this.#reportIncomparable(below, invocation);
       return;
     }
     if (above === size) return;
@@ -102,7 +102,7 @@ export class SetOrder {
   }
 
   /** Returns the index of the first size that is at least `size`. */
-  #position(size: number): number {
+  #lowerBound(size: number): number {
     let [low, high] = [0, this.#sizes.length];
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -112,7 +112,7 @@ export class SetOrder {
     return low;
   }
 
-  #incomparable(size: number, { index }: Op): void {
+  #reportIncomparable(size: number, { index }: Op): void {
     this.#violation = { kind: 'incomparable', reads: [this.#readOf.get(size)!, index] };
   }
 }

@@ -69,7 +69,7 @@ interface SetRead {
 class SetJudge implements ObjectJudge<SetDetails> {
   readonly #options: SetOptions;
   readonly #elements = new ElementTable((value) => new TrackedElement(value));
-  #last: SetRead | undefined;
+  #lastRead: SetRead | undefined;
 
   constructor(options: SetOptions) {
     this.#options = options;
@@ -84,17 +84,17 @@ class SetJudge implements ObjectJudge<SetDetails> {
       this.#elements.added(invocation).complete(invocation.index, completion);
     } else if (completion.type === 'ok') {
       const content = contentOf(completion);
-      if (invocation.index < (this.#last?.invoked ?? 0)) return;
-      this.#last = { invoked: invocation.index, completed: completion.index, content };
+      if (invocation.index < (this.#lastRead?.invoked ?? 0)) return;
+      this.#lastRead = { invoked: invocation.index, completed: completion.index, content };
     }
   }
 
   finish(finalReads: number | undefined): Judgement<SetDetails> {
-    const details = this.#details();
+    const details = this.#buildDetails();
     const unknown = (summary: string): Judgement<SetDetails> => ({ verdict: 'unknown', summary, details });
     if (details.read === null) return unknown('the set was never read');
     if (finalReads !== undefined && details.read < finalReads) return unknown('no final read succeeded');
-    const violations = this.#violations(details);
+    const violations = this.#anomaliesOf(details);
     if (violations.length > 0) return { ...violatedBy(violations), details };
     if (details.acknowledged === 0) return unknown('no add was acknowledged');
     const unproven = details.unproven.count;
@@ -103,15 +103,15 @@ class SetJudge implements ObjectJudge<SetDetails> {
     return { verdict: 'valid', summary: summaryOf(details), details };
   }
 
-  #violations({ lost, unexpected, refused, duplicated }: SetDetails): Anomaly[] {
+  #anomaliesOf({ lost, unexpected, refused, duplicated }: SetDetails): Anomaly[] {
     const kinds = { lost, unexpected, duplicated, ...(this.#options.refused !== 'report' && { refused }) };
     return Object.entries(kinds).flatMap(([kind, { count, first }]) =>
       count === 0 ? [] : [elementAnomaly(kind as ElementClass, count, first[0]!)],
     );
   }
 
-  #details(): SetDetails {
-    const read = this.#last ?? { invoked: Infinity, completed: Infinity, content: [] };
+  #buildDetails(): SetDetails {
+    const read = this.#lastRead ?? { invoked: Infinity, completed: Infinity, content: [] };
     const present = new Map<number | string, Json>();
     const found: Record<
       'ok' | 'recovered' | 'unexpected' | 'refused' | 'duplicated' | 'lost' | 'unproven',
@@ -140,7 +140,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
       const { value, mustBeFrom } = element;
       if (mustBeFrom === Infinity) continue;
       acknowledged++;
-      if (!this.#last || present.has(identity(value))) continue;
+      if (!this.#lastRead || present.has(identity(value))) continue;
       const loss = { added: element.mayBeFrom, known: mustBeFrom, missed: read.completed };
       if (this.#options.mayBeLost?.(loss)) excused++;
       else (mustBeFrom < read.invoked ? found.lost : found.unproven).push(value);
@@ -156,7 +156,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
     return {
       attempted,
       acknowledged,
-      read: this.#last?.invoked ?? null,
+      read: this.#lastRead?.invoked ?? null,
       ok: found.ok.length,
       recovered: listed(found.recovered, show),
       lost: listed(found.lost, show),

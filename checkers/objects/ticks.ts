@@ -44,7 +44,7 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
   readonly #floors = new Map<number, TickResponse | undefined>();
   readonly #backwards: TimeReversal[] = [];
   #attemptCount = 0;
-  #acknowledged = 0;
+  #acknowledgedCount = 0;
 
   invoked({ index }: Op): void {
     this.#attemptCount++;
@@ -57,7 +57,7 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
     if (completion.type !== 'ok') return;
     const { value: time, index } = completion;
     if (typeof time !== 'number') throw new MalformedOpError(completion, 'expected a time, as a number');
-    this.#acknowledged++;
+    this.#acknowledgedCount++;
     if (floor !== undefined && time < floor.time) {
       this.#backwards.push({ before: floor.index, told: floor.time, after: index, then: time });
     }
@@ -67,7 +67,7 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
   finish(): Judgement<TicksDetails> {
     const details: TicksDetails = {
       attempted: this.#attemptCount,
-      acknowledged: this.#acknowledged,
+      acknowledged: this.#acknowledgedCount,
       backwards: listed(this.#backwards, (pair) => pair),
     };
     const [first] = this.#backwards;
@@ -77,11 +77,11 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
       const summary = `time ran backwards: ${then} (op ${after}) was returned to a request that began after ${told} was returned (op ${before})${more}`;
       return { verdict: 'invalid', summary, details };
     }
-    if (this.#acknowledged === 0)
+    if (this.#acknowledgedCount === 0)
       return { verdict: 'unknown', summary: 'no timestamp was returned', details };
     return {
       verdict: 'valid',
-      summary: `${counted(this.#acknowledged, 'timestamp')}, none decreasing`,
+      summary: `${counted(this.#acknowledgedCount, 'timestamp')}, none decreasing`,
       details,
     };
   }

@@ -81,7 +81,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   /** The numbers of removals that are pending or of unknown outcome. */
   #dequeues = 0;
   #drains = 0;
-  #drained: number | undefined;
+  #drainedAt: number | undefined;
   /** The invocation index of the last dequeue that found the queue empty. */
   #lastEmptyDequeue: number | undefined;
 
@@ -114,7 +114,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     }
     if (!isList(value)) throw new MalformedOpError(completion, 'expected the list of drained elements');
     for (const element of value) this.#recordDequeue(element);
-    this.#drained = Math.max(this.#drained ?? 0, invocation.index);
+    this.#drainedAt = Math.max(this.#drainedAt ?? 0, invocation.index);
   }
 
   finish(finalReads: number | undefined): Judgement<TotalQueueDetails> {
@@ -123,16 +123,16 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
       this.#lastEmptyDequeue !== undefined &&
       this.#lastEmptyDequeue > finalReads
     ) {
-      this.#drained = Math.max(this.#drained ?? 0, this.#lastEmptyDequeue);
+      this.#drainedAt = Math.max(this.#drainedAt ?? 0, this.#lastEmptyDequeue);
     }
-    const details = this.#details();
+    const details = this.#buildDetails();
     const judgement = (verdict: Judgement['verdict'], summary: string): Judgement<TotalQueueDetails> => ({
       verdict,
       summary,
       details,
     });
     const lost = this.#sumOverTallies((tally) => this.#lostCopies(tally));
-    const violations = this.#violations(details, lost);
+    const violations = this.#anomaliesOf(details, lost);
     if (violations.length > 0) return { ...violatedBy(violations), details };
     if (lost > 0) {
       const many = `${counted(lost, 'acknowledged element')} never dequeued`;
@@ -171,7 +171,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
 
   /** Returns the minimum number of lost copies, by matching dequeues with the enqueues before the drain first. */
   #lostCopies({ acknowledged, out }: Tally): number {
-    const drained = this.#drained ?? -1;
+    const drained = this.#drainedAt ?? -1;
     return Math.max(0, acknowledged.filter((index) => index < drained).length - out);
   }
 
@@ -183,7 +183,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     return [...this.#tallies.values()].reduce((sum, tally) => sum + count(tally), 0);
   }
 
-  #violations({ unexpected, refused, duplicated, ...details }: TotalQueueDetails, lost: number): Anomaly[] {
+  #anomaliesOf({ unexpected, refused, duplicated, ...details }: TotalQueueDetails, lost: number): Anomaly[] {
     const kinds = {
       ...(lost > (details.excused ?? Infinity) && { lost: details.lost }),
       unexpected,
@@ -195,7 +195,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     );
   }
 
-  #details(): TotalQueueDetails {
+  #buildDetails(): TotalQueueDetails {
     const tallies = [...this.#tallies.values()];
     const those = (count: (tally: Tally) => number): TruncatedList<ElementCount> => {
       const found = tallies.filter((tally) => count(tally) > 0);
@@ -212,7 +212,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
       duplicated: those(duplicatedTimes),
       recovered: those(recoveredTimes),
       excused: this.#drains > 0 ? null : this.#dequeues,
-      drained: this.#drained ?? null,
+      drained: this.#drainedAt ?? null,
     };
   }
 }

@@ -51,11 +51,11 @@ interface DuplicateId {
 
 class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
   /** Maps each id to its first recipient. */
-  readonly #first = new Map<number | string, IdResponse>();
+  readonly #firstRecipients = new Map<number | string, IdResponse>();
   readonly #duplicates = new Map<number | string, DuplicateId>();
   readonly #range = new Range();
   #attemptCount = 0;
-  #acknowledged = 0;
+  #acknowledgedCount = 0;
 
   invoked(): void {
     this.#attemptCount++;
@@ -65,13 +65,13 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
     if (completion.type !== 'ok') return;
     const { value: id, index, process, node } = completion;
     if (id === undefined || id === null) throw new MalformedOpError(completion, 'expected an id');
-    this.#acknowledged++;
+    this.#acknowledgedCount++;
     this.#range.add(id);
     const name = identity(id);
     const receipt = { index, process, node: node ?? null };
-    const first = this.#first.get(name);
+    const first = this.#firstRecipients.get(name);
     if (!first) {
-      this.#first.set(name, receipt);
+      this.#firstRecipients.set(name, receipt);
       return;
     }
     let duplicate = this.#duplicates.get(name);
@@ -84,7 +84,7 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
     const duplicates = [...this.#duplicates.values()].sort((a, b) => b.times - a.times);
     const details: UniqueIdsDetails = {
       attempted: this.#attemptCount,
-      acknowledged: this.#acknowledged,
+      acknowledged: this.#acknowledgedCount,
       duplicated: listed(duplicates, ({ id, times, to }) => ({ id, times, to })),
       range: this.#range.ends,
     };
@@ -94,26 +94,26 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
       const summary = `${counted(duplicates.length, 'id')} generated more than once: id ${formatValue(worst.id)} was returned ${worst.times} times (ops ${to}${worst.times > worst.to.length ? ', …' : ''})`;
       return { verdict: 'invalid', summary, details };
     }
-    if (this.#acknowledged === 0) return { verdict: 'unknown', summary: 'no id was generated', details };
-    return { verdict: 'valid', summary: `${counted(this.#acknowledged, 'id')}, all distinct`, details };
+    if (this.#acknowledgedCount === 0) return { verdict: 'unknown', summary: 'no id was generated', details };
+    return { verdict: 'valid', summary: `${counted(this.#acknowledgedCount, 'id')}, all distinct`, details };
   }
 }
 
 /** Tracks the lowest and highest id, as long as the ids are comparable. */
 class Range {
-  #ends: readonly [number, number] | readonly [string, string] | undefined;
+  #idRange: readonly [number, number] | readonly [string, string] | undefined;
   #hasMixedTypes = false;
 
   get ends(): readonly [Json, Json] | null {
-    return this.#hasMixedTypes ? null : (this.#ends ?? null);
+    return this.#hasMixedTypes ? null : (this.#idRange ?? null);
   }
 
   add(id: Json): void {
-    const ends = this.#ends;
+    const ends = this.#idRange;
     if (typeof id === 'number' && (!ends || areNumbers(ends))) {
-      this.#ends = ends ? [Math.min(ends[0], id), Math.max(ends[1], id)] : [id, id];
+      this.#idRange = ends ? [Math.min(ends[0], id), Math.max(ends[1], id)] : [id, id];
     } else if (typeof id === 'string' && (!ends || !areNumbers(ends))) {
-      this.#ends = ends ? [id < ends[0] ? id : ends[0], id > ends[1] ? id : ends[1]] : [id, id];
+      this.#idRange = ends ? [id < ends[0] ? id : ends[0], id > ends[1] ? id : ends[1]] : [id, id];
     } else this.#hasMixedTypes = true;
   }
 }

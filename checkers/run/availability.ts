@@ -69,11 +69,11 @@ export class Availability implements Checker {
   readonly #waiting = new Set<Fault>();
 
   push(op: Op): void {
-    const segment = this.#current ?? this.#cut(op.time);
+    const segment = this.#current ?? this.#startSegment(op.time);
     segment.until = op.time;
-    if (isClientOp(op)) return this.#client(op, segment);
+    if (isClientOp(op)) return this.#recordClientOp(op, segment);
     this.#pauses.push(op);
-    if (this.#fault(op)) this.#cut(op.time);
+    if (this.#recordFaultOp(op)) this.#startSegment(op.time);
   }
 
   finish(): CheckResult {
@@ -82,7 +82,7 @@ export class Availability implements Checker {
       sum(this.#segments.filter(filter), this.#pauses);
     const details: AvailabilityDetails = {
       windows: faults.map((fault) =>
-        this.#window(
+        this.#windowDetails(
           fault,
           served((segment) => segment.faults.has(fault)),
         ),
@@ -96,7 +96,7 @@ export class Availability implements Checker {
   }
 
   /** Records a nemesis op. Returns whether the set of active faults may have changed. */
-  #fault(op: Op): boolean {
+  #recordFaultOp(op: Op): boolean {
     const fault = this.#log.push(op);
     if (!fault) return false;
     const over = fault.until !== undefined || fault.outcome === 'skipped' || fault.outcome === 'failed';
@@ -109,7 +109,7 @@ export class Availability implements Checker {
     return true;
   }
 
-  #client(op: Op, segment: Segment): void {
+  #recordClientOp(op: Op, segment: Segment): void {
     if (op.type === 'invoke') {
       this.#open.set(op.process, op.index);
       return;
@@ -134,7 +134,7 @@ export class Availability implements Checker {
     return until - from - this.#pauses.within(from, until);
   }
 
-  #cut(time: number): Segment {
+  #startSegment(time: number): Segment {
     const segment = {
       faults: new Set(this.#activeFaults),
       from: time,
@@ -145,7 +145,7 @@ export class Availability implements Checker {
     return (this.#current = segment);
   }
 
-  #window(fault: Fault, served: PeriodOutcomes): WindowDetails {
+  #windowDetails(fault: Fault, served: PeriodOutcomes): WindowDetails {
     const firstOk = this.#firstOk.get(fault);
     return {
       fault: fault.name,

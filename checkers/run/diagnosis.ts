@@ -50,10 +50,10 @@ export class Diagnosis {
       const names = nodes.filter(([, { last }]) => last === text).map(([node]) => node);
       return `${joinWithAnd(names)} ${shownLine(text)}`;
     });
-    return [`last statuses: ${groups.join('; ')}${this.#conclusion()}`];
+    return [`last statuses: ${groups.join('; ')}${this.#conclusionText()}`];
   }
 
-  #conclusion(): string {
+  #conclusionText(): string {
     if (this.#terms.size === 0) return '';
     if (!this.#hasLeader)
       return '; no status showed a leader, so check that the nodes reach each other and agree on their addresses and IDs';

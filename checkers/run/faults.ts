@@ -74,7 +74,7 @@ export class FaultLog {
   #recordOp(op: Op, lane: string): Fault | undefined {
     const phase = PHASE_PATTERN.exec(op.f);
     if (!phase) return undefined;
-    if (phase[2] === 'start' && op.type === 'invoke') return this.#begin(op, lane, phase[1]!);
+    if (phase[2] === 'start' && op.type === 'invoke') return this.#beginFault(op, lane, phase[1]!);
     const fault = this.#current.get(lane);
     if (!fault) return undefined;
     if (op.type === 'invoke') {
@@ -86,7 +86,7 @@ export class FaultLog {
     return fault;
   }
 
-  #begin(op: Op, lane: string, name: string): Fault {
+  #beginFault(op: Op, lane: string, name: string): Fault {
     const fault: Fault = {
       lane,
       name,
@@ -121,7 +121,7 @@ export class FaultLog {
     fault.problem = op.error ?? (typeof skipped === 'string' ? skipped : undefined);
     if (op.type !== 'ok') fault.outcome = 'failed';
     else fault.outcome = skipped === undefined ? 'on' : 'skipped';
-    this.#observe(fault, op);
+    this.#recordObservation(fault, op);
   }
 
   #onStopped(fault: Fault, op: Op): void {
@@ -130,11 +130,11 @@ export class FaultLog {
     fault.undone = op.type === 'ok';
     fault.problem = op.error;
     fault.targets = memberNamed(op.value, 'targets') ?? fault.targets;
-    this.#observe(fault, op);
+    this.#recordObservation(fault, op);
     this.#current.delete(fault.lane);
   }
 
-  #observe(fault: Fault, op: Op): void {
+  #recordObservation(fault: Fault, op: Op): void {
     const observed = memberNamed(op.value, 'observed');
     if (observed !== undefined) fault.observed = observed === true;
     fault.evidence = memberNamed(op.value, 'evidence') ?? fault.evidence;

@@ -29,13 +29,13 @@ export interface FailedFunction {
 export class ErrorCounts {
   readonly #groups = new Map<string, { readonly error: string; count: number }>();
   /** Caches the group of the last error, because errors usually repeat and grouping is expensive. */
-  #last: { readonly text: string; readonly group: { count: number } | undefined } | undefined;
+  #lastError: { readonly text: string; readonly group: { count: number } | undefined } | undefined;
   total = 0;
 
   add(text = 'no error was recorded'): void {
     this.total++;
-    if (this.#last?.text !== text) this.#last = { text, group: this.#groupOf(text) };
-    if (this.#last.group) this.#last.group.count++;
+    if (this.#lastError?.text !== text) this.#lastError = { text, group: this.#groupOf(text) };
+    if (this.#lastError.group) this.#lastError.group.count++;
   }
 
   mostCommon(): CommonError | undefined {

@@ -31,7 +31,7 @@ export class GoalsMet implements Checker {
   #traffic: Json | undefined;
   #isFinal = false;
   #operations = 0;
-  #completed = 0;
+  #completedCount = 0;
   #successCount = 0;
 
   constructor(goals: Goals) {
@@ -45,7 +45,7 @@ export class GoalsMet implements Checker {
     if (op.process === 'host' && op.f === 'traffic') this.#traffic = op.value;
     if (!isClientOp(op) || this.#isFinal) return;
     if (op.type === 'invoke') this.#operations++;
-    else this.#completed++;
+    else this.#completedCount++;
     if (op.type === 'ok') this.#successCount++;
   }
 
@@ -61,7 +61,7 @@ export class GoalsMet implements Checker {
       types,
       stable: reached?.latency ?? null,
       // Operations that an early end cut off have neither succeeded nor failed.
-      availability: this.#completed === 0 ? null : this.#successCount / this.#completed,
+      availability: this.#completedCount === 0 ? null : this.#successCount / this.#completedCount,
     };
     const { messagesPerOp, stable, availability } = this.#goals;
     const lines = [

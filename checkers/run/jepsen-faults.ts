@@ -62,7 +62,7 @@ export class JepsenNemesis {
       const { step, isRecorded } = this.#currentAction;
       this.#currentAction = undefined;
       const hasFailed = op.error !== undefined || op.type === 'fail';
-      if (!hasFailed) this.#count(step);
+      if (!hasFailed) this.#countPhase(step);
       // A fault whose stop failed is still active.
       if (!isRecorded || (hasFailed && step[1] === 'stop')) return undefined;
       return toFaultOp(op, step, hasFailed ? 'info' : 'ok');
@@ -77,7 +77,7 @@ export class JepsenNemesis {
     return isRecorded ? toFaultOp(op, step, 'invoke') : undefined;
   }
 
-  #count([fault, way]: FaultPhase): void {
+  #countPhase([fault, way]: FaultPhase): void {
     const before = fault === 'membership' ? (this.#activeCounts.get(fault) ?? 0) : 0;
     this.#activeCounts.set(fault, way === 'start' ? before + 1 : Math.max(0, before - 1));
   }

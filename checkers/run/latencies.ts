@@ -14,25 +14,25 @@ export class Latencies {
   #count = 0;
   #max = 0;
   /** The first bucket that is not empty. */
-  #first = Infinity;
+  #firstBucket = Infinity;
 
   /** `time` must be a positive integer. */
   add(time: number): void {
     const place = bucketOf(time);
-    if (place >= this.#counts.length) this.#reach(place);
+    if (place >= this.#counts.length) this.#growToBucket(place);
     this.#counts[place]!++;
     this.#count++;
-    if (place < this.#first) this.#first = place;
+    if (place < this.#firstBucket) this.#firstBucket = place;
     if (time > this.#max) this.#max = time;
   }
 
   merge(other: Latencies): void {
     const counts = other.#counts;
-    if (counts.length > this.#counts.length) this.#reach(counts.length - 1);
+    if (counts.length > this.#counts.length) this.#growToBucket(counts.length - 1);
     const last = bucketOf(other.#max);
-    for (let place = other.#first; place <= last; place++) this.#counts[place]! += counts[place]!;
+    for (let place = other.#firstBucket; place <= last; place++) this.#counts[place]! += counts[place]!;
     this.#count += other.#count;
-    this.#first = Math.min(this.#first, other.#first);
+    this.#firstBucket = Math.min(this.#firstBucket, other.#firstBucket);
     this.#max = Math.max(this.#max, other.#max);
   }
 
@@ -43,7 +43,7 @@ export class Latencies {
 
   /** Returns the latency at each percentile. `shares` must be percentages in ascending order. */
   percentiles(shares: readonly number[]): readonly number[] {
-    let next = Math.min(this.#first, this.#counts.length);
+    let next = Math.min(this.#firstBucket, this.#counts.length);
     let reached = 0;
     return shares.map((share) => {
       const wanted = Math.max(1, Math.floor((share / 100) * this.#count + 0.5));
@@ -52,7 +52,7 @@ export class Latencies {
     });
   }
 
-  #reach(place: number): void {
+  #growToBucket(place: number): void {
     const counts = new Uint32Array(Math.max(2 * this.#counts.length, place + 1));
     counts.set(this.#counts);
     this.#counts = counts;

@@ -50,17 +50,17 @@ export function isRemovalNotice(line: string): boolean {
 
 /** Finds the nodes of which some output is in none of their logs, because it exceeded the size limit. */
 export class LostOutput {
-  readonly #copied = new Map<string, boolean>();
-  readonly #removed = new Set<string>();
+  readonly #isCopiedByNode = new Map<string, boolean>();
+  readonly #nodesWithRemovedOutput = new Set<string>();
 
   push({ node, file }: LogLines, line: string): void {
     if (file !== NODE_LOG) {
-      if (isRemovalNotice(line)) this.#removed.add(node);
-    } else if (OMISSION_NOTICE.test(line)) this.#copied.set(node, false);
-    else if (!this.#copied.has(node) && COPIED_LINE.test(line)) this.#copied.set(node, true);
+      if (isRemovalNotice(line)) this.#nodesWithRemovedOutput.add(node);
+    } else if (OMISSION_NOTICE.test(line)) this.#isCopiedByNode.set(node, false);
+    else if (!this.#isCopiedByNode.has(node) && COPIED_LINE.test(line)) this.#isCopiedByNode.set(node, true);
   }
 
   get nodes(): readonly string[] {
-    return [...this.#removed].filter((node) => this.#copied.get(node) !== true);
+    return [...this.#nodesWithRemovedOutput].filter((node) => this.#isCopiedByNode.get(node) !== true);
   }
 }

@@ -48,7 +48,7 @@ const TOO_MANY_TEMPLATES = `more than ${MAX_TEMPLATES} different lines`;
 
 export class LogPattern implements Checker {
   readonly #pattern: RegExp;
-  readonly #logs: () => Iterable<LogLines>;
+  readonly #readLogs: () => Iterable<LogLines>;
   readonly #matches = { count: 0, first: [] as LogMatch[] };
   readonly #anomalies = new Map<string, Anomaly>();
   /** The matching lines of the current node's `node.log` whose originals have not been read yet, with their counts. */
@@ -57,7 +57,7 @@ export class LogPattern implements Checker {
   constructor(pattern: RegExp, logs: () => Iterable<LogLines>) {
     // The `g` and `y` flags would make `test` stateful.
     this.#pattern = new RegExp(pattern.source, pattern.flags.replace(/[gy]/g, ''));
-    this.#logs = logs;
+    this.#readLogs = logs;
   }
 
   push(): void {
@@ -69,7 +69,7 @@ export class LogPattern implements Checker {
     const lost = new LostOutput();
     let [logs, lines] = [0, 0];
     let previous: string | undefined;
-    for (const log of this.#logs()) {
+    for (const log of this.#readLogs()) {
       const { node, file } = log;
       if (node !== previous) this.#copies.clear();
       previous = node;

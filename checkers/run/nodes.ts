@@ -92,7 +92,7 @@ export class Nodes implements Checker {
   }
 
   finish(): CheckResult {
-    const ended = this.#ended.map((end) => ({ ...end, because: this.#excuse(end) }));
+    const ended = this.#ended.map((end) => ({ ...end, because: this.#excuseFor(end) }));
     const losses = lossesOf(this.#faults.faults);
     const { crashes, warnings } = this.#crashesInLogs();
     const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
@@ -126,7 +126,7 @@ export class Nodes implements Checker {
     );
   }
 
-  #excuse(end: NodeEnd): string | null {
+  #excuseFor(end: NodeEnd): string | null {
     if (end.how !== 'halted' || end.failedRestart !== undefined) return null;
     return this.#faults.faults.find((fault) => excusesExit(fault, end))?.name ?? null;
   }

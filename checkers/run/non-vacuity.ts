@@ -70,7 +70,7 @@ export type NonVacuityDetails = {
 
 export class NonVacuity implements Checker {
   readonly #require: Requirements;
-  readonly #logs: () => Iterable<LogLines>;
+  readonly #readLogs: () => Iterable<LogLines>;
   readonly #diagnosis = new Diagnosis();
   readonly #log = new FaultLog();
   readonly #pauses = new WorkloadPauses();
@@ -84,9 +84,9 @@ export class NonVacuity implements Checker {
   #okOps = 0;
   #okFinalReads = 0;
   #endedEarly: number | undefined;
-  #last = 0;
+  #lastOpTime = 0;
   /** Times of the first and the last client operation before the final reads. */
-  #first: number | undefined;
+  #firstOpTime: number | undefined;
   #endTime = 0;
   #isFinal = false;
   #hasLostNode = false;
@@ -98,11 +98,11 @@ export class NonVacuity implements Checker {
 
   constructor(require: Requirements, logs: () => Iterable<LogLines> = () => []) {
     this.#require = require;
-    this.#logs = logs;
+    this.#readLogs = logs;
   }
 
   push(op: Op): void {
-    this.#last = op.time;
+    this.#lastOpTime = op.time;
     if (isClientOp(op)) {
       if (op.type === 'ok') {
         this.#okOps++;
@@ -110,7 +110,7 @@ export class NonVacuity implements Checker {
       } else if (op.type !== 'invoke' && !this.#isFinal && op.error !== MISMATCH) this.#errors.add(op.error);
       if (this.#require.workload) this.#functions.push(op);
       if (this.#require.workload?.nodes) this.#nodes.push(op);
-      this.#first ??= op.time;
+      this.#firstOpTime ??= op.time;
       if (!this.#isFinal) this.#endTime = op.time;
     } else {
       this.#log.push(op);
@@ -140,7 +140,7 @@ export class NonVacuity implements Checker {
     const untested = failed.filter((f) => !this.#isHarmless(f, on));
     const lacks = [
       ...(this.#lostControl === undefined ? [] : [this.#lostControl]),
-      ...this.#traffic(untested),
+      ...this.#trafficProblems(untested),
       ...this.#idleLanes(on),
       ...faults.filter((fault) => !this.#isExcused(fault)).flatMap(missingEffectProblems),
       ...this.#missingMarks(),
@@ -148,7 +148,7 @@ export class NonVacuity implements Checker {
     const hasFailedAlways =
       this.#okOps === this.#okFinalReads ||
       (this.#isFinal && untested.some(({ error }) => error?.error !== MISMATCH));
-    const diagnosis = hasFailedAlways ? this.#diagnosis.sentences(this.#logs()) : [];
+    const diagnosis = hasFailedAlways ? this.#diagnosis.sentences(this.#readLogs()) : [];
     const details: NonVacuityDetails = {
       okOps: this.#okOps,
       faults: {
@@ -166,7 +166,7 @@ export class NonVacuity implements Checker {
     const summary =
       lacks.length > 0
         ? `inconclusive run: ${lacks[0]}${more}`
-        : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#interventions()}`;
+        : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#interventionsText()}`;
     const warnings = [
       ...diagnosis,
       ...faults
@@ -207,8 +207,8 @@ export class NonVacuity implements Checker {
   }
 
   /** Pauses, an early end and foreign connections, as a suffix for the summary. */
-  #interventions(): string {
-    const paused = this.#pauses.within(0, this.#last);
+  #interventionsText(): string {
+    const paused = this.#pauses.within(0, this.#lastOpTime);
     const seconds = (ns: number): string => `${(ns / 1e9).toFixed(1)} s`;
     return [
       paused > 0 ? `; the workload was paused for ${seconds(paused)}` : '',
@@ -219,7 +219,7 @@ export class NonVacuity implements Checker {
     ].join('');
   }
 
-  #traffic(untested: readonly FailedFunction[]): string[] {
+  #trafficProblems(untested: readonly FailedFunction[]): string[] {
     const { okOps, workload } = this.#require;
     const needed = Math.max(1, okOps);
     const ok = this.#okOps - this.#okFinalReads;
@@ -234,7 +234,7 @@ export class NonVacuity implements Checker {
       ok,
       finalReads: this.#okFinalReads,
       needed,
-      nanoseconds: this.#endTime - (this.#first ?? 0),
+      nanoseconds: this.#endTime - (this.#firstOpTime ?? 0),
       planned: workload?.operations ?? Infinity,
       errors: this.#errors,
       isStopped,

@@ -48,8 +48,8 @@ export class Stats implements Checker {
   readonly #functions = new ByFunction(() => new Tally());
   readonly #open = new ByProcess<Op>();
   readonly #pauses = new WorkloadPauses();
-  #first: number | undefined;
-  #last = 0;
+  #firstOpTime: number | undefined;
+  #lastOpTime = 0;
   #invokedCount = 0;
   #load: StatsDetails['load'];
 
@@ -61,7 +61,7 @@ export class Stats implements Checker {
       return;
     }
     if (op.type === 'invoke') {
-      this.#first ??= op.time;
+      this.#firstOpTime ??= op.time;
       this.#invokedCount++;
       this.#open.set(op.process, op);
       this.#functions.of(op.f).invoked++;
@@ -70,12 +70,12 @@ export class Stats implements Checker {
     const invocation = this.#open.get(op.process);
     if (!invocation) return;
     this.#open.set(op.process, undefined);
-    this.#last = op.time;
+    this.#lastOpTime = op.time;
     this.#functions.of(invocation.f).add(op.type, op.time - invocation.time);
   }
 
   finish(): CheckResult {
-    const seconds = this.#secondsUntil(this.#last);
+    const seconds = this.#secondsUntil(this.#lastOpTime);
     const all = new Tally();
     for (const tally of this.#functions.entries.values()) all.merge(tally);
     const total = all.stats(seconds);
@@ -86,8 +86,8 @@ export class Stats implements Checker {
   }
 
   #secondsUntil(time: number): number {
-    if (this.#first === undefined || time <= this.#first) return 0;
-    return (time - this.#first - this.#pauses.within(this.#first, time)) / NS_PER_SECOND;
+    if (this.#firstOpTime === undefined || time <= this.#firstOpTime) return 0;
+    return (time - this.#firstOpTime - this.#pauses.within(this.#firstOpTime, time)) / NS_PER_SECOND;
   }
 }
 
@@ -113,10 +113,17 @@ class Tally {
   stats(seconds: number): FunctionStats {
     const { ok, fail, info } = this.#ended;
     const open = this.invoked - ok - fail - info;
-    return { ok, fail, info, open, okPerSecond: seconds > 0 ? ok / seconds : 0, latency: this.#latency() };
+    return {
+      ok,
+      fail,
+      info,
+      open,
+      okPerSecond: seconds > 0 ? ok / seconds : 0,
+      latency: this.#latencyPercentiles(),
+    };
   }
 
-  #latency(): LatencyPercentiles | null {
+  #latencyPercentiles(): LatencyPercentiles | null {
     if (this.#ended.ok === 0) return null;
     const [p50, p95, p99] = this.#latencies.percentiles([50, 95, 99]).map((ns) => ns / NS_PER_MS);
     return { p50: p50!, p95: p95!, p99: p99!, max: this.#latencies.max / NS_PER_MS };

@@ -50,7 +50,7 @@ export class Unreadable implements Checker {
   /** By key: the invocation and the completion of the last acknowledged write. */
   readonly #written = new Map<string, { readonly invoked: number; readonly completed: number }>();
   /** By key: the op index until which a deletion may have taken effect. */
-  readonly #deleted = new Map<string, number>();
+  readonly #maybeDeletedUntil = new Map<string, number>();
   readonly #workingFunctions = new Set<string>();
   /** The nodes that have completed an operation since the heal. */
   readonly #answeringNodes = new Set<string | undefined>();
@@ -59,7 +59,7 @@ export class Unreadable implements Checker {
   #isInconclusive = false;
 
   push(op: Op): void {
-    if (!isClientOp(op)) return this.#note(op);
+    if (!isClientOp(op)) return this.#recordRunnerOp(op);
     if (op.type === 'invoke') return void this.#open.set(op.process, op);
     const invocation = this.#open.get(op.process);
     this.#open.delete(op.process);
@@ -76,7 +76,7 @@ export class Unreadable implements Checker {
       this.#faults.faults.some(
         ({ mayHalt, outcome, undone }) => mayHalt.length > 0 || (outcome === 'stopped' && !undone),
       );
-    return isExcused ? [] : [...this.#reads.values()].flatMap((read) => this.#unreadable(read) ?? []);
+    return isExcused ? [] : [...this.#reads.values()].flatMap((read) => this.#unreadableKeyOf(read) ?? []);
   }
 
   finish(): CheckResult {
@@ -102,7 +102,7 @@ export class Unreadable implements Checker {
     };
   }
 
-  #note(op: Op): void {
+  #recordRunnerOp(op: Op): void {
     this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'final-reads') this.#isHealed = true;
     if (op.process === 'runner' && op.f === 'final-write' && memberOf(op.value, 'outcome') === 'ok')
@@ -116,7 +116,10 @@ export class Unreadable implements Checker {
     const { f, key = '', value = null } = invocation;
     if (NON_WRITE_FUNCTIONS.includes(f)) return;
     if (f === 'delete' || (f === 'put' && value === null))
-      this.#deleted.set(key, Math.max(type === 'ok' ? index : Infinity, this.#deleted.get(key) ?? 0));
+      this.#maybeDeletedUntil.set(
+        key,
+        Math.max(type === 'ok' ? index : Infinity, this.#maybeDeletedUntil.get(key) ?? 0),
+      );
     else if (type === 'ok')
       for (const written of keysOf(invocation, true))
         this.#written.set(written, { invoked: invocation.index, completed: index });
@@ -136,8 +139,10 @@ export class Unreadable implements Checker {
         : read.failures && [...read.failures, completion].slice(-DECIDING_ATTEMPTS);
   }
 
-  #unreadable({ f, keys, failures = [] }: FinalRead): UnreadableKey | undefined {
-    const key = keys.find((one) => (this.#written.get(one)?.invoked ?? -1) > (this.#deleted.get(one) ?? -1));
+  #unreadableKeyOf({ f, keys, failures = [] }: FinalRead): UnreadableKey | undefined {
+    const key = keys.find(
+      (one) => (this.#written.get(one)?.invoked ?? -1) > (this.#maybeDeletedUntil.get(one) ?? -1),
+    );
     if (key === undefined || failures.length < MIN_ATTEMPTS || !this.#workingFunctions.has(f))
       return undefined;
     if (failures.some(({ error }) => errorKind(error) === 'no answer')) return undefined;

@@ -91,7 +91,7 @@ class Search {
   readonly #objects: readonly StateDemand[];
   readonly #visited = new Set<string>();
   readonly #order: SearchOperation[] = [];
-  #known: number;
+  #knownCount: number;
   #longest: readonly SearchOperation[] = [];
   #current: Pick<Configuration, 'positions' | 'states'>;
 
@@ -106,11 +106,11 @@ class Search {
     this.#states = new StateInterner(model);
     this.#initial = this.#states.number(model.init());
     this.#processes = processes.map((operations, process) =>
-      operations.map((operation) => this.#step(operation, process)),
+      operations.map((operation) => this.#toSearchOperation(operation, process)),
     );
     this.#objects = Array.from({ length: objects }, () => new StateDemand());
     for (const step of this.#processes.flat()) this.#objects[step.operation.object]!.add(step);
-    this.#known = this.#processes.flat().filter(({ isKnown }) => isKnown).length;
+    this.#knownCount = this.#processes.flat().filter(({ isKnown }) => isKnown).length;
     this.#current = {
       positions: this.#processes.map(() => 0),
       states: Array.from({ length: objects }, () => this.#initial),
@@ -118,14 +118,14 @@ class Search {
   }
 
   run(): SearchResult {
-    const impossible = this.#impossible();
-    if (impossible) return { ...this.#stuck('inexplicable'), impossible };
+    const impossible = this.#impossibleOperation();
+    if (impossible) return { ...this.#furthestPoint('inexplicable'), impossible };
     const stack: Configuration[] = [];
     const { positions, states } = this.#current;
-    let entered = this.#enter(positions, states);
+    let entered = this.#takeForcedSteps(positions, states);
     for (let steps = 0; ; steps++) {
       if (entered !== undefined) {
-        if (this.#known === 0) {
+        if (this.#knownCount === 0) {
           const order = this.#order.map(({ operation }) => operation);
           return { kind: 'explained', order, configurations: this.#visited.size };
         }
@@ -133,9 +133,9 @@ class Search {
         entered = undefined;
       }
       const why = this.#exceededLimit(steps);
-      if (why !== undefined) return { ...this.#stuck('undecided'), kind: 'undecided', why };
+      if (why !== undefined) return { ...this.#furthestPoint('undecided'), kind: 'undecided', why };
       const top = stack.at(-1);
-      if (top === undefined) return this.#stuck('inexplicable');
+      if (top === undefined) return this.#furthestPoint('inexplicable');
       const step = top.next[top.tried++];
       if (step === undefined) {
         stack.pop();
@@ -147,7 +147,7 @@ class Search {
     }
   }
 
-  #impossible(): ObjectOperation | undefined {
+  #impossibleOperation(): ObjectOperation | undefined {
     const steps = this.#processes.flat().filter(({ isKnown, needs }) => isKnown && needs !== this.#initial);
     return steps.find(({ operation, needs }) => this.#objects[operation.object]!.misses(needs))?.operation;
   }
@@ -160,11 +160,11 @@ class Search {
     this.#applyStep(step);
     if (after !== before && this.#objects[object]!.misses(before)) return undefined;
     const positions = from.positions.with(step.process, from.positions[step.process]! + 1);
-    return this.#enter(positions, from.states.with(object, after));
+    return this.#takeForcedSteps(positions, from.states.with(object, after));
   }
 
   /** Takes all steps that need no choice. Returns undefined if the resulting configuration was already visited. */
-  #enter(from: readonly number[], before: readonly number[]): Configuration | undefined {
+  #takeForcedSteps(from: readonly number[], before: readonly number[]): Configuration | undefined {
     const [positions, states] = [[...from], [...before]];
     for (let progress = true; progress;) {
       progress = false;
@@ -205,14 +205,14 @@ class Search {
   #applyStep(step: SearchOperation): void {
     this.#order.push(step);
     this.#objects[step.operation.object]!.remove(step);
-    if (step.isKnown) this.#known--;
+    if (step.isKnown) this.#knownCount--;
   }
 
   #undoSteps(length: number): void {
     while (this.#order.length > length) {
       const step = this.#order.pop()!;
       this.#objects[step.operation.object]!.add(step);
-      if (step.isKnown) this.#known++;
+      if (step.isKnown) this.#knownCount++;
     }
   }
 
@@ -221,7 +221,7 @@ class Search {
     return after === ILLEGAL ? NO_INDEX : this.#states.number(after);
   }
 
-  #step(operation: ObjectOperation, process: number): SearchOperation {
+  #toSearchOperation(operation: ObjectOperation, process: number): SearchOperation {
     const { input, output } = operation;
     const effect = this.#model.effect?.(input, output);
     const isPure = changesNothing(this.#model, operation);
@@ -254,7 +254,7 @@ class Search {
     return undefined;
   }
 
-  #stuck<Kind extends 'inexplicable' | 'undecided'>(
+  #furthestPoint<Kind extends 'inexplicable' | 'undecided'>(
     kind: Kind,
   ): FurthestPoint & { kind: Kind; configurations: number } {
     const { positions, states } = this.#current;
@@ -277,11 +277,11 @@ class StateDemand {
   #multiStateCount = 0;
 
   add(step: SearchOperation): void {
-    this.#count(step, 1);
+    this.#adjustDemand(step, 1);
   }
 
   remove(step: SearchOperation): void {
-    this.#count(step, -1);
+    this.#adjustDemand(step, -1);
   }
 
   /** Whether an operation still needs this state although no remaining operation produces it. */
@@ -295,7 +295,7 @@ class StateDemand {
     return this.#multiStateCount === 0 && !this.#neededCounts.get(a) && !this.#neededCounts.get(b);
   }
 
-  #count({ isKnown, needs, makes, kind }: SearchOperation, by: 1 | -1): void {
+  #adjustDemand({ isKnown, needs, makes, kind }: SearchOperation, by: 1 | -1): void {
     if (!hasSingleTransition(kind)) this.#multiStateCount += by;
     if (needs !== NO_INDEX && isKnown)
       this.#neededCounts.set(needs, (this.#neededCounts.get(needs) ?? 0) + by);

@@ -87,7 +87,7 @@ export class Sequential implements Checker {
   readonly #model: Model;
   readonly #limits: Required<SequentialOptions>;
   readonly #pairing: OperationPairing;
-  #malformed: MalformedHistoryError | undefined;
+  #malformedError: MalformedHistoryError | undefined;
 
   /**
    * `model` is the sequential specification of a single key, with the inputs and outputs that `operations.ts` defines.
@@ -106,17 +106,18 @@ export class Sequential implements Checker {
   }
 
   push(op: Op): void {
-    if (this.#malformed) return;
+    if (this.#malformedError) return;
     try {
       this.#pairing.push(op);
     } catch (error) {
       if (!(error instanceof MalformedHistoryError)) throw error;
-      this.#malformed = error;
+      this.#malformedError = error;
     }
   }
 
   finish(): CheckResult {
-    if (this.#malformed) return checkResult('unknown', `malformed history: ${this.#malformed.message}`, null);
+    if (this.#malformedError)
+      return checkResult('unknown', `malformed history: ${this.#malformedError.message}`, null);
     const { recording } = this.#pairing.finish();
     if (recording.length === 0) return checkResult('unknown', 'no operation to check', null);
     const { timeout, deadline, configurations, memory = Infinity } = this.#limits;
@@ -159,18 +160,18 @@ class SequentialCheck {
       longest: false,
       ...(memory < Infinity && { memory }),
     });
-    if (linear.verdict === 'valid') return this.#valid('linearizability', null);
+    if (linear.verdict === 'valid') return this.#validResult('linearizability', null);
     const doubtful = new Set(
       linear.partitions.filter(({ verdict }) => verdict !== 'valid').map(({ label }) => label),
     );
     for (const key of this.#keys.length > 1 ? this.#keys : []) {
       if (!doubtful.has(key.label)) continue;
       const found = this.#search([key], this.#deadline(1 / 2));
-      if (found.kind === 'inexplicable') return this.#invalid(found, [key]);
+      if (found.kind === 'inexplicable') return this.#invalidResult(found, [key]);
     }
     const found = this.#search(this.#keys, this.#deadline(3 / 4));
-    if (found.kind === 'explained') return this.#valid('search', operationIds(found.order));
-    return found.kind === 'undecided' ? this.#unknown(found) : this.#invalid(found, this.#keys);
+    if (found.kind === 'explained') return this.#validResult('search', operationIds(found.order));
+    return found.kind === 'undecided' ? this.#unknownResult(found) : this.#invalidResult(found, this.#keys);
   }
 
   #deadline(share: number): number {
@@ -187,14 +188,14 @@ class SequentialCheck {
     return found;
   }
 
-  #valid(by: SequentialDetails['by'], order: readonly number[] | null): CheckResult {
+  #validResult(by: SequentialDetails['by'], order: readonly number[] | null): CheckResult {
     const details = { ...this.#commonDetails(by), order, blocked: [], conflict: null };
     const { operations, processes } = details;
     const many = `${counted(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
     return checkResult('valid', `${many} are sequentially consistent`, details);
   }
 
-  #unknown(found: SearchResult & { kind: 'undecided' }): CheckResult {
+  #unknownResult(found: SearchResult & { kind: 'undecided' }): CheckResult {
     const most = `the longest order found has ${counted(found.longest.length, 'operation')}`;
     return checkResult('unknown', `no verdict: ${found.why}; ${most}`, {
       ...this.#commonDetails('search'),
@@ -204,9 +205,9 @@ class SequentialCheck {
     });
   }
 
-  #invalid(found: SearchResult & { kind: 'inexplicable' }, keys: readonly Key[]): CheckResult {
+  #invalidResult(found: SearchResult & { kind: 'inexplicable' }, keys: readonly Key[]): CheckResult {
     const key = keys.length === 1 ? keys[0]!.label : undefined;
-    const conflict = found.impossible ? [found.impossible] : this.#conflict(keys);
+    const conflict = found.impossible ? [found.impossible] : this.#conflictingOperations(keys);
     const details: SequentialDetails = {
       ...this.#commonDetails(key === undefined ? 'search' : { key }),
       order: operationIds(found.longest),
@@ -222,7 +223,7 @@ class SequentialCheck {
     return checkResult('invalid', `not sequentially consistent${on}: ${reason}`, details);
   }
 
-  #conflict(keys: readonly Key[]): readonly ObjectOperation[] | undefined {
+  #conflictingOperations(keys: readonly Key[]): readonly ObjectOperation[] | undefined {
     const observations = byProcess(keys)
       .flat()
       .filter((operation) => changesNothing(this.#model, operation))

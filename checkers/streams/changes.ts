@@ -38,7 +38,7 @@ export class Changes {
   /** The acknowledged write with the highest position so far. */
   highest: KnownPosition | undefined;
   readonly #onBreach: (breach: RuleViolation) => void;
-  readonly #puts = new Map<string, WriteOperation>();
+  readonly #putsById = new Map<string, WriteOperation>();
   /** The deletions of each key that are pending or have an unknown outcome, oldest first. */
   readonly #unsettledDeletes = new Map<string, Set<WriteOperation>>();
   readonly #pending = new Map<
@@ -61,9 +61,9 @@ export class Changes {
       if (change.value === null) {
         const deletes = this.#unsettledDeletes.get(change.key) ?? new Set();
         this.#unsettledDeletes.set(change.key, deletes.add(write));
-      } else if (this.#puts.has(idOf(change)))
+      } else if (this.#putsById.has(idOf(change)))
         throw new MalformedOpError(invocation, 'expected a unique value');
-      else this.#puts.set(idOf(change), write);
+      else this.#putsById.set(idOf(change), write);
     }
     this.#pending.set(write.op, { write, floor: this.highest });
   }
@@ -86,7 +86,7 @@ export class Changes {
       const what = `op ${other.op} and op ${write.op} both got position ${position}`;
       this.#onBreach({ kind: 'position reused', what, ops: [other.op, write.op] });
     }
-    const known = this.#learn(position, write.op, write);
+    const known = this.#recordPosition(position, write.op, write);
     if (position > (this.highest?.position ?? -Infinity)) this.highest = known;
   }
 
@@ -109,14 +109,14 @@ export class Changes {
     const write =
       value === null
         ? (known?.write ?? this.#unsettledDeletes.get(key)?.values().next().value)
-        : this.#puts.get(idOf(event));
+        : this.#putsById.get(idOf(event));
     if (write === undefined) return breach('phantom event', 'which no operation can have written there');
     if (write.outcome === 'fail') return breach('phantom event', `although op ${write.op} failed`, write.op);
     if (write.op > end) return breach('phantom event', `before op ${write.op} was invoked`, write.op);
     if (known !== undefined) return;
     // A deletion takes effect at most once, so it cannot account for another position.
     if (value === null) this.#unsettledDeletes.get(key)!.delete(write);
-    if (write.placed === undefined) return void this.#learn(position, poll, write);
+    if (write.placed === undefined) return void this.#recordPosition(position, poll, write);
     const { op } = write.placed;
     breach('conflicting event', `which op ${op} has at position ${write.placed.position}`, op);
   }
@@ -128,7 +128,7 @@ export class Changes {
   latest(): readonly KnownPosition[] {
     const deletes = [...this.#unsettledDeletes.values()].flatMap((writes) => [...writes]);
     // A write that has neither failed nor been seen may have any position.
-    const unplaced = [...this.#puts.values(), ...deletes].filter(
+    const unplaced = [...this.#putsById.values(), ...deletes].filter(
       ({ outcome, placed }) => outcome === 'unknown' && placed === undefined,
     );
     const overwritten = new Set(unplaced.flatMap(({ changes }) => changes.map(({ key }) => key)));
@@ -142,7 +142,7 @@ export class Changes {
       .reverse();
   }
 
-  #learn(position: number, op: number, write: WriteOperation): KnownPosition {
+  #recordPosition(position: number, op: number, write: WriteOperation): KnownPosition {
     write.placed = { position, op };
     const known = { position, changes: write.changes, op, write };
     if (!this.known.has(position)) this.known.set(position, known);

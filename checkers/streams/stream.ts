@@ -49,8 +49,9 @@ export class Stream {
    * Checks one item that a poll returned. `poll` and `end` are the op indices of the poll's invocation and completion.
    */
   take(item: StreamItem, poll: number, end: number): void {
-    if ('ended' in item) return this.#end(item.oldest, poll, end);
-    if ('progress' in item) return this.#advance(item, item.progress + 1, `progress ${item.progress}`, poll);
+    if ('ended' in item) return this.#closeStream(item.oldest, poll, end);
+    if ('progress' in item)
+      return this.#advancePast(item, item.progress + 1, `progress ${item.progress}`, poll);
     const groups: ChangeEvent[][] = [];
     for (const event of item) {
       if (groups.at(-1)?.[0]!.position === event.position) groups.at(-1)!.push(event);
@@ -67,9 +68,9 @@ export class Stream {
     if (position < this.next && mayRepeat) return void (this.repeats += events.length);
     if (position < this.next) {
       const kind = this.next === this.#startPosition ? 'event before the start' : 'event out of order';
-      return this.#breach(kind, `received ${got}`, poll);
+      return this.#reportViolation(kind, `received ${got}`, poll);
     }
-    this.#advance(events, position, got, poll);
+    this.#advancePast(events, position, got, poll);
     const keys = new Set(events.map(({ key }) => key));
     const known = this.#firstKnownFrom(position);
     // Events that share no key with the known change are a conflict, which `Changes` reports.
@@ -86,14 +87,14 @@ export class Stream {
   }
 
   /** Advances the stream past `item`, and reports a known change below the position `limit` that was not delivered. */
-  #advance(item: StreamItem, limit: number, got: string, poll: number): void {
+  #advancePast(item: StreamItem, limit: number, got: string, poll: number): void {
     const missed = this.#firstKnownFrom(this.next);
     const isGap = missed !== undefined && missed.position < limit;
     if (isGap && this.#mayHaveMissed) this.excusedGaps++;
     else if (isGap) {
       const change = `${changeText(missed.changes[0]!)} at position ${missed.position} (op ${missed.op})`;
       const kind = 'progress' in item ? 'progress past a gap' : 'missed event';
-      this.#breach(kind, `received ${got}`, poll, `, skipping ${change}`, missed.op);
+      this.#reportViolation(kind, `received ${got}`, poll, `, skipping ${change}`, missed.op);
     }
     const next = positionAfter(item, this.next);
     if (next === this.next) return;
@@ -102,17 +103,17 @@ export class Stream {
     this.#mayHaveMissed = false;
   }
 
-  #end(oldest: number | undefined, poll: number, end: number): void {
+  #closeStream(oldest: number | undefined, poll: number, end: number): void {
     this.isOpen = false;
     if (oldest === undefined) return;
     const told = `was told that the oldest position is ${oldest}`;
     if (oldest <= this.next)
-      this.#breach('wrong end of stream', told, poll, ', although it needs nothing older');
+      this.#reportViolation('wrong end of stream', told, poll, ', although it needs nothing older');
     else if (!this.#store.wasTrimmed(oldest, end))
-      this.#breach('wrong end of stream', told, poll, ', although nothing had trimmed that far');
+      this.#reportViolation('wrong end of stream', told, poll, ', although nothing had trimmed that far');
   }
 
-  #breach(kind: string, what: string, poll: number, rest = '', ...others: readonly number[]): void {
+  #reportViolation(kind: string, what: string, poll: number, rest = '', ...others: readonly number[]): void {
     const since = this.#lastAdvance;
     this.#store.onBreach({
       kind,

@@ -114,7 +114,7 @@ class ReadAnalyzer {
     this.#isIntermediate = new Uint8Array(recording.values.length);
     this.#ownOrder(places, live);
     for (let one = 0; one < recording.length; one++) {
-      if (recording.outcomes.at(one) === OK) this.#transaction(one);
+      if (recording.outcomes.at(one) === OK) this.#analyzeTransaction(one);
     }
   }
 
@@ -122,7 +122,7 @@ class ReadAnalyzer {
   #ownOrder(places: Int32Array, live: Uint8Array): void {
     const { firsts, stepKeys, stepValues, length } = this.#recording;
     for (let one = 0; one < length; one++) {
-      if (live[one] !== 1 || !this.#returns(one)) continue;
+      if (live[one] !== 1 || !this.#mayRevisitKey(one)) continue;
       const last = new Map<number, number>();
       for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
         const key = stepKeys.at(step);
@@ -141,7 +141,7 @@ class ReadAnalyzer {
   }
 
   /** Whether a transaction may access a key twice. Always true for more than `MAX_PAIRWISE_STEPS` steps after the first. */
-  #returns(one: number): boolean {
+  #mayRevisitKey(one: number): boolean {
     const { firsts, stepKeys } = this.#recording;
     const first = firsts.at(one);
     for (let step = first + 1; stepKeys.at(step) >= 0; step++) {
@@ -162,17 +162,17 @@ class ReadAnalyzer {
       if (value < 0 && (reads.at(-1 - value) < 0 || this.#lines[key]!.elements !== keys[key]!.spine))
         return false;
     }
-    return !this.#returns(one);
+    return !this.#mayRevisitKey(one);
   }
 
-  #transaction(one: number): void {
+  #analyzeTransaction(one: number): void {
     const { firsts, stepKeys, stepValues, reads } = this.#recording;
     if (this.#isSimple(one)) {
       for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
         if (stepValues.at(step) >= 0) continue;
         const key = stepKeys.at(step);
         const length = reads.at(-1 - stepValues.at(step));
-        this.#source(one, key, length);
+        this.#addReadDependency(one, key, length);
         this.outside.push({ reader: one, key, length });
       }
       return;
@@ -188,35 +188,35 @@ class ReadAnalyzer {
         if (before !== undefined) seen.set(key, [...before, value]);
         continue;
       }
-      const list = this.#list(key, -1 - value);
+      const list = this.#elementsRead(key, -1 - value);
       const tail = own.get(key) ?? [];
       const length = list.length - tail.length;
       const about = { reader: one, key, element: list.at(-1) ?? -1, other: -1 };
       if (!tail.every((element, at) => list[length + at] === element)) {
         this.#misreads.push({ ...about, name: 'internal', element: tail.at(-1)! });
-        this.#compatible(one, key, list);
+        this.#compatibleLength(one, key, list);
         continue;
       }
       const before = seen.get(key);
       if (before !== undefined && !areListsEqual(before, list))
         this.#misreads.push({ ...about, name: 'internal' });
       seen.set(key, list);
-      const kept = this.#compatible(one, key, list);
+      const kept = this.#compatibleLength(one, key, list);
       if (kept === undefined) continue;
       const base = kept - tail.length;
-      this.#source(one, key, base);
+      this.#addReadDependency(one, key, base);
       if (before === undefined) this.outside.push({ reader: one, key, length: base });
     }
   }
 
-  #list(key: number, read: number): readonly number[] {
+  #elementsRead(key: number, read: number): readonly number[] {
     const { reads, odd, keys } = this.#recording;
     const length = reads.at(read);
     return length < 0 ? odd[-1 - length]! : keys[key]!.spine.slice(0, length);
   }
 
   /** Counts the list's non-failed elements. Returns undefined if they are not a prefix of the append order. */
-  #compatible(reader: number, key: number, list: readonly number[]): number | undefined {
+  #compatibleLength(reader: number, key: number, list: readonly number[]): number | undefined {
     const { writers, outcomes } = this.#recording;
     const { elements } = this.#lines[key]!;
     let kept = 0;
@@ -234,7 +234,7 @@ class ReadAnalyzer {
   }
 
   /** Adds the dependency on the writer of the last of the first `length` elements, or records a misread. */
-  #source(reader: number, key: number, length: number): void {
+  #addReadDependency(reader: number, key: number, length: number): void {
     if (length <= 0) return;
     const element = this.#lines[key]!.elements[length - 1]!;
     const other = this.#recording.writers.at(element);

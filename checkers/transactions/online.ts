@@ -17,7 +17,7 @@ const TIMEOUT = 200;
 export class OnlineTransactions {
   readonly #checker: Transactions;
   #committed = 0;
-  #next = FIRST_CHECK_AFTER;
+  #nextCheckAt = FIRST_CHECK_AFTER;
 
   constructor(level: RequestedLevel = DEFAULT_LEVEL) {
     this.#checker = new Transactions(level, { timeout: TIMEOUT });
@@ -26,9 +26,9 @@ export class OnlineTransactions {
   /** Takes the ops of a history one by one, in order. */
   push(op: Op): FoundViolation | undefined {
     this.#checker.push(op);
-    if (typeof op.process !== 'number' || op.type !== 'ok' || ++this.#committed < this.#next)
+    if (typeof op.process !== 'number' || op.type !== 'ok' || ++this.#committed < this.#nextCheckAt)
       return undefined;
-    this.#next = this.#committed * CHECK_INTERVAL_GROWTH;
+    this.#nextCheckAt = this.#committed * CHECK_INTERVAL_GROWTH;
     const { verdict, details } = this.#checker.finish();
     if (verdict !== 'invalid') return undefined;
     // The cast is safe: the `transactions` checker documents this type for its details.

@@ -61,7 +61,7 @@ export class PredicateHistory {
       }
       const commit = this.#commits.get(index);
       const value = parseSteps(commit ?? paired.invocation).flatMap((step) =>
-        this.#expand(step, commit !== undefined),
+        this.#expandStep(step, commit !== undefined),
       );
       if ((reads += value.length) > MAX_READS)
         throw new MalformedTransactionError(
@@ -102,7 +102,7 @@ export class PredicateHistory {
     this.#commits.set(invocation.index, completion);
   }
 
-  #expand({ isInsert, group, low, high, value }: PredicateStep, isCommitted: boolean): readonly Json[] {
+  #expandStep({ isInsert, group, low, high, value }: PredicateStep, isCommitted: boolean): readonly Json[] {
     if (isInsert) return [['append', JSON.stringify([group, value]), value]];
     if (!isCommitted) return [];
     const matches = (row: number): boolean => row >= low && row <= high;

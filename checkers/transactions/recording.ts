@@ -108,12 +108,12 @@ export class Recording {
       }
       this.#recordObjectType(f === 'append' ? 'lists' : 'registers', op);
       if (f === 'append') this.#prefixOf(key);
-      const first = this.#element(key, step[2] ?? null);
+      const first = this.#elementNumber(key, step[2] ?? null);
       if (f === 'write' && step[2] === null && this.keys[key]!.initialValue === null) {
         this.keys[key]!.initial = first;
         this.#hasNullWrites = true;
       }
-      const element = this.writers.at(first) < 0 ? first : this.#repeat(key, first);
+      const element = this.writers.at(first) < 0 ? first : this.#addRepeatedElement(key, first);
       this.writers.set(element, transaction);
       this.stepValues.push(element);
     }
@@ -200,7 +200,7 @@ export class Recording {
     if (sample !== null && this.#holds === undefined)
       this.#recordObjectType(isList(sample) ? 'lists' : 'registers', op);
     if (sample === null) this.reads.push(0);
-    else if (this.isOfRegisters) this.reads.push(1 + this.#element(key, value));
+    else if (this.isOfRegisters) this.reads.push(1 + this.#elementNumber(key, value));
     else if (value === null || isList(value))
       this.reads.push(this.#lengthOf(key, this.#withoutPrefix(reader, key, value ?? [])));
     else {
@@ -236,13 +236,13 @@ export class Recording {
     let same = 0;
     while (same < common && list[same] === longest[same]) same++;
     // Objects can be equal without being identical.
-    while (same < common && this.#element(key, list[same]!) === spine[same]) same++;
+    while (same < common && this.#elementNumber(key, list[same]!) === spine[same]) same++;
     if (same < common) {
-      this.odd.push(list.map((element) => this.#element(key, element)));
+      this.odd.push(list.map((element) => this.#elementNumber(key, element)));
       return -this.odd.length;
     }
     if (list.length > longest.length) {
-      for (let at = same; at < list.length; at++) spine.push(this.#element(key, list[at]!));
+      for (let at = same; at < list.length; at++) spine.push(this.#elementNumber(key, list[at]!));
       this.keys[key]!.longest = list;
     }
     return list.length;
@@ -290,12 +290,12 @@ export class Recording {
         counted: [],
         elements: new Map(),
       });
-      if (initialValue !== null) this.keys[key]!.initial = this.#element(key, initialValue);
+      if (initialValue !== null) this.keys[key]!.initial = this.#elementNumber(key, initialValue);
     }
     return key;
   }
 
-  #element(key: number, value: Json): number {
+  #elementNumber(key: number, value: Json): number {
     const { counted, elements } = this.keys[key]!;
     if (fitsDenseArray(value, counted)) {
       const element = counted[value];
@@ -312,7 +312,7 @@ export class Recording {
     return this.#add(key, value);
   }
 
-  #repeat(key: number, first: number): number {
+  #addRepeatedElement(key: number, first: number): number {
     const element = this.#add(key, this.values[first]!);
     this.#originals.set(element, first);
     const writes = this.repeats.get(first);

@@ -38,7 +38,7 @@ class Replay {
   readonly #appendedTo: Int32Array;
   /** By list: its first state and its current state. */
   readonly #initialStates: Int32Array;
-  readonly #now: Int32Array;
+  readonly #currentStates: Int32Array;
   /** By state: the number of remaining readers, and the head of the list of waiting transactions. */
   readonly #readers: Int32Array;
   readonly #waiting: Int32Array;
@@ -53,8 +53,8 @@ class Replay {
   /** By n: the head of the list of transactions that wait for the first n completed transactions to run. */
   readonly #waitingForTime: Int32Array;
   #ended = 0;
-  #remaining = 0;
-  readonly #ready: Int32Array;
+  #remainingCount = 0;
+  readonly #readyStack: Int32Array;
   #readyCount = 0;
 
   constructor(recording: Recording) {
@@ -76,7 +76,7 @@ class Replay {
       states++;
     }
     this.isRead = isRead;
-    this.#now = this.#initialStates.slice();
+    this.#currentStates = this.#initialStates.slice();
     this.#readers = new Int32Array(states);
     this.#waiting = new Int32Array(states).fill(-1);
     this.#stepRequirements = new Uint8Array(stepKeys.length);
@@ -85,7 +85,7 @@ class Replay {
     this.#requiredStates = new Int32Array(length);
     this.#next = new Int32Array(length);
     this.#isDone = new Uint8Array(length);
-    this.#ready = new Int32Array(length);
+    this.#readyStack = new Int32Array(length);
     this.#waitingForTime = new Int32Array(finished.length + 1).fill(-1);
     this.#orderInTime();
   }
@@ -103,7 +103,7 @@ class Replay {
 
   /** Whether every transaction has run. */
   get isOver(): boolean {
-    return this.#remaining === 0;
+    return this.#remainingCount === 0;
   }
 
   /** Returns false if a transaction needs a state that its list has already passed. */
@@ -114,12 +114,13 @@ class Replay {
     const appended = new Int32Array(this.#initialStates.length).fill(-1);
     for (let one = 0; one < length; one++) {
       if (outcomes.at(one) !== OK && unknown[one] !== 1) continue;
-      this.#remaining++;
-      if (!this.#prepare(one, read, appended)) return false;
+      this.#remainingCount++;
+      if (!this.#recordRequirements(one, read, appended)) return false;
     }
     // Most stores commit in response order.
-    for (let at = 0; at < finished.length; at++) if (!this.#turns(finished.at(at))) return false;
-    for (let one = 0; one < length; one++) if (unknown[one] === 1 && !this.#turns(one)) return false;
+    for (let at = 0; at < finished.length; at++) if (!this.#runWithDependents(finished.at(at))) return false;
+    for (let one = 0; one < length; one++)
+      if (unknown[one] === 1 && !this.#runWithDependents(one)) return false;
     return true;
   }
 
@@ -127,8 +128,8 @@ class Replay {
   runWithoutTime(): boolean {
     this.#ended = Infinity;
     for (let at = 0; at < this.#waitingForTime.length; at++) {
-      this.#wake(this.#waitingForTime, at);
-      if (!this.#proceed()) return false;
+      this.#wakeWaiters(this.#waitingForTime, at);
+      if (!this.#runReady()) return false;
     }
     return true;
   }
@@ -147,7 +148,7 @@ class Replay {
   }
 
   /** Records a transaction's requirements. `read` and `appended` hold the last such transaction for each list. */
-  #prepare(one: number, read: Int32Array, appended: Int32Array): boolean {
+  #recordRequirements(one: number, read: Int32Array, appended: Int32Array): boolean {
     const { firsts, stepKeys, stepValues, reads, keys } = this.#recording;
     this.#steps[one] = firsts.at(one);
     for (let step = firsts.at(one); ; step++) {
@@ -176,14 +177,14 @@ class Replay {
   }
 
   /** Runs a transaction and all that it unblocks. Returns false if one of them needs a state that has passed. */
-  #turns(first: number): boolean {
-    this.#ready[this.#readyCount++] = first;
-    return this.#proceed();
+  #runWithDependents(first: number): boolean {
+    this.#readyStack[this.#readyCount++] = first;
+    return this.#runReady();
   }
 
-  #proceed(): boolean {
+  #runReady(): boolean {
     while (this.#readyCount > 0) {
-      const one = this.#ready[--this.#readyCount]!;
+      const one = this.#readyStack[--this.#readyCount]!;
       if (this.#requiredStates[one]! > this.#ended) {
         this.#next[one] = this.#waitingForTime[this.#requiredStates[one]!]!;
         this.#waitingForTime[this.#requiredStates[one]!] = one;
@@ -208,9 +209,9 @@ class Replay {
       const asks = this.#stepRequirements[step]!;
       if (asks === NO_CONDITION) continue;
       const state = this.#states[step]! < 0 ? -1 - this.#states[step]! : this.#states[step]!;
-      if (this.#now[key]! > state) return TOO_LATE;
+      if (this.#currentStates[key]! > state) return TOO_LATE;
       const others = asks === READ ? 0 : this.#readers[state]! - (asks === APPEND_TO_READ ? 1 : 0);
-      if (this.#now[key] === state && others === 0) continue;
+      if (this.#currentStates[key] === state && others === 0) continue;
       // Resume here next time: the earlier steps stay satisfied until the transaction runs.
       this.#steps[one] = step;
       return state;
@@ -224,29 +225,29 @@ class Replay {
       if (key < 0) break;
       const isUnread = this.#states[step]! < 0;
       const state = isUnread ? -1 - this.#states[step]! : this.#states[step]!;
-      if (this.#now[key] !== state) return false;
+      if (this.#currentStates[key] !== state) return false;
       if (isUnread) {
         if (this.#readers[state]! > 0) return false;
         continue;
       }
       if (stepValues.at(step) >= 0) {
-        this.#now[key] = state + 1;
-        this.#wake(this.#waiting, state + 1);
+        this.#currentStates[key] = state + 1;
+        this.#wakeWaiters(this.#waiting, state + 1);
       } else if (this.#stepRequirements[step] === READ && --this.#readers[state]! <= 1)
-        this.#wake(this.#waiting, state);
+        this.#wakeWaiters(this.#waiting, state);
     }
     this.#isDone[one] = 1;
-    this.#remaining--;
+    this.#remainingCount--;
     while (this.#ended < finished.length && this.#isDone[finished.at(this.#ended)] === 1) {
-      this.#wake(this.#waitingForTime, ++this.#ended);
+      this.#wakeWaiters(this.#waitingForTime, ++this.#ended);
     }
     return true;
   }
 
-  #wake(waiting: Int32Array, at: number): void {
+  #wakeWaiters(waiting: Int32Array, at: number): void {
     let one = waiting[at]!;
     waiting[at] = -1;
-    for (; one >= 0; one = this.#next[one]!) this.#ready[this.#readyCount++] = one;
+    for (; one >= 0; one = this.#next[one]!) this.#readyStack[this.#readyCount++] = one;
   }
 }
 

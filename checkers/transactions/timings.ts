@@ -15,26 +15,26 @@ export class Timings {
   readonly #begins = new Integers();
   readonly #invocationTimes: number[] = [];
   /** NaN until the transaction completes. */
-  readonly #completed: number[] = [];
+  readonly #completionTimes: number[] = [];
   readonly #nodes: (string | undefined)[] = [];
 
   invoked({ index, time, node }: Op): void {
     this.#begins.push(index);
     this.#invocationTimes.push(time);
-    this.#completed.push(NaN);
+    this.#completionTimes.push(NaN);
     this.#nodes.push(node);
   }
 
   completed(invocation: Op, { time, node }: Op): void {
     const row = this.#rowOf(invocation.index);
-    this.#completed[row] = time;
+    this.#completionTimes[row] = time;
     if (node !== undefined) this.#nodes[row] = node;
   }
 
   /** `begin` is the op index of the invocation. */
   of(begin: number): Timing {
     const row = this.#rowOf(begin);
-    const completed = this.#completed[row]!;
+    const completed = this.#completionTimes[row]!;
     return {
       node: this.#nodes[row] ?? null,
       invoked: this.#invocationTimes[row]!,

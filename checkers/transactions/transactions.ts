@@ -56,7 +56,7 @@ export class Transactions implements Checker {
   /** By process: the pending transaction. */
   readonly #open = new Map<Op['process'], number>();
   /** A malformed history takes precedence over unsupported transactions. */
-  #malformed: string | undefined;
+  #malformedError: string | undefined;
   #whyUnsupported: string | undefined;
 
   constructor(level: RequestedLevel = DEFAULT_LEVEL, options: TransactionOptions = {}) {
@@ -66,13 +66,14 @@ export class Transactions implements Checker {
   }
 
   push(op: Op): void {
-    if (this.#malformed !== undefined) return;
+    if (this.#malformedError !== undefined) return;
     try {
       const paired = this.#pairing.push(op);
-      if (paired === undefined) this.#note(op);
+      if (paired === undefined) this.#recordRunnerOp(op);
       else if (this.#whyUnsupported === undefined) this.#accept(paired);
     } catch (error) {
-      if (error instanceof MalformedHistoryError) this.#malformed = `malformed history: ${error.message}`;
+      if (error instanceof MalformedHistoryError)
+        this.#malformedError = `malformed history: ${error.message}`;
       else if (error instanceof MalformedTransactionError) this.#whyUnsupported = error.message;
       else throw error;
     }
@@ -80,19 +81,19 @@ export class Transactions implements Checker {
 
   /** Checks the history so far. More ops may be pushed afterwards. */
   finish(): CheckResult {
-    if (this.#predicates !== undefined) this.#expand(this.#predicates);
-    const problem = this.#malformed ?? this.#whyUnsupported;
+    if (this.#predicates !== undefined) this.#expandPredicates(this.#predicates);
+    const problem = this.#malformedError ?? this.#whyUnsupported;
     for (const one of problem === undefined ? this.#open.values() : [])
       this.#recording.miss(one, -1, UNKNOWN);
-    if (problem !== undefined) return this.#result('unknown', problem, null);
+    if (problem !== undefined) return this.#buildResult('unknown', problem, null);
     if (this.#recording.length === 0)
-      return this.#result('unknown', 'there is no transaction to check', null);
+      return this.#buildResult('unknown', 'there is no transaction to check', null);
     const { onDecided } = this.#options;
     const early = onDecided && ((checked: LevelCheckResult): void => onDecided(this.#resultOf(checked)));
     const level = levelToJudge(this.#level, this.#predicates !== undefined);
     const checked = withinBudget(() => checkLevels(this.#recording, level, this.#options, early));
     if (checked instanceof OutOfBudget)
-      return this.#result('unknown', LIMIT_MESSAGES[checked.resource], null);
+      return this.#buildResult('unknown', LIMIT_MESSAGES[checked.resource], null);
     return this.#resultOf(checked);
   }
 
@@ -106,7 +107,7 @@ export class Transactions implements Checker {
       predicates: this.#predicates,
     };
     const decision = decideRequestedLevel(evidence, checked, this.#level, this.#recording.repeats.size > 0);
-    const details = this.#details(checked, decision);
+    const details = this.#buildDetails(checked, decision);
     const { committed, transactions } = details;
     const held = `${counted(committed, 'transaction')} on ${counted(details.keys, this.#predicates ? 'row' : 'key')}`;
     const others =
@@ -117,7 +118,7 @@ export class Transactions implements Checker {
       const anomalies = violationsIn(details, levelToJudge(this.#level, this.#predicates !== undefined)).map(
         (kind) => ({ kind, summary: `not ${this.#level}: ${kind}` }),
       );
-      return { ...this.#result('invalid', `${anomalies[0]!.summary}; ${others}`, details), anomalies };
+      return { ...this.#buildResult('invalid', `${anomalies[0]!.summary}; ${others}`, details), anomalies };
     }
     if (decision.outcome === 'undecided') {
       const why = judged.exhausted
@@ -125,21 +126,21 @@ export class Transactions implements Checker {
         : this.#recording.repeats.size > 0 || this.#recording.isOfRegisters
           ? 'values were written more than once, so reads do not show which write they returned; write unique values'
           : 'the order of appends that no read returned is unknown; end with a read of every key';
-      return this.#result('unknown', `${this.#level} is not decided: ${why}`, details);
+      return this.#buildResult('unknown', `${this.#level} is not decided: ${why}`, details);
     }
-    if (committed === 0) return this.#result('unknown', 'no transaction committed', details);
+    if (committed === 0) return this.#buildResult('unknown', 'no transaction committed', details);
     const rest =
       transactions > committed ? `; ${transactions - committed} more failed or have an unknown outcome` : '';
     const isStrongest = details.holds.some((level) => level === this.#level || level === 'read-committed');
     const more = isStrongest ? '' : `, even ${details.holds.join(' and ')}`;
-    return this.#result(
+    return this.#buildResult(
       'valid',
       `${held} ${committed === 1 ? 'is' : 'are'} ${this.#level}${more}${rest}`,
       details,
     );
   }
 
-  #note(op: Op): void {
+  #recordRunnerOp(op: Op): void {
     if (op.process === 'runner' && op.f === 'final-reads') this.#finalReads = op.index;
     else this.#faults.push(op);
   }
@@ -151,7 +152,7 @@ export class Transactions implements Checker {
     else this.#predicates.push(paired);
   }
 
-  #expand(predicates: PredicateHistory): void {
+  #expandPredicates(predicates: PredicateHistory): void {
     this.#recording = new Recording();
     this.#timings = new Timings();
     this.#open.clear();
@@ -180,7 +181,7 @@ export class Transactions implements Checker {
     else this.#recording.miss(transaction, completion.index, completion.type === 'fail' ? FAILED : UNKNOWN);
   }
 
-  #details({ judged, notes }: LevelCheckResult, anomalies: RequestedLevelResult): TransactionsDetails {
+  #buildDetails({ judged, notes }: LevelCheckResult, anomalies: RequestedLevelResult): TransactionsDetails {
     const { broken, undecided } = judged;
     const holds = LEVELS.filter((level) => !broken.has(level) && !undecided.has(level));
     return {
@@ -198,7 +199,7 @@ export class Transactions implements Checker {
     };
   }
 
-  #result(
+  #buildResult(
     verdict: CheckResult['verdict'],
     summary: string,
     details: TransactionsDetails | null,

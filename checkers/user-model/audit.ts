@@ -62,7 +62,7 @@ class Audit implements Checker {
     }
     if (this.#isMalformed) return;
     try {
-      this.#sample(op);
+      this.#sampleOperation(op);
     } catch {
       this.#isMalformed = true; // The wrapped checker reports a malformed history.
     }
@@ -78,21 +78,21 @@ class Audit implements Checker {
     const error = this.#error ?? this.#model.takeError();
     // A verdict that the search reached despite an exception, such as one in describeState(), still holds.
     if (result === undefined || (error !== undefined && result.verdict === 'unknown'))
-      return this.#unknown(error!.message);
+      return this.#unknownResult(error!.message);
     if (result.verdict === 'unknown') return result;
     const subject = `step() of your model "${this.#model.source.name}"`;
     const { mutated, hasRejected, hasForged, substitute } = probeModel(this.#model, this.#samples);
     if (mutated !== undefined)
-      return this.#unknown(`${subject} modified its state for ${mutated}; return a new state instead`);
+      return this.#unknownResult(`${subject} modified its state for ${mutated}; return a new state instead`);
     if (result.verdict === 'invalid') return result;
     if (substitute !== undefined && !hasRejected) {
-      return this.#unknown(
+      return this.#unknownResult(
         `${subject} never rejects a result: it returned ${substitute}; return ILLEGAL (import { ILLEGAL } from 'faultline') to reject one`,
       );
     }
     const missing = this.#missingRejections?.found;
     if (missing !== undefined)
-      return this.#unknown(
+      return this.#unknownResult(
         `${subject} returned ${missing}; return the next state, or ILLEGAL (import { ILLEGAL } from 'faultline') to reject a result`,
       );
     return hasForged && !hasRejected
@@ -100,7 +100,7 @@ class Audit implements Checker {
       : result;
   }
 
-  #sample(op: Op): void {
+  #sampleOperation(op: Op): void {
     const paired = this.#pairing.push(op);
     if (paired?.kind !== 'completed') return;
     const count = this.#sampleCounts.get(op.f) ?? 0;
@@ -111,7 +111,7 @@ class Audit implements Checker {
     this.#samples.push({ input: this.#reader.inputOf(paired.invocation), output: outcome.output });
   }
 
-  #unknown(summary: string): CheckResult {
+  #unknownResult(summary: string): CheckResult {
     return { checker: this.#name, verdict: 'unknown', summary, details: null };
   }
 }

@@ -22,7 +22,7 @@ const STATUS_AGE = 2e9;
 
 export class Excerpt {
   readonly #key: string;
-  readonly #blocked: number;
+  readonly #blockedIndex: number;
   readonly #time: number;
   readonly #members: ReadonlySet<number>;
   /** The values that the counterexample's operations observed. */
@@ -40,7 +40,7 @@ export class Excerpt {
   constructor(key: string, { operations, blocked }: CounterexampleDetails, around: number) {
     const last = operations.find(({ invoke }) => invoke === blocked)!;
     this.#key = key;
-    this.#blocked = last.complete ?? blocked;
+    this.#blockedIndex = last.complete ?? blocked;
     this.#time = last.completed ?? last.invoked;
     this.#members = new Set(operations.map(({ invoke }) => invoke));
     this.#values = operations.map(({ f, value, result }) =>
@@ -83,7 +83,7 @@ export class Excerpt {
 
   #onInvocation(invocation: Op): void {
     const kept = { invocation };
-    if (invocation.index < this.#blocked) {
+    if (invocation.index < this.#blockedIndex) {
       if (this.#recent.length >= 2 * this.#contextSize) this.#dropOldOperations();
     } else if (this.#countAfter++ >= this.#contextSize) {
       // Far from the violation, keep only possible writers. Keeping some reads but not others could hide a read that

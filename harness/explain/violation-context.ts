@@ -40,7 +40,7 @@ export class ViolationContext {
 
   push(op: Op): void {
     this.isOurs ||= isFaultlineFault(op);
-    if (isClientOp(op)) this.#client(op);
+    if (isClientOp(op)) this.#recordClientOp(op);
     else if (op.process === 'runner' && op.f === 'final-reads') this.finalReads = op.index;
     else if (op.process === 'host' && op.f === 'node.status') this.#recordRole(op);
     else this.#faults.push(op);
@@ -65,10 +65,10 @@ export class ViolationContext {
     return this.#otherKeyByValue.get(textOf(value));
   }
 
-  #client(op: Op): void {
+  #recordClientOp(op: Op): void {
     const isOfKey = this.#key === undefined || (op.key ?? '') === this.#key;
     if (op.type === 'invoke') {
-      if (!isOfKey) return this.#note(op);
+      if (!isOfKey) return this.#recordWrite(op);
       const happening = { invocation: op, completion: undefined };
       this.happenings.push(happening);
       this.#open.set(op.process, happening);
@@ -79,7 +79,7 @@ export class ViolationContext {
     if (happening !== undefined) happening.completion = op;
   }
 
-  #note({ key = '', value }: Op): void {
+  #recordWrite({ key = '', value }: Op): void {
     const written = Array.isArray(value) ? (value as readonly Json[])[1] : value;
     if (written === undefined || written === null) return;
     const name = textOf(written);

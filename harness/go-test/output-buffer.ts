@@ -4,13 +4,13 @@ const LIMIT_BYTES = 64 * 2 ** 20;
 export class OutputBuffer {
   #bytes = Buffer.allocUnsafe(2 ** 12);
   #length = 0;
-  #dropped = 0;
+  #droppedCount = 0;
 
   append(chunk: Uint8Array): void {
     const needed = this.#length + chunk.length;
     if (needed > this.#bytes.length) {
       const kept = this.#bytes.subarray(needed > LIMIT_BYTES ? this.#length >> 1 : 0, this.#length);
-      this.#dropped += this.#length - kept.length;
+      this.#droppedCount += this.#length - kept.length;
       this.#length = kept.length;
       this.#bytes = Buffer.concat([kept], 2 * (kept.length + chunk.length));
     }
@@ -19,7 +19,8 @@ export class OutputBuffer {
   }
 
   toString(): string {
-    const note = this.#dropped > 0 ? `faultline: omitted the first ${this.#dropped} bytes of output\n` : '';
+    const note =
+      this.#droppedCount > 0 ? `faultline: omitted the first ${this.#droppedCount} bytes of output\n` : '';
     return note + this.#bytes.toString('utf8', 0, this.#length);
   }
 }

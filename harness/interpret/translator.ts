@@ -47,7 +47,7 @@ export class Translator {
   /** Returns an error message if the op is invalid. Otherwise emits the op, now or later. */
   push(read: Op): string | undefined {
     if (!isClientOp(read)) {
-      this.#pass(read);
+      this.#emitOrBuffer(read);
       return undefined;
     }
     const op = this.#isPlain ? read : this.#translate(read);
@@ -133,11 +133,11 @@ export class Translator {
   #check(op: Op): string | undefined {
     const problem = this.#settings.problemOf?.(op);
     if (problem !== undefined) return problem;
-    this.#pass(this.#settings.words?.(op) ?? op);
+    this.#emitOrBuffer(this.#settings.words?.(op) ?? op);
     return undefined;
   }
 
-  #pass(op: Op): void {
+  #emitOrBuffer(op: Op): void {
     if (this.#bufferedOps.length === 0) {
       this.#emit(op);
       return;

@@ -21,7 +21,7 @@ const COLLECTION_STEP = 0.05;
 /** Monitors heap usage while a history is read. */
 export class HeapMonitor {
   readonly #heap: Heap;
-  #next = MAX_HEAP_SHARE;
+  #nextCheckShare = MAX_HEAP_SHARE;
 
   constructor(heap: Heap = NODE_HEAP) {
     this.#heap = heap;
@@ -30,7 +30,7 @@ export class HeapMonitor {
   /** Throws `AmbiguousHistoryError` if too little heap is left. */
   check(history: string, bytes: number): void {
     const { limit } = this.#heap;
-    if (this.#heap.used() < this.#next * limit) return;
+    if (this.#heap.used() < this.#nextCheckShare * limit) return;
     this.#heap.collect();
     const share = this.#heap.used() / limit;
     if (share >= MAX_HEAP_SHARE) {
@@ -39,7 +39,7 @@ export class HeapMonitor {
         `${history}: exceeded Node’s heap limit of ${count(megabytes!)} MB after reading ${count(Math.round(bytes / 2 ** 20))} MB; raise the limit (NODE_OPTIONS=--max-old-space-size=${wanted}), or check fewer keys at a time`,
       );
     }
-    this.#next = Math.max(MAX_HEAP_SHARE, share + COLLECTION_STEP);
+    this.#nextCheckShare = Math.max(MAX_HEAP_SHARE, share + COLLECTION_STEP);
   }
 }
 

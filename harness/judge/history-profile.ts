@@ -79,7 +79,7 @@ export class HistoryProfiler {
     this.#hasSelects ||= steps?.some((step) => step.f === 'select') ?? false;
     if (steps !== undefined && this.#transactions !== 'many')
       this.#transactions = steps.length === 1 && ['read', 'write'].includes(steps[0]!.f) ? 'single' : 'many';
-    const use = this.#use(op.f);
+    const use = this.#shapesOf(op.f);
     if (type === 'invoke') {
       this.#open.set(process, op);
       use.asked.add(shapeOf(value));
@@ -126,7 +126,7 @@ export class HistoryProfiler {
     return this.#hasCounterEvidence || this.#hasKeyEvidence ? 'perhaps' : 'no';
   }
 
-  #use(f: string): ShapeSets {
+  #shapesOf(f: string): ShapeSets {
     let use = this.#functions.get(f);
     if (use === undefined)
       this.#functions.set(f, (use = { asked: new Set(), answered: new Set(), answeredInPairs: new Set() }));

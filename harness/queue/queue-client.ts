@@ -62,7 +62,7 @@ export class QueueClient implements SeedRunner {
   readonly #options: QueueClientOptions;
   readonly #queue: Queue;
   readonly #workerRegistry: WorkerRegistry<WorkerNotice>;
-  readonly #end = new AbortController();
+  readonly #endController = new AbortController();
   readonly #failureController = new AbortController();
   readonly #outstandingJobs = new Map<string, OutstandingJob>();
   readonly #refused = new Set<string>();
@@ -70,7 +70,7 @@ export class QueueClient implements SeedRunner {
   #waiting: WaitingSeed[] = [];
   #workers = 0;
   #cores = 0;
-  #most = 0;
+  #peakWorkers = 0;
 
   constructor(options: QueueClientOptions) {
     this.#options = options;
@@ -82,11 +82,11 @@ export class QueueClient implements SeedRunner {
       defaultJobOptions: { removeOnComplete: false, removeOnFail: false, attempts: 3 },
     });
     this.#queue.on('error', () => undefined); // ignore: the queue's commands reject with the same errors
-    server.lost.addEventListener('abort', () => this.#break(server.lost.reason), { once: true });
+    server.lost.addEventListener('abort', () => this.#failAll(server.lost.reason), { once: true });
     this.#workerRegistry = new WorkerRegistry(server.client, 'workers');
     const notices = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
     this.#loops = [
-      notices.keep(campaign.id, () => campaign, this.#end.signal),
+      notices.keep(campaign.id, () => campaign, this.#endController.signal),
       this.#fetchAnswers(),
       this.#lookForWorkers(),
     ];
@@ -99,7 +99,7 @@ export class QueueClient implements SeedRunner {
 
   /** Peak number of worker cores serving the campaign. */
   get cores(): number {
-    return this.#most;
+    return this.#peakWorkers;
   }
 
   /** Number of workers and cores currently serving the campaign. */
@@ -136,7 +136,7 @@ export class QueueClient implements SeedRunner {
 
   /** If `isOver`, deletes the queue from Redis. Otherwise keeps it for a resume. */
   async close(isOver: boolean): Promise<void> {
-    this.#end.abort();
+    this.#endController.abort();
     if (this.#failureController.signal.aborted) return;
     const { lost } = this.#options.server;
     await unlessAborted(Promise.all(this.#loops), lost);
@@ -186,37 +186,37 @@ export class QueueClient implements SeedRunner {
   /** Adds a job. Has no effect if the job already exists. */
   async #add(jobId: string, work: JobPayload, lifo: boolean): Promise<void> {
     const begin = performance.now();
-    while (!this.#end.signal.aborted) {
+    while (!this.#endController.signal.aborted) {
       try {
         await this.#queue.add(work.kind, work, { jobId, lifo });
         return;
       } catch (error) {
         const isFull = /OOM|MISCONF|LOADING|BUSY/.test(String(error));
-        if (!isFull || performance.now() - begin > FULL_MS) return this.#break(error);
-        await sleepUnlessAborted(1000, this.#end.signal);
+        if (!isFull || performance.now() - begin > FULL_MS) return this.#failAll(error);
+        await sleepUnlessAborted(1000, this.#endController.signal);
       }
     }
   }
 
   async #fetchAnswers(): Promise<void> {
-    const { signal } = this.#end;
+    const { signal } = this.#endController;
     while (!signal.aborted) {
       try {
         const done = await this.#queue.getRanges(['completed', 'failed'], 0, -1, true);
         // Fetch only the awaited results. After --resume, the seeds of other results may still be requested.
         const awaited = done.filter((id) => this.#outstandingJobs.has(id));
-        if ((await Promise.all(awaited.map((id) => this.#fetch(id)))).includes(true)) continue;
+        if ((await Promise.all(awaited.map((id) => this.#fetchResult(id)))).includes(true)) continue;
         await this.#removeWithdrawn();
         await this.#resubmitLostJobs();
       } catch (error) {
-        if (!signal.aborted && !/LOADING|BUSY|Connection is closed/.test(String(error))) this.#break(error);
+        if (!signal.aborted && !/LOADING|BUSY|Connection is closed/.test(String(error))) this.#failAll(error);
       }
       await sleepUnlessAborted(POLL_INTERVAL_MS, signal);
     }
   }
 
   /** Fetches a job's result. Returns false if the result is missing because the server lost it in a restart. */
-  async #fetch(id: string): Promise<boolean> {
+  async #fetchResult(id: string): Promise<boolean> {
     const job = (await this.#queue.getJob(id)) as Job<JobPayload, Result | null> | undefined;
     if (job?.finishedOn === undefined) return false;
     const out = this.#outstandingJobs.get(id);
@@ -259,13 +259,13 @@ export class QueueClient implements SeedRunner {
 
   async #lookForWorkers(): Promise<void> {
     const { campaign, onRefusal } = this.#options;
-    while (!this.#end.signal.aborted) {
+    while (!this.#endController.signal.aborted) {
       try {
         const all = [...(await this.#workerRegistry.read()).values()];
         const serving = all.filter(({ serves }) => serves.includes(campaign.id));
         this.#workers = serving.length;
         this.#cores = serving.reduce((sum, { cores }) => sum + cores, 0);
-        this.#most = Math.max(this.#most, this.#cores);
+        this.#peakWorkers = Math.max(this.#peakWorkers, this.#cores);
         for (const { name, refuses } of all) {
           const why = refuses[campaign.id];
           if (why === undefined || this.#refused.has(name)) continue;
@@ -275,12 +275,12 @@ export class QueueClient implements SeedRunner {
       } catch {
         // `#fetchAnswers` reports the error.
       }
-      await sleepUnlessAborted(1000, this.#end.signal);
+      await sleepUnlessAborted(1000, this.#endController.signal);
     }
   }
 
-  #break(error: unknown): void {
-    if (this.#end.signal.aborted) return;
+  #failAll(error: unknown): void {
+    if (this.#endController.signal.aborted) return;
     const { shown } = this.#options.server;
     this.#failureController.abort(
       error instanceof QueueUnusable ? error : new QueueUnusable(reasonOf(error, shown)),

@@ -21,7 +21,7 @@ export class WorkerRegistry<Notice> {
 
   /** Returns the live notices by id. Uses the server's clock, since the machines' clocks differ. */
   async read(): Promise<ReadonlyMap<string, Notice>> {
-    const [now, all] = await Promise.all([this.#now(), this.#client.hgetall(this.#key)]);
+    const [now, all] = await Promise.all([this.#serverTime(), this.#client.hgetall(this.#key)]);
     const there = new Map<string, Notice>();
     for (const [id, text] of Object.entries(all)) {
       const { seen, notice } = JSON.parse(text) as { readonly seen: number; readonly notice: Notice };
@@ -45,10 +45,10 @@ export class WorkerRegistry<Notice> {
   }
 
   async post(id: string, notice: Notice): Promise<void> {
-    await this.#client.hset(this.#key, id, JSON.stringify({ seen: await this.#now(), notice }));
+    await this.#client.hset(this.#key, id, JSON.stringify({ seen: await this.#serverTime(), notice }));
   }
 
-  async #now(): Promise<number> {
+  async #serverTime(): Promise<number> {
     const [seconds, micros] = await this.#client.time();
     return Number(seconds) * 1000 + Number(micros) / 1000;
   }

@@ -4,12 +4,12 @@ import type { Burst } from '../plan/plan.ts';
 export class BurstClock {
   readonly #burst: Burst;
   /** How many times faster the clock runs during a burst. */
-  readonly #speed: number;
+  readonly #burstSpeed: number;
 
   /** `rate` is the rate between the bursts. */
   constructor(burst: Burst, rate: number) {
     this.#burst = burst;
-    this.#speed = burst.rate / rate;
+    this.#burstSpeed = burst.rate / rate;
   }
 
   /** Converts the run's time to the source's time. */
@@ -17,7 +17,7 @@ export class BurstClock {
     const { after, every, for: length } = this.#burst;
     const since = Math.max(0, now - after);
     const inBursts = Math.floor(since / every) * length + Math.min(since % every, length);
-    return now + (this.#speed - 1) * inBursts;
+    return now + (this.#burstSpeed - 1) * inBursts;
   }
 
   /** Returns how long to wait from `now` until the source's time has advanced by `ms`, or its speed changes. */
@@ -27,6 +27,6 @@ export class BurstClock {
     const isBurst = now >= after && phase < length;
     const left = now < after ? after - now : (isBurst ? length : every) - phase;
     // Rounding can leave a remainder too short for a timer to advance the time.
-    return Math.max(0.001, Math.min(isBurst ? ms / this.#speed : ms, left));
+    return Math.max(0.001, Math.min(isBurst ? ms / this.#burstSpeed : ms, left));
   }
 }

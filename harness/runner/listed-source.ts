@@ -11,7 +11,7 @@ type CompletionListener = Pick<Generator, 'completed' | 'isSettled'>;
 
 export class ScriptedSource implements OperationSource {
   /** Operations not yet invoked, sorted by time. Ties keep the plan's order. */
-  readonly #remaining: PlanOperation[];
+  readonly #remainingOperations: PlanOperation[];
   readonly #final: readonly Invocation[];
   readonly #completionListener: CompletionListener;
 
@@ -21,17 +21,17 @@ export class ScriptedSource implements OperationSource {
     final: readonly Invocation[],
     settling: CompletionListener = {},
   ) {
-    this.#remaining = [...operations].sort((a, b) => a.at - b.at);
+    this.#remainingOperations = [...operations].sort((a, b) => a.at - b.at);
     this.#final = final;
     this.#completionListener = settling;
   }
 
   next(now: number, idle: readonly IdleClient[]): NextOperation | undefined {
-    for (const [index, { at, client, f, key, value }] of this.#remaining.entries()) {
+    for (const [index, { at, client, f, key, value }] of this.#remainingOperations.entries()) {
       if (at > now) return { wait: at - now };
       const by = idle.findIndex((one) => one.client === client);
       if (by < 0) continue;
-      this.#remaining.splice(index, 1);
+      this.#remainingOperations.splice(index, 1);
       return {
         invocation: { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) },
         by,

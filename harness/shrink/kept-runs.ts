@@ -7,19 +7,19 @@ import type { TrialOptions } from '../trial/trial.ts';
 import type { FailingRun } from './failing.ts';
 
 export class KeptRuns {
-  readonly #keep: TrialOptions['keep'];
+  readonly #keepPolicy: TrialOptions['keep'];
   readonly #folders = new Set<string>();
   #keptRun: FailingRun | undefined;
 
   constructor(keep: TrialOptions['keep']) {
-    this.#keep = keep;
+    this.#keepPolicy = keep;
   }
 
   /** Removes the folders of earlier attempts, and returns the options for the next run. */
   next(): Pick<TrialOptions, 'keep'> {
     this.removeAllBut(this.#keptRun);
-    return this.#keep
-      ? { keep: { ...this.#keep, onFolder: (folder) => void this.#folders.add(folder) } }
+    return this.#keepPolicy
+      ? { keep: { ...this.#keepPolicy, onFolder: (folder) => void this.#folders.add(folder) } }
       : {};
   }
 

@@ -100,10 +100,10 @@ export class CallEvents {
     const events = this.#events.splice(0);
     const untimed = events.find(({ time }) => time === undefined);
     if (untimed !== undefined && events.some(({ time }) => time !== undefined))
-      throw this.#error(untimed, 'expected a time on every event of this history, or on none');
+      throw this.#formatError(untimed, 'expected a time on every event of this history, or on none');
     const positions = new Map(events.map((event, at) => [event, at + 1]));
     const timeOf = (event: Event): Json => event.time ?? positions.get(event)!;
-    for (const [call, answer] of this.#pairs(events)) {
+    for (const [call, answer] of this.#pairEvents(events)) {
       try {
         operations.push(
           this.#joinEvents(call, answer),
@@ -111,12 +111,12 @@ export class CallEvents {
           (answer ?? call).line,
         );
       } catch (error) {
-        throw error instanceof FieldError ? this.#error(call, error.message) : error;
+        throw error instanceof FieldError ? this.#formatError(call, error.message) : error;
       }
     }
   }
 
-  #pairs(events: readonly Event[]): ReadonlyMap<Event, Event | undefined> {
+  #pairEvents(events: readonly Event[]): ReadonlyMap<Event, Event | undefined> {
     const pairs = new Map<Event, Event | undefined>();
     // Clients may number their calls separately, so the client is part of the key if returns name it.
     const byClient = events.every(({ process }) => !isBlank(process));
@@ -126,7 +126,7 @@ export class CallEvents {
       const other = unpaired.get(key);
       if (other?.isCall === event.isCall) {
         const what = event.isCall ? 'call' : 'return';
-        throw this.#error(
+        throw this.#formatError(
           event,
           event.id === undefined
             ? `cannot tell which call a return belongs to, because line ${other.line} has another ${what} of this client; add a field id to each event`
@@ -139,7 +139,8 @@ export class CallEvents {
       else unpaired.delete(key);
     }
     const orphan = [...unpaired.values()].find(({ isCall }) => !isCall);
-    if (orphan !== undefined) throw this.#error(orphan, 'expected a call for this return, but found none');
+    if (orphan !== undefined)
+      throw this.#formatError(orphan, 'expected a call for this return, but found none');
     return pairs;
   }
 
@@ -165,7 +166,7 @@ export class CallEvents {
     ]);
   }
 
-  #error({ line }: Event, expected: string): HistoryFormatError {
+  #formatError({ line }: Event, expected: string): HistoryFormatError {
     return new HistoryFormatError(this.#options.file, line, 1, expected);
   }
 }

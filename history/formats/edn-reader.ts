@@ -65,12 +65,12 @@ export class EdnReader implements FormReader<Edn> {
   }
 
   next(): string | undefined {
-    this.#next(0);
+    this.#skipBlanks(0);
     return this.#text[this.at];
   }
 
   /** Skips whitespace, comments and discarded forms. Returns the next character code, or NaN at the end. */
-  #next(depth: number): number {
+  #skipBlanks(depth: number): number {
     const text = this.#text;
     for (;;) {
       const code = text.charCodeAt(this.at);
@@ -90,8 +90,8 @@ export class EdnReader implements FormReader<Edn> {
   }
 
   form(depth = 0): Edn {
-    const code = this.#next(depth);
-    const known = code === COLON || code === QUOTE ? this.#word(code) : undefined;
+    const code = this.#skipBlanks(depth);
+    const known = code === COLON || code === QUOTE ? this.#readCachedWord(code) : undefined;
     if (known !== undefined) return known;
     const start = this.at;
     const char = this.#text[start];
@@ -100,13 +100,13 @@ export class EdnReader implements FormReader<Edn> {
     switch (char) {
       case '[':
       case '(':
-        return this.#items(char, depth);
+        return this.#readItems(char, depth);
       case '{':
-        return this.#map(depth);
+        return this.#readMap(depth);
       case '"':
-        return this.#string();
+        return this.#readString();
       case '\\':
-        return this.#char();
+        return this.#readCharacter();
       case '#':
         return this.#dispatch(depth);
       case '^':
@@ -118,12 +118,12 @@ export class EdnReader implements FormReader<Edn> {
       case '}':
         throw new FormError(start, `expected a value, but found ${char}`);
       default:
-        return this.#parseAtom(this.#token());
+        return this.#parseAtom(this.#readToken());
     }
   }
 
   /** Fast path that appends short, space-separated integers to `items`. Stops at anything else. */
-  #integers(items: Edn[]): void {
+  #readIntegers(items: Edn[]): void {
     const text = this.#text;
     for (let start = this.at; ; start = this.at + 1) {
       let value = 0;
@@ -140,7 +140,7 @@ export class EdnReader implements FormReader<Edn> {
   }
 
   /** Fast path for short keywords and strings, using a cache. Returns undefined without advancing otherwise. */
-  #word(first: number): Edn | undefined {
+  #readCachedWord(first: number): Edn | undefined {
     const text = this.#text;
     const start = this.at;
     let at = start + 1;
@@ -159,32 +159,32 @@ export class EdnReader implements FormReader<Edn> {
       this.at = at;
       return known;
     }
-    const value = first === QUOTE ? this.#string() : this.#parseAtom(this.#token());
+    const value = first === QUOTE ? this.#readString() : this.#parseAtom(this.#readToken());
     wordCache.keep(text.slice(start, at), hash, value);
     return value;
   }
 
-  #items(opener: string, depth: number): Edn[] {
+  #readItems(opener: string, depth: number): Edn[] {
     const start = this.at++;
     const items: Edn[] = [];
     const closer = CLOSING_BRACKETS[opener]!;
     const end = closer.charCodeAt(0);
     for (;;) {
-      const code = this.#next(depth);
+      const code = this.#skipBlanks(depth);
       if (code === end) {
         this.at++;
         return items;
       }
       if (Number.isNaN(code)) return this.#throwAtEnd(start, `${closer} for this ${opener}`);
       const before = items.length;
-      if (code >= ZERO && code <= NINE) this.#integers(items);
+      if (code >= ZERO && code <= NINE) this.#readIntegers(items);
       if (items.length === before) items.push(this.form(depth + 1));
     }
   }
 
-  #map(depth: number, namespace?: string): Edn {
+  #readMap(depth: number, namespace?: string): Edn {
     const start = this.at;
-    const items = this.#items('{', depth);
+    const items = this.#readItems('{', depth);
     if (items.length % 2 > 0) throw new FormError(start, 'expected a value for each key of this map');
     if (namespace !== undefined)
       for (let i = 0; i < items.length; i += 2) items[i] = qualifyKey(namespace, items[i]!);
@@ -199,33 +199,33 @@ export class EdnReader implements FormReader<Edn> {
     const char = this.#text[this.at];
     if (char === undefined) return this.#throwAtEnd(start, 'a form after #');
     if (char === '{') {
-      const items = this.#items('{', depth);
+      const items = this.#readItems('{', depth);
       const seen = new Set(items.map(comparisonKey));
       if (seen.size < items.length) throw new FormError(start, 'expected each member of this set once');
       return { kind: 'set', items };
     }
     if (char === '#') {
       this.at++;
-      const name = this.#token();
+      const name = this.#readToken();
       if (name === 'NaN' || name === 'Inf' || name === '-Inf')
         return { kind: 'exact', type: 'float', text: name };
       throw new FormError(start, `expected ##NaN, ##Inf or ##-Inf, but found ##${name}`);
     }
-    const tag = this.#token();
+    const tag = this.#readToken();
     if (tag.startsWith(':')) {
-      this.#next(depth);
+      this.#skipBlanks(depth);
       if (this.#text[this.at] !== '{') {
         if (this.at >= this.#text.length) return this.#throwAtEnd(start, `a map after #${tag}`);
         throw new FormError(start, `expected a map after #${tag}`);
       }
-      return this.#map(depth, tag.slice(1));
+      return this.#readMap(depth, tag.slice(1));
     }
     if (!/^[\p{L}]/u.test(tag))
       throw new FormError(start, `expected a tag after #, but found ${tag || char}`);
     return { kind: 'tagged', tag, value: this.form(depth + 1) };
   }
 
-  #string(): string {
+  #readString(): string {
     const start = this.at++;
     let value = '';
     let from = this.at;
@@ -240,12 +240,12 @@ export class EdnReader implements FormReader<Edn> {
         this.at++;
         continue;
       }
-      value += this.#text.slice(from, this.at) + this.#escape();
+      value += this.#text.slice(from, this.at) + this.#readEscape();
       from = this.at;
     }
   }
 
-  #escape(): string {
+  #readEscape(): string {
     const start = this.at;
     const letter = this.#text[start + 1];
     if (letter === undefined) return this.#throwAtEnd(start, 'an escape');
@@ -264,13 +264,13 @@ export class EdnReader implements FormReader<Edn> {
     return char;
   }
 
-  #char(): Edn {
+  #readCharacter(): Edn {
     const start = this.at++;
     const first = this.#text.codePointAt(this.at);
     if (first === undefined) return this.#throwAtEnd(start, 'a character after \\');
     const symbol = String.fromCodePoint(first);
     this.at += symbol.length;
-    const name = symbol + this.#token();
+    const name = symbol + this.#readToken();
     const code = /^(?:u([0-9a-fA-F]{4})|o([0-3]?[0-7]{1,2}))$/.exec(name);
     const text = code
       ? String.fromCharCode(
@@ -287,7 +287,7 @@ export class EdnReader implements FormReader<Edn> {
   }
 
   /** Reads up to the next delimiter. */
-  #token(): string {
+  #readToken(): string {
     const start = this.at;
     while (this.at < this.#text.length && TOKEN_DELIMITERS[this.#text.charCodeAt(this.at)] === 0) this.at++;
     if (this.at >= this.#text.length && !this.#final) throw new IncompleteForm();

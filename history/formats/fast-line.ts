@@ -111,19 +111,19 @@ export class FastLine {
       } else if (name === TIME && time < 0 && view.getInt32(at + 3, true) === TIME_END) {
         if ((time = this.#readNatural(afterSpace(buffer, at + 7))) < 0) return undefined;
       } else if (name === PROCESS && process === undefined) {
-        if ((process = this.#process(at)) === undefined) return undefined;
+        if ((process = this.#readProcess(at)) === undefined) return undefined;
       } else if (name === TYPE && type === undefined && view.getInt32(at + 3, true) === TYPE_END) {
-        if ((type = this.#type(afterSpace(buffer, at + 7))) === undefined) return undefined;
+        if ((type = this.#readType(afterSpace(buffer, at + 7))) === undefined) return undefined;
       } else if (name === F_MEMBER && f === undefined) {
-        if ((f = this.#text(this.#names, afterSpace(buffer, at + 4))) === undefined) return undefined;
+        if ((f = this.#readText(this.#names, afterSpace(buffer, at + 4))) === undefined) return undefined;
       } else if (name === KEY && key === undefined && view.getInt32(at + 2, true) === KEY_END) {
-        if ((key = this.#key(afterSpace(buffer, at + 6))) === undefined) return undefined;
+        if ((key = this.#readKey(afterSpace(buffer, at + 6))) === undefined) return undefined;
       } else if (name === VALUE && value === undefined && view.getInt32(at + 4, true) === VALUE_END) {
-        if ((value = this.#value(afterSpace(buffer, at + 8), 0)) === undefined) return undefined;
+        if ((value = this.#readValue(afterSpace(buffer, at + 8), 0)) === undefined) return undefined;
       } else if (name === NODE && node === undefined && view.getInt32(at + 3, true) === NODE_END) {
-        if ((node = this.#text(this.#names, afterSpace(buffer, at + 7))) === undefined) return undefined;
+        if ((node = this.#readText(this.#names, afterSpace(buffer, at + 7))) === undefined) return undefined;
       } else if (name === ERROR && error === undefined && view.getInt32(at + 4, true) === ERROR_END) {
-        if ((error = this.#text(this.#names, afterSpace(buffer, at + 8))) === undefined) return undefined;
+        if ((error = this.#readText(this.#names, afterSpace(buffer, at + 8))) === undefined) return undefined;
       } else return undefined;
       at = this.end;
     } while (buffer[at] === COMMA);
@@ -151,17 +151,17 @@ export class FastLine {
   }
 
   /** `at` is the offset of the member's name. */
-  #process(at: number): ProcessId | undefined {
+  #readProcess(at: number): ProcessId | undefined {
     const view = this.#view;
     if (view.getInt32(at + 4, true) !== PROCESS_MIDDLE || view.getInt32(at + 6, true) !== PROCESS_END)
       return undefined;
     const from = afterSpace(this.#buffer, at + 10);
-    if (this.#buffer[from] === QUOTE) return this.#text(this.#names, from);
+    if (this.#buffer[from] === QUOTE) return this.#readText(this.#names, from);
     const process = this.#readNatural(from);
     return process < 0 ? undefined : process;
   }
 
-  #type(at: number): OpType | undefined {
+  #readType(at: number): OpType | undefined {
     const view = this.#view;
     const start = view.getInt32(at, true);
     if (start === INVOKE) {
@@ -178,29 +178,29 @@ export class FastLine {
         : undefined;
   }
 
-  #text(texts: Texts, at: number): string | undefined {
+  #readText(texts: Texts, at: number): string | undefined {
     if (this.#buffer[at] !== QUOTE) return undefined;
     const text = texts.read(this.#buffer, this.#view, at + 1);
     this.end = texts.end;
     return text;
   }
 
-  #key(at: number): string | undefined {
+  #readKey(at: number): string | undefined {
     const names = this.#keyNames;
     if (this.#buffer[at] !== QUOTE) {
       const number = this.#readNatural(at);
       return number < 0 ? undefined : names?.of(number);
     }
-    const key = this.#text(this.#keys, at);
+    const key = this.#readText(this.#keys, at);
     return key !== undefined && names !== undefined && (this.#keys.isNew || names.hasRenamedText)
       ? names.of(key)
       : key;
   }
 
-  #value(at: number, depth: number): Json | undefined {
+  #readValue(at: number, depth: number): Json | undefined {
     const byte = this.#buffer[at]!;
-    if (byte === QUOTE) return this.#text(this.#values, at);
-    if (byte === OPEN_BRACKET) return depth < MAX_DEPTH ? this.#list(at, depth + 1) : undefined;
+    if (byte === QUOTE) return this.#readText(this.#values, at);
+    if (byte === OPEN_BRACKET) return depth < MAX_DEPTH ? this.#readList(at, depth + 1) : undefined;
     if (byte <= NINE) {
       const number = this.#readNatural(byte === MINUS ? at + 1 : at);
       return byte !== MINUS ? (number < 0 ? undefined : number) : number > 0 ? -number : undefined;
@@ -213,23 +213,23 @@ export class FastLine {
   }
 
   /** Literals for up to three items, because an array that grows by `push` reserves room for 17. */
-  #list(from: number, depth: number): Json | undefined {
+  #readList(from: number, depth: number): Json | undefined {
     const buffer = this.#buffer;
     if (buffer[from + 1] === CLOSE_BRACKET) {
       this.end = from + 2;
       return [];
     }
-    const first = this.#value(from + 1, depth);
+    const first = this.#readValue(from + 1, depth);
     if (first === undefined) return undefined;
     if (buffer[this.end] !== COMMA) return this.#closeArray([first]);
-    const second = this.#value(afterSpace(buffer, this.end + 1), depth);
+    const second = this.#readValue(afterSpace(buffer, this.end + 1), depth);
     if (second === undefined) return undefined;
     if (buffer[this.end] !== COMMA) return this.#closeArray([first, second]);
-    const third = this.#value(afterSpace(buffer, this.end + 1), depth);
+    const third = this.#readValue(afterSpace(buffer, this.end + 1), depth);
     if (third === undefined) return undefined;
     const items = [first, second, third];
     while (buffer[this.end] === COMMA) {
-      const item = this.#value(afterSpace(buffer, this.end + 1), depth);
+      const item = this.#readValue(afterSpace(buffer, this.end + 1), depth);
       if (item === undefined) return undefined;
       items.push(item);
     }

@@ -48,7 +48,7 @@ export abstract class FormsParser<Form> implements Parser {
     if (this.#text.length >= this.#minRetryLength) this.#read(false);
     if (this.#text.length > MAX_OP_BYTES) {
       const problem = this.tooLong(this.#text);
-      if (problem !== undefined) throw this.#error(0, problem);
+      if (problem !== undefined) throw this.#formatError(0, problem);
     }
   }
 
@@ -56,7 +56,7 @@ export abstract class FormsParser<Form> implements Parser {
     this.#text += this.#utf8.decode(undefined, this.#line);
     this.#read(true);
     if (this.#closer && !this.#closed)
-      throw this.#error(
+      throw this.#formatError(
         this.#text.length,
         `expected ${this.#closer} after the last op, but the history ends`,
       );
@@ -70,7 +70,7 @@ export abstract class FormsParser<Form> implements Parser {
     try {
       for (;;) {
         const char = reader.next();
-        this.#advance(done, reader.at);
+        this.#advancePosition(done, reader.at);
         done = reader.at;
         if (char === undefined) break;
         if (this.#closed)
@@ -94,12 +94,12 @@ export abstract class FormsParser<Form> implements Parser {
           this.take(form, this.#line);
           this.#follows = true;
         }
-        this.#advance(done, reader.at);
+        this.#advancePosition(done, reader.at);
         done = reader.at;
       }
     } catch (error) {
-      if (error instanceof FormError) throw this.#error(error.at - done, error.message, done);
-      if (error instanceof FieldError) throw this.#error(0, error.message);
+      if (error instanceof FormError) throw this.#formatError(error.at - done, error.message, done);
+      if (error instanceof FieldError) throw this.#formatError(0, error.message);
       if (!(error instanceof IncompleteForm)) throw error;
     }
     this.#text = this.#text.slice(done);
@@ -108,7 +108,7 @@ export abstract class FormsParser<Form> implements Parser {
   }
 
   /** Updates the line and column for the consumed text. */
-  #advance(from: number, to: number): void {
+  #advancePosition(from: number, to: number): void {
     while (this.#newline < to) {
       if (this.#newline >= from) {
         this.#line++;
@@ -122,8 +122,8 @@ export abstract class FormsParser<Form> implements Parser {
   }
 
   /** Builds an error located `offset` characters after the consumed text, which ends at `done`. */
-  #error(offset: number, message: string, done = 0): HistoryFormatError {
-    this.#advance(done, done + offset);
+  #formatError(offset: number, message: string, done = 0): HistoryFormatError {
+    this.#advancePosition(done, done + offset);
     return new HistoryFormatError(this.options.file, this.#line, this.#column, message);
   }
 }

@@ -60,7 +60,7 @@ export class JepsenTextParser implements Parser {
     this.#partialLine = text.slice(from);
     if (this.#partialLine.length > MAX_OP_BYTES) {
       this.#line++;
-      throw this.#error(0, `expected a line of at most ${MAX_OP_BYTES} bytes`);
+      throw this.#formatError(0, `expected a line of at most ${MAX_OP_BYTES} bytes`);
     }
   }
 
@@ -71,11 +71,14 @@ export class JepsenTextParser implements Parser {
       if (!isWhole) {
         this.#line++;
         const hint = 'end it with a newline if it is whole, or remove it';
-        throw this.#error(0, `expected a newline after the last line, which may have been cut off: ${hint}`);
+        throw this.#formatError(
+          0,
+          `expected a newline after the last line, which may have been cut off: ${hint}`,
+        );
       }
       this.#read(text);
     }
-    if (this.#ops === 0) throw this.#error(0, 'expected an op, but this log has none');
+    if (this.#ops === 0) throw this.#formatError(0, 'expected an op, but this log has none');
     this.#order.end();
   }
 
@@ -88,7 +91,7 @@ export class JepsenTextParser implements Parser {
     const at = this.#isBare ? this.#opOffset(text) : this.#loggedOp(text);
     if (at === undefined) return;
     try {
-      const [process, type, f, value, error] = this.#fields(text, at);
+      const [process, type, f, value, error] = this.#parseFields(text, at);
       const isKeyword = typeof value === 'object' && value !== null && '#keyword' in value;
       // In `:info :write :timed-out`, the error takes the place of the value.
       const isReason = error === undefined && isKeyword && /^\S+\s+:(?:info|fail)\s/.test(text.slice(at));
@@ -104,8 +107,8 @@ export class JepsenTextParser implements Parser {
       this.#hadError = op.error !== undefined;
       this.#order.push(op, this.#ops++, momentOf(LOG_TIME.exec(text)?.[1]), this.#line);
     } catch (error) {
-      if (error instanceof FormError) throw this.#error(error.at, error.message);
-      if (error instanceof FieldError) throw this.#error(0, error.message);
+      if (error instanceof FormError) throw this.#formatError(error.at, error.message);
+      if (error instanceof FieldError) throw this.#formatError(0, error.message);
       throw error;
     }
   }
@@ -114,18 +117,18 @@ export class JepsenTextParser implements Parser {
   #opOffset(text: string): number | undefined {
     if (PRINTED_OP.test(text)) return 0;
     if (this.#hadError) return undefined;
-    throw this.#error(0, 'expected an op: process, type, function, value');
+    throw this.#formatError(0, 'expected an op: process, type, function, value');
   }
 
   #loggedOp(text: string): number | undefined {
     if (!LOOKS_LIKE_OP.test(text)) return undefined;
     const logger = LOGGER_PREFIX.exec(text);
     if (LOGGED_OP.test(text) && logger) return logger.index + logger[0].length;
-    throw this.#error(0, 'expected an op after the name of the logger: process, type, function, value');
+    throw this.#formatError(0, 'expected an op after the name of the logger: process, type, function, value');
   }
 
   /** Returns the process, type, function, value and trailing error. */
-  #fields(text: string, at: number): readonly (Json | undefined)[] {
+  #parseFields(text: string, at: number): readonly (Json | undefined)[] {
     const reader = new EdnReader(text, at, true);
     const fields: Json[] = [];
     while (fields.length < 4 && reader.next() !== undefined) fields.push(exactJson(reader.form()));
@@ -135,7 +138,7 @@ export class JepsenTextParser implements Parser {
     return words === '' ? fields : [...fields, errorIn(words)];
   }
 
-  #error(offset: number, message: string): HistoryFormatError {
+  #formatError(offset: number, message: string): HistoryFormatError {
     return new HistoryFormatError(this.#options.file, this.#line, offset + 1, message);
   }
 }

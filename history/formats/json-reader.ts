@@ -52,25 +52,25 @@ export class JsonReader implements FormReader<Json> {
     const char = this.next();
     if (char === undefined) return this.#throwAtEnd(this.at, 'a value');
     if (depth > MAX_DEPTH) throw new FormError(this.at, `expected at most ${MAX_DEPTH} levels of nesting`);
-    if (char === '{') return this.#object(depth);
-    if (char === '[') return this.#list(depth);
-    if (char === '"') return this.#string();
-    return char === '-' || (char >= '0' && char <= '9') ? this.#number() : this.#word(char);
+    if (char === '{') return this.#readObject(depth);
+    if (char === '[') return this.#readList(depth);
+    if (char === '"') return this.#readString();
+    return char === '-' || (char >= '0' && char <= '9') ? this.#readNumber() : this.#readWord(char);
   }
 
-  #object(depth: number): Json {
+  #readObject(depth: number): Json {
     const start = this.at++;
     const object: { [name: string]: Json } = {};
-    for (let isFirst = true; !this.#closes('}', start, isFirst); isFirst = false) {
+    for (let isFirst = true; !this.#isAtClosing('}', start, isFirst); isFirst = false) {
       const at = this.at;
-      if (this.next() !== '"') throw this.#unexpected('a name in quotes');
-      const name = this.#string();
+      if (this.next() !== '"') throw this.#unexpectedError('a name in quotes');
+      const name = this.#readString();
       if (Object.hasOwn(object, name))
         throw new FormError(
           at,
           `expected each name of an object once, but ${JSON.stringify(name)} is repeated`,
         );
-      if (this.next() !== ':') throw this.#unexpected('a colon after this name');
+      if (this.next() !== ':') throw this.#unexpectedError('a colon after this name');
       this.at++;
       const value = this.form(depth + 1);
       // A plain assignment would set the prototype instead of creating a property.
@@ -81,15 +81,15 @@ export class JsonReader implements FormReader<Json> {
     return object;
   }
 
-  #list(depth: number): Json {
+  #readList(depth: number): Json {
     const start = this.at++;
     const items: Json[] = [];
-    while (!this.#closes(']', start, items.length === 0)) items.push(this.form(depth + 1));
+    while (!this.#isAtClosing(']', start, items.length === 0)) items.push(this.form(depth + 1));
     return items;
   }
 
   /** Returns whether the array or object ends here. Otherwise consumes the required comma. */
-  #closes(closer: string, start: number, isFirst: boolean): boolean {
+  #isAtClosing(closer: string, start: number, isFirst: boolean): boolean {
     const char = this.next();
     if (char === undefined) return this.#throwAtEnd(start, `${closer} for this ${this.#text[start]}`);
     if (char === closer) {
@@ -97,14 +97,14 @@ export class JsonReader implements FormReader<Json> {
       return true;
     }
     if (isFirst) return false;
-    if (char !== ',') throw this.#unexpected(`a comma or ${closer}`);
+    if (char !== ',') throw this.#unexpectedError(`a comma or ${closer}`);
     this.at++;
     if (this.next() === undefined) return this.#throwAtEnd(start, `${closer} for this ${this.#text[start]}`);
-    if (this.next() === closer) throw this.#unexpected('a value after the comma');
+    if (this.next() === closer) throw this.#unexpectedError('a value after the comma');
     return false;
   }
 
-  #string(): string {
+  #readString(): string {
     const text = this.#text;
     const start = this.at;
     let at = start + 1;
@@ -127,13 +127,13 @@ export class JsonReader implements FormReader<Json> {
     }
   }
 
-  #number(): Json {
+  #readNumber(): Json {
     const start = this.at;
-    const small = this.#digits();
+    const small = this.#readSmallInteger();
     if (small !== undefined) return small;
     NUMBER_PATTERN.lastIndex = start;
     const token = NUMBER_PATTERN.exec(this.#text)?.[0];
-    if (token === undefined) return this.#word('-');
+    if (token === undefined) return this.#readWord('-');
     this.at += token.length;
     if (this.at === this.#text.length && !this.#final) throw new IncompleteForm();
     const value = Number(token);
@@ -147,7 +147,7 @@ export class JsonReader implements FormReader<Json> {
   }
 
   /** Fast path for short non-negative integers. Returns undefined without advancing for anything else. */
-  #digits(): number | undefined {
+  #readSmallInteger(): number | undefined {
     const text = this.#text;
     let value = 0;
     let at = this.at;
@@ -161,7 +161,7 @@ export class JsonReader implements FormReader<Json> {
     return value;
   }
 
-  #word(char: string): Json {
+  #readWord(char: string): Json {
     const start = this.at;
     WORD_PATTERN.lastIndex = start;
     const word = WORD_PATTERN.exec(this.#text)?.[0] ?? char;
@@ -172,7 +172,7 @@ export class JsonReader implements FormReader<Json> {
     throw new FormError(start, `expected a JSON value, but found ${word}${hint}`);
   }
 
-  #unexpected(expected: string): Error {
+  #unexpectedError(expected: string): Error {
     const char = this.next();
     if (char === undefined && !this.#final) return new IncompleteForm();
     const hint = char === "'" ? ': JSON has double quotes (Python writes it with json.dumps)' : '';

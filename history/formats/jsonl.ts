@@ -29,7 +29,7 @@ export class JsonLinesParser implements Parser {
   #line = 0;
   #index = 0;
   #time = 0;
-  #torn = false;
+  #isTorn = false;
   /** Parses third-party records. Undefined for the history of a Faultline run. */
   readonly #records: Records | undefined;
   /** Undefined if keys come from somewhere else than the field `key`. */
@@ -55,7 +55,7 @@ export class JsonLinesParser implements Parser {
         from = to + 1;
       }
     }
-    if (this.#restBytes === 0) from = this.#lines(chunk, from);
+    if (this.#restBytes === 0) from = this.#parseLines(chunk, from);
     if (from === chunk.length) return;
     this.#partialLine.push(Buffer.from(chunk.subarray(from)));
     this.#restBytes += chunk.length - from;
@@ -67,12 +67,12 @@ export class JsonLinesParser implements Parser {
 
   end(cut: boolean): void {
     if (this.#restBytes > 0) this.#read(Buffer.concat(this.#partialLine), false);
-    if (cut && !this.#torn) this.#options.onTorn({ line: this.#line + 1, text: '' });
+    if (cut && !this.#isTorn) this.#options.onTorn({ line: this.#line + 1, text: '' });
     this.#records?.end();
   }
 
   /** Parses all complete lines starting at `from`. Returns the offset of the remainder. */
-  #lines(chunk: Buffer, from: number): number {
+  #parseLines(chunk: Buffer, from: number): number {
     this.#fastParser?.open(chunk);
     for (;;) {
       if (this.#fastParser !== undefined) from = this.#fastLines(this.#fastParser, from);
@@ -112,8 +112,8 @@ export class JsonLinesParser implements Parser {
     if (text.trim() === '' || (this.#records !== undefined && COMMENT_LINE.test(text))) return;
     // An invalid line counts as truncated only if it is the last one and lacks a newline. Otherwise it is an error.
     const refuse = (column: number, expected: string): void => {
-      if (complete || this.#torn) throw this.#error(column, expected);
-      this.#torn = true;
+      if (complete || this.#isTorn) throw this.#formatError(column, expected);
+      this.#isTorn = true;
       this.#options.onTorn({ line: this.#line, text });
     };
     let value: Json;
@@ -125,7 +125,8 @@ export class JsonLinesParser implements Parser {
     }
     // Invalid UTF-8 in a line that parses is not caused by truncation.
     const isText = !text.includes('\ufffd') || Buffer.from(text).equals(bytes);
-    if (!isText) throw this.#error(text.indexOf('\ufffd') + 1, 'expected UTF-8: save the file as UTF-8');
+    if (!isText)
+      throw this.#formatError(text.indexOf('\ufffd') + 1, 'expected UTF-8: save the file as UTF-8');
     if (this.#records === undefined) {
       const problem = opProblem(value, this.#index, this.#time);
       if (problem !== undefined) return refuse(1, problem);
@@ -141,10 +142,10 @@ export class JsonLinesParser implements Parser {
   }
 
   #tooLong(): HistoryFormatError {
-    return this.#error(1, `expected an op, but this line is longer than ${MAX_OP_BYTES} bytes`);
+    return this.#formatError(1, `expected an op, but this line is longer than ${MAX_OP_BYTES} bytes`);
   }
 
-  #error(column: number, expected: string): HistoryFormatError {
+  #formatError(column: number, expected: string): HistoryFormatError {
     return new HistoryFormatError(this.#options.file, this.#line, column, expected);
   }
 }

@@ -40,7 +40,9 @@ export class OpMaker {
     if (f === undefined || f === '')
       throw new FieldError(`expected f, the name of a function, but found ${excerpt(fields.f)}`);
     const isClient = typeof process === 'number' || type === 'invoke';
-    const { key, value } = isClient ? this.#split(fields) : { key: undefined, value: fields.value };
+    const { key, value } = isClient
+      ? this.#splitKeyAndValue(fields)
+      : { key: undefined, value: fields.value };
     const hasValue = value !== undefined && !(value === null && isPlaceholder(type, f));
     const op = {
       process,
@@ -55,7 +57,10 @@ export class OpMaker {
   }
 
   /** Extracts the key and value according to the key source. A tagged tuple is always split. */
-  #split({ key, value }: OpFields): { readonly key: Json | undefined; readonly value: Json | undefined } {
+  #splitKeyAndValue({ key, value }: OpFields): {
+    readonly key: Json | undefined;
+    readonly value: Json | undefined;
+  } {
     const tuple = tupleOf(value);
     if (this.#key.from === 'nowhere') return { key: undefined, value: tuple ? tuple[1] : value };
     if (tuple) return { key: tuple[0], value: tuple[1] };

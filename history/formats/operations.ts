@@ -46,7 +46,7 @@ export class Operations {
   readonly #outcomes: Outcomes;
   readonly #rows: Row[] = [];
   /** The requests of an etcd report. They become calls at the end, because their form depends on all of them. */
-  readonly #etcd: (Omit<Row, 'call'> & { readonly exchange: RequestWithResponse })[] = [];
+  readonly #etcdRequests: (Omit<Row, 'call'> & { readonly exchange: RequestWithResponse })[] = [];
   #hasEnds = false;
   /** The field of the first record that holds a duration. */
   #duration: string | undefined;
@@ -63,17 +63,17 @@ export class Operations {
     const isEtcd = isEtcdRequest(input);
     const call = isEtcd ? undefined : callOf(members, this.#options);
     const started = momentOf(from);
-    if (started === undefined) throw this.#error(line, 'expected the time of this call');
+    if (started === undefined) throw this.#formatError(line, 'expected the time of this call');
     this.#hasEnds ||= until !== undefined;
     if (this.#rows.length === 0) this.#duration = members.duration;
     const end = momentOf(until);
     const ended = end === undefined || end === NEVER_RETURNED || (end <= 0 && started > 0) ? undefined : end;
     if (ended !== undefined && ended < started)
-      throw this.#error(line, `expected a return after the call at ${started}, but found ${ended}`);
+      throw this.#formatError(line, `expected a return after the call at ${started}, but found ${ended}`);
     const [process, node] = [members.get('process') ?? 0, members.get('node')];
     if (call !== undefined) return this.#add({ call, process, node, started, ended, line });
     const exchange = exchangeOf(input, ended === undefined ? undefined : members.named('output'));
-    if (exchange !== undefined) this.#etcd.push({ exchange, process, node, started, ended, line });
+    if (exchange !== undefined) this.#etcdRequests.push({ exchange, process, node, started, ended, line });
   }
 
   #add(row: Row): void {
@@ -82,7 +82,7 @@ export class Operations {
   }
 
   #addEtcd(): void {
-    const rows = this.#etcd
+    const rows = this.#etcdRequests
       .splice(0)
       .sort((a, b) => (a.started < b.started ? -1 : a.started > b.started ? 1 : 0));
     const calls = etcdCalls(
@@ -96,15 +96,15 @@ export class Operations {
       first.exchange,
       rows.filter(({ started }) => started <= first.ended!).length,
     );
-    if (problem !== undefined) throw this.#error(first.line, problem);
+    if (problem !== undefined) throw this.#formatError(first.line, problem);
   }
 
   end(): void {
-    if (this.#etcd.length > 0) this.#addEtcd();
+    if (this.#etcdRequests.length > 0) this.#addEtcd();
     const unused = this.#outcomes.unusedAlias();
-    if (unused !== undefined) throw this.#error(1, unused);
+    if (unused !== undefined) throw this.#formatError(1, unused);
     if (!this.#hasEnds && this.#duration !== undefined)
-      throw this.#error(
+      throw this.#formatError(
         this.#rows[0]!.line,
         `expected the time at which each operation ended, but found only ${this.#duration}, whose unit is unknown: add a field named end`,
       );
@@ -140,7 +140,7 @@ export class Operations {
       if (ended !== undefined) return [invocation, event(type, ended, value, error)];
       return type === 'fail' ? [invocation, event(type, started, value, error)] : [invocation];
     } catch (error) {
-      throw error instanceof FieldError ? this.#error(line, error.message) : error;
+      throw error instanceof FieldError ? this.#formatError(line, error.message) : error;
     }
   }
 
@@ -159,14 +159,14 @@ export class Operations {
           (place === 'response' || !ofWrites.has(name)),
       );
       if (unread === undefined) continue;
-      throw this.#error(
+      throw this.#formatError(
         line,
         `expected the result of ${call.f} in a field named value or result, but found ${unread.name}: rename it, or use --map ignore=${shellWord(unread.name)}`,
       );
     }
   }
 
-  #error(line: number, expected: string): HistoryFormatError {
+  #formatError(line: number, expected: string): HistoryFormatError {
     return new HistoryFormatError(this.#options.file, line, 1, expected);
   }
 }
@@ -187,7 +187,7 @@ function withoutReadResults(argument: Json | undefined): Json | undefined {
 class ProcessNumbers {
   /** The number of each client that has a name. */
   readonly #numberByName = new Map<string, number>();
-  readonly #busy = new Set<number>();
+  readonly #busyProcesses = new Set<number>();
   readonly #spareNumbers: number[] = [];
   readonly #processByOperation = new Map<number, number>();
   #highest: number;
@@ -202,8 +202,8 @@ class ProcessNumbers {
   of({ process, type }: UnindexedOp, operation: number): number {
     const own = this.#numberOf(process);
     if (type === 'invoke') {
-      const number = this.#busy.has(own) ? (this.#spareNumbers.pop() ?? ++this.#highest) : own;
-      this.#busy.add(number);
+      const number = this.#busyProcesses.has(own) ? (this.#spareNumbers.pop() ?? ++this.#highest) : own;
+      this.#busyProcesses.add(number);
       this.#processByOperation.set(operation, number);
       return number;
     }
@@ -211,7 +211,7 @@ class ProcessNumbers {
     this.#processByOperation.delete(operation);
     // Do not reuse a process number after an unknown outcome, because that operation may still take effect.
     if (type === 'info') return number;
-    if (number === own) this.#busy.delete(number);
+    if (number === own) this.#busyProcesses.delete(number);
     else this.#spareNumbers.push(number);
     return number;
   }

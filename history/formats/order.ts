@@ -26,7 +26,7 @@ export class Order {
   readonly #clients = new Clients();
   readonly #remainingRows: Row[] = [];
   #clock: Clock | undefined;
-  #next = 0;
+  #nextIndex = 0;
   #time = 0;
   /** The line of the first op, if that op has neither index nor time. All ops then keep their place in the file. */
   #unorderedLine: number | undefined;
@@ -39,16 +39,16 @@ export class Order {
 
   /** Whether any op has been emitted. */
   get hasBegun(): boolean {
-    return this.#next > 0;
+    return this.#nextIndex > 0;
   }
 
   /** Emits an op in Faultline's own format if it is next in order. Returns whether the op was emitted. */
   takes(op: Op, line: number): boolean {
-    if (op.index !== this.#next || op.time < this.#time || this.#remainingRows.length > 0) return false;
+    if (op.index !== this.#nextIndex || op.time < this.#time || this.#remainingRows.length > 0) return false;
     if (this.#unorderedLine !== undefined) return false;
     this.#clock ??= new Clock(op.time);
     if (!this.#clock.isPlain || !this.#clients.keeps(op)) return false;
-    this.#next++;
+    this.#nextIndex++;
     this.#time = op.time;
     this.#emit(op, line);
     return true;
@@ -57,7 +57,7 @@ export class Order {
   push(op: UnindexedOp, index: number | undefined, time: Moment | undefined, line: number): void {
     const isUnordered = index === undefined && time === undefined;
     if (isUnordered && !this.hasBegun && this.#remainingRows.length === 0) this.#unorderedLine = line;
-    const isNext = this.#unorderedLine === undefined ? index === this.#next : isUnordered;
+    const isNext = this.#unorderedLine === undefined ? index === this.#nextIndex : isUnordered;
     if (!isNext || this.#remainingRows.length > 0 || !this.#clients.keeps(op))
       this.#remainingRows.push({ op, index, time, line });
     else this.#emitOp(op, index, time, line);
@@ -84,13 +84,13 @@ export class Order {
       return this.#byIndex(indexed as readonly IndexedRow[]).map(together);
     if (indexed.length > 0 || (first === undefined && this.hasBegun)) {
       const line = first ?? rows.find(({ index }) => index === undefined)!.line;
-      throw this.#error(line, 'expected an index on every op of this history, or on none');
+      throw this.#formatError(line, 'expected an index on every op of this history, or on none');
     }
     const timed = rows.filter(({ time }) => time !== undefined) as readonly TimedRow[];
     if (first === undefined && timed.length === rows.length) return this.#byTime(timed);
     const back = timed.findIndex(({ time }, at) => at > 0 && time < timed[at - 1]!.time);
     if (back < 0) return rows.map(together);
-    throw this.#error(
+    throw this.#formatError(
       timed[back]!.line,
       `time runs backwards here, to ${timed[back]!.time}, and the ops cannot be sorted by it: some have none (line ${first ?? rows.find(({ time }) => time === undefined)!.line})`,
     );
@@ -101,8 +101,8 @@ export class Order {
     if (!isSorted) this.#onChange('lines were sorted by their index');
     const sorted = isSorted ? rows : [...rows].sort((a, b) => a.index - b.index);
     for (const [at, { index, line }] of sorted.entries()) {
-      if (index >= this.#next && (at === 0 || index !== sorted[at - 1]!.index)) continue;
-      throw this.#error(
+      if (index >= this.#nextIndex && (at === 0 || index !== sorted[at - 1]!.index)) continue;
+      throw this.#formatError(
         line,
         `expected each index once, but ${index} is repeated; if this file joins the histories of several clients, remove the indices to order them by time`,
       );
@@ -125,12 +125,12 @@ export class Order {
     }
   }
 
-  #emitOp(op: UnindexedOp, index = this.#next, time: Moment | undefined, line: number): void {
+  #emitOp(op: UnindexedOp, index = this.#nextIndex, time: Moment | undefined, line: number): void {
     if (time !== undefined) {
-      this.#clock ??= new Clock(time, this.#gap());
+      this.#clock ??= new Clock(time, this.#averageGap());
       this.#time = Math.max(this.#time, this.#clock.since(time));
     }
-    this.#next = index + 1;
+    this.#nextIndex = index + 1;
     const known: Partial<Op> = op;
     if (known.index === index && known.time === this.#time) return this.#emit(op as Op, line);
     const { process, type, f, key, value, node, error } = op;
@@ -139,13 +139,13 @@ export class Order {
   }
 
   /** Returns the average interval between the buffered ops. */
-  #gap(): number {
+  #averageGap(): number {
     const [first, last] = [this.#remainingRows[0]?.time, this.#remainingRows.at(-1)?.time];
     if (first === undefined || last === undefined) return 0;
     return Math.abs(Number(last) - Number(first)) / this.#remainingRows.length;
   }
 
-  #error(line: number, expected: string): HistoryFormatError {
+  #formatError(line: number, expected: string): HistoryFormatError {
     return new HistoryFormatError(this.#file, line, 1, expected);
   }
 }

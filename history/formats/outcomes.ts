@@ -94,7 +94,7 @@ export class Outcomes {
       }
       if (isWrite && flag !== undefined) usage[flag ? 'trueOnWrites' : 'falseOnWrites']++;
       const isReturned = name === result?.name && kind === 'read';
-      usage.hasStatusWords ||= !isReturned && this.#status(value) !== undefined;
+      usage.hasStatusWords ||= !isReturned && this.#statusOf(value) !== undefined;
       this.#hasFoundFlag ||= flagRole(plain) === 'found';
       if (this.#unusedAliases.size === 0) continue;
       this.#unusedAliases.delete(name);
@@ -113,7 +113,7 @@ export class Outcomes {
   of(call: Call): Outcome {
     const { kind, result } = call;
     const signals = new Map<OutcomeSignal | undefined, RecordField>();
-    for (const field of call.others) signals.set(this.#signal(field, call), field);
+    for (const field of call.others) signals.set(this.#signalOf(field, call), field);
     const resultSignal = result && this.#resultSignal(result, call);
     if (result !== undefined) signals.set(resultSignal, result);
     const ended = (type: Outcome['type'], signal: OutcomeSignal): Outcome => ({
@@ -139,12 +139,12 @@ export class Outcomes {
     return { type: 'ok', value: returnedValue(call, returned, signals.has('present')) };
   }
 
-  #status(value: Json): Status | undefined {
+  #statusOf(value: Json): Status | undefined {
     const alias = typeof value === 'object' ? undefined : this.#aliases.get(String(value));
     return alias === 'ok' || alias === 'fail' || alias === 'info' ? alias : statusWord(value);
   }
 
-  #signal(field: RecordField, call: Call): OutcomeSignal | undefined {
+  #signalOf(field: RecordField, call: Call): OutcomeSignal | undefined {
     const { name, plain, value } = field;
     const role = OUTCOME_ALIASES.get(this.#aliases.get(name) ?? '') ?? flagRole(plain);
     if (role === 'ignore' || value === null || value === '') return undefined;
@@ -154,7 +154,7 @@ export class Outcomes {
     if (isAcknowledgement(plain) && flag !== undefined) return flag ? 'ok' : 'info';
     if (isErrorField(plain)) {
       const isEmpty = flag === false || (typeof value === 'string' && NO_ERROR.test(value));
-      const status = this.#status(value);
+      const status = this.#statusOf(value);
       // "failed" as an error message does not promise that the operation had no effect.
       const isVague = status === 'fail' && !this.#aliases.has(String(value));
       return isEmpty ? undefined : status === undefined || isVague ? 'error' : status;
@@ -175,7 +175,7 @@ export class Outcomes {
   }
 
   #requiredStatus({ name, value }: RecordField): OutcomeSignal {
-    const status = this.#status(value);
+    const status = this.#statusOf(value);
     if (status !== undefined) return status;
     if (typeof value === 'boolean') return value ? 'ok' : 'unsuccessful';
     const code = typeof value === 'object' ? NaN : Number(value);
@@ -232,10 +232,10 @@ export class Outcomes {
     if (kind === 'read' && this.#writtenWords.has(value)) return undefined;
     const isWrite = kind === 'write' || kind === 'update';
     if (typeof value === 'boolean') return kind === 'write' && !value ? 'unsuccessful' : undefined;
-    if (typeof value !== 'string') return isWrite ? this.#status(value) : undefined;
+    if (typeof value !== 'string') return isWrite ? this.#statusOf(value) : undefined;
     const isStatusColumn = this.#usage.get(name)!.hasStatusWords && (kind !== 'read' || other !== undefined);
     if (isStatusColumn && value !== '' && kind !== 'other') return this.#requiredStatus(result);
-    return this.#status(value) ?? (isWrite && looksLikeError(value) ? 'error' : undefined);
+    return this.#statusOf(value) ?? (isWrite && looksLikeError(value) ? 'error' : undefined);
   }
 }
 

@@ -28,7 +28,7 @@ export class Records {
   readonly #operations: Operations;
   readonly #calls: CallEvents;
   /** Leading invocations with IDs. The first completion shows whether they are ops or calls. */
-  readonly #undecided: (readonly [Members, line: number])[] = [];
+  readonly #undecidedRecords: (readonly [Members, line: number])[] = [];
   /** Whether a record was an invocation or a completion, as opposed to a whole operation. */
   #hasEvents = false;
 
@@ -48,7 +48,7 @@ export class Records {
   /** Accepts an op from `FastLine`. Returns false if the line must go through `push` instead. */
   takes(op: Op, line: number): boolean {
     const isKeyDropped = this.#ignoresKeys || (typeof op.process !== 'number' && op.type !== 'invoke');
-    if ((isKeyDropped && op.key !== undefined) || this.#calls.hasBegun || this.#undecided.length > 0)
+    if ((isKeyDropped && op.key !== undefined) || this.#calls.hasBegun || this.#undecidedRecords.length > 0)
       return false;
     this.#hasEvents = true;
     if (this.order.takes(op, line)) return true;
@@ -79,9 +79,9 @@ export class Records {
     }
     if (this.#hasEvents) return this.#pushOp(members, line);
     if (this.#calls.hasBegun || isCallEvent(members)) {
-      for (const earlier of this.#undecided.splice(0)) this.#calls.push(...earlier);
+      for (const earlier of this.#undecidedRecords.splice(0)) this.#calls.push(...earlier);
       this.#calls.push(members, line);
-    } else if (isInvocationWithId(members)) this.#undecided.push([members, line]);
+    } else if (isInvocationWithId(members)) this.#undecidedRecords.push([members, line]);
     else {
       this.#pushUndecided();
       this.#pushOp(members, line);
@@ -89,7 +89,7 @@ export class Records {
   }
 
   #pushUndecided(): void {
-    for (const [members, line] of this.#undecided.splice(0)) {
+    for (const [members, line] of this.#undecidedRecords.splice(0)) {
       try {
         this.#pushOp(members, line);
       } catch (error) {

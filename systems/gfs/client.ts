@@ -50,7 +50,7 @@ export class GfsClient implements Client {
   }
 
   invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void {
-    const operation = this.#begin(timeout, done);
+    const operation = this.#beginOperation(timeout, done);
     const { f, key = '' } = invocation;
     const value = isObject(invocation.value) ? invocation.value : {};
     const create = value.create === true;
@@ -58,16 +58,16 @@ export class GfsClient implements Client {
     switch (f) {
       case 'create':
       case 'delete':
-        return this.#rename(operation, { f, path: key });
+        return this.#changeName(operation, { f, path: key });
       case 'rename':
       case 'snapshot':
-        return this.#rename(operation, { f, path: key, to: String(invocation.value) });
+        return this.#changeName(operation, { f, path: key, to: String(invocation.value) });
       case 'list':
-        return this.#list(operation);
+        return this.#listFiles(operation);
       case 'stat':
         return this.#stat(operation, key);
       case 'records':
-        return this.#records(operation, key, create);
+        return this.#readRecords(operation, key, create);
       case 'read':
         if (isCount(offset) && isCount(length)) {
           return this.#read(operation, { path: key, create }, offset, length, (content, node) =>
@@ -94,7 +94,7 @@ export class GfsClient implements Client {
     timeout: number,
     done: (completion: Completion) => void,
   ): void {
-    this.#mutator.write(this.#begin(timeout, done), { path, create: false }, offset, data);
+    this.#mutator.write(this.#beginOperation(timeout, done), { path, create: false }, offset, data);
   }
 
   /** Like `read`, but passes the content to `done` as bytes. */
@@ -106,7 +106,7 @@ export class GfsClient implements Client {
     done: (completion: Completion, content: Uint8Array) => void,
   ): void {
     let found = EMPTY_BYTES;
-    const operation = this.#begin(timeout, (completion) => done(completion, found));
+    const operation = this.#beginOperation(timeout, (completion) => done(completion, found));
     this.#read(operation, { path, create: false }, offset, length, (content, node) => {
       found = content;
       operation.finish({ type: 'ok', node });
@@ -117,13 +117,13 @@ export class GfsClient implements Client {
     this.#operation?.finish({ type: 'info', error: 'closed' });
   }
 
-  #begin(timeout: number, done: (completion: Completion) => void): Operation {
+  #beginOperation(timeout: number, done: (completion: Completion) => void): Operation {
     const operation = new Operation(this.#env, this.#settings.attemptTimeout, timeout, done);
     this.#operation = operation;
     return operation;
   }
 
-  #rename(
+  #changeName(
     operation: Operation,
     change: { readonly f: string; readonly path: string; readonly to?: string },
   ): void {
@@ -143,11 +143,11 @@ export class GfsClient implements Client {
     attempt(1);
   }
 
-  #list(operation: Operation): void {
+  #listFiles(operation: Operation): void {
     operation.ask(MASTER, { f: 'list' }, { matters: true }, (response) => {
       if (response !== undefined && 'ok' in response) {
         operation.finish({ type: 'ok', value: response.ok, node: MASTER });
-      } else operation.again(() => this.#list(operation));
+      } else operation.again(() => this.#listFiles(operation));
     });
   }
 
@@ -235,7 +235,7 @@ export class GfsClient implements Client {
    * Reads all records. Chunks before the last are full and immutable, so they are read concurrently. From the last
    * chunk on, reading is sequential and stops at the first chunk that is not full.
    */
-  #records(operation: Operation, path: string, create: boolean): void {
+  #readRecords(operation: Operation, path: string, create: boolean): void {
     const { chunkSize, strong } = this.#settings;
     const found: (readonly Json[])[] = [];
     const keep = (index: number, content: Uint8Array): void => {
@@ -245,7 +245,7 @@ export class GfsClient implements Client {
     const last = { path, index: -1, isForWriting: false, create };
     this.#locator.locate(operation, last, ({ count }) => {
       const onward = (index: number): void => {
-        this.#content(operation, path, create, index, [], (content, node) => {
+        this.#readChunk(operation, path, create, index, [], (content, node) => {
           const isEnd = content === undefined || (strong && content.length < chunkSize);
           if (content !== undefined) keep(index, content);
           if (isEnd) operation.finish({ type: 'ok', value: found.flat(), node });
@@ -256,7 +256,7 @@ export class GfsClient implements Client {
       let ended = 0;
       const begin = (): void => {
         const index = begun++;
-        this.#content(operation, path, create, index, [], (content = EMPTY_BYTES) => {
+        this.#readChunk(operation, path, create, index, [], (content = EMPTY_BYTES) => {
           keep(index, content);
           if (++ended === count - 1) onward(count - 1);
           else if (begun < count - 1) begin();
@@ -271,7 +271,7 @@ export class GfsClient implements Client {
    * Reads a whole chunk, continuing after the pieces in `known`. Passes undefined to `then` if the file has no such
    * chunk.
    */
-  #content(
+  #readChunk(
     operation: Operation,
     path: string,
     create: boolean,
@@ -281,7 +281,7 @@ export class GfsClient implements Client {
   ): void {
     const { chunkSize } = this.#settings;
     const again = (): void =>
-      operation.again(() => this.#content(operation, path, create, index, known, then));
+      operation.again(() => this.#readChunk(operation, path, create, index, known, then));
     const which = { path, index, isForWriting: false, create };
     this.#locator.locate(operation, which, ({ count, handle, ...place }) => {
       if (handle === null) return then(index < count ? EMPTY_BYTES : undefined, MASTER);
@@ -291,7 +291,7 @@ export class GfsClient implements Client {
       this.#readPiece(operation, path, at, offset, wanted, again, ({ data }, node) => {
         const content = [...known, data];
         if (data.length < wanted || offset + data.length === chunkSize) then(concatenate(content), node);
-        else this.#content(operation, path, create, index, content, then);
+        else this.#readChunk(operation, path, create, index, content, then);
       });
     });
   }

@@ -65,7 +65,7 @@ export class Mutator {
   }
 
   write(operation: Operation, file: TargetFile, from: number, data: Uint8Array): void {
-    const all = this.#split(from, data);
+    const all = this.#splitAtChunks(from, data);
     const limiter = new PushLimiter();
     const next = (which: number): void => {
       const first = all[which];
@@ -111,7 +111,7 @@ export class Mutator {
     });
   }
 
-  #split(from: number, data: Uint8Array): readonly MutationData[] {
+  #splitAtChunks(from: number, data: Uint8Array): readonly MutationData[] {
     const { chunkSize } = this.#settings;
     const parts: MutationData[] = [];
     for (let at = 0; at < data.length;) {

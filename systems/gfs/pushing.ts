@@ -20,14 +20,14 @@ export interface PushTarget {
 
 /** Limits the in-flight pieces of one operation. Further pieces wait in FIFO order. */
 export class PushLimiter {
-  #free = MAX_PIECES_IN_FLIGHT;
+  #freeSlots = MAX_PIECES_IN_FLIGHT;
   readonly #waiting: (() => void)[] = [];
 
   /** Calls `start`, which sends a piece, as soon as a slot is free. */
   enter(start: () => void): void {
-    if (this.#free === 0) this.#waiting.push(start);
+    if (this.#freeSlots === 0) this.#waiting.push(start);
     else {
-      this.#free--;
+      this.#freeSlots--;
       start();
     }
   }
@@ -35,7 +35,7 @@ export class PushLimiter {
   /** Releases a slot after a piece was acknowledged or failed. */
   leave(): void {
     const next = this.#waiting.shift();
-    if (next === undefined) this.#free++;
+    if (next === undefined) this.#freeSlots++;
     else next();
   }
 }

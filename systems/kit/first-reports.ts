@@ -13,7 +13,7 @@ export interface NodeReport<T> {
 }
 
 export class FirstReports<Key, T> {
-  readonly #first = new Map<Key, NodeReport<T>>();
+  readonly #firstReports = new Map<Key, NodeReport<T>>();
   #comparedCount = 0;
 
   /** Number of times that one node's report was compared with another node's. */
@@ -23,15 +23,15 @@ export class FirstReports<Key, T> {
 
   /** Returns the first report for `key` from any node. If there is none, records this one and returns undefined. */
   say(key: Key, node: string, value: T): NodeReport<T> | undefined {
-    const first = this.#first.get(key);
+    const first = this.#firstReports.get(key);
     if (first !== undefined) {
       if (first.node !== node) this.#comparedCount++;
       return first;
     }
-    this.#first.set(key, { node, value });
-    if (this.#first.size > MAX_REMEMBERED_KEYS) {
-      for (const oldest of this.#first.keys()) {
-        this.#first.delete(oldest);
+    this.#firstReports.set(key, { node, value });
+    if (this.#firstReports.size > MAX_REMEMBERED_KEYS) {
+      for (const oldest of this.#firstReports.keys()) {
+        this.#firstReports.delete(oldest);
         break;
       }
     }

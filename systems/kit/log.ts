@@ -114,7 +114,7 @@ export class Log<Entry extends LogEntry> {
 
   /** Replaces the log from index `from` onwards with `entries`. They are not durable until `durable` covers them. */
   write(from: number, entries: readonly Entry[]): void {
-    this.#cut(from - 1);
+    this.#truncateAfter(from - 1);
     for (const entry of entries) this.#entries.push(entry);
     this.#disk.append(LOG_FILE, recordOf(from, entries));
     this.#dirty = true;
@@ -128,7 +128,7 @@ export class Log<Entry extends LogEntry> {
       this.#durableIndex = this.lastIndex;
     }
     if (this.#flush !== undefined) return;
-    if (this.#mustRewrite) this.#rewrite();
+    if (this.#mustRewrite) this.#rewriteFile();
     else if (this.#dirty) {
       this.#disk.append(LOG_FILE, SEAL_RECORD);
       this.#flush = { token: this.#disk.sync(LOG_FILE), upTo: this.lastIndex };
@@ -177,7 +177,7 @@ export class Log<Entry extends LogEntry> {
     const written = records.filter(({ length }) => length > 0); // an empty record only marks the end of a sync
     const all = parseAll(bytes, written);
     for (const [at, record] of written.entries()) {
-      const problem = this.#replay(all?.[at] ?? parseJson(decodeText(record.payload)));
+      const problem = this.#replayRecord(all?.[at] ?? parseJson(decodeText(record.payload)));
       if (problem !== undefined) throw new CorruptFile(LOG_FILE, record.offset, problem);
     }
     if (ending === 'torn') this.#disk.truncate(LOG_FILE, end);
@@ -188,7 +188,7 @@ export class Log<Entry extends LogEntry> {
     return ending === 'torn' ? { offset: end, bytes: bytes.length - end } : undefined;
   }
 
-  #replay(record: Json | undefined): string | undefined {
+  #replayRecord(record: Json | undefined): string | undefined {
     if (!isObject(record)) return 'not a log record';
     const { start, from, entries } = record;
     if (isObject(start) && isCount(start.index) && isCount(start.term)) {
@@ -205,7 +205,7 @@ export class Log<Entry extends LogEntry> {
     return undefined;
   }
 
-  #cut(lastIndex: number): void {
+  #truncateAfter(lastIndex: number): void {
     if (lastIndex >= this.lastIndex) return;
     this.#entries.length = Math.max(0, lastIndex - this.#startPosition.index);
     this.#durableIndex = Math.min(this.#durableIndex, lastIndex);
@@ -220,7 +220,7 @@ export class Log<Entry extends LogEntry> {
     this.sync();
   }
 
-  #rewrite(): void {
+  #rewriteFile(): void {
     const { index, term } = this.#startPosition;
     const pieces = [encodeJson({ start: { index, term } })];
     for (let at = 0; at < this.#entries.length; at += REWRITE_RUN) {

@@ -68,7 +68,7 @@ export class SessionClient implements Client {
       trouble: 'no-leader',
     };
     this.#operation = operation;
-    this.#attempt(operation);
+    this.#sendAttempt(operation);
   }
 
   close(): void {
@@ -77,7 +77,7 @@ export class SessionClient implements Client {
     if (operation !== undefined) this.#finish(operation, { type: 'info', error: 'closed' });
   }
 
-  #attempt(operation: Operation): void {
+  #sendAttempt(operation: Operation): void {
     const left = operation.deadline - this.#env.now();
     if (left <= 0) {
       this.#giveUp(operation);
@@ -107,7 +107,7 @@ export class SessionClient implements Client {
   #onRegistered(operation: Operation, node: NodeId, response: Response): void {
     if ('ok' in response && typeof response.ok === 'number') {
       this.#session = response.ok;
-      this.#attempt(operation);
+      this.#sendAttempt(operation);
     } else if ('unknown' in response) this.#tryNext(operation);
     else this.#onRefusal(operation, node, response);
   }
@@ -133,7 +133,7 @@ export class SessionClient implements Client {
         if (hint === null || hint === node || !this.#service.nodes.includes(hint)) this.#tryNext(operation);
         else if (operation.hops++ < MAX_HOPS) {
           this.#target = hint;
-          this.#attempt(operation);
+          this.#sendAttempt(operation);
         } else this.#tryNext(operation);
         return;
       }
@@ -142,11 +142,11 @@ export class SessionClient implements Client {
         // was never executed and can be retried in a new session.
         this.#session = undefined;
         if (operation.doubt) this.#finish(operation, { type: 'info', error: refused, node });
-        else this.#attempt(operation);
+        else this.#sendAttempt(operation);
         return;
       case 'overloaded':
         operation.trouble = refused;
-        this.#pause(operation);
+        this.#backOff(operation);
         return;
       // These results are stored in the session, so an earlier attempt had the same result and the failure is definite.
       case 'value-too-large':
@@ -163,10 +163,10 @@ export class SessionClient implements Client {
   #tryNext(operation: Operation): void {
     const { nodes } = this.#service;
     this.#target = nodes[(nodes.indexOf(this.#target) + 1) % nodes.length]!;
-    this.#pause(operation);
+    this.#backOff(operation);
   }
 
-  #pause(operation: Operation): void {
+  #backOff(operation: Operation): void {
     const left = operation.deadline - this.#env.now();
     const delay = Math.max(0, Math.min(left, BACKOFF_MS * (1 + this.#env.random('backoff'))));
     operation.hops = 0;
@@ -176,7 +176,7 @@ export class SessionClient implements Client {
 
   readonly #resume = (): void => {
     const operation = this.#paused;
-    if (operation !== undefined && operation === this.#operation) this.#attempt(operation);
+    if (operation !== undefined && operation === this.#operation) this.#sendAttempt(operation);
   };
 
   #giveUp(operation: Operation): void {

@@ -31,16 +31,16 @@ export class Sessions<Outcome> {
   /** Ends of the LRU list. Recency follows log order. */
   #oldest: LruSession<Outcome> | undefined;
   #newest: LruSession<Outcome> | undefined;
-  readonly #max: number;
-  #sum = 0;
+  readonly #maxSessions: number;
+  #checksum = 0;
 
   constructor(max: number) {
-    this.#max = max;
+    this.#maxSessions = max;
   }
 
   /** Hash of each session's ID and last sequence number. Equal on replicas with the same state. */
   get digest(): number {
-    return this.#sum;
+    return this.#checksum;
   }
 
   get(id: SessionId): Session<Outcome> | undefined {
@@ -49,12 +49,12 @@ export class Sessions<Outcome> {
 
   /** Opens a session with `outcome` as the result of sequence number 0. Returns whether a session was evicted. */
   open(id: SessionId, outcome: Outcome): boolean {
-    const full = this.#byId.size >= this.#max;
+    const full = this.#byId.size >= this.#maxSessions;
     if (full && this.#oldest !== undefined) {
       const { id: oldest, seq } = this.#oldest;
       this.#unlink(this.#oldest);
       this.#byId.delete(oldest);
-      this.#sum = (this.#sum - mixHash(oldest, seq)) | 0;
+      this.#checksum = (this.#checksum - mixHash(oldest, seq)) | 0;
     }
     this.applied(id, 0, outcome);
     return full;
@@ -66,17 +66,17 @@ export class Sessions<Outcome> {
     if (known === undefined) {
       const session = { id, seq, outcome, before: undefined, after: undefined };
       this.#byId.set(id, session);
-      this.#list(session);
+      this.#linkAsNewest(session);
     } else {
-      this.#sum = (this.#sum - mixHash(id, known.seq)) | 0;
+      this.#checksum = (this.#checksum - mixHash(id, known.seq)) | 0;
       known.seq = seq;
       known.outcome = outcome;
       if (known !== this.#newest) {
         this.#unlink(known);
-        this.#list(known);
+        this.#linkAsNewest(known);
       }
     }
-    this.#sum = (this.#sum + mixHash(id, seq)) | 0;
+    this.#checksum = (this.#checksum + mixHash(id, seq)) | 0;
   }
 
   rows(): SessionRows<Outcome> {
@@ -90,12 +90,12 @@ export class Sessions<Outcome> {
     this.#byId.clear();
     this.#oldest = undefined;
     this.#newest = undefined;
-    this.#sum = 0;
+    this.#checksum = 0;
     for (const [id, seq, outcome] of rows) this.applied(id, seq, outcome);
   }
 
   /** Links the session as the most recently used. */
-  #list(session: LruSession<Outcome>): void {
+  #linkAsNewest(session: LruSession<Outcome>): void {
     session.before = this.#newest;
     session.after = undefined;
     if (this.#newest === undefined) this.#oldest = session;

@@ -40,21 +40,22 @@ export class ClientRequests {
     if (typeof request === 'string') this.#reply(id, { refused: 'bad-request', why: request });
     else if (!isServing) this.#reply(id, { refused: 'starting' });
     else if (request.f === 'run') this.#run(id, request);
-    else this.#output(id, request.key);
+    else this.#replyWithOutput(id, request.key);
   }
 
   /** Responds to the requests that are waiting for `job`. */
   jobEnded(job: JobState): void {
     const waiting = this.#waiting.get(job.number) ?? [];
     this.#waiting.delete(job.number);
-    for (const { request, withText } of waiting) this.#answer(request, job, withText);
+    for (const { request, withText } of waiting) this.#replyWhenDone(request, job, withText);
   }
 
   #run(id: RequestId, { key, spec }: Extract<Request, { f: 'run' }>): void {
     const known = this.#registry.named(key);
     if (known !== undefined) {
       this.#env.reached('job-known');
-      if (JSON.stringify(known.spec.json) === JSON.stringify(spec.json)) this.#answer(id, known, false);
+      if (JSON.stringify(known.spec.json) === JSON.stringify(spec.json))
+        this.#replyWhenDone(id, known, false);
       else this.#reply(id, { refused: 'job-differs', why: `a different job already has the ID ${key}` });
       return;
     }
@@ -65,17 +66,17 @@ export class ClientRequests {
     const number = this.#registry.nextNumber();
     this.#ledger.append({ type: 'accepted', job: number, id: key, spec: spec.json });
     this.#env.reached('job-accepted');
-    this.#answer(id, this.#registry.numbered(number)!, false);
+    this.#replyWhenDone(id, this.#registry.numbered(number)!, false);
   }
 
-  #output(id: RequestId, key: string): void {
+  #replyWithOutput(id: RequestId, key: string): void {
     const job = this.#registry.named(key);
     if (job === undefined) this.#reply(id, { ok: null });
-    else this.#answer(id, job, true);
+    else this.#replyWhenDone(id, job, true);
   }
 
   /** Replies with the job's result once the job has ended and its log records are durable. */
-  #answer(request: RequestId, job: JobState, withText: boolean): void {
+  #replyWhenDone(request: RequestId, job: JobState, withText: boolean): void {
     if (job.isOver) {
       this.#ledger.whenDurable(() => this.#reply(request, { ok: this.#resultOf(job, withText) }));
       return;

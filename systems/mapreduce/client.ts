@@ -44,7 +44,7 @@ export class MapReduceClient implements Client {
       this.#cancel = this.#env.after(0, () =>
         this.#finish(operation, runSequentially(invocation, this.#settings.module)),
       );
-    } else this.#attempt(operation);
+    } else this.#sendAttempt(operation);
   }
 
   close(): void {
@@ -53,7 +53,7 @@ export class MapReduceClient implements Client {
     if (operation !== undefined) this.#finish(operation, { type: 'info', error: 'closed' });
   }
 
-  #attempt(operation: Operation): void {
+  #sendAttempt(operation: Operation): void {
     const left = operation.deadline - this.#env.now();
     if (left <= 0) {
       this.#giveUp(operation);
@@ -74,25 +74,25 @@ export class MapReduceClient implements Client {
   #onNoResponse(operation: Operation, { kind }: Answer): void {
     if (kind !== 'not-sent') operation.doubt = true;
     operation.trouble = kind === 'not-sent' ? 'unreachable' : 'timeout';
-    this.#pause(operation);
+    this.#backOff(operation);
   }
 
   #onResponse(operation: Operation, node: string, response: Response): void {
     if ('ok' in response) this.#finish(operation, { type: 'ok', value: response.ok, node });
     else if (response.refused === 'starting') {
       operation.trouble = response.refused;
-      this.#pause(operation);
+      this.#backOff(operation);
     } else {
       const type = operation.doubt ? 'info' : 'fail';
       this.#finish(operation, { type, error: response.refused, node });
     }
   }
 
-  #pause(operation: Operation): void {
+  #backOff(operation: Operation): void {
     const left = operation.deadline - this.#env.now();
     const delay = Math.max(0, Math.min(left, BACKOFF_MS * (1 + this.#env.random('backoff'))));
     this.#cancel = this.#env.after(delay, () => {
-      if (operation === this.#operation) this.#attempt(operation);
+      if (operation === this.#operation) this.#sendAttempt(operation);
     });
   }
 

@@ -90,7 +90,7 @@ export class Coordinator implements Node {
       this.#env.log('worker timed out', { worker });
       this.#env.reached('worker-dead');
       for (const job of this.#registry.open) {
-        for (const map of job.mapsAt(worker)) this.#lose(job, map);
+        for (const map of job.mapsAt(worker)) this.#markMapLost(job, map);
       }
     }
     this.#schedule();
@@ -176,11 +176,11 @@ export class Coordinator implements Node {
       // Resend the assignment in case it was lost. Workers ignore duplicates.
       if (assigned.told !== undefined) this.#send(worker, assigned.told);
       else scheduler.end(assigned.number);
-    } else if (running !== null) this.#adopt(worker, running);
+    } else if (running !== null) this.#adoptAttempt(worker, running);
   }
 
   /** Adopts a running attempt that the scheduler does not know, such as one assigned before a coordinator restart. */
-  #adopt(worker: NodeId, { attempt, ...task }: NonNullable<HeartbeatMessage['running']>): void {
+  #adoptAttempt(worker: NodeId, { attempt, ...task }: NonNullable<HeartbeatMessage['running']>): void {
     const job = this.#registry.numbered(task.job);
     if (job === undefined || !isTaskOf(job, task) || job.isDone(task.phase, task.task)) {
       this.#sendAttemptOver(worker, attempt);
@@ -225,13 +225,13 @@ export class Coordinator implements Node {
       this.#store.rename(attempt, task, () => {
         this.#committingAttempts.delete(attempt);
         // Another attempt may have committed during the rename.
-        if (commitCounts(job, attempt, task, this.#bugs)) this.#publish(job, worker, message);
+        if (commitCounts(job, attempt, task, this.#bugs)) this.#publishOutput(job, worker, message);
         else this.#tooLate(worker, attempt, task);
       });
     }
   }
 
-  #publish(
+  #publishOutput(
     job: JobState,
     worker: NodeId,
     { attempt, task, length, crc, keys, out }: ReduceDoneMessage,
@@ -256,13 +256,13 @@ export class Coordinator implements Node {
       if (message.type === 'failed') {
         this.#ledger.append({ type: 'failed', job: job.number, why: message.why });
         this.#finish(job, 'job-failed');
-      } else if (job.mapOf(message.map)?.attempt === message.mapAttempt) this.#lose(job, message.map);
+      } else if (job.mapOf(message.map)?.attempt === message.mapAttempt) this.#markMapLost(job, message.map);
     }
     this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
   }
 
   /** Marks a completed map for re-execution because its output is unavailable (§3.3). */
-  #lose(job: JobState, map: number): void {
+  #markMapLost(job: JobState, map: number): void {
     if (this.#bugs.has('lost-map-output-not-rerun')) return;
     this.#env.reached('map-lost');
     this.#env.log('rerunning a map', { job: job.id, map });

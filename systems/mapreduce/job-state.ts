@@ -23,8 +23,8 @@ export class JobState {
   /** The error message, if the job failed. */
   failure: string | undefined;
   /** For each split, the latest completion and whether its output is still available. */
-  readonly #maps: ({ readonly record: MapRecord; isThere: boolean } | undefined)[];
-  readonly #published: PartRecord[] = [];
+  readonly #mapCompletions: ({ readonly record: MapRecord; isThere: boolean } | undefined)[];
+  readonly #publishedParts: PartRecord[] = [];
   #mapsDone = 0;
   #lines = 0;
   #pairs = 0;
@@ -33,7 +33,7 @@ export class JobState {
     this.id = id;
     this.number = number;
     this.spec = spec;
-    this.#maps = Array.from({ length: spec.splits }, () => undefined);
+    this.#mapCompletions = Array.from({ length: spec.splits }, () => undefined);
   }
 
   /** Whether all maps are done. */
@@ -42,28 +42,28 @@ export class JobState {
   }
 
   get isOver(): boolean {
-    return this.failure !== undefined || this.#published.length >= this.spec.reducers;
+    return this.failure !== undefined || this.#publishedParts.length >= this.spec.reducers;
   }
 
   /** The published partitions, sorted by partition number. */
   get parts(): readonly PartRecord[] {
-    return [...this.#published].sort((a, b) => a.partition - b.partition);
+    return [...this.#publishedParts].sort((a, b) => a.partition - b.partition);
   }
 
   get counters(): Counters {
     const lines = this.#lines;
     const pairs = this.#pairs;
-    const sum = (of: 'keys' | 'out'): number => this.#published.reduce((sum, part) => sum + part[of], 0);
+    const sum = (of: 'keys' | 'out'): number => this.#publishedParts.reduce((sum, part) => sum + part[of], 0);
     return { lines, pairs, keys: sum('keys'), out: sum('out') };
   }
 
   mapOf(split: number): MapRecord | undefined {
-    const done = this.#maps[split];
+    const done = this.#mapCompletions[split];
     return done?.isThere === true ? done.record : undefined;
   }
 
   partOf(partition: number): PartRecord | undefined {
-    return this.#published.find((part) => part.partition === partition);
+    return this.#publishedParts.find((part) => part.partition === partition);
   }
 
   /** Returns whether the task is complete or the job has ended. */
@@ -85,22 +85,22 @@ export class JobState {
   }
 
   mapped(record: MapRecord): void {
-    const before = this.#maps[record.map];
+    const before = this.#mapCompletions[record.map];
     this.#mapsDone++;
-    if (before?.isThere === false) this.#count(before.record, -1);
-    this.#count(record, 1);
-    this.#maps[record.map] = { record, isThere: true };
+    if (before?.isThere === false) this.#adjustCounters(before.record, -1);
+    this.#adjustCounters(record, 1);
+    this.#mapCompletions[record.map] = { record, isThere: true };
   }
 
   lost(map: number): void {
-    const done = this.#maps[map];
+    const done = this.#mapCompletions[map];
     if (done?.isThere !== true) return;
     this.#mapsDone--;
     done.isThere = false;
   }
 
   publish(record: PartRecord): void {
-    this.#published.push(record);
+    this.#publishedParts.push(record);
   }
 
   /** Returns log records that rebuild this state when replayed. */
@@ -108,21 +108,21 @@ export class JobState {
     const { id, number, spec, failure } = this;
     return [
       { type: 'accepted', job: number, id, spec: spec.json },
-      ...this.#maps.flatMap((done): LogRecord[] => {
+      ...this.#mapCompletions.flatMap((done): LogRecord[] => {
         if (done === undefined) return [];
         const { record, isThere } = done;
         return isThere ? [record] : [record, { type: 'lost', job: number, map: record.map }];
       }),
-      ...this.#published,
+      ...this.#publishedParts,
       ...(failure === undefined ? [] : [{ type: 'failed', job: number, why: failure } as const]),
     ];
   }
 
   get #completedMaps(): readonly MapRecord[] {
-    return this.#maps.flatMap((done) => (done?.isThere === true ? [done.record] : []));
+    return this.#mapCompletions.flatMap((done) => (done?.isThere === true ? [done.record] : []));
   }
 
-  #count({ lines, pairs }: MapRecord, sign: 1 | -1): void {
+  #adjustCounters({ lines, pairs }: MapRecord, sign: 1 | -1): void {
     this.#lines += sign * lines;
     this.#pairs += sign * pairs;
   }

@@ -87,7 +87,7 @@ export class Ledger {
     this.#pendingSync = undefined;
     while (this.#waiting.length > 0 && this.#waiting[0]!.upTo <= this.durable) this.#waiting.shift()!.then();
     this.#sync();
-    if (this.durable === this.written) this.#checkpoint();
+    if (this.durable === this.written) this.#checkpointIfDue();
     return true;
   }
 
@@ -96,7 +96,7 @@ export class Ledger {
     this.#pendingSync = { token: this.#options.disk.sync(logFile(this.#log)), upTo: this.written };
   }
 
-  #checkpoint(): void {
+  #checkpointIfDue(): void {
     const { checkpointEvery, disk, state } = this.#options;
     if (this.#inLog < checkpointEvery || this.#pendingCheckpoint !== undefined) return;
     this.#log++;
@@ -122,7 +122,7 @@ export class Ledger {
     if (!isObject(json) || !isCount(json.log) || !isList(json.records))
       throw new CorruptFile(CHECKPOINT_FILE, 0, 'not a checkpoint');
     this.#log = json.log;
-    for (const record of json.records) this.#replay(record, CHECKPOINT_FILE, 0);
+    for (const record of json.records) this.#replayRecord(record, CHECKPOINT_FILE, 0);
   }
 
   #readLog(number: number): boolean {
@@ -133,7 +133,7 @@ export class Ledger {
     const { records, end, ending } = scanRecords(bytes);
     if (ending === 'corrupt') throw new CorruptFile(file, end, 'damaged record');
     for (const { offset, payload } of records) {
-      this.#replay(parseJson(decodeText(payload)), file, offset);
+      this.#replayRecord(parseJson(decodeText(payload)), file, offset);
       this.#inLog++;
     }
     // A torn record was never durable, so it was never acknowledged and can be dropped.
@@ -141,7 +141,7 @@ export class Ledger {
     return ending === 'torn';
   }
 
-  #replay(json: Json | undefined, file: string, offset: number): void {
+  #replayRecord(json: Json | undefined, file: string, offset: number): void {
     const record = parseRecord(json);
     const trouble = record === undefined ? 'not a record of this log' : this.#options.apply(record);
     if (trouble !== undefined) throw new CorruptFile(file, offset, trouble);

@@ -51,7 +51,7 @@ export class ReduceTask implements RunningTask {
     const stage = this.#stage;
     const place = this.#context;
     if (stage.at === 'fetching')
-      return this.#files.length === 0 && this.#pieces.length === 0 && this.#fetch();
+      return this.#files.length === 0 && this.#pieces.length === 0 && this.#fetchInputs();
     if (stage.at !== 'reducing') return false;
     const step = runJobCode(() => stage.run.advance(place.settings.slice));
     if ('why' in step) this.#fail(step.why);
@@ -90,7 +90,7 @@ export class ReduceTask implements RunningTask {
   }
 
   /** Reads local files until it must request a remote one. Returns true if all are fetched and reducing can start. */
-  #fetch(): boolean {
+  #fetchInputs(): boolean {
     const { env } = this.#context;
     for (;;) {
       const source = this.#sources[this.#files.length];
@@ -121,13 +121,13 @@ export class ReduceTask implements RunningTask {
     this.#unansweredRetries = 0;
     this.#pieces.push(encode(text));
     this.#offset = next;
-    if (end) return this.#takeFile(concatenate(this.#pieces)) && this.#fetch();
+    if (end) return this.#takeFile(concatenate(this.#pieces)) && this.#fetchInputs();
     this.#requestPiece(this.#sources[this.#files.length]!);
     return false;
   }
 
   #onGone(): boolean {
-    return this.#takeMissing() && this.#fetch();
+    return this.#takeMissing() && this.#fetchInputs();
   }
 
   /** Accepts a fetched file. Gives up and returns false if the length or checksum is wrong. */

@@ -52,12 +52,12 @@ export class Worker implements Node {
       if (job !== undefined) this.#jobsWithFiles.add(job);
     }
     this.#env.log('started', { life: this.#incarnation, keeps: this.#jobsWithFiles.size });
-    this.#beat();
+    this.#sendHeartbeat();
     this.#env.setTimer(this.#settings.retry);
   }
 
   onTimer(timer: TimerId): void {
-    if (timer === this.#beatTimer) this.#beat();
+    if (timer === this.#beatTimer) this.#sendHeartbeat();
     else if (timer === this.#workTimer) {
       this.#workTimer = undefined;
       if (this.#task?.work() === true) this.#scheduleWork();
@@ -119,7 +119,7 @@ export class Worker implements Node {
         this.#task = undefined;
         return true;
       case 'forget':
-        this.#forget(message.jobs);
+        this.#forgetJobs(message.jobs);
         return true;
       default:
         return false;
@@ -163,7 +163,7 @@ export class Worker implements Node {
     return { type: 'piece', reader, map, attempt, offset, text, next, end: next >= bytes.length };
   }
 
-  #forget(jobs: readonly number[]): void {
+  #forgetJobs(jobs: readonly number[]): void {
     const unneeded = new Set(jobs.filter((job) => job !== this.#task?.name.job));
     for (const file of this.#env.disk.list()) {
       const job = jobOfBucket(file);
@@ -178,7 +178,7 @@ export class Worker implements Node {
     this.#workTimer ??= this.#env.setTimer(this.#settings.pace);
   }
 
-  #beat(): void {
+  #sendHeartbeat(): void {
     this.#beatTimer = this.#env.setTimer(this.#settings.heartbeat);
     const task = this.#task;
     const life = this.#incarnation;

@@ -42,7 +42,7 @@ export class Arbiter implements Node {
     const message = this.#env.peers.includes(from) ? parseMessage(json) : undefined;
     if (message?.type === 'go-live' || message?.type === 'arm') {
       this.#waiting.set(from, message);
-      this.#next();
+      this.#serveWaiting();
     } else {
       this.#env.log('ignored a message that is not for an arbiter', { from });
     }
@@ -66,15 +66,15 @@ export class Arbiter implements Node {
     return { role: 'arbiter', term: epoch, leader: primary, logEnd: 0, commit: 0, applied: 0 };
   }
 
-  #next(): void {
+  #serveWaiting(): void {
     for (const [from, plea] of this.#waiting) {
       if (this.#isWriting && !this.#bugs.has('non-atomic-test-and-set')) return;
       this.#waiting.delete(from);
-      this.#judge(from, plea);
+      this.#decideRequest(from, plea);
     }
   }
 
-  #judge(from: NodeId, plea: ArbiterMessage): void {
+  #decideRequest(from: NodeId, plea: ArbiterMessage): void {
     const record = tryGrant(this.#record, from, plea);
     if (record === undefined) {
       if (plea.type === 'go-live') this.#env.reached('test-and-set-lost');
@@ -88,7 +88,7 @@ export class Arbiter implements Node {
       this.#env.log(plea.type === 'arm' ? 'armed' : 'granted', record);
       this.#answer(from, plea, true);
       this.#env.reached(plea.type === 'arm' ? 'flag-armed' : tookOver ? 'backup-won' : 'primary-won');
-      this.#next();
+      this.#serveWaiting();
     };
     if (plea.type === 'go-live' && this.#bugs.has('arbiter-forgets')) {
       set();

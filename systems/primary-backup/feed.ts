@@ -36,8 +36,8 @@ export class BackupFeed implements GuardingBackup {
   #position: number;
   /** Log positions: the end of the log when streaming began, the next to send, and the last received. */
   #target = 0;
-  #next = 0;
-  #received = 0;
+  #nextPosition = 0;
+  #receivedPosition = 0;
   #durable = 0;
   /** Whether the follower has received new data since the last heartbeat. */
   #progress = false;
@@ -100,11 +100,15 @@ export class BackupFeed implements GuardingBackup {
     const { log } = this.#store;
     if (!this.streaming) return;
     const { maxBatch } = this.#settings;
-    const end = Math.min(log.lastIndex, this.#received + WINDOW_BATCHES * maxBatch);
-    while (this.#next <= end) {
-      const entries = log.slice(this.#next, Math.min(maxBatch, end - this.#next + 1), MAX_BATCH_SIZE);
+    const end = Math.min(log.lastIndex, this.#receivedPosition + WINDOW_BATCHES * maxBatch);
+    while (this.#nextPosition <= end) {
+      const entries = log.slice(
+        this.#nextPosition,
+        Math.min(maxBatch, end - this.#nextPosition + 1),
+        MAX_BATCH_SIZE,
+      );
       this.#send(entries);
-      this.#next += entries.length;
+      this.#nextPosition += entries.length;
     }
   }
 
@@ -113,13 +117,13 @@ export class BackupFeed implements GuardingBackup {
     if (!this.streaming) {
       if (!this.#progress) this.#sendState();
     } else {
-      if (!this.#progress && this.#received < this.#next - 1) {
+      if (!this.#progress && this.#receivedPosition < this.#nextPosition - 1) {
         this.#env.reached('batch-repeated');
-        this.#next = this.#received + 1;
+        this.#nextPosition = this.#receivedPosition + 1;
       }
-      const next = this.#next;
+      const next = this.#nextPosition;
       this.push();
-      if (this.#next === next) this.#send([]);
+      if (this.#nextPosition === next) this.#send([]);
     }
     this.#progress = false;
   }
@@ -127,10 +131,10 @@ export class BackupFeed implements GuardingBackup {
   onAck({ received, durable }: Ack): void {
     this.#quietTicks = 0;
     if (!this.streaming) return;
-    if (received > this.#received) this.#progress = true;
+    if (received > this.#receivedPosition) this.#progress = true;
     this.#durable = Math.max(this.#durable, durable);
     // `received` can decrease if the follower restarted and lost unsynced entries, or if this ack was delayed.
-    this.#received = Math.max(received, this.#durable);
+    this.#receivedPosition = Math.max(received, this.#durable);
     this.push();
   }
 
@@ -138,7 +142,7 @@ export class BackupFeed implements GuardingBackup {
     const state = this.#state;
     if (state?.transfer !== transfer) return;
     this.#quietTicks = 0;
-    if (installed) this.#follow();
+    if (installed) this.#startStreaming();
     else if (received > state.offset) {
       this.#progress = true;
       state.offset = received;
@@ -147,11 +151,11 @@ export class BackupFeed implements GuardingBackup {
   }
 
   /** Starts streaming the log from the position of the installed state. */
-  #follow(): void {
+  #startStreaming(): void {
     this.#state = undefined;
     this.#target = this.#store.log.lastIndex;
-    this.#next = this.#position + 1;
-    this.#received = this.#position;
+    this.#nextPosition = this.#position + 1;
+    this.#receivedPosition = this.#position;
     this.push();
   }
 
@@ -169,6 +173,6 @@ export class BackupFeed implements GuardingBackup {
 
   #send(entries: ReturnType<Store['log']['slice']>): void {
     const armed = this.stage === 'armed';
-    this.#env.send(this.to, { type: 'log', epoch: this.#epoch, from: this.#next, entries, armed });
+    this.#env.send(this.to, { type: 'log', epoch: this.#epoch, from: this.#nextPosition, entries, armed });
   }
 }

@@ -30,7 +30,7 @@ export class Follower {
   readonly #store: Store;
   readonly #bugs: Bugs;
   #primary: NodeId | undefined;
-  #incoming: IncomingTransfer | undefined;
+  #incomingTransfer: IncomingTransfer | undefined;
   /** Out-of-order batches by first position. All belong to the store's epoch. */
   #earlyBatches = new Map<number, readonly Entry[]>();
 
@@ -43,7 +43,7 @@ export class Follower {
   /** Handles a batch of entries, which must belong to this replica's epoch. */
   onBatch(from: NodeId, { from: first, entries }: LogBatch): void {
     this.#primary = from;
-    if (first > this.#store.log.lastIndex + 1) this.#hold(first, entries);
+    if (first > this.#store.log.lastIndex + 1) this.#bufferEarlyBatch(first, entries);
     else this.#appendEntries(first, entries);
     this.#acknowledge();
   }
@@ -61,14 +61,14 @@ export class Follower {
       this.#env.send(from, { type: 'state-ack', epoch, transfer, received: size, installed: true });
       return;
     }
-    if (this.#incoming?.installing === true) return;
+    if (this.#incomingTransfer?.installing === true) return;
     if (
-      this.#incoming?.from !== from ||
-      this.#incoming.epoch !== epoch ||
-      this.#incoming.transfer !== transfer
+      this.#incomingTransfer?.from !== from ||
+      this.#incomingTransfer.epoch !== epoch ||
+      this.#incomingTransfer.transfer !== transfer
     )
-      this.#incoming = { from, epoch, transfer, size, at, text: '', installing: false };
-    const incoming = this.#incoming;
+      this.#incomingTransfer = { from, epoch, transfer, size, at, text: '', installing: false };
+    const incoming = this.#incomingTransfer;
     if (offset === incoming.text.length && incoming.text.length + data.length <= size) {
       incoming.text += data;
       incoming.at = at;
@@ -80,14 +80,14 @@ export class Follower {
 
   /** Starts writing the incoming state to disk if it is complete. */
   installIncoming(): void {
-    const incoming = this.#incoming;
+    const incoming = this.#incomingTransfer;
     const store = this.#store;
     if (incoming === undefined || incoming.installing || incoming.text.length < incoming.size) return;
     if (!store.canInstall) return;
     const state = parseJson(incoming.text);
     if (!isState(state)) {
       this.#env.log('received an invalid state', { from: incoming.from });
-      this.#incoming = undefined;
+      this.#incomingTransfer = undefined;
       return;
     }
     incoming.installing = true;
@@ -97,10 +97,10 @@ export class Follower {
   /** Called when the received state is durable and loaded. */
   installed(): void {
     this.#earlyBatches.clear();
-    const incoming = this.#incoming;
+    const incoming = this.#incomingTransfer;
     if (incoming === undefined) return;
     const { from, epoch, transfer, size } = incoming;
-    this.#incoming = undefined;
+    this.#incomingTransfer = undefined;
     this.#env.send(from, { type: 'state-ack', epoch, transfer, received: size, installed: true });
   }
 
@@ -108,7 +108,7 @@ export class Follower {
   leave(): void {
     this.#earlyBatches.clear();
     this.#primary = undefined;
-    if (this.#incoming?.installing !== true) this.#incoming = undefined;
+    if (this.#incomingTransfer?.installing !== true) this.#incomingTransfer = undefined;
   }
 
   #appendEntries(first: number, entries: readonly Entry[]): void {
@@ -123,7 +123,7 @@ export class Follower {
     }
   }
 
-  #hold(first: number, entries: readonly Entry[]): void {
+  #bufferEarlyBatch(first: number, entries: readonly Entry[]): void {
     if (entries.length === 0 || this.#earlyBatches.size >= MAX_EARLY_BATCHES) return;
     this.#env.reached('early-batch');
     this.#earlyBatches.set(first, entries);

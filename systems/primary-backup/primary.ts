@@ -82,7 +82,7 @@ export class Primary {
       env.reached('throttled');
       this.#queue.push({ request, input });
     } else {
-      this.#number(request, input);
+      this.#logRequest(request, input);
       this.#feed?.push();
     }
   }
@@ -112,7 +112,7 @@ export class Primary {
       this.#feed.stage = 'armed';
       this.#parts.env.log('backup registered', record);
       this.#parts.env.reached('armed-backup');
-    } else this.#drop();
+    } else this.#dropFollower();
   }
 
   /** Called when more of the local log has become durable. */
@@ -132,7 +132,7 @@ export class Primary {
     return this.#feed?.needed ?? Infinity;
   }
 
-  #number(request: RequestId, input: Input): void {
+  #logRequest(request: RequestId, input: Input): void {
     const { env, store, bugs } = this.#parts;
     const chance = bugs.has('nondeterminism-not-logged') ? null : drawNondeterministicValue(input, env);
     const outcome = store.number([this.#epoch, input, chance]);
@@ -151,7 +151,7 @@ export class Primary {
     }
     while (this.#queue.length > 0 && this.#feed?.lags !== true) {
       const { request, input } = this.#queue.shift()!;
-      this.#number(request, input);
+      this.#logRequest(request, input);
     }
     feed?.push();
   }
@@ -166,7 +166,7 @@ export class Primary {
     this.#timer = env.setTimer(settings.heartbeat);
     const feed = this.#feed;
     if (feed !== undefined && feed.quiet > settings.failureTimeout) {
-      if (feed.stage === 'syncing') this.#drop();
+      if (feed.stage === 'syncing') this.#dropFollower();
       else {
         this.#lostBackup();
         return;
@@ -178,7 +178,7 @@ export class Primary {
   }
 
   /** Drops the follower. Safe only if the arbiter has not been asked to arm the flag for it, or has refused. */
-  #drop(): void {
+  #dropFollower(): void {
     this.#parts.env.reached('follower-dropped');
     this.#feed = undefined;
     this.output.guard = undefined;

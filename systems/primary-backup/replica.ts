@@ -46,7 +46,7 @@ export class Replica implements Node {
   /** The latest epoch seen. */
   #latest = 0;
   /** Whether this node is a primary in the `waiting` role, with its outputs still held. */
-  #suspended = false;
+  #isSuspended = false;
   readonly #servedEpochs: number[] = [];
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
@@ -75,7 +75,7 @@ export class Replica implements Node {
     this.#latest = store.epoch;
     env.log('started', { epoch: store.epoch, led: store.led, logEnd: store.log.lastIndex });
     if (store.led && parts.bugs.has('old-primary-resumes')) {
-      this.#serve(store.epoch);
+      this.#startServing(store.epoch);
       return;
     }
     const { failureTimeout } = parts.settings;
@@ -120,7 +120,7 @@ export class Replica implements Node {
       else if (this.#role !== 'waiting') this.#follower.onDurable();
     }
     if (done === 'other' || done === 'installed') this.#follower.installIncoming();
-    this.store.compact(this.#role === 'primary' || this.#suspended ? this.#primary.needed : Infinity);
+    this.store.compact(this.#role === 'primary' || this.#isSuspended ? this.#primary.needed : Infinity);
   }
 
   status(): NodeStatus {
@@ -191,7 +191,7 @@ export class Replica implements Node {
   /** Suspends the primary and asks the arbiter, because the silent backup may be taking over or already have. */
   #suspend(): void {
     this.#primary.suspend();
-    this.#suspended = true;
+    this.#isSuspended = true;
     this.#askToGoLive(this.store.epoch);
   }
 
@@ -222,17 +222,17 @@ export class Replica implements Node {
     else if (record.primary === this.#env.id && record.epoch > plea.epoch) {
       // An earlier request was granted but its reply was lost. No other node has gone live since.
       this.#askToGoLive(record.epoch);
-    } else this.#lose(record.primary, record.epoch);
+    } else this.#onLostTestAndSet(record.primary, record.epoch);
   }
 
   /** Handles a lost test-and-set. A primary that loses steps down, because its copy is now obsolete. */
-  #lose(winner: NodeId | null, epoch: number): void {
+  #onLostTestAndSet(winner: NodeId | null, epoch: number): void {
     this.#env.log('lost the test-and-set', { epoch, primary: winner });
-    if (this.#suspended && this.#parts.bugs.has('loser-keeps-serving')) {
-      this.#serve(this.store.epoch);
+    if (this.#isSuspended && this.#parts.bugs.has('loser-keeps-serving')) {
+      this.#startServing(this.store.epoch);
       return;
     }
-    if (this.#suspended) this.#env.reached('both-asked');
+    if (this.#isSuspended) this.#env.reached('both-asked');
     this.#latest = Math.max(this.#latest, epoch);
     this.#becomeSpare();
     this.#leader = winner === this.#env.id ? null : winner;
@@ -240,8 +240,8 @@ export class Replica implements Node {
 
   /** Becomes a spare, from any role, without restarting the process. */
   #becomeSpare(): void {
-    if (this.#role === 'primary' || this.#suspended) this.#primary.end();
-    this.#suspended = false;
+    if (this.#role === 'primary' || this.#isSuspended) this.#primary.end();
+    this.#isSuspended = false;
     this.#parts.question.close();
     this.#follower.leave();
     this.#role = 'spare';
@@ -253,15 +253,15 @@ export class Replica implements Node {
     this.#env.reached(wasBackup ? 'took-over' : 'resumed-alone');
     if (wasBackup && this.#parts.bugs.has('no-dedup-after-failover')) this.store.machine.forgetOutcomes();
     this.store.lead(epoch, () => {
-      if (this.#role === 'waiting' && this.store.epoch === epoch) this.#serve(epoch);
+      if (this.#role === 'waiting' && this.store.epoch === epoch) this.#startServing(epoch);
     });
   }
 
-  #serve(epoch: number): void {
+  #startServing(epoch: number): void {
     this.#env.log('serves', { epoch, logEnd: this.store.log.lastIndex });
     this.#env.reached('went-live');
     this.#silence.stop();
-    this.#suspended = false;
+    this.#isSuspended = false;
     this.#role = 'primary';
     this.#leader = this.#env.id;
     this.#latest = Math.max(this.#latest, epoch);

@@ -61,7 +61,7 @@ export class StateMachine {
   restore({ values, clock, sessions }: State): void {
     this.#values = new Map();
     this.#fingerprint = new Fingerprint();
-    for (const [key, value] of values) this.#set(key, value);
+    for (const [key, value] of values) this.#setValue(key, value);
     this.#clock = clock;
     this.#sessions.restore(sessions);
   }
@@ -88,13 +88,13 @@ export class StateMachine {
     const key = command[3];
     switch (command[0]) {
       case 'put':
-        this.#set(key, command[4]);
+        this.#setValue(key, command[4]);
         return { ok: null };
       case 'append':
         return this.#append(key, command[4]);
       case 'cas':
         if (this.#values.get(key) !== command[4]) return { mismatch: true };
-        this.#set(key, command[5]);
+        this.#setValue(key, command[5]);
         return { ok: null };
       case 'delete':
         this.#values.delete(key);
@@ -102,13 +102,13 @@ export class StateMachine {
         return { ok: null };
       case 'draw': {
         const token = String(chance);
-        this.#set(key, token);
+        this.#setValue(key, token);
         return { ok: token };
       }
     }
   }
 
-  #set(key: string, value: string): void {
+  #setValue(key: string, value: string): void {
     this.#values.set(key, value);
     this.#fingerprint.put(key, textHash(value));
   }

@@ -34,7 +34,7 @@ export class Store {
   readonly #snapshots: Snapshots<State>;
   readonly #lineage: DurableValue<EpochRecord>;
   #currentEpoch = 0;
-  #executed = 0;
+  #executedIndex = 0;
   /** Last position of the newest snapshot, including one that is still being written. */
   #snapshotAt = 0;
   /** Positions executed out of order, for the seeded bug `replay-out-of-order`. */
@@ -61,7 +61,7 @@ export class Store {
   }
 
   get applied(): number {
-    return this.#executed;
+    return this.#executedIndex;
   }
 
   /** Reads snapshot, log and lineage at startup. Throws `CorruptFile`. */
@@ -102,7 +102,7 @@ export class Store {
   /** Seeded bug `replay-out-of-order`: executes entries on arrival, even if earlier ones are missing. */
   executeEarly(from: number, entries: readonly Entry[]): void {
     entries.forEach(([, input, chance], at) => {
-      if (from + at <= this.#executed || this.#executedAhead.has(from + at)) return;
+      if (from + at <= this.#executedIndex || this.#executedAhead.has(from + at)) return;
       this.#executedAhead.add(from + at);
       this.machine.execute(from + at, input, chance);
     });
@@ -154,12 +154,12 @@ export class Store {
   }
 
   #executeTo(end: number): void {
-    while (this.#executed < end) this.#execute(this.#executed + 1);
+    while (this.#executedIndex < end) this.#execute(this.#executedIndex + 1);
   }
 
   #execute(position: number): Outcome {
     const [epoch, input, logged] = this.log.at(position)!;
-    this.#executed = position;
+    this.#executedIndex = position;
     if (this.#executedAhead.delete(position)) return DISCARDED_OUTCOME;
     const isOwn = this.#bugs.has('nondeterminism-not-logged');
     const outcome = this.machine.execute(
@@ -181,7 +181,7 @@ export class Store {
 
   #restore(index: number, state: State): void {
     this.machine.restore(state);
-    this.#executed = index;
+    this.#executedIndex = index;
     this.#snapshotAt = index;
     this.#executedAhead.clear();
   }

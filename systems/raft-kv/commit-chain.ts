@@ -46,7 +46,7 @@ export class CommitChain {
     HASH_INTERVALS.forEach((stride, at) => {
       if (index % stride !== 0) return;
       const passed = this.#claimsByStride[at]!;
-      passed.push(this.#claim);
+      passed.push(this.#prefixSummary);
       if (passed.length > POSITIONS_PER_STRIDE) passed.shift();
     });
   }
@@ -56,7 +56,7 @@ export class CommitChain {
     this.#index = index;
     this.#term = term;
     this.#hash = hash;
-    this.#newestSnapshot = this.#claim;
+    this.#newestSnapshot = this.#prefixSummary;
   }
 
   /** Records the start of a snapshot labelled with `position`. Returns the hash to store in the snapshot. */
@@ -68,10 +68,10 @@ export class CommitChain {
   /** The remembered positions, followed by the current one if any entry is committed. */
   get claims(): readonly PrefixSummary[] {
     const passed = this.#claimsByStride.flat();
-    return this.#index > 0 ? [...passed, this.#claim] : passed;
+    return this.#index > 0 ? [...passed, this.#prefixSummary] : passed;
   }
 
-  get #claim(): PrefixSummary {
+  get #prefixSummary(): PrefixSummary {
     return [this.#index, this.#term, this.#hash];
   }
 }

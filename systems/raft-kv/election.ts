@@ -60,7 +60,7 @@ export class Election {
       return;
     }
     this.#stickToLeader = false;
-    this.#arm(this.#member.settings.electionTimeout * (1 + this.#member.env.random('election timeout')));
+    this.#armTimer(this.#member.settings.electionTimeout * (1 + this.#member.env.random('election timeout')));
   }
 
   /** Called for each message from the leader of the current term. */
@@ -81,11 +81,11 @@ export class Election {
   onTimer(timer: TimerId): boolean {
     if (timer !== this.#timer) return false;
     if (!this.#stickToLeader) this.#startCampaign();
-    else if (--this.#slicesLeft > 0) this.#arm(this.#slice);
+    else if (--this.#slicesLeft > 0) this.#armTimer(this.#timeoutSlice);
     else {
       this.#stickToLeader = false;
-      const longest = this.#member.settings.electionTimeout - this.#slice;
-      this.#arm(longest * this.#member.env.random('election patience'));
+      const longest = this.#member.settings.electionTimeout - this.#timeoutSlice;
+      this.#armTimer(longest * this.#member.env.random('election patience'));
     }
     return true;
   }
@@ -122,7 +122,7 @@ export class Election {
     const counts = this.#campaign === (vote.pre ? 'pre' : 'real');
     const term = this.#member.term + (vote.pre ? 1 : 0);
     if (!counts || vote.term !== term) return;
-    if (vote.granted) this.#count(from);
+    if (vote.granted) this.#countVote(from);
     else this.#wasVoteRefused = true;
   }
 
@@ -131,10 +131,10 @@ export class Election {
     this.#slicesLeft = this.#stickToLeader ? TIMEOUT_SLICES + 1 : TIMEOUT_SLICES;
     if (this.#stickToLeader) return;
     this.#stickToLeader = true;
-    this.#arm(this.#slice);
+    this.#armTimer(this.#timeoutSlice);
   }
 
-  get #slice(): number {
+  get #timeoutSlice(): number {
     return this.#member.settings.electionTimeout / TIMEOUT_SLICES;
   }
 
@@ -173,10 +173,10 @@ export class Election {
     env.reached(campaign === 'pre' ? 'pre-vote' : 'candidate');
     const { lastIndex, lastTerm } = log;
     this.#member.broadcast({ type: 'ask-vote', pre: campaign === 'pre', term, lastIndex, lastTerm });
-    this.#count(env.id);
+    this.#countVote(env.id);
   }
 
-  #count(voter: NodeId): void {
+  #countVote(voter: NodeId): void {
     this.#votes.add(voter);
     if (this.#member.membership.count(this.#votes) < this.#member.quorum) return;
     if (this.#campaign === 'pre') this.#startElection();
@@ -193,7 +193,7 @@ export class Election {
     return lastTerm > log.lastTerm || (lastTerm === log.lastTerm && lastIndex >= log.lastIndex);
   }
 
-  #arm(delay: number): void {
+  #armTimer(delay: number): void {
     const { env } = this.#member;
     if (this.#timer !== undefined) env.cancelTimer(this.#timer);
     this.#timer = env.setTimer(delay);

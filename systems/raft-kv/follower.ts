@@ -25,7 +25,7 @@ export class Follower {
 
   onAppend(leader: NodeId, append: AppendMessage): void {
     const { log } = this.#member;
-    this.#enter(append.term);
+    this.#enterTerm(append.term);
     this.#round = Math.max(this.#round, append.round);
     // Entries up to the start of the log are committed, so they match the leader's.
     const known = Math.max(0, Math.min(log.start.index - append.prevIndex, append.entries.length));
@@ -41,7 +41,7 @@ export class Follower {
       return;
     }
     const entries = known > 0 ? append.entries.slice(known) : append.entries;
-    if (!covered && !this.#merge(prevIndex, append.prevTerm, entries)) return;
+    if (!covered && !this.#mergeEntries(prevIndex, append.prevTerm, entries)) return;
     this.#verifiedIndex = Math.max(this.#verifiedIndex, prevIndex + entries.length);
     this.#member.commitTo(Math.min(append.commit, this.#verifiedIndex));
     // A heartbeat only confirms leadership and needs no sync; entries are acknowledged after their sync.
@@ -51,7 +51,7 @@ export class Follower {
 
   onSnapshot(leader: NodeId, chunk: SnapshotChunk): void {
     const member = this.#member;
-    this.#enter(chunk.term);
+    this.#enterTerm(chunk.term);
     this.#round = Math.max(this.#round, chunk.round);
     if (chunk.index <= member.commit) {
       this.#verifiedIndex = Math.max(this.#verifiedIndex, chunk.index);
@@ -79,7 +79,7 @@ export class Follower {
     if (this.#ackOwed && this.#term === this.#member.term) this.#acknowledge();
   }
 
-  #enter(term: number): void {
+  #enterTerm(term: number): void {
     if (term === this.#term) return;
     this.#term = term;
     this.#verifiedIndex = 0;
@@ -88,7 +88,7 @@ export class Follower {
   }
 
   /** Writes the `entries` that the log lacks. Halts and returns false if that would overwrite a committed entry. */
-  #merge(prevIndex: number, prevTerm: number, entries: readonly Entry[]): boolean {
+  #mergeEntries(prevIndex: number, prevTerm: number, entries: readonly Entry[]): boolean {
     const { log, commit, bugs, env } = this.#member;
     // Seeded bug: imitates a log stored by index, in which an unwritten index reads as a no-op.
     while (bugs.has('no-prev-check') && log.lastIndex < prevIndex)

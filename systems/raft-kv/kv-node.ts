@@ -17,10 +17,10 @@ export class KvNode extends RaftNode<StateMachine> {
   onRequest(id: RequestId, body: Json): void {
     const request = parseRequest(body);
     if (typeof request === 'string') this.env.reply(id, { refused: 'bad-request', why: request });
-    else this.#serve(id, request);
+    else this.#serveRequest(id, request);
   }
 
-  #serve(id: RequestId, request: Request): void {
+  #serveRequest(id: RequestId, request: Request): void {
     const { role, leader, bugs, machine } = this.member;
     const leads = role === 'leader';
     if (request.f === 'get' && (bugs.has('follower-read') || (leads && bugs.has('stale-read')))) {

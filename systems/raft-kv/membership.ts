@@ -22,15 +22,15 @@ interface Configuration {
 export class Membership {
   /** Whether all nodes are permanent members. */
   readonly isFixed: boolean;
-  readonly #first: readonly NodeId[];
+  readonly #initialMembers: readonly NodeId[];
   /** The snapshot's (or initial) configuration, followed by the later ones in the log. */
   #configurations: Configuration[];
 
   /** `count` is the number of initial members; 0 makes all nodes permanent members. */
   constructor(nodes: readonly NodeId[], count: number) {
     this.isFixed = count === 0;
-    this.#first = this.isFixed ? nodes : nodes.slice(0, count);
-    this.#configurations = [{ index: 0, members: this.#first }];
+    this.#initialMembers = this.isFixed ? nodes : nodes.slice(0, count);
+    this.#configurations = [{ index: 0, members: this.#initialMembers }];
   }
 
   /** The members in the latest configuration, committed or not. */
@@ -45,7 +45,7 @@ export class Membership {
 
   /** Minimum number of members: the initial cluster size. */
   get least(): number {
-    return this.#first.length;
+    return this.#initialMembers.length;
   }
 
   /** Returns how many of `nodes` are members. */
@@ -74,7 +74,7 @@ export class Membership {
   }
 
   /** Replaces the configurations up to `index` with a snapshot's. Later ones are kept if `isLogKept` is true. */
-  restore(index: number, members: readonly NodeId[] = this.#first, isLogKept = false): void {
+  restore(index: number, members: readonly NodeId[] = this.#initialMembers, isLogKept = false): void {
     const later = isLogKept ? this.#configurations.filter((one) => one.index > index) : [];
     this.#configurations = [{ index, members }, ...later];
   }

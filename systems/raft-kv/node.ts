@@ -80,7 +80,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
       this.env.reached('candidate-ignored');
       return;
     }
-    if (message.term > this.member.term && !isHypothetical(message)) this.#follow(message.term, null);
+    if (message.term > this.member.term && !isHypothetical(message)) this.#becomeFollower(message.term, null);
     this.#dispatch(from, message);
   }
 
@@ -89,13 +89,13 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     if (timer === this.#heartbeat) {
       this.#heartbeat = this.env.setTimer(this.member.settings.heartbeat);
       if (this.member.mayLead) this.#replication.heartbeat();
-      else this.#follow(this.member.term, null); // this node was removed from the cluster
+      else this.#becomeFollower(this.member.term, null); // this node was removed from the cluster
     } else if (timer === this.#quorumCheck) {
       this.#quorumCheck = this.env.setTimer(this.member.settings.electionTimeout);
       if (this.#replication.quorumActive() || !this.member.settings.checkQuorum) return;
       this.env.log('lost contact with a majority', { term: this.member.term });
       this.env.reached('stepped-down-quorum');
-      this.#follow(this.member.term, null);
+      this.#becomeFollower(this.member.term, null);
     }
   }
 
@@ -143,10 +143,10 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
 
   status(): NodeStatus {
     const { role, term, leader, log, commit, applied } = this.member;
-    return { role, term, leader, logEnd: log.lastIndex, commit, applied, facts: this.#facts() };
+    return { role, term, leader, logEnd: log.lastIndex, commit, applied, facts: this.#statusFacts() };
   }
 
-  #facts(): StatusFacts {
+  #statusFacts(): StatusFacts {
     const { chain } = this.member;
     return { led: [...this.#termsLed], committed: chain.claims, snapshot: chain.snapshot ?? null };
   }
@@ -166,7 +166,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
         else if (member.role === 'leader')
           this.env.log('another leader of the same term', { from, term: message.term });
         else {
-          this.#follow(message.term, from);
+          this.#becomeFollower(message.term, from);
           if (message.type === 'append') this.#follower.onAppend(from, message);
           else this.#follower.onSnapshot(from, message);
         }
@@ -190,7 +190,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   }
 
   /** Becomes or remains a follower in `term`. `leader` is null if no leader is known yet. */
-  #follow(term: number, leader: NodeId | null): void {
+  #becomeFollower(term: number, leader: NodeId | null): void {
     const { member } = this;
     const led = member.role === 'leader';
     member.role = 'follower';

@@ -203,12 +203,12 @@ export class Replication {
   #heldByMajority(): number {
     let greatest = 0;
     for (const { match } of this.#allProgress)
-      if (match > greatest && this.#holders(match) >= this.#member.quorum) greatest = match;
+      if (match > greatest && this.#replicaCountAt(match) >= this.#member.quorum) greatest = match;
     const own = this.#member.log.durable;
-    return own > greatest && this.#holders(own) >= this.#member.quorum ? own : greatest;
+    return own > greatest && this.#replicaCountAt(own) >= this.#member.quorum ? own : greatest;
   }
 
-  #holders(index: number): number {
+  #replicaCountAt(index: number): number {
     let count = this.#member.log.durable >= index ? this.#ownVote : 0;
     for (const { match, counts } of this.#allProgress) if (counts && match >= index) count++;
     return count;

@@ -38,7 +38,7 @@ export class StateMachine {
 
   /** Applies the command at log index `index`. `replay` is true if the node applied it before a restart. */
   apply(index: number, command: Command, replay = false): Outcome {
-    if (command[0] === 'register') return this.#register(index);
+    if (command[0] === 'register') return this.#registerSession(index);
     const [, id, seq] = command;
     const session = this.#sessions.get(id);
     if (session === undefined) return { refused: 'session-expired' };
@@ -65,7 +65,7 @@ export class StateMachine {
     this.#sessions.restore(state.sessions);
   }
 
-  #register(index: number): Outcome {
+  #registerSession(index: number): Outcome {
     if (this.#sessions.open(index, INITIAL_OUTCOME)) this.#reachMark('session-evicted');
     return { ok: index };
   }

@@ -34,7 +34,7 @@ export class Cluster extends SimHost {
   readonly #system: System;
   readonly #config: SystemConfig;
   readonly #seed: () => number;
-  readonly #halted = new Map<NodeId, string>();
+  readonly #haltReasons = new Map<NodeId, string>();
 
   constructor({ system, nodes, seed, bugs = [], options, settings, ...simOptions }: ClusterOptions) {
     const seeds = seedsFrom(seed);
@@ -50,7 +50,7 @@ export class Cluster extends SimHost {
       onEvent: ({ node, state, reason }) => {
         // An exception in a node is always a bug, so fail the test.
         if (state === 'exited') throw new Error(`${node} threw ${reason}`);
-        this.#halted.set(node, reason);
+        this.#haltReasons.set(node, reason);
       },
     });
     this.#system = system;
@@ -71,7 +71,7 @@ export class Cluster extends SimHost {
 
   /** Returns the reason why the node halted, or undefined if it has not halted. */
   halted(id: NodeId): string | undefined {
-    return this.state(id) === 'halted' ? this.#halted.get(id) : undefined;
+    return this.state(id) === 'halted' ? this.#haltReasons.get(id) : undefined;
   }
 
   /** Drops all messages between the two groups of nodes, in both directions. */

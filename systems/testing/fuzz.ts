@@ -107,7 +107,7 @@ export abstract class Fuzz {
     const { cluster, rules } = this;
     cluster.start();
     this.onStarted();
-    for (let worker = 0; worker < rules.clients; worker++) this.#work(cluster.client());
+    for (let worker = 0; worker < rules.clients; worker++) this.#runClient(cluster.client());
     this.later(rules.firstTrouble, () => this.#injectFault());
     this.advance(FAULT_PHASE_MS);
     this.stopped = true;
@@ -140,12 +140,12 @@ export abstract class Fuzz {
   protected onStarted(): void {}
   protected onMark(_node: NodeId, _mark: string): void {}
 
-  #work(client: Client): void {
+  #runClient(client: Client): void {
     if (this.stopped) return;
-    this.#invoke(client, this.#invocation(), 150 + this.draws.next() * 600, (completion) => {
+    this.#invoke(client, this.#drawInvocation(), 150 + this.draws.next() * 600, (completion) => {
       // A client is closed after an `info` outcome, so continue with a new client.
       const next = completion.type === 'info' ? this.cluster.client() : client;
-      this.later(this.draws.next() * this.rules.thinking, () => this.#work(next));
+      this.later(this.draws.next() * this.rules.thinking, () => this.#runClient(next));
     });
   }
 
@@ -171,7 +171,7 @@ export abstract class Fuzz {
     });
   }
 
-  #invocation(): Invocation {
+  #drawInvocation(): Invocation {
     const f = this.draws.weighted(this.rules.mix);
     const key = this.draws.one(KEYS);
     const fresh = `${++this.#values},`;

@@ -52,7 +52,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
     else if (role !== 'leader' && !(request && this.#isForAnyNode(request))) {
       answer({ refused: 'not-leader', leader });
     } else if (request === undefined) this.proposals.add(['register'], answer);
-    else this.#begin(id, request, this.#settings.tries, undefined);
+    else this.#beginTransaction(id, request, this.#settings.tries, undefined);
   }
 
   override onTimer(timer: TimerId): void {
@@ -62,7 +62,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
       return;
     }
     this.#running.delete(timer);
-    this.#continue(running);
+    this.#continueTransaction(running);
   }
 
   #isForAnyNode({ steps }: TransactionRequest): boolean {
@@ -70,7 +70,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
   }
 
   /** Begins a transaction after confirming that this node is leader and has applied all earlier commits. */
-  #begin(
+  #beginTransaction(
     id: RequestId,
     request: TransactionRequest,
     triesLeft: number,
@@ -84,13 +84,13 @@ export class TxnNode extends RaftNode<TxnMachine> {
       const { machine, applied, term } = this.member;
       const { isolation } = this.#settings;
       const transaction = new Transaction(request, machine.store, applied, { isolation, bugs: this.#bugs });
-      this.#continue({ id, request, transaction, term, triesLeft, before });
+      this.#continueTransaction({ id, request, transaction, term, triesLeft, before });
     };
     if (this.#isForAnyNode(request) || this.#bugs.has('begin-before-caught-up')) start();
     else this.reads.add(start);
   }
 
-  #continue(running: RunningTransaction): void {
+  #continueTransaction(running: RunningTransaction): void {
     const { id, transaction, term, before } = running;
     if (this.member.term !== term || this.member.role !== 'leader') {
       const isMoved = this.#bugs.has('snapshot-renewed-at-failover') && readsOnly(running.request.steps);
@@ -133,7 +133,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
       }
       this.#marks.reached('tried-again');
       const before = this.#bugs.has('retry-keeps-reads') ? transaction.answer : undefined;
-      this.#begin(id, request, triesLeft - 1, before);
+      this.#beginTransaction(id, request, triesLeft - 1, before);
     });
   }
 

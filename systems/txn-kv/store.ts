@@ -20,12 +20,12 @@ const ABSENT_VERSION: Version = { position: 0, value: null };
 export class Store {
   /** Versions by key, oldest first. */
   readonly #versions = new Map<string, Version[]>();
-  #restored = 0;
+  #restoredIndex = 0;
   #newest = 0;
 
   /** The oldest log position at which the state can be read. */
   get oldest(): number {
-    return Math.max(this.#restored, this.#newest - RETAINED_POSITIONS);
+    return Math.max(this.#restoredIndex, this.#newest - RETAINED_POSITIONS);
   }
 
   newest(key: string): Version {
@@ -57,7 +57,7 @@ export class Store {
   restore(rows: readonly Row[], position: number): void {
     this.#versions.clear();
     for (const [key, at, value] of rows) this.#versions.set(key, [{ position: at, value }]);
-    this.#restored = position;
+    this.#restoredIndex = position;
     this.#newest = position;
   }
 }

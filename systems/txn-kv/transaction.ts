@@ -85,10 +85,11 @@ export class Transaction {
     if (f === 'r') {
       const value = before?.[this.#answeredSteps.length]?.[2] ?? own ?? uncommitted(key) ?? seen.value;
       this.#answeredSteps.push([f, key, value]);
-      if (this.#isolation === 'serializable' && !this.#bugs.has('reads-unchecked')) this.#guard(key, seen);
+      if (this.#isolation === 'serializable' && !this.#bugs.has('reads-unchecked'))
+        this.#addCommitCondition(key, seen);
       return own !== undefined;
     }
-    this.#guard(key, seen);
+    this.#addCommitCondition(key, seen);
     this.#ownWrites.set(key, valueAfterWrite(step, own ?? seen.value));
     this.#answeredSteps.push(step);
     return false;
@@ -109,7 +110,7 @@ export class Transaction {
   }
 
   /** Keeps only the first guard for a key: under read committed, later steps may see newer versions. */
-  #guard(key: string, { position }: Version): void {
+  #addCommitCondition(key: string, { position }: Version): void {
     if (!this.#guards.has(key)) this.#guards.set(key, position);
   }
 }

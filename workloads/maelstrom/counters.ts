@@ -39,7 +39,7 @@ class SumGenerator implements Generator {
   readonly #deltas: Span;
   readonly #weights: Weights;
   readonly #random: Random;
-  readonly #sums = new PossibleSums();
+  readonly #possibleSums = new PossibleSums();
 
   constructor(deltas: Span, { ops }: WorkloadOptions, random: Random) {
     this.#deltas = deltas;
@@ -54,7 +54,7 @@ class SumGenerator implements Generator {
   }
 
   completed({ f, value }: Invocation, { type }: Completion): void {
-    if (f === 'add' && typeof value === 'number') this.#sums.add(value, type);
+    if (f === 'add' && typeof value === 'number') this.#possibleSums.add(value, type);
   }
 
   final(): readonly Invocation[] {
@@ -62,6 +62,6 @@ class SumGenerator implements Generator {
   }
 
   isSettled(_: Invocation, { value }: Completion): boolean {
-    return typeof value !== 'number' || this.#sums.has(value);
+    return typeof value !== 'number' || this.#possibleSums.has(value);
   }
 }

@@ -45,7 +45,7 @@ class LogGenerator implements Generator {
   /** The acknowledged offsets of every key that was sent to. */
   readonly #offsets = new Map<string, Json[]>();
   #keys = 0;
-  #sent = 0;
+  #sentCount = 0;
 
   constructor({ keys, ops, writesPerKey = WRITES_PER_KEY }: WorkloadOptions, random: Random) {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
@@ -56,7 +56,8 @@ class LogGenerator implements Generator {
 
   next(process: number): Invocation {
     const f = this.#weights.draw(this.#random);
-    const invocation = f === 'send' ? this.#send() : this.#consume(f, this.#consumers.get(process));
+    const invocation =
+      f === 'send' ? this.#send() : this.#consumerInvocation(f, this.#consumers.get(process));
     this.#processOf.set(invocation, process);
     return invocation;
   }
@@ -95,12 +96,12 @@ class LogGenerator implements Generator {
     const at = this.#random.int(this.#active.length);
     const log = this.#active[at]!;
     if (++log.sends === this.#writesPerKey) this.#active[at] = { key: keyName(++this.#keys), sends: 0 };
-    const invocation = { f: 'send', key: log.key, value: ++this.#sent };
+    const invocation = { f: 'send', key: log.key, value: ++this.#sentCount };
     this.listed(invocation);
     return invocation;
   }
 
-  #consume(f: string, consumer: ConsumerState | undefined): Invocation {
+  #consumerInvocation(f: string, consumer: ConsumerState | undefined): Invocation {
     const keys = this.#activeKeys();
     if (f === 'poll-all') return { f, value: keys };
     if (f === 'commit' && consumer?.hasMessages === true) return { f };

@@ -39,7 +39,7 @@ class ReplicatedSetGenerator implements Generator {
   readonly takesTurns = true;
   readonly #weights: Weights;
   readonly #random: Random;
-  readonly #acknowledged: Json[] = [];
+  readonly #acknowledgedElements: Json[] = [];
   #addedCount = 0;
 
   constructor({ ops }: WorkloadOptions, random: Random) {
@@ -53,7 +53,7 @@ class ReplicatedSetGenerator implements Generator {
   }
 
   completed({ f, value }: Invocation, { type }: Completion): void {
-    if (f === 'add' && type === 'ok' && value !== undefined) this.#acknowledged.push(value);
+    if (f === 'add' && type === 'ok' && value !== undefined) this.#acknowledgedElements.push(value);
   }
 
   final(): readonly Invocation[] {
@@ -63,6 +63,6 @@ class ReplicatedSetGenerator implements Generator {
   isSettled(_: Invocation, { value }: Completion): boolean {
     if (!isList(value)) return true;
     const there = new Set(value.map(identity));
-    return this.#acknowledged.every((element) => there.has(identity(element)));
+    return this.#acknowledgedElements.every((element) => there.has(identity(element)));
   }
 }

@@ -31,7 +31,7 @@ class Server implements Node {
   readonly #bugs: readonly string[];
   readonly #values = new Map<string, string>();
   readonly #lists = new Map<string, Json[]>();
-  readonly #sums = new Map<string, number>();
+  readonly #totals = new Map<string, number>();
   readonly #locks = new Map<string, string>();
   readonly #delayedCalls = new Map<number, () => void>();
   #writes = 0;
@@ -52,7 +52,7 @@ class Server implements Node {
   }
 
   onRequest(request: RequestId, body: Message): void {
-    this.#env.reply(request, this.#answer(body as unknown as TypedInvocation) as unknown as Json);
+    this.#env.reply(request, this.#perform(body as unknown as TypedInvocation) as unknown as Json);
   }
 
   status(): NodeStatus {
@@ -60,7 +60,7 @@ class Server implements Node {
     return { role, term: 1, leader: 'n1', logEnd: 0, commit: 0, applied: 0 };
   }
 
-  #answer({ object, f, key = '', value }: TypedInvocation): Completion {
+  #perform({ object, f, key = '', value }: TypedInvocation): Completion {
     const ok = (answer?: Json): Completion => ({
       type: 'ok',
       ...(answer !== undefined && { value: answer }),
@@ -78,10 +78,10 @@ class Server implements Node {
         return ok();
       }
       case 'set read':
-        return ok([...this.#list(key)]);
+        return ok([...this.#listOf(key)]);
       case 'set add':
       case 'queue enqueue': {
-        const list = this.#list(key);
+        const list = this.#listOf(key);
         list.push(value!);
         this.#mayForget(() => {
           if (list.includes(value!)) list.splice(list.indexOf(value!), 1);
@@ -89,20 +89,20 @@ class Server implements Node {
         return ok();
       }
       case 'queue dequeue':
-        return ok(this.#list(key).shift() ?? null);
+        return ok(this.#listOf(key).shift() ?? null);
       case 'counter read':
-        return ok(this.#sums.get(key) ?? 0);
+        return ok(this.#totals.get(key) ?? 0);
       case 'counter add':
-        this.#change(key, Number(value));
-        this.#mayForget(() => this.#change(key, -Number(value)));
+        this.#addToTotal(key, Number(value));
+        this.#mayForget(() => this.#addToTotal(key, -Number(value)));
         return ok();
       case 'bank read':
-        return ok(Object.fromEntries(this.#sums));
+        return ok(Object.fromEntries(this.#totals));
       case 'bank transfer': {
         const { from, to, amount } = value as { from: string; to: string; amount: number };
-        this.#change(from, -amount);
-        if (this.#bugs.includes('half-transfers')) this.#runLater(() => this.#change(to, amount));
-        else this.#change(to, amount);
+        this.#addToTotal(from, -amount);
+        if (this.#bugs.includes('half-transfers')) this.#runLater(() => this.#addToTotal(to, amount));
+        else this.#addToTotal(to, amount);
         return ok();
       }
       case 'lock acquire':
@@ -121,14 +121,14 @@ class Server implements Node {
     }
   }
 
-  #list(key: string): Json[] {
+  #listOf(key: string): Json[] {
     let list = this.#lists.get(key);
     if (list === undefined) this.#lists.set(key, (list = []));
     return list;
   }
 
-  #change(key: string, by: number): void {
-    this.#sums.set(key, (this.#sums.get(key) ?? 0) + by);
+  #addToTotal(key: string, by: number): void {
+    this.#totals.set(key, (this.#totals.get(key) ?? 0) + by);
   }
 
   #mayForget(undo: () => void): void {

@@ -44,13 +44,13 @@ class OneLeaderPerTerm implements GroupRule {
 class NeverDecreasesUntilRestart implements GroupRule {
   readonly about: string;
   readonly #field: 'term' | 'commit';
-  readonly #noun: string;
-  readonly #last = new Map<string, Observation>();
+  readonly #fieldNoun: string;
+  readonly #lastByNode = new Map<string, Observation>();
 
   constructor(field: 'term' | 'commit', noun: string) {
     this.about = `a node’s ${noun} does not decrease while the node runs`;
     this.#field = field;
-    this.#noun = noun;
+    this.#fieldNoun = noun;
   }
 
   observe(observation: Observation): Broken | undefined {
@@ -59,17 +59,17 @@ class NeverDecreasesUntilRestart implements GroupRule {
     const value = status[field];
     if (value === undefined || value < 0 || (field === 'term' && PRE_VOTE.test(status.role)))
       return undefined;
-    const last = this.#last.get(sourceOf(observation));
-    this.#last.set(sourceOf(observation), observation);
+    const last = this.#lastByNode.get(sourceOf(observation));
+    this.#lastByNode.set(sourceOf(observation), observation);
     if (last?.incarnation !== incarnation || last.status[field]! <= value) return undefined;
     const shown = (one: Observation): CitedObservation =>
       citeObservation(one, { role: one.status.role, term: one.status.term, [field]: one.status[field] });
-    const what = `the ${this.#noun} of ${node} fell from ${last.status[field]} to ${value} without a restart`;
+    const what = `the ${this.#fieldNoun} of ${node} fell from ${last.status[field]} to ${value} without a restart`;
     return violationFrom(what, shown(last), shown(observation));
   }
 
   lack(): string | undefined {
-    return this.#last.size > 0 ? undefined : `no status had a number as its \`${this.#field}\``;
+    return this.#lastByNode.size > 0 ? undefined : `no status had a number as its \`${this.#field}\``;
   }
 }
 

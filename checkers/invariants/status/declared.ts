@@ -106,7 +106,7 @@ function numbersIn(value: Json, path = ''): readonly (readonly [string, number])
 
 export class NeverDecreases extends FieldRule {
   readonly #isDurable: boolean;
-  readonly #last = new Map<string, { readonly number: number; readonly claim: CitedObservation }>();
+  readonly #lastValues = new Map<string, { readonly number: number; readonly claim: CitedObservation }>();
 
   /** A durable field is also compared across restarts. */
   constructor(field: string, scope: RuleScope, isDurable: boolean) {
@@ -134,8 +134,8 @@ export class NeverDecreases extends FieldRule {
   ): Broken | undefined {
     for (const [path, number] of numbersIn(value)) {
       const key = `${sourceOf(observation)}${within} ${path}`;
-      const last = this.#last.get(key);
-      this.#last.set(key, { number, claim });
+      const last = this.#lastValues.get(key);
+      this.#lastValues.set(key, { number, claim });
       if (last === undefined || last.number <= number) continue;
       if (last.claim.incarnation !== claim.incarnation && !this.#isDurable) continue;
       const what = `${this.field}${path} of ${claim.node} fell from ${last.number} to ${number}${within}`;

@@ -16,7 +16,7 @@ export type StatusFunction = (
 export class FunctionRule implements GroupRule {
   readonly about: string;
   readonly #check: StatusFunction;
-  readonly #last = new Map<string, Observation>();
+  readonly #lastByNode = new Map<string, Observation>();
 
   constructor(check: StatusFunction, about: string) {
     this.about = about;
@@ -25,8 +25,8 @@ export class FunctionRule implements GroupRule {
 
   observe(observation: Observation): Broken | undefined {
     const { node, incarnation } = observation;
-    const last = this.#last.get(sourceOf(observation));
-    this.#last.set(sourceOf(observation), observation);
+    const last = this.#lastByNode.get(sourceOf(observation));
+    this.#lastByNode.set(sourceOf(observation), observation);
     const previous = last?.incarnation === incarnation ? last : undefined;
     const what = this.#check(fieldsOf(observation), previous && fieldsOf(previous), node);
     if (what === undefined || what === null) return undefined;

@@ -37,7 +37,7 @@ export class LongLinearizable implements Checker {
   readonly #options: RecheckOptions;
   readonly #segments: Segments;
   readonly #start = performance.now();
-  #malformed: MalformedHistoryError | undefined;
+  #malformedError: MalformedHistoryError | undefined;
 
   constructor(
     model: Model,
@@ -60,29 +60,29 @@ export class LongLinearizable implements Checker {
   }
 
   push(op: Op): void {
-    if (this.#malformed) return;
+    if (this.#malformedError) return;
     try {
       this.#segments.push(op);
     } catch (error) {
       if (!(error instanceof MalformedHistoryError)) throw error;
-      this.#malformed = error;
+      this.#malformedError = error;
     }
   }
 
   async finish(): Promise<CheckResult> {
-    if (this.#malformed) return withoutVerdict(`malformed history: ${this.#malformed.message}`);
+    if (this.#malformedError) return withoutVerdict(`malformed history: ${this.#malformedError.message}`);
     const keys = this.#segments.finish();
     if (keys.length === 0) return withoutVerdict('no operation to check');
-    const rechecked = await this.#recheck(keys.filter(({ failure }) => failure !== undefined));
+    const rechecked = await this.#recheckKeys(keys.filter(({ failure }) => failure !== undefined));
     return resultOf(this.#model, {
       operations: keys.reduce((sum, { operations }) => sum + operations, 0),
-      keys: keys.map((key) => rechecked.get(key.label) ?? this.#details(key, key.reason, key.explained)),
+      keys: keys.map((key) => rechecked.get(key.label) ?? this.#keyDetails(key, key.reason, key.explained)),
       elapsed: performance.now() - this.#start,
       segmented: true,
     });
   }
 
-  async #recheck(keys: readonly KeyProgress[]): Promise<ReadonlyMap<string, KeyDetails>> {
+  async #recheckKeys(keys: readonly KeyProgress[]): Promise<ReadonlyMap<string, KeyDetails>> {
     const results = new Map<string, KeyDetails>();
     if (keys.length === 0) return results;
     const byLabel = new Map(keys.map((key) => [key.label, key]));
@@ -92,7 +92,7 @@ export class LongLinearizable implements Checker {
       const key = byLabel.get(partition.label)!;
       const details = keyDetails({ ...partition, operations: key.operations }, operations, this.#model);
       const { reason } = partition;
-      results.set(key.label, reason ? this.#details(key, reason, reason.explained) : details);
+      results.set(key.label, reason ? this.#keyDetails(key, reason, reason.explained) : details);
     }
     const rest = keys.filter(({ label }) => !results.has(label));
     if (rest.length === 0) return results;
@@ -103,16 +103,16 @@ export class LongLinearizable implements Checker {
 
   #fromOnline(key: KeyProgress, result: OnlineResult): KeyDetails {
     const { verdict, reason, explained, blocked, description } = result;
-    if (verdict === 'valid') return this.#details(key, undefined, explained);
+    if (verdict === 'valid') return this.#keyDetails(key, undefined, explained);
     if (verdict === 'invalid') {
       const unexplained = { invoke: blocked!, description: description! };
-      return { ...this.#details(key, undefined, explained), verdict, unexplained };
+      return { ...this.#keyDetails(key, undefined, explained), verdict, unexplained };
     }
     const kind = verdict === 'timeout' ? 'timeout' : 'memory';
-    return this.#details(key, { kind, message: reason?.message ?? '', costly: [] }, explained);
+    return this.#keyDetails(key, { kind, message: reason?.message ?? '', costly: [] }, explained);
   }
 
-  #details(
+  #keyDetails(
     { label: key, operations, completions, algorithm, elapsed }: KeyProgress,
     reason: Omit<UnknownReason, 'explained' | 'completions'> | undefined,
     explained: number,

@@ -132,13 +132,13 @@ export class Segments {
     }
     for (const key of this.#changedKeys) {
       key.hasChanged = false;
-      if (key.failure === undefined) this.#advance(key, openByKey.get(key.label) ?? [], now);
+      if (key.failure === undefined) this.#checkNextSegment(key, openByKey.get(key.label) ?? [], now);
     }
     this.#changedKeys = [];
     this.#addedCount = 0;
   }
 
-  #advance(key: Key, open: readonly Op[], now: number): void {
+  #checkNextSegment(key: Key, open: readonly Op[], now: number): void {
     const { size, timeLeft, nullReads: _, ...options } = this.#options;
     const share = Math.floor(size / this.#keys.size);
     // The factor 2 converts operations to op indices: each operation has an invocation and a completion.

@@ -47,7 +47,7 @@ export class Window {
       return;
     }
     if (this.#knownOperations.length >= 2 * this.#size)
-      this.#discard(this.#knownOperations.length - this.#size);
+      this.#discardOldest(this.#knownOperations.length - this.#size);
     this.#knownOperations.push(entry);
   }
 
@@ -58,7 +58,7 @@ export class Window {
       (entry) => entry.invocation.index > this.#lastDiscardedIndex && this.#effectOf(entry)?.kind === 'write',
     );
     if (start === undefined) return [];
-    this.#discard(
+    this.#discardOldest(
       this.#knownOperations.findIndex(({ completion }) => completion!.index > start.invocation.index),
     );
     const known = this.#knownOperations.flatMap((entry): WindowEntry[] => {
@@ -69,7 +69,7 @@ export class Window {
     return [...(this.#origin ? [this.#origin] : []), ...known, ...this.#unknown];
   }
 
-  #discard(count: number): void {
+  #discardOldest(count: number): void {
     const equal = this.#model.equal ?? Object.is;
     for (const entry of this.#knownOperations.slice(0, count)) {
       this.#lastDiscardedIndex = entry.completion!.index;

@@ -70,7 +70,7 @@ class MinimalSearch<S, I, O> {
     for (let size = needed.length; size >= 1; size = Math.floor(size / 2)) {
       for (let end = needed.length; end > 0; end -= size) {
         const rest = [...needed.slice(0, Math.max(0, end - size)), ...needed.slice(end)];
-        if (this.#contradict(rest)) needed = rest;
+        if (this.#showsViolation(rest)) needed = rest;
       }
     }
     const { blocked } = this.#violation;
@@ -88,10 +88,10 @@ class MinimalSearch<S, I, O> {
   #start(): readonly Operation<I, O>[] | undefined {
     const suspects = new Set(this.#violation.suspects);
     const suspected = this.#knownOperations.filter(({ id }) => suspects.has(id));
-    if (suspected.length > 0 && this.#contradict(suspected)) return suspected;
+    if (suspected.length > 0 && this.#showsViolation(suspected)) return suspected;
     for (let count = 0; count < this.#knownOperations.length; count = count === 0 ? 1 : 2 * count) {
       const latest = this.#knownOperations.slice(0, count);
-      if (this.#contradict(latest)) return latest;
+      if (this.#showsViolation(latest)) return latest;
       if (!this.#complete) return undefined;
     }
     return this.#knownOperations;
@@ -101,7 +101,7 @@ class MinimalSearch<S, I, O> {
    * Returns whether `some`, plus the first operation that cannot be linearized, show a violation whichever other
    * operations took effect. Returns false if the budget runs out.
    */
-  #contradict(some: readonly Operation<I, O>[]): boolean {
+  #showsViolation(some: readonly Operation<I, O>[]): boolean {
     return this.#findExplainingOperations([...some, this.#violation.blocked]) === undefined;
   }
 
@@ -121,7 +121,7 @@ class MinimalSearch<S, I, O> {
       if (helpful) return explainedWith(this.#model, helpful.operations, kept, budget, helpful.given);
       const { rejects, changes } = rejectsAmong(this.#model, operations, kept);
       const explainedBy = (some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | undefined =>
-        explainedWith(this.#model, this.#relevant(kept, rejects, some, budget), kept, budget);
+        explainedWith(this.#model, this.#keepRelevant(kept, rejects, some, budget), kept, budget);
       // Search with only the most recent state changes first. If those make the candidate counterexample legal, so does
       // the full set, which is much slower to search.
       const quick =
@@ -140,7 +140,7 @@ class MinimalSearch<S, I, O> {
    * `rejects` are the candidate's failed cas operations. The state changes that may have caused those failures,
    * `changes`, are never dropped.
    */
-  #relevant(
+  #keepRelevant(
     kept: ReadonlySet<number>,
     rejects: readonly Operation<I, O>[],
     changes: readonly Operation<I, O>[],

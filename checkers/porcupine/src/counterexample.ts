@@ -86,7 +86,7 @@ function minimalWithin<S, I, O>(
 class CounterexampleShrinker<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #budget: Budget;
-  readonly #blocked: Operation<I, O>;
+  readonly #blockedOperation: Operation<I, O>;
   readonly #suspects: readonly number[];
   #operations: readonly Operation<I, O>[];
   #complete = true;
@@ -98,7 +98,7 @@ class CounterexampleShrinker<S, I, O> {
   ) {
     this.#model = model;
     this.#budget = budget;
-    this.#blocked = blocked;
+    this.#blockedOperation = blocked;
     this.#suspects = suspects;
     this.#operations = operations;
   }
@@ -119,8 +119,8 @@ class CounterexampleShrinker<S, I, O> {
         this.#operations = operationsOf(compile(this.#model, this.#operations, this.#budget));
         this.#keepLatest();
       }
-      this.#passes(isObserver);
-      while (this.#passes((operation) => !isObserver(operation)));
+      this.#dropInBatches(isObserver);
+      while (this.#dropInBatches((operation) => !isObserver(operation)));
       return this.#complete;
     } catch (error) {
       if (error instanceof OutOfBudget) return false;
@@ -134,17 +134,17 @@ class CounterexampleShrinker<S, I, O> {
    */
   #keepSuspects(): boolean {
     if (this.#suspects.length === 0) return false;
-    const kept = new Set([...this.#suspects, this.#blocked.id]);
+    const kept = new Set([...this.#suspects, this.#blockedOperation.id]);
     const some = reducedHistory(this.#model, this.#operations, kept, this.#budget);
     if (!some) return false;
-    const compiled = this.#invalid(some);
+    const compiled = this.#compileIfInvalid(some);
     if (compiled) this.#operations = operationsOf(compiled);
     return compiled !== undefined;
   }
 
   /** Tries to keep only the latest 8, 16, 32, … operations, since most violations involve only a few. */
   #keepLatest(): void {
-    const all = this.#candidates();
+    const all = this.#removalCandidates();
     for (let kept = 8; kept < all.length; kept *= 2) {
       if (this.#omitOperations(all.slice(0, -kept))) return;
     }
@@ -154,19 +154,19 @@ class CounterexampleShrinker<S, I, O> {
    * Tries to drop operations in ever smaller batches. Starts with the latest operations, because earlier operations are
    * kept to explain later ones. Returns whether any operation was dropped.
    */
-  #passes(which: (operation: Operation<I, O>) => boolean): boolean {
+  #dropInBatches(which: (operation: Operation<I, O>) => boolean): boolean {
     const before = this.#operations.length;
-    for (let size = this.#candidates().filter(which).length; size >= 1; size = Math.floor(size / 2)) {
-      const some = this.#candidates().filter(which);
+    for (let size = this.#removalCandidates().filter(which).length; size >= 1; size = Math.floor(size / 2)) {
+      const some = this.#removalCandidates().filter(which);
       for (let end = some.length; end > 0; end -= size)
         this.#omitOperations(some.slice(Math.max(0, end - size), end));
     }
     return this.#operations.length < before;
   }
 
-  #candidates(): Operation<I, O>[] {
+  #removalCandidates(): Operation<I, O>[] {
     return this.#operations
-      .filter((operation) => !isUnknown(operation) && operation !== this.#blocked)
+      .filter((operation) => !isUnknown(operation) && operation !== this.#blockedOperation)
       .sort((a, b) => a.return - b.return);
   }
 
@@ -180,7 +180,7 @@ class CounterexampleShrinker<S, I, O> {
       this.#operations.flatMap((operation) =>
         out.has(operation.id) ? withUnknownOutcome(this.#model, operation) : [operation],
       );
-    let compiled = this.#invalid(candidate());
+    let compiled = this.#compileIfInvalid(candidate());
     if (!compiled) return false;
     // Restore the outcome of each remaining operation. If it then observes a dropped operation, keep that one too.
     for (;;) {
@@ -195,7 +195,7 @@ class CounterexampleShrinker<S, I, O> {
   }
 
   /** Returns the compiled operations if they are invalid, or undefined if they are valid or the budget runs out. */
-  #invalid(operations: readonly Operation<I, O>[]): CompiledProblem<S, I, O> | undefined {
+  #compileIfInvalid(operations: readonly Operation<I, O>[]): CompiledProblem<S, I, O> | undefined {
     const budget = this.#budget.part(BASE_TICKS + TICKS_PER_OPERATION * operations.length);
     try {
       const compiled = compile(this.#model, operations, budget);

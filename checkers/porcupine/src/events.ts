@@ -40,7 +40,7 @@ export function validateOperations<I, O>(
 export class OperationValidator {
   readonly #operations: Operations;
   #count = 0;
-  #last = -Infinity;
+  #lastTime = -Infinity;
   /** Ids seen so far. Stored only if the ids are not strictly ascending, which can happen in a recording. */
   #ids: Float64Array | undefined;
 
@@ -51,10 +51,10 @@ export class OperationValidator {
   /** Validates one operation. Call once per operation, in order. */
   look(operation: Operation): void {
     const { id } = operation;
-    if (!(id > this.#last)) this.#ids ??= this.#idsBefore();
+    if (!(id > this.#lastTime)) this.#ids ??= this.#idsBefore();
     if (this.#ids) this.#recordId(id);
     this.#count++;
-    this.#last = id;
+    this.#lastTime = id;
     if (!hasTimes(operation)) throw malformedError(operation);
   }
 

@@ -89,18 +89,18 @@ class DenseIds implements Ids {
 class SortedIds implements Ids {
   readonly #lowest: number;
   /** Sorted entries, each encoded as `(id - lowest) * count + position`. */
-  readonly #row: Float64Array;
+  readonly #sortedEntries: Float64Array;
 
   constructor(operations: readonly Operation[], lowest: number) {
     const count = operations.length;
     this.#lowest = lowest;
-    this.#row = new Float64Array(count);
-    for (let i = 0; i < count; i++) this.#row[i] = (operations[i]!.id - lowest) * count + i;
-    this.#row.sort();
+    this.#sortedEntries = new Float64Array(count);
+    for (let i = 0; i < count; i++) this.#sortedEntries[i] = (operations[i]!.id - lowest) * count + i;
+    this.#sortedEntries.sort();
   }
 
   find(id: number): number {
-    const row = this.#row;
+    const row = this.#sortedEntries;
     const first = (id - this.#lowest) * row.length;
     // Binary search for the last entry below the entries of the next id.
     let low = -1;

@@ -14,7 +14,7 @@ const RECORD_TAG = 2;
 const FIRST_FREE_ID = 3;
 
 export class KeyInterner {
-  #free = FIRST_FREE_ID;
+  #nextFreeId = FIRST_FREE_ID;
   /** Numbers of primitive values and of objects compared by identity. */
   readonly #primitiveIds = new Map<unknown, number>();
   /** Maps (path number, number of the next item) to the number of the extended path. */
@@ -26,7 +26,7 @@ export class KeyInterner {
     if (Array.isArray(value)) {
       let path = LIST_TAG;
       // An indexed loop is faster than `for of`. A hole in the array reads as undefined in both.
-      for (let i = 0; i < value.length; i++) path = this.#extend(path, this.of(value[i], depth + 1));
+      for (let i = 0; i < value.length; i++) path = this.#extendPath(path, this.of(value[i], depth + 1));
       return path;
     }
     if (!isPlainObject(value)) return this.#primitiveId(value);
@@ -34,7 +34,10 @@ export class KeyInterner {
     // `for in` is faster than `Object.keys`. Inherited properties do no harm, because every plain object has the same
     // ones.
     for (const name in value) {
-      path = this.#extend(this.#extend(path, this.#primitiveId(name)), this.of(value[name], depth + 1));
+      path = this.#extendPath(
+        this.#extendPath(path, this.#primitiveId(name)),
+        this.of(value[name], depth + 1),
+      );
     }
     return path;
   }
@@ -44,15 +47,15 @@ export class KeyInterner {
     if (Object.is(value, -0)) return MINUS_ZERO;
     const known = this.#primitiveIds.get(value);
     if (known !== undefined) return known;
-    this.#primitiveIds.set(value, this.#free);
-    return this.#free++;
+    this.#primitiveIds.set(value, this.#nextFreeId);
+    return this.#nextFreeId++;
   }
 
-  #extend(path: number, by: number): number {
+  #extendPath(path: number, by: number): number {
     const known = this.#paths.get(path, by);
     if (known !== NO_ENTRY) return known;
-    this.#paths.add(path, by, this.#free);
-    return this.#free++;
+    this.#paths.add(path, by, this.#nextFreeId);
+    return this.#nextFreeId++;
   }
 }
 

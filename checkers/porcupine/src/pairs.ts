@@ -31,10 +31,10 @@ export class Pairs {
   /** Adds an entry for a pair that has none yet. */
   add(a: number, b: number, to: number): void {
     if (++this.#count * 2 > this.#mask) this.#grow();
-    this.#put(a, b, to);
+    this.#insertPair(a, b, to);
   }
 
-  #put(a: number, b: number, to: number): void {
+  #insertPair(a: number, b: number, to: number): void {
     let slot = hash(a, b) & this.#mask;
     while (this.#slots[slot * SLOT_SIZE] !== EMPTY_KEY) slot = (slot + 1) & this.#mask;
     this.#slots[slot * SLOT_SIZE] = a;
@@ -47,7 +47,7 @@ export class Pairs {
     this.#slots = new Int32Array(old.length * 4).fill(EMPTY_KEY);
     this.#mask = (this.#mask + 1) * 4 - 1;
     for (let at = 0; at < old.length; at += SLOT_SIZE)
-      if (old[at] !== EMPTY_KEY) this.#put(old[at]!, old[at + 1]!, old[at + 2]!);
+      if (old[at] !== EMPTY_KEY) this.#insertPair(old[at]!, old[at + 1]!, old[at + 2]!);
   }
 }
 

@@ -48,7 +48,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   /** The number of further partitions whose rows may be written as operations arrive. */
   #written: number;
   readonly #replay: Replay<S, I, O> | undefined;
-  readonly #hash: (state: S) => number;
+  readonly #hashState: (state: S) => number;
   readonly #validator: OperationValidator;
   readonly #numbers = new Map<string, number>();
   readonly #labels: string[] = [];
@@ -66,14 +66,14 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   #slabRows = FIRST_SLAB_ROWS / 2;
   #slabUsed = 0;
   #lastLabel: string | undefined;
-  #last = 0;
+  #lastPartition = 0;
 
   constructor(
     model: Model<S, I, O>,
     { operations, written = MAX_EAGER_PARTITIONS, replay }: RecordingOptions<I, O> = {},
   ) {
     this.model = model;
-    this.#hash = stateHasher(model);
+    this.#hashState = stateHasher(model);
     this.#ownOperations = operations ? undefined : [];
     this.#written = written;
     this.#operations = operations ?? this.#ownOperations!;
@@ -98,7 +98,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
 
   /** Returns the number of a partition, and creates the partition if it is new. The caller must then add an operation to it. */
   partitionNamed(label: string): number {
-    return label === this.#lastLabel ? this.#last : this.#partition(label);
+    return label === this.#lastLabel ? this.#lastPartition : this.#partitionNumber(label);
   }
 
   labelOf(partition: number): string {
@@ -144,7 +144,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     return '';
   }
 
-  #partition(label: string): number {
+  #partitionNumber(label: string): number {
     let partition = this.#numbers.get(label);
     if (partition === undefined) {
       partition = this.#labels.push(label) - 1;
@@ -153,14 +153,14 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
       this.#latest.push(-1);
     }
     this.#lastLabel = label;
-    this.#last = partition;
+    this.#lastPartition = partition;
     return partition;
   }
 
   /** Creates the rows of a partition, and writes a row for each operation that was already replayed. */
   #startRows(partition: number): Rows<S, I, O> {
     this.#written--;
-    const rows = new Rows(this.model, { makeChunk: this.#makeChunk, hash: this.#hash });
+    const rows = new Rows(this.model, { makeChunk: this.#makeChunk, hash: this.#hashState });
     const replayed: number[] = [];
     for (let at = this.#latest[partition]!; at >= 0; at = this.#previous[at]!) replayed.push(at);
     for (const at of replayed.reverse()) rows.write(this.#operations.at(at)!);

@@ -124,12 +124,12 @@ export class Rows<S, I, O> {
   culprit: Operation<I, O> | undefined;
   readonly #model: Model<S, I, O>;
   readonly #equal: (a: S, b: S) => boolean;
-  readonly #hash: (state: S) => number;
+  readonly #hashState: (state: S) => number;
   readonly #makeChunk: MakeChunk;
   readonly #chunks: Chunk[] = [];
   #appends: Map<number, string> | undefined;
   #floats: Float64Array = NO_FLOATS;
-  #ints: Int32Array = NO_INTS;
+  #intColumns: Int32Array = NO_INTS;
   /** Rows in the last chunk, and how many of them hold state numbers. The remaining rows still hold state hashes. */
   #written = 0;
   #numberedCount = 0;
@@ -147,10 +147,10 @@ export class Rows<S, I, O> {
   ) {
     this.#model = model;
     this.#equal = model.equal?.bind(model) ?? Object.is;
-    this.#hash = hash;
+    this.#hashState = hash;
     this.#makeChunk = makeChunk;
     // Size the state table for half the row count: about half of all operations produce a new state.
-    this.states = new StateTable<S>(model, (count ?? 0) / 2, this.#hash, scratch);
+    this.states = new StateTable<S>(model, (count ?? 0) / 2, this.#hashState, scratch);
     let initial = NONE;
     try {
       initial = this.states.intern(model.init());
@@ -188,7 +188,7 @@ export class Rows<S, I, O> {
     if (end < this.#lastCall) this.inOrder = false;
     if (call > this.#lastCall) this.#lastCall = call;
     const kind = this.#kindOf(operation, INTS_PER_ROW * this.#written);
-    this.#ints[INTS_PER_ROW * this.#written + KIND_COLUMN] = kind;
+    this.#intColumns[INTS_PER_ROW * this.#written + KIND_COLUMN] = kind;
     this.#written++;
     this.#length++;
     if (kind < OTHER) return true;
@@ -198,7 +198,7 @@ export class Rows<S, I, O> {
   }
 
   columns(scratch: Scratch): Columns {
-    this.#number();
+    this.#numberStates();
     const count = this.#length;
     const columns = {
       kindOf: scratch.rawUint8(count),
@@ -216,11 +216,11 @@ export class Rows<S, I, O> {
   }
 
   #open(rows: number): void {
-    this.#number();
+    this.#numberStates();
     const chunk = this.#makeChunk(rows);
     this.#chunks.push(chunk);
     this.#floats = chunk.floats;
-    this.#ints = chunk.ints;
+    this.#intColumns = chunk.ints;
     this.#size = rows;
     this.#written = 0;
     this.#numberedCount = 0;
@@ -231,7 +231,7 @@ export class Rows<S, I, O> {
       const effect = this.#model.effect?.(input, output);
       if (effect === undefined) return OPAQUE;
       if (effect.kind === 'update') return this.#append(effect);
-      return this.#agreesWithStep(effect, input, output) ? this.#row(effect, int) : CONTRADICTORY;
+      return this.#agreesWithStep(effect, input, output) ? this.#encodeEffect(effect, int) : CONTRADICTORY;
     } catch {
       // Ignore the model's error here. Another algorithm may not need this call, and reports the error if it does.
       return FAILED;
@@ -244,7 +244,7 @@ export class Rows<S, I, O> {
     return UPDATE;
   }
 
-  #row(effect: NonUpdateEffect<S>, int: number): number {
+  #encodeEffect(effect: NonUpdateEffect<S>, int: number): number {
     switch (effect.kind) {
       case 'noop':
         return NOOP;
@@ -266,18 +266,18 @@ export class Rows<S, I, O> {
   }
 
   #setSourceState(state: S, int: number): void {
-    this.#ints[int + FROM_COLUMN] = this.#hash(state);
+    this.#intColumns[int + FROM_COLUMN] = this.#hashState(state);
     this.#states.push(state);
   }
 
   #leadsTo(state: S, int: number): void {
-    this.#ints[int + TO_COLUMN] = this.#hash(state);
+    this.#intColumns[int + TO_COLUMN] = this.#hashState(state);
     this.#states.push(state);
   }
 
   /** Replaces state hashes with state numbers. Batched, so that lookups of different partitions do not interleave. */
-  #number(): void {
-    const ints = this.#ints;
+  #numberStates(): void {
+    const ints = this.#intColumns;
     const states = this.#states;
     let next = 0;
     for (let row = this.#numberedCount; row < this.#written; row++) {

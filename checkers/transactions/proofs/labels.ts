@@ -65,7 +65,7 @@ export class ProofLabels {
   /** Formats an element, and keeps it visible in the table. */
   value(element: number): string {
     this.#mentionedElements.add(element);
-    return this.#text(element);
+    return this.#formatElement(element);
   }
 
   key(key: number): string {
@@ -120,8 +120,8 @@ export class ProofLabels {
     return this.#labelledTransactions.map((transaction) => {
       const steps = this.accesses(transaction).map((access) =>
         access.isRead
-          ? `read ${this.key(access.key)} → ${this.#result(access.elements)}`
-          : `${isOfRegisters ? 'write' : 'append'} ${this.#text(access.element)} to ${this.key(access.key)}`,
+          ? `read ${this.key(access.key)} → ${this.#formatList(access.elements)}`
+          : `${isOfRegisters ? 'write' : 'append'} ${this.#formatElement(access.element)} to ${this.key(access.key)}`,
       );
       const end = ends.at(transaction) < 0 ? null : ends.at(transaction);
       const outcome =
@@ -144,8 +144,9 @@ export class ProofLabels {
   }
 
   /** `[1 2 3]`, or with omitted runs: `[12 more, 13 14]`. */
-  #result(elements: readonly number[]): string {
-    if (this.recording.isOfRegisters) return elements.length === 0 ? 'null' : this.#text(elements[0]!);
+  #formatList(elements: readonly number[]): string {
+    if (this.recording.isOfRegisters)
+      return elements.length === 0 ? 'null' : this.#formatElement(elements[0]!);
     let text = '';
     let omitted = 0;
     for (const [at, element] of elements.entries()) {
@@ -155,13 +156,13 @@ export class ProofLabels {
       }
       if (omitted > 0) text += `${text === '' ? '' : ', '}${omitted} more, `;
       else if (text !== '') text += ' ';
-      text += this.#text(element);
+      text += this.#formatElement(element);
       omitted = 0;
     }
     return `[${text}]`;
   }
 
-  #text(element: number): string {
+  #formatElement(element: number): string {
     return displayValue(this.recording.values[element]!);
   }
 }

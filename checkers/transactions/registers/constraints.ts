@@ -136,7 +136,7 @@ export class Constraints {
 
   /** Records that the version `one` was written before the version `other`. */
   orderVersions(one: number, other: number, rule: EdgeRule): void {
-    this.#deduce(this.commitOf(one), this.beginOf(other), WRITE_WRITE, other, rule);
+    this.#addDeducedEdge(this.commitOf(one), this.beginOf(other), WRITE_WRITE, other, rule);
   }
 
   /**
@@ -165,17 +165,17 @@ export class Constraints {
     for (let version = next[one]!; version >= 0; version = next[version]!)
       this.orderVersions(version, other, RULE_NEXT);
     if (this.hasAntiDependencies && this.history.readerCounts[tail[one]!]! > 0)
-      this.#deduce(this.behind(tail[one]!), this.commitOf(other), GATE_EDGE, other, RULE_NEXT);
+      this.#addDeducedEdge(this.behind(tail[one]!), this.commitOf(other), GATE_EDGE, other, RULE_NEXT);
   }
 
   /** Adds the two edges by which a reader of the initial version precedes a version of the same key. */
   orderInitialRead(reader: number, version: number): void {
     const { key } = this.versions.all[version]!;
-    this.#deduce(this.begin(reader), this.behind(key), READ_WRITE, key, RULE_NEXT);
-    this.#deduce(this.behind(key), this.commitOf(version), GATE_EDGE, version, RULE_NEXT);
+    this.#addDeducedEdge(this.begin(reader), this.behind(key), READ_WRITE, key, RULE_NEXT);
+    this.#addDeducedEdge(this.behind(key), this.commitOf(version), GATE_EDGE, version, RULE_NEXT);
   }
 
-  #deduce(from: number, to: number, kind: number, version: number, rule: EdgeRule): void {
+  #addDeducedEdge(from: number, to: number, kind: number, version: number, rule: EdgeRule): void {
     this.graph.add(from, to, kind, version);
     if (this.given + this.#rules.length < this.graph.edges) this.#rules.push(rule);
   }

@@ -132,12 +132,12 @@ class CycleExplainer {
       0,
       edges.findIndex((place) => this.#constraints.transactionOf(sourceOf(rows, place)) >= 0),
     );
-    this.#path([...edges.slice(start), ...edges.slice(0, start)]);
+    this.#explainPath([...edges.slice(start), ...edges.slice(0, start)]);
     return [...this.#printedDeductions, CYCLE_SENTENCE];
   }
 
   /** Describes the steps between transactions, each after its premises. */
-  #path(edges: readonly number[]): void {
+  #explainPath(edges: readonly number[]): void {
     const { graph } = this.#constraints;
     const rows = graph.rows();
     let from = -1;
@@ -154,13 +154,13 @@ class CycleExplainer {
       const step = `${from} ${place}`;
       if (from !== to && !this.#explainedSteps.has(step)) {
         this.#explainedSteps.add(step);
-        this.#step(from, to, kind, place, read);
+        this.#explainStep(from, to, kind, place, read);
       }
       from = -1;
     }
   }
 
-  #step(from: number, to: number, kind: number, place: number, read: number): void {
+  #explainStep(from: number, to: number, kind: number, place: number, read: number): void {
     const { begins, ends } = this.#recording;
     const { graph, versions } = this.#constraints;
     const version = graph.element(place);
@@ -172,19 +172,19 @@ class CycleExplainer {
     else if (kind === SESSION_EDGE) this.#addSentence(`${other} came after ${one} in the same session.`);
     else if (kind === TIME_EDGE)
       this.#addSentence(`${one} ended (op ${ends.at(from)}) before ${other} began (op ${begins.at(to)}).`);
-    else if (kind === WRITE_WRITE) this.#writes(from, version, place);
-    else this.#miss(from, to, read < 0 ? versions.all[version]!.key : read, version, place);
+    else if (kind === WRITE_WRITE) this.#explainWriteOrder(from, version, place);
+    else this.#explainMissedWrite(from, to, read < 0 ? versions.all[version]!.key : read, version, place);
   }
 
   /** Explains why the version `later` follows the version of the same register that `from` wrote. */
-  #writes(from: number, later: number, place: number): void {
+  #explainWriteOrder(from: number, later: number, place: number): void {
     const { all, written } = this.#constraints.versions;
     const { key, writer } = all[later]!;
     const earlier = written[from]!.find((version) => all[version]!.key === key)!;
     const reason = reasonOf(this.#constraints, place, earlier, later);
-    if (reason.kind !== 'assumed') this.#path(reason.path);
+    if (reason.kind !== 'assumed') this.#explainPath(reason.path);
     const [one, other] = [this.#name(from), this.#name(writer)];
-    const told = `${one} wrote to ${this.#key(later)} before ${other}`;
+    const told = `${one} wrote to ${this.#keyNameOf(later)} before ${other}`;
     if (reason.kind === 'seen') {
       const who = this.#name(reason.reader);
       this.#addSentence(
@@ -201,7 +201,7 @@ class CycleExplainer {
     }
   }
 
-  #miss(from: number, to: number, read: number, later: number, place: number): void {
+  #explainMissedWrite(from: number, to: number, read: number, later: number, place: number): void {
     const { all } = this.#constraints.versions;
     const { writer } = all[read]!;
     const [one, other] = [this.#name(from), this.#name(to)];
@@ -217,9 +217,9 @@ class CycleExplainer {
       [this.#constraints.begin(to)],
       this.#constraints.graph.edge(place),
     );
-    this.#path(path ?? []);
+    this.#explainPath(path ?? []);
     this.#addSentence(
-      `${one} read ${this.#describeVersion(read)}, and ${other} wrote ${this.#value(later)} there later, so ${one} came before ${other}.`,
+      `${one} read ${this.#describeVersion(read)}, and ${other} wrote ${this.#formatVersion(later)} there later, so ${one} came before ${other}.`,
     );
   }
 
@@ -228,15 +228,15 @@ class CycleExplainer {
   }
 
   #describeVersion(version: number): string {
-    return `${this.#value(version)} from ${this.#key(version)}`;
+    return `${this.#formatVersion(version)} from ${this.#keyNameOf(version)}`;
   }
 
-  #value(version: number): string {
+  #formatVersion(version: number): string {
     const { element } = this.#constraints.versions.all[version]!;
     return element < 0 ? 'null' : displayValue(this.#recording.values[element]!);
   }
 
-  #key(version: number): string {
+  #keyNameOf(version: number): string {
     return this.#recording.keys[this.#constraints.versions.all[version]!.key]!.name;
   }
 }

@@ -109,7 +109,7 @@ class RegisterJudge {
 
   run({ requested, budget, otherLevels, onDecided }: JudgeLimits): JudgedTransactions {
     if (requested !== 'read-uncommitted') this.#decideRequested(requested, budget);
-    const isAnyOpen = (): boolean => OTHER_LEVELS_ORDER.some((level) => this.#isOpen(level));
+    const isAnyOpen = (): boolean => OTHER_LEVELS_ORDER.some((level) => this.#isUndecided(level));
     if (this.#isKnown(requested) && isAnyOpen()) onDecided?.(this.#buildResult(requested));
     const perStep = OTHER_LEVELS_WORK_PER_STEP[this.#levelHolds(requested) ? 'holding' : 'otherwise'];
     const steps = this.#history.recording.stepKeys.length;
@@ -133,7 +133,7 @@ class RegisterJudge {
       this.#decideInRounds(
         [...easier, requested, ...weaker],
         budget,
-        () => this.#isOpen(requested),
+        () => this.#isUndecided(requested),
         requested,
       );
   }
@@ -159,7 +159,7 @@ class RegisterJudge {
   }
 
   #tryLevel(level: DecidableLevel, budget: Budget): void {
-    if (this.#isOutOfTime || !this.#isOpen(level)) return;
+    if (this.#isOutOfTime || !this.#isUndecided(level)) return;
     const [isolation, order] = LEVEL_DEFINITIONS[level];
     const isBySources = this.#history.versions.ambiguous.length > 0 && !implies(level, 'snapshot-isolation');
     const decision = withinBudget(() =>
@@ -185,7 +185,7 @@ class RegisterJudge {
     return this.#levelHolds(level) || this.#brokenAt(level) !== undefined;
   }
 
-  #isOpen(level: Level): boolean {
+  #isUndecided(level: Level): boolean {
     return !this.#isKnown(level) && !this.#abandonedLevels.has(level);
   }
 

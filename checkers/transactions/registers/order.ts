@@ -80,10 +80,10 @@ class Scheduler {
   readonly #budget: Budget;
   readonly #degrees: Int32Array;
   /** Ready nodes that write nothing, and so can be placed at once. */
-  readonly #free: number[] = [];
+  readonly #readyReaders: number[] = [];
   readonly #writers: Heap;
   /** Every node that has waited, including those placed since. */
-  readonly #blocked: Heap;
+  readonly #blockedNodes: Heap;
   readonly #ranks: Int32Array;
   /** By key: the current version, whether the key is locked, and the nodes that wait for it. */
   readonly #current: Int32Array;
@@ -102,7 +102,7 @@ class Scheduler {
     this.#ranks = new Int32Array(transactions * scale);
     for (let node = 0; node < this.#ranks.length; node++) this.#ranks[node] = ranks[node >> (scale - 1)]!;
     this.#writers = new Heap(this.#ranks);
-    this.#blocked = new Heap(this.#ranks);
+    this.#blockedNodes = new Heap(this.#ranks);
     this.#current = Int32Array.from(versions.ofKey, (_, key) => key);
     this.#isLocked = new Uint8Array(versions.ofKey.length);
     this.#waiting = versions.ofKey.map(() => undefined);
@@ -118,16 +118,16 @@ class Scheduler {
     // Read committed and read atomic accept any topological order, so those levels need no locks.
     const hasLocks = isolation !== 'committed' && isolation !== 'atomic';
     let count = 0;
-    for (let node = graph.nodes - 1; node >= 0; node--) if (degrees[node] === 0) this.#ready(node);
+    for (let node = graph.nodes - 1; node >= 0; node--) if (degrees[node] === 0) this.#markReady(node);
     for (;;) {
-      const ready = this.#free.pop() ?? (this.#isOverdue() ? undefined : this.#writers.pop());
-      const node = ready ?? this.#blocked.pop();
+      const ready = this.#readyReaders.pop() ?? (this.#isOverdue() ? undefined : this.#writers.pop());
+      const node = ready ?? this.#blockedNodes.pop();
       if (node === undefined) return count === graph.nodes ? nodes : undefined;
       if (hasLocks && node < this.#ranks.length && !this.#tryToRun(node, ready === undefined)) continue;
       degrees[node] = -1;
       nodes[count++] = node;
       for (let place = rows[node]!; place < rows[node + 1]!; place++) {
-        if (--degrees[graph.to(place)]! === 0) this.#ready(graph.to(place));
+        if (--degrees[graph.to(place)]! === 0) this.#markReady(graph.to(place));
       }
     }
   }
@@ -135,15 +135,15 @@ class Scheduler {
   /** Whether, by the history's real times, a waiting writer had committed before the next ready writer began. */
   #isOverdue(): boolean {
     const { history, scale } = this.#constraints;
-    const [waiting, next] = [this.#blocked.peek(), this.#writers.peek()];
+    const [waiting, next] = [this.#blockedNodes.peek(), this.#writers.peek()];
     if (!history.isTimed || waiting === undefined || next === undefined) return false;
     return this.#ranks[waiting]! < history.recording.begins.at(next >> (scale - 1));
   }
 
-  #ready(node: number): void {
+  #markReady(node: number): void {
     const one = this.#constraints.transactionOf(node);
     if (one >= 0 && this.#constraints.versions.written[one]!.length > 0) this.#writers.push(node);
-    else this.#free.push(node);
+    else this.#readyReaders.push(node);
   }
 
   /** Returns false if the node has to wait, or has been placed already. */
@@ -155,7 +155,7 @@ class Scheduler {
       return true;
     }
     this.#budget.spend(2 * SORT_WORK);
-    if (this.#waits[node]!++ === 0) this.#blocked.push(node);
+    if (this.#waits[node]!++ === 0) this.#blockedNodes.push(node);
     if (this.#waits[node]! < MAX_WAITS) (this.#waiting[key] ??= []).push(node);
     return false;
   }
@@ -186,7 +186,7 @@ class Scheduler {
       for (const version of read[one]!) {
         const { key, updaters } = all[version]!;
         if (updaters[0] === one || --this.#unread[version]! > 0 || version !== this.#current[key]) continue;
-        this.#wake(key);
+        this.#wakeWaiters(key);
       }
     }
     for (const version of written[one]!) {
@@ -194,11 +194,11 @@ class Scheduler {
       this.#isLocked[key] = isCommit ? 0 : 1;
       if (!isCommit) continue;
       this.#current[key] = version;
-      this.#wake(key);
+      this.#wakeWaiters(key);
     }
   }
 
-  #wake(key: number): void {
+  #wakeWaiters(key: number): void {
     const waiting = this.#waiting[key];
     if (waiting === undefined) return;
     this.#waiting[key] = undefined;

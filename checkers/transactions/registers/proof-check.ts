@@ -53,7 +53,7 @@ class ProofVerifier {
   }
 
   verify(paths: readonly (readonly number[])[]): void {
-    for (const path of paths) this.#follow(path);
+    for (const path of paths) this.#verifyPath(path);
     // Iterating over a set also visits the entries added meanwhile.
     for (const place of this.#usedEdges) assertProofStep(this.#isJustified(place));
   }
@@ -63,7 +63,7 @@ class ProofVerifier {
    * by edge: the constraint that one transaction ended before another began is a path of several edges through
    * auxiliary nodes.
    */
-  #follow(path: readonly number[]): void {
+  #verifyPath(path: readonly number[]): void {
     const constraints = this.#constraints;
     const { graph, history } = constraints;
     const { outcomes, begins, ends } = history.recording;
@@ -133,7 +133,7 @@ class ProofVerifier {
     if (writer < 0) return true;
     const targets = [constraints.beginOf(later)];
     const path = pathTo(constraints, constraints.commit(writer), targets, graph.edge(place), this.#budget);
-    this.#follow(path ?? []);
+    this.#verifyPath(path ?? []);
     return constraints.hasAntiDependencies && path !== undefined && path.length > 0;
   }
 
@@ -141,7 +141,7 @@ class ProofVerifier {
     const { isolation, versions } = this.#constraints;
     const reason = reasonOf(this.#constraints, place, earlier, later, this.#budget);
     if (reason.kind === 'assumed') return true;
-    this.#follow(reason.path);
+    this.#verifyPath(reason.path);
     if (reason.kind === 'seen')
       return this.#read(reason.reader, later) && (isolation !== 'atomic' || reason.path.length === 1);
     if (isolation === 'atomic' || isolation === 'causal') return false;

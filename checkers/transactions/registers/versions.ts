@@ -61,7 +61,7 @@ export function versionsOf(recording: Recording, sources?: readonly number[]): V
 class VersionIndexer {
   readonly #recording: Recording;
   readonly #sources: Iterator<number, undefined> | undefined;
-  readonly #live: Uint8Array;
+  readonly #isEffective: Uint8Array;
   readonly #allVersions: MutableVersion[];
   readonly #versionsByKey: number[][];
   /** By element; -1 if its transaction overwrote it or is not live. */
@@ -74,7 +74,7 @@ class VersionIndexer {
   constructor(recording: Recording, sources: readonly number[] | undefined) {
     this.#recording = recording;
     this.#sources = sources?.values();
-    this.#live = effectiveTransactions(recording);
+    this.#isEffective = effectiveTransactions(recording);
     this.#allVersions = recording.keys.map(({ initial }, key) => ({
       key,
       element: initial,
@@ -97,7 +97,7 @@ class VersionIndexer {
     return {
       all,
       ofKey: this.#versionsByKey,
-      live: this.#live,
+      live: this.#isEffective,
       read,
       written,
       misreads,
@@ -113,7 +113,7 @@ class VersionIndexer {
     const own: number[] = [];
     for (let writer = 0; writer < length; writer++) {
       let count = 0;
-      for (let step = firsts.at(writer); this.#live[writer] === 1 && stepKeys.at(step) >= 0; step++) {
+      for (let step = firsts.at(writer); this.#isEffective[writer] === 1 && stepKeys.at(step) >= 0; step++) {
         const element = stepValues.at(step);
         if (element < 0) continue;
         const key = stepKeys.at(step);
@@ -153,7 +153,7 @@ class VersionIndexer {
         accessedBy[key] = reader;
         if (value >= 0 || isFirst) expected[key] = element;
         if (value >= 0 || (!isFirst && expected[key] === element)) continue;
-        if (!isFirst) this.#misread('internal', reader, key, expected[key]!, element);
+        if (!isFirst) this.#recordMisread('internal', reader, key, expected[key]!, element);
         const source = this.#sourceOf(reader, key, element, isFirst);
         if (source < 0) continue;
         own[count++] = source;
@@ -175,7 +175,7 @@ class VersionIndexer {
     if (isInitial || (repeats.size > 0 && repeats.has(element)))
       return this.#sourceOfRepeated(reader, key, element, isFirst);
     if (writer !== reader && this.#versionOf[element]! >= 0) return this.#versionOf[element]!;
-    return this.#unreadable(reader, key, element, isFirst);
+    return this.#recordUnreadable(reader, key, element, isFirst);
   }
 
   #sourceOfRepeated(reader: number, key: number, element: number, isFirst: boolean): number {
@@ -195,24 +195,24 @@ class VersionIndexer {
     if (others.length === 1) return others[0]!;
     if (others.length === 0) {
       const write = writes.find((one) => outcomes.at(writers.at(one)) !== FAILED) ?? element;
-      return this.#unreadable(reader, key, write, isFirst);
+      return this.#recordUnreadable(reader, key, write, isFirst);
     }
     if (this.#sources !== undefined) return this.#sources.next().value!;
     this.#ambiguous.push({ reader, key, candidates });
     return -1;
   }
 
-  #unreadable(reader: number, key: number, element: number, isFirst: boolean): -1 {
+  #recordUnreadable(reader: number, key: number, element: number, isFirst: boolean): -1 {
     const { writers, outcomes } = this.#recording;
     const writer = writers.at(element);
-    if (writer < 0) this.#misread('garbage read', reader, key, element);
-    else if (outcomes.at(writer) === FAILED) this.#misread('aborted read', reader, key, element);
-    else if (writer !== reader) this.#misread('intermediate read', reader, key, element);
-    else if (isFirst) this.#misread('future read', reader, key, element);
+    if (writer < 0) this.#recordMisread('garbage read', reader, key, element);
+    else if (outcomes.at(writer) === FAILED) this.#recordMisread('aborted read', reader, key, element);
+    else if (writer !== reader) this.#recordMisread('intermediate read', reader, key, element);
+    else if (isFirst) this.#recordMisread('future read', reader, key, element);
     return -1;
   }
 
-  #misread(
+  #recordMisread(
     name: ReadAnomaly['name'],
     reader: number,
     key: number,

@@ -47,13 +47,13 @@ export class SupervisedChecks implements HistoryChecks {
 
   async validate(path: string): Promise<void> {
     const start = performance.now();
-    const report = await this.#perform('validate', path, 0);
+    const report = await this.#runTask('validate', path, 0);
     this.#validationResults.set(path, report ?? performance.now() - start);
   }
 
   async check(path: string): Promise<Report> {
     const validated = this.#validationResults.get(path) ?? 0;
-    return typeof validated === 'number' ? (await this.#perform('check', path, validated))! : validated;
+    return typeof validated === 'number' ? (await this.#runTask('check', path, validated))! : validated;
   }
 
   async close(): Promise<void> {
@@ -61,7 +61,7 @@ export class SupervisedChecks implements HistoryChecks {
     this.#worker = undefined;
   }
 
-  async #perform(kind: CheckTask['kind'], path: string, spent: number): Promise<Report | undefined> {
+  async #runTask(kind: CheckTask['kind'], path: string, spent: number): Promise<Report | undefined> {
     const { checkRequest } = this.#options;
     const history = historyAt(path);
     const worker = (this.#worker ??= await this.#start());
@@ -78,10 +78,13 @@ export class SupervisedChecks implements HistoryChecks {
       const copy = isStream ? { path: history, fd: await keptCopy(history, abort.signal) } : undefined;
       const timeLeft = deadline && deadline - performance.now();
       worker.postMessage({ kind, path, copy, timeLeft, memory: this.#memory } satisfies CheckTask);
-      return this.#answer(worker, history, known);
+      return this.#awaitResult(worker, history, known);
     };
     try {
-      const outcome = await Promise.race([work(), this.#limit(deadline ?? Infinity, known, abort.signal)]);
+      const outcome = await Promise.race([
+        work(),
+        this.#awaitLimit(deadline ?? Infinity, known, abort.signal),
+      ]);
       if (typeof outcome !== 'string') return outcome;
       await this.close();
       return reportAtLimit(history, { limit: outcome, ...known }, checkRequest);
@@ -114,7 +117,7 @@ export class SupervisedChecks implements HistoryChecks {
   }
 
   /** Resolves with the worker's result, and keeps `known` up to date until then. */
-  #answer(worker: Worker, history: string, known: CheckProgress): Promise<Report | undefined> {
+  #awaitResult(worker: Worker, history: string, known: CheckProgress): Promise<Report | undefined> {
     const { progress, onPartial } = this.#options;
     return new Promise((resolve, reject) => {
       worker.on('error', reject).on('message', (message: WorkerMessage) => {
@@ -129,7 +132,7 @@ export class SupervisedChecks implements HistoryChecks {
   }
 
   /** Resolves when a limit is reached. */
-  #limit(deadline: number, known: CheckProgress, signal: AbortSignal): Promise<CutShort['limit']> {
+  #awaitLimit(deadline: number, known: CheckProgress, signal: AbortSignal): Promise<CutShort['limit']> {
     const end = deadline + Math.max(GRACE_MS, GRACE_SHARE * this.#options.checkRequest.timeout);
     const memory = this.#memory;
     return new Promise((resolve) => {

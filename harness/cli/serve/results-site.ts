@@ -44,10 +44,10 @@ export class ResultsSite {
 
   /** `address` is the path of a URL. Returns undefined if nothing has that address. */
   async get(address: string): Promise<SiteResource | undefined> {
-    if (address === '/') return { page: this.#list() };
+    if (address === '/') return { page: this.#indexPage() };
     const [, kind, name = ''] = /^\/(\w+)\/(.+)$/s.exec(decodePath(address)) ?? [];
     const path = resolve(this.#root, name);
-    if (kind === 'files') return this.#files(path);
+    if (kind === 'files') return this.#fileResource(path);
     if (kind === 'campaigns' && this.#campaigns.includes(path))
       return { page: campaignPageHtml(readCampaign(path), this.links) };
     if (kind !== 'runs') return undefined;
@@ -55,7 +55,9 @@ export class ResultsSite {
     if (folder !== undefined) return { page: await reportOf(folder, this.links) };
     // `/runs/RUN/NODE.log` is a short address of a node's log.
     const [, run, node] = /^(.+)\/([^/]+)\.log$/.exec(name) ?? [];
-    return run === undefined ? undefined : this.#files(resolve(this.#root, run, 'nodes', node!, 'node.log'));
+    return run === undefined
+      ? undefined
+      : this.#fileResource(resolve(this.#root, run, 'nodes', node!, 'node.log'));
   }
 
   #nameOf(path: string): string {
@@ -66,7 +68,7 @@ export class ResultsSite {
     return `/campaigns/${encodeURIComponent(this.#nameOf(path))}`;
   }
 
-  #list(): string {
+  #indexPage(): string {
     const campaigns = this.#campaigns.map((path) =>
       campaignRow(path, this.#nameOf(path), this.#campaignAddress(path), this.links),
     );
@@ -77,17 +79,17 @@ export class ResultsSite {
     );
   }
 
-  #files(path: string): SiteResource | undefined {
+  #fileResource(path: string): SiteResource | undefined {
     const owner = [...this.#runs.map((run) => run.path), ...this.#campaigns].find((each) =>
       isInside(each, path),
     );
     if (owner === undefined || !isWithin(owner, path)) return undefined;
     const stats = statSync(path);
-    if (stats.isDirectory()) return { page: this.#listing(path, owner) };
+    if (stats.isDirectory()) return { page: this.#folderListing(path, owner) };
     return stats.isFile() ? { file: path } : undefined;
   }
 
-  #listing(path: string, owner: string): string {
+  #folderListing(path: string, owner: string): string {
     const { links } = this;
     const isCampaign = this.#campaigns.includes(owner);
     const files = filesIn(path, path === owner ? 2 : 0);

@@ -54,11 +54,11 @@ export class CheckExplainer {
     if (op.type === 'invoke') return void this.#open.set(op.process, op);
     const invocation = this.#open.get(op.process);
     this.#open.delete(op.process);
-    if (invocation !== undefined) this.#offer(invocation, op);
+    if (invocation !== undefined) this.#offerOperation(invocation, op);
   }
 
   finish(): ViolationText {
-    for (const invocation of this.#open.values()) this.#offer(invocation, undefined);
+    for (const invocation of this.#open.values()) this.#offerOperation(invocation, undefined);
     const account = this.#topics.reduce<CheckExplanation | undefined>(
       (found, { topic, acts }) => found ?? topic.explain(acts.sort((a, b) => a.op - b.op)),
       undefined,
@@ -67,7 +67,7 @@ export class CheckExplainer {
     return { pattern: account.pattern, sentences: [...account.sentences, ...this.#faultSentences(account)] };
   }
 
-  #offer(invocation: Op, completion: Op | undefined): void {
+  #offerOperation(invocation: Op, completion: Op | undefined): void {
     const act = observedOperationOf({ invocation, completion });
     for (const { topic, acts } of this.#topics) {
       const kept = topic.keep(act, completion?.index);

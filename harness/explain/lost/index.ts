@@ -66,7 +66,9 @@ export class LostExplainer {
     return {
       pattern: 'lost element',
       sentences: [
-        ...explained.flatMap((element) => this.#sentences(element, carrying?.get(identity(element.element)))),
+        ...explained.flatMap((element) =>
+          this.#explainElement(element, carrying?.get(identity(element.element))),
+        ),
         ...(more > 0 ? [`${more} more ${more === 1 ? 'was' : 'were'} lost.`] : []),
       ],
     };
@@ -90,7 +92,10 @@ export class LostExplainer {
     return found;
   }
 
-  #sentences({ element, missing, acknowledged }: LostElement, messages: SendAttempts | undefined): string[] {
+  #explainElement(
+    { element, missing, acknowledged }: LostElement,
+    messages: SendAttempts | undefined,
+  ): string[] {
     const where =
       acknowledged === null
         ? 'seen in a read'
@@ -100,7 +105,7 @@ export class LostExplainer {
     // Group nodes with the same cause.
     const byCause = new Map<string, string[]>();
     for (const node of missing) {
-      const cause = this.#cause(node, messages, acknowledged?.node ?? undefined, acknowledged?.time);
+      const cause = this.#causeSentence(node, messages, acknowledged?.node ?? undefined, acknowledged?.time);
       byCause.set(cause, [...(byCause.get(cause) ?? []), node]);
     }
     const causes = [...byCause].sort(
@@ -111,7 +116,7 @@ export class LostExplainer {
     );
   }
 
-  #cause(
+  #causeSentence(
     node: string,
     messages: SendAttempts,
     acknowledgedBy: string | undefined,

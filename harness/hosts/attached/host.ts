@@ -76,7 +76,11 @@ class AttachedHost implements Host {
       }
       this.#isAttached = true;
       onAttached?.(this.#prefix);
-      await system.program.prepare?.({ ...this.#env(0), nodes: topology.clientNodes }, this.#runOn, options);
+      await system.program.prepare?.(
+        { ...this.#programEnv(0), nodes: topology.clientNodes },
+        this.#runOn,
+        options,
+      );
     } catch (error) {
       await this.#cleanUp();
       throw new SetupError(this.#redact(errorText(error)));
@@ -85,12 +89,12 @@ class AttachedHost implements Host {
 
   clientEnv(seed: number, client = 0): ClientEnv {
     const nodes = this.#options.topology.clientNodes;
-    return { ...this.#env(seed), nodes, home: nodes[client % nodes.length]! };
+    return { ...this.#programEnv(seed), nodes, home: nodes[client % nodes.length]! };
   }
 
   cut(links: readonly Link[]): Promise<void> {
     return this.#waitForAll(
-      links.map(({ from, to }) => this.#begin('partition', describeCut({ from, to }), { from, to })),
+      links.map(({ from, to }) => this.#beginFault('partition', describeCut({ from, to }), { from, to })),
     );
   }
 
@@ -99,7 +103,7 @@ class AttachedHost implements Host {
   }
 
   pause(node: NodeId): Promise<void> {
-    return this.#waitForAll([this.#begin('pause', `the pause of ${node}`, { node })]);
+    return this.#waitForAll([this.#beginFault('pause', `the pause of ${node}`, { node })]);
   }
 
   resume(node: NodeId): Promise<void> {
@@ -110,7 +114,7 @@ class AttachedHost implements Host {
     // Resume the node first: a crash is verified by the node not answering, and a paused node does not answer either.
     await this.resume(node);
     this.#mayRestart(node);
-    await this.#waitForAll([this.#begin('crash', `the crash of ${node}`, { node })]);
+    await this.#waitForAll([this.#beginFault('crash', `the crash of ${node}`, { node })]);
   }
 
   restart(node: NodeId): Promise<void> {
@@ -132,7 +136,7 @@ class AttachedHost implements Host {
   async status(node: NodeId, timeout = 500): Promise<HostStatus | undefined> {
     const incarnation = this.#incarnations.get(node) ?? 0;
     const { roles } = this.#options.system;
-    const asked = this.#options.system.program.status?.(this.#env(0), node, this.#runOn);
+    const asked = this.#options.system.program.status?.(this.#programEnv(0), node, this.#runOn);
     const status =
       asked &&
       (await within(
@@ -158,7 +162,7 @@ class AttachedHost implements Host {
     const action = this.#options.system.program.actions?.[name];
     if (action === undefined) throw new Error(`this system has no action ${JSON.stringify(name)}`);
     this.#mayRestart(node);
-    const answer = await action.run(this.#env(0), node, this.#runOn).catch((error: unknown) => {
+    const answer = await action.run(this.#programEnv(0), node, this.#runOn).catch((error: unknown) => {
       throw new Error(this.#redact(errorText(error)));
     });
     this.#mayRestart(node);
@@ -186,7 +190,7 @@ class AttachedHost implements Host {
   async #cleanUp(): Promise<void> {
     const { system, options, onNotice } = this.#options;
     if (!this.#isAttached) return;
-    const left = (await system.program.cleanUp?.(this.#env(0), options)) ?? [];
+    const left = (await system.program.cleanUp?.(this.#programEnv(0), options)) ?? [];
     for (const text of left) onNotice?.(this.#redact(text));
   }
 
@@ -194,9 +198,9 @@ class AttachedHost implements Host {
   async #problemOf(node: NodeId, timeout: number): Promise<string | undefined> {
     const { status, ready } = this.#options.system.program;
     const ask = async (): Promise<string> => {
-      if (status && (await status(this.#env(0), node, this.#runOn)) === undefined)
+      if (status && (await status(this.#programEnv(0), node, this.#runOn)) === undefined)
         return 'it reports no status';
-      return (await ready?.(this.#env(0), [node], this.#runOn)) === false ? 'it is not ready' : '';
+      return (await ready?.(this.#programEnv(0), [node], this.#runOn)) === false ? 'it is not ready' : '';
     };
     const problem = (await within(timeout, ask().catch(errorText))) ?? `no response within ${timeout} ms`;
     return problem === '' ? undefined : problem;
@@ -215,7 +219,7 @@ class AttachedHost implements Host {
   }
 
   /** `ends` has the node of the fault, or both ends of its link. */
-  async #begin(
+  async #beginFault(
     fault: (typeof COMMAND_FAULTS)[number],
     name: string,
     ends: { node: NodeId } | Link,
@@ -261,7 +265,7 @@ class AttachedHost implements Host {
   readonly #runOn: RunOn = (_node, { argv, env = {} }) =>
     runCommand(argv, { cwd: this.#options.settings.folder, env, timeout: COMMAND_TIMEOUT, isTethered: true });
 
-  #env(seed: number): ProgramEnv {
+  #programEnv(seed: number): ProgramEnv {
     const draw = uniformRandom(seed);
     const { nodes, options, settings } = this.#options;
     const addressOf = (node: NodeId): string => this.#reach(node, 0).host;

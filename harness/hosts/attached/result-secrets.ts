@@ -30,7 +30,7 @@ export class ResultRedactor {
   /** Changes the completion in place, because a copy would lack its trace. */
   hideIn(completion: Completion): Completion {
     const { error, value, trace } = completion;
-    const hide = (result: Json): Json => mapTexts(result, (text) => this.#hidden(text));
+    const hide = (result: Json): Json => mapTexts(result, (text) => this.#redactUnlessWritten(text));
     for (const statement of trace?.statements ?? [])
       Object.assign(
         statement,
@@ -44,7 +44,7 @@ export class ResultRedactor {
     );
   }
 
-  #hidden(text: string): string {
+  #redactUnlessWritten(text: string): string {
     const hidden = this.#redact(text);
     return hidden === text || this.#isWritten(text) ? text : hidden;
   }

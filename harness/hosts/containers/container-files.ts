@@ -50,20 +50,20 @@ export class ContainerFiles {
   readonly root: string;
   readonly #options: ContainerFilesOptions;
   /** The image, its layer and the system's mounts. */
-  readonly #base: string;
+  readonly #baseMounts: string;
   readonly #layer: string;
   #isMounted = false;
 
   constructor(options: ContainerFilesOptions) {
     this.#options = options;
     this.root = join(options.folder, 'root');
-    this.#base = join(options.folder, 'base');
+    this.#baseMounts = join(options.folder, 'base');
     this.#layer = join(options.folder, 'layer');
   }
 
   async create(): Promise<void> {
     const { container, folder, system, within, etc } = this.#options;
-    const base = this.#base;
+    const base = this.#baseMounts;
     for (const path of [this.root, base, this.#layer, join(folder, 'work'), join(folder, 'image')])
       mkdirSync(path, { recursive: true });
     chmodSync(this.#layer, 0o755);
@@ -87,7 +87,7 @@ export class ContainerFiles {
     const { container, exposed, sdkOutput, onMounted } = this.#options;
     const { root } = this;
     if (this.#isMounted) await runCommand(['umount', '--no-mtab', '--lazy', root]);
-    await mount('--rbind', this.#base, root);
+    await mount('--rbind', this.#baseMounts, root);
     this.#isMounted = true;
     const sdk = sdkOutput === undefined ? [] : [{ source: sdkOutput, target: SDK_FOLDER, isReadOnly: false }];
     const mounts: readonly (Mount | BindSpec)[] = [

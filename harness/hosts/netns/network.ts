@@ -73,16 +73,19 @@ export class Network {
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
     if (mode === 'discard') throw new Error('mode `discard` does not apply to the TCP streams of a program');
     const set = NFT_SET_NAMES[mode];
-    const again = links.filter((link) => this.#cuts.has(this.#pair(link)));
+    const again = links.filter((link) => this.#cuts.has(this.#addressPair(link)));
     // Use one transaction, so that no packet passes while a link changes mode.
-    await this.#change([...this.#removals(again), ...setElementCommands('add', set, links.map(this.#pair))]);
-    for (const link of links) this.#cuts.set(this.#pair(link), set);
+    await this.#applyCommands([
+      ...this.#removalCommands(again),
+      ...setElementCommands('add', set, links.map(this.#addressPair)),
+    ]);
+    for (const link of links) this.#cuts.set(this.#addressPair(link), set);
   }
 
   async heal(links: readonly Link[]): Promise<void> {
-    const cut = links.filter((link) => this.#cuts.has(this.#pair(link)));
-    await this.#change(this.#removals(cut));
-    for (const link of cut) this.#cuts.delete(this.#pair(link));
+    const cut = links.filter((link) => this.#cuts.has(this.#addressPair(link)));
+    await this.#applyCommands(this.#removalCommands(cut));
+    for (const link of cut) this.#cuts.delete(this.#addressPair(link));
   }
 
   async counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
@@ -93,12 +96,12 @@ export class Network {
         if (elem?.counter) bytes.set(`${set?.name} ${elem.val.concat.join(' . ')}`, elem.counter.bytes);
       }
     }
-    const read = (set: string, link: Link): number => bytes.get(`${set} ${this.#pair(link)}`) ?? 0;
+    const read = (set: string, link: Link): number => bytes.get(`${set} ${this.#addressPair(link)}`) ?? 0;
     return links.map((link) => ({ offered: read('offered', link), delivered: read('delivered', link) }));
   }
 
-  #removals(links: readonly Link[]): readonly string[] {
-    const pairs = links.map(this.#pair);
+  #removalCommands(links: readonly Link[]): readonly string[] {
+    const pairs = links.map(this.#addressPair);
     return Object.values(NFT_SET_NAMES).flatMap((set) =>
       setElementCommands(
         'delete',
@@ -108,11 +111,11 @@ export class Network {
     );
   }
 
-  async #change(steps: readonly string[]): Promise<void> {
+  async #applyCommands(steps: readonly string[]): Promise<void> {
     if (steps.length > 0) await runCommand(['nft', '-f', '-'], { input: steps.join('\n') });
   }
 
-  readonly #pair = ({ from, to }: Link): string =>
+  readonly #addressPair = ({ from, to }: Link): string =>
     `${addressOf(from, this.#nodes)} . ${addressOf(to, this.#nodes)}`;
 }
 

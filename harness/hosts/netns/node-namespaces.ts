@@ -32,14 +32,14 @@ export interface NodeNamespacesOptions extends AddressedNodes {
 export class NodeNamespaces {
   readonly nodes: readonly NodeId[];
   readonly identities: NodeIdentities;
-  readonly #needed: readonly string[];
+  readonly #neededPaths: readonly string[];
   readonly #tuning: TcpTuning;
   #folder = '';
 
   constructor({ nodes, identities, needed }: NodeNamespacesOptions, tuning: TcpTuning) {
     this.nodes = nodes;
     this.identities = identities;
-    this.#needed = needed;
+    this.#neededPaths = needed;
     this.#tuning = tuning;
   }
 
@@ -49,10 +49,10 @@ export class NodeNamespaces {
     if (nodes.length > MAX_NODES) throw new Error(`host netns supports at most ${MAX_NODES} nodes`);
     checkAddresses(this);
     locateExecutables([{ name: 'ip', package: 'iproute2' }], sandboxEnvironment()['PATH'] ?? '');
-    this.#folder = await ownFolder(this.#needed);
+    this.#folder = await ownFolder(this.#neededPaths);
     await Promise.all([
       nameNodes(this, this.#folder),
-      ownSharedMemory(this.#needed),
+      ownSharedMemory(this.#neededPaths),
       connectNamespaces(this, this.#folder, this.#tuning),
     ]);
   }
@@ -83,7 +83,7 @@ export class NodeNamespaces {
   }
 
   boot(node: NodeId): Promise<NodeBoot> {
-    return bootNode(node, join(this.#folder, '.boot', node), mayHide(SHARED_MEMORY, this.#needed));
+    return bootNode(node, join(this.#folder, '.boot', node), mayHide(SHARED_MEMORY, this.#neededPaths));
   }
 
   containerSupport(): ContainerSupport {

@@ -84,7 +84,7 @@ export class Shaper {
   async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
     if (shape !== null) await this.#helper.call('shape', links, shape);
     const changed = links
-      .map((link) => this.#element(link))
+      .map((link) => this.#addressPair(link))
       .filter((link) => this.#shapedLinks.has(link) === (shape === null));
     if (changed.length > 0) {
       const change = shape === null ? 'delete' : 'add';
@@ -105,11 +105,11 @@ export class Shaper {
     await this.#helper.stop();
   }
 
-  #element({ from, to }: Link): string {
-    return `${this.#address(from)} . ${this.#address(to)}`;
+  #addressPair({ from, to }: Link): string {
+    return `${this.#addressOfEndpoint(from)} . ${this.#addressOfEndpoint(to)}`;
   }
 
-  #address(endpoint: Endpoint): string {
+  #addressOfEndpoint(endpoint: Endpoint): string {
     const address = this.#addresses[endpoint];
     if (address === undefined) throw new Error(`${endpoint} has no address`);
     return address;

@@ -15,7 +15,7 @@ const machineTime = (): number => performance.timeOrigin + performance.now();
 export class NodeLog {
   readonly #file: number;
   readonly #incarnation: number;
-  readonly #turn: EndOfTurn;
+  readonly #endOfTurn: EndOfTurn;
   readonly #now: () => number;
   readonly #flush = () => this.flush();
   #pending = '';
@@ -26,7 +26,7 @@ export class NodeLog {
     this.#file = openSync(path, 'a');
     this.#size = fstatSync(this.#file).size;
     this.#incarnation = incarnation;
-    this.#turn = turn;
+    this.#endOfTurn = turn;
     this.#now = now;
   }
 
@@ -36,7 +36,7 @@ export class NodeLog {
     let line = escapeControls(JSON.stringify({ time, incarnation: this.#incarnation, event, data }));
     this.#size += line.length;
     if (this.#size > MAX_LOG_BYTES) line = JSON.stringify({ time, event: 'log-full' });
-    if (this.#pending === '') this.#turn.add(this.#flush);
+    if (this.#pending === '') this.#endOfTurn.add(this.#flush);
     this.#pending += `${line}\n`;
   }
 

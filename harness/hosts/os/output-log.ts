@@ -61,7 +61,7 @@ export class OutputLog {
     this.#offset = from;
     this.#onLine = onLine;
     this.#log = new NodeLog(log, incarnation, new EndOfTurn(), now);
-    this.#timer = setTimeout(() => this.#follow(), 0);
+    this.#timer = setTimeout(() => this.#followFile(), 0);
   }
 
   /** The last few lines, joined. */
@@ -83,7 +83,7 @@ export class OutputLog {
   close(): void {
     if (this.#closed) return;
     this.read();
-    if (this.#partialLine !== '') this.#split('\n', true);
+    if (this.#partialLine !== '') this.#splitLines('\n', true);
     this.#limitFile();
     this.#closed = true;
     clearTimeout(this.#timer);
@@ -93,9 +93,9 @@ export class OutputLog {
   }
 
   /** Waits for change events when up to date, and polls while behind, when such events would flood the event loop. */
-  #follow(): void {
+  #followFile(): void {
     if (this.#closed) return;
-    this.#watcher ??= watch(this.#file, () => this.#follow());
+    this.#watcher ??= watch(this.#file, () => this.#followFile());
     const isBehind = this.#readChunk() === CHUNK_BYTES;
     this.#limitFile();
     if (!isBehind) return;
@@ -103,7 +103,7 @@ export class OutputLog {
     this.#watcher = undefined;
     const { size } = fstatSync(this.#fd);
     if (size - this.#offset > MAX_BACKLOG) this.#skipTo(size - CHUNK_BYTES);
-    this.#timer = setTimeout(() => this.#follow(), PAUSE_MS);
+    this.#timer = setTimeout(() => this.#followFile(), PAUSE_MS);
   }
 
   #limitFile(): void {
@@ -132,11 +132,11 @@ export class OutputLog {
   #readChunk(): number {
     const bytes = readSync(this.#fd, this.#buffer, 0, CHUNK_BYTES, this.#offset);
     this.#offset += bytes;
-    this.#split(this.#decoder.decode(this.#buffer.subarray(0, bytes), { stream: true }));
+    this.#splitLines(this.#decoder.decode(this.#buffer.subarray(0, bytes), { stream: true }));
     return bytes;
   }
 
-  #split(text: string, isCut = false): void {
+  #splitLines(text: string, isCut = false): void {
     const lines = (this.#partialLine + text).split('\n');
     this.#partialLine = lines.pop()!.slice(0, MAX_LINE_LENGTH);
     if (this.#isMidLine) this.#isMidLine = lines.shift() === undefined;

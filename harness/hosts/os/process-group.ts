@@ -19,18 +19,18 @@ export class ProcessGroup {
 
   /** Sends SIGKILL to the whole group. */
   kill(): void {
-    this.#signal('SIGKILL');
+    this.#sendSignal('SIGKILL');
   }
 
   /** Resolves when every thread of the leader has stopped. */
   async pause(): Promise<void> {
-    this.#signal('SIGSTOP');
+    this.#sendSignal('SIGSTOP');
     await this.#waitUntil('stop', (states) => states.every((state) => state === 'T' || state === 't'));
   }
 
   /** Resolves when the leader is running again. */
   async resume(): Promise<void> {
-    this.#signal('SIGCONT');
+    this.#sendSignal('SIGCONT');
     await this.#waitUntil('go on', (states) => !states.includes('T'));
   }
 
@@ -43,7 +43,7 @@ export class ProcessGroup {
     return state === 'T' || state === 't' ? 'stopped' : 'running';
   }
 
-  #signal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void {
+  #sendSignal(signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void {
     if (this.#hasEnded) return;
     try {
       process.kill(-this.#leader, signal);

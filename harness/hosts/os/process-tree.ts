@@ -7,13 +7,13 @@ import { readFileSync } from 'node:fs';
 import { processTable } from './process-table.ts';
 
 export class ProcessTree {
-  readonly #mark: string | undefined;
+  readonly #environmentMark: string | undefined;
   /** Maps each PID to its start time, to detect PID reuse. */
   readonly #members = new Map<number, string>();
 
   /** `mark` is an environment entry, `NAME=value`. Omit it if parent links are sufficient. */
   constructor(mark?: string) {
-    this.#mark = mark;
+    this.#environmentMark = mark;
   }
 
   /** Returns the PIDs of the current members, including zombies. */
@@ -23,7 +23,9 @@ export class ProcessTree {
       if (table.get(pid)?.started !== started) this.#members.delete(pid);
     }
     const isMarked = (pid: number): boolean =>
-      this.#mark !== undefined && !this.#members.has(pid) && environmentOf(pid).includes(this.#mark);
+      this.#environmentMark !== undefined &&
+      !this.#members.has(pid) &&
+      environmentOf(pid).includes(this.#environmentMark);
     const found = [...this.#members.keys(), ...known, ...[...table.keys()].filter(isMarked)];
     const children = new Map<number, number[]>();
     for (const [pid, { parent }] of table) children.set(parent, [...(children.get(parent) ?? []), pid]);

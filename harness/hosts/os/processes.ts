@@ -34,20 +34,20 @@ export class Processes {
 
   /** Resolves when every thread of every process has stopped. */
   stop(): Promise<void> {
-    return this.#signal('SIGSTOP', (pid) => areAllThreadsIn(pid, STOPPED_STATES));
+    return this.#signalUntilDone('SIGSTOP', (pid) => areAllThreadsIn(pid, STOPPED_STATES));
   }
 
   resume(): Promise<void> {
-    return this.#signal('SIGCONT', (pid) => !threadStates(pid).includes('T'));
+    return this.#signalUntilDone('SIGCONT', (pid) => !threadStates(pid).includes('T'));
   }
 
   /** Kills all processes and resolves when none is left. */
   kill(): Promise<void> {
-    return this.#signal('SIGKILL', (pid) => areAllThreadsIn(pid, ENDED_STATES));
+    return this.#signalUntilDone('SIGKILL', (pid) => areAllThreadsIn(pid, ENDED_STATES));
   }
 
   /** Repeats the signal until it has taken effect on every process, because processes may fork meanwhile. */
-  async #signal(signal: NodeJS.Signals, isReached: (pid: number) => boolean): Promise<void> {
+  async #signalUntilDone(signal: NodeJS.Signals, isReached: (pid: number) => boolean): Promise<void> {
     const deadline = performance.now() + SIGNAL_TIMEOUT_MS;
     for (;;) {
       const left = this.list().filter((pid) => !isReached(pid));

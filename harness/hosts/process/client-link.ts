@@ -27,13 +27,13 @@ interface PendingRequest {
 export class ClientLink {
   readonly #address: Address;
   readonly #secret: string;
-  readonly #turn: EndOfTurn;
+  readonly #endOfTurn: EndOfTurn;
   readonly #backoff = new Backoff();
   readonly #writer = new FrameWriter();
   /** Requests not yet written. */
   readonly #waiting = new Map<number, PendingRequest>();
   /** Requests written at least in part. */
-  readonly #sent = new Map<number, PendingRequest>();
+  readonly #sentRequests = new Map<number, PendingRequest>();
   readonly #flush = () => this.#write();
   #socket: Socket | undefined;
   #welcome = false;
@@ -43,7 +43,7 @@ export class ClientLink {
   constructor(address: Address, secret: string, turn: EndOfTurn) {
     this.#secret = secret;
     this.#address = address;
-    this.#turn = turn;
+    this.#endOfTurn = turn;
   }
 
   /** `process` is the logical client's process number in the history. */
@@ -54,9 +54,9 @@ export class ClientLink {
       setImmediate(() => done({ kind: 'not-sent' }));
       return;
     }
-    const cancelTimeout = setTimer(timeout, () => this.#timedOut(id));
+    const cancelTimeout = setTimer(timeout, () => this.#onTimeout(id));
     this.#waiting.set(id, { payload, done, cancelTimeout });
-    this.#turn.add(this.#flush);
+    this.#endOfTurn.add(this.#flush);
   }
 
   close(): void {
@@ -68,17 +68,17 @@ export class ClientLink {
 
   #write(): void {
     if (this.#waiting.size === 0 || this.#closed) return;
-    if (this.#socket === undefined) this.#backoff.attempt(() => this.#dial());
+    if (this.#socket === undefined) this.#backoff.attempt(() => this.#openConnection());
     if (this.#socket === undefined || !this.#welcome || this.#socket.destroyed) return;
     for (const [id, pending] of this.#waiting) {
       this.#writer.push(pending.payload);
-      this.#sent.set(id, pending);
+      this.#sentRequests.set(id, pending);
     }
     this.#waiting.clear();
     writeAll(this.#socket, this.#writer.take());
   }
 
-  #dial(): void {
+  #openConnection(): void {
     const socket = connect({ ...this.#address, noDelay: true });
     const reader = new wire.FrameReader();
     this.#socket = socket;
@@ -112,18 +112,18 @@ export class ClientLink {
       this.#backoff.connected();
       this.#write();
     } else if (frame.kind === 'reply') {
-      const pending = this.#sent.get(frame.id);
+      const pending = this.#sentRequests.get(frame.id);
       if (pending === undefined) return; // the request already timed out
-      this.#sent.delete(frame.id);
+      this.#sentRequests.delete(frame.id);
       completeRequest(pending, { kind: 'reply', body: frame.body });
     } else throw new wire.WireError(`a ${frame.kind} from a node`);
   }
 
-  #timedOut(id: number): void {
+  #onTimeout(id: number): void {
     const waiting = this.#waiting.get(id);
-    const pending = waiting ?? this.#sent.get(id);
+    const pending = waiting ?? this.#sentRequests.get(id);
     this.#waiting.delete(id);
-    this.#sent.delete(id);
+    this.#sentRequests.delete(id);
     if (pending === undefined) return;
     completeRequest(
       pending,
@@ -132,9 +132,9 @@ export class ClientLink {
   }
 
   #onConnectionLost(): void {
-    const sent = [...this.#sent.values()];
+    const sent = [...this.#sentRequests.values()];
     const waiting = [...this.#waiting.values()];
-    this.#sent.clear();
+    this.#sentRequests.clear();
     this.#waiting.clear();
     for (const pending of sent) completeRequest(pending, { kind: 'no-answer', why: 'closed' });
     for (const pending of waiting) completeRequest(pending, { kind: 'not-sent' });

@@ -47,17 +47,17 @@ export class DiskHealth {
     const trouble = this.#fault;
     const refusal = refusalOf(trouble, batch);
     const slowed = refusal === undefined && trouble?.kind === 'slow' ? batch.syncs : 0;
-    this.#count(batch.syncs, slowed, refusal === undefined ? 0 : batch.syncs);
+    this.#addToCounters(batch.syncs, slowed, refusal === undefined ? 0 : batch.syncs);
     if (refusal !== undefined) throw new InjectedDiskError(refusal);
-    if (trouble?.kind === 'slow' && slowed > 0) await this.#wait(trouble.delay);
+    if (trouble?.kind === 'slow' && slowed > 0) await this.#waitOutDelay(trouble.delay);
   }
 
   /** Counts syncs and replaces that failed because they were queued behind a refused batch. */
   refused(syncs: number): void {
-    this.#count(syncs, 0, syncs);
+    this.#addToCounters(syncs, 0, syncs);
   }
 
-  #count(syncs: number, slowed: number, failed: number): void {
+  #addToCounters(syncs: number, slowed: number, failed: number): void {
     const { counters } = this;
     this.#counters = {
       syncs: counters.syncs + syncs,
@@ -67,7 +67,7 @@ export class DiskHealth {
     if (slowed + failed > 0) this.#onHit(this.#counters);
   }
 
-  #wait(delay: number): Promise<void> {
+  #waitOutDelay(delay: number): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {
         clearTimeout(timer);

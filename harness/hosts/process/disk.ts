@@ -10,7 +10,7 @@ const VALID_FILE_NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
 export class FileDisk implements Disk {
   readonly #directory: string;
-  readonly #turn: EndOfTurn;
+  readonly #endOfTurn: EndOfTurn;
   readonly #health: DiskHealth;
   readonly #complete: (completion: DiskCompletion) => void;
   readonly #files = new Map<string, StoredFile>();
@@ -24,7 +24,7 @@ export class FileDisk implements Disk {
     complete: (completion: DiskCompletion) => void,
   ) {
     this.#directory = directory;
-    this.#turn = turn;
+    this.#endOfTurn = turn;
     this.#health = health;
     this.#complete = complete;
     mkdirSync(directory, { recursive: true });
@@ -73,7 +73,7 @@ export class FileDisk implements Disk {
       if (!VALID_FILE_NAME.test(name)) throw new Error(`invalid file name: ${JSON.stringify(name)}`);
       this.#files.set(name, (file = this.#createStoredFile(name, undefined)));
     }
-    this.#turn.add(this.#work);
+    this.#endOfTurn.add(this.#processFiles);
     return file;
   }
 
@@ -81,7 +81,7 @@ export class FileDisk implements Disk {
     return new StoredFile(this.#directory, name, size, this.#health, this.#complete);
   }
 
-  readonly #work = () => {
+  readonly #processFiles = () => {
     for (const [name, file] of this.#files) {
       file.work();
       if (file.forgettable) this.#files.delete(name);

@@ -39,7 +39,7 @@ export class NodeProcess implements Incarnation {
   readonly gone: Promise<unknown>;
   readonly #child: ReturnType<typeof launch>;
   readonly #group: ProcessGroup;
-  #killed = false;
+  #wasKilled = false;
   readonly #startTimer: NodeJS.Timeout;
   /** Exit reason reported by the process, or set by the startup timeout. */
   #exitReason: NodeEnd | undefined;
@@ -56,7 +56,7 @@ export class NodeProcess implements Incarnation {
     supervisor.register(pid);
 
     this.#startTimer = setTimeout(
-      () => this.#abandon(`it was not up after ${START_TIMEOUT} ms`),
+      () => this.#killWithReason(`it was not up after ${START_TIMEOUT} ms`),
       START_TIMEOUT,
     );
     this.peer = connect<NodeApi, NodeOwner>(child, {
@@ -71,7 +71,7 @@ export class NodeProcess implements Incarnation {
       this.#group.ended();
       supervisor.unregister(pid);
       // The message with the exit reason may still be in the IPC channel.
-      const killed = this.#killed;
+      const killed = this.#wasKilled;
       if (!killed && child.connected) await Promise.race([heard, sleep(FINAL_OUTPUT_WAIT_MS)]);
       const ended = signal === null ? `it exited with code ${code}` : `it was killed by ${signal}`;
       const end = killed
@@ -92,7 +92,7 @@ export class NodeProcess implements Incarnation {
 
   /** Sends SIGKILL to the process group. */
   kill(): void {
-    this.#killed = true;
+    this.#wasKilled = true;
     this.#group.kill();
   }
 
@@ -111,7 +111,7 @@ export class NodeProcess implements Incarnation {
     return this.#group.observe();
   }
 
-  #abandon(reason: string): void {
+  #killWithReason(reason: string): void {
     this.#exitReason = { state: 'exited', reason };
     this.#group.kill();
   }

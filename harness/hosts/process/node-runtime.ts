@@ -93,7 +93,7 @@ export class NodeRuntime implements Env {
       this.#links.set(peer, new PeerLink({ self: this.id, secret }, peer, address, turn, log));
     }
     for (const watch of watches) this.marks.watch(watch);
-    this.#guard(() => {
+    this.#runGuarded(() => {
       const node = system.createNode(this, systemConfig(config, system));
       this.#node = node;
       node.onStart();
@@ -155,20 +155,20 @@ export class NodeRuntime implements Env {
   }
 
   halt(reason: string): void {
-    this.#end('halted', reason);
+    this.#endNode('halted', reason);
   }
 
   /** Ends the node after an error in the node or in this process. */
   fail(error: unknown): void {
-    this.#end('failed', error instanceof Error ? (error.stack ?? error.message) : String(error));
+    this.#endNode('failed', error instanceof Error ? (error.stack ?? error.message) : String(error));
   }
 
   #run<T>(handler: (node: Node) => T): T | undefined {
     const node = this.#node;
-    return node === undefined ? undefined : this.#guard(() => handler(node));
+    return node === undefined ? undefined : this.#runGuarded(() => handler(node));
   }
 
-  #guard<T>(step: () => T): T | undefined {
+  #runGuarded<T>(step: () => T): T | undefined {
     if (this.#ended) return undefined;
     try {
       return step();
@@ -178,7 +178,7 @@ export class NodeRuntime implements Env {
     }
   }
 
-  #end(end: 'halted' | 'failed', reason: string): void {
+  #endNode(end: 'halted' | 'failed', reason: string): void {
     if (this.#ended) return;
     this.#ended = true;
     // Close immediately, so that messages queued in this turn are never sent.

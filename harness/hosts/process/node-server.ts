@@ -124,7 +124,7 @@ export class NodeServer {
         throw new wire.WireError('a hello from an unknown node');
       connection.from = frame.from;
     } else if (from === CLIENTS && frame.kind === 'request') {
-      this.#request(connection, frame.id, frame.body);
+      this.#handleRequest(connection, frame.id, frame.body);
     } else if (from !== CLIENTS && frame.kind === 'message') {
       this.#options.onMessage(from, frame.message);
     } else {
@@ -132,7 +132,7 @@ export class NodeServer {
     }
   }
 
-  #request(connection: Connection, id: number, body: Message): void {
+  #handleRequest(connection: Connection, id: number, body: Message): void {
     const request = ++this.#lastRequest;
     this.#waiting.set(request, { connection, id });
     if (this.#waiting.size > MAX_REQUESTS) {
@@ -147,18 +147,18 @@ class Connection {
   /** The connecting endpoint; undefined until the hello. */
   from: string | undefined;
   readonly #socket: Socket;
-  readonly #turn: EndOfTurn;
+  readonly #endOfTurn: EndOfTurn;
   readonly #writer = new FrameWriter();
   readonly #flush = () => this.#write();
 
   constructor(socket: Socket, turn: EndOfTurn) {
     this.#socket = socket;
-    this.#turn = turn;
+    this.#endOfTurn = turn;
   }
 
   send(payload: Payload): void {
     if (!this.#writer.push(payload)) throw new Error(`a reply longer than ${MAX_FRAME} bytes`);
-    this.#turn.add(this.#flush);
+    this.#endOfTurn.add(this.#flush);
   }
 
   destroy(): void {

@@ -16,19 +16,19 @@ import * as wire from '../proxy/wire.ts';
 const MAX_QUEUE = 2 * MAX_FRAME;
 
 export class PeerLink {
-  readonly #self: NodeId;
+  readonly #ownId: NodeId;
   readonly #secret: string;
-  readonly #peer: NodeId;
+  readonly #peerId: NodeId;
   readonly #address: Address;
-  readonly #turn: EndOfTurn;
+  readonly #endOfTurn: EndOfTurn;
   readonly #log: NodeLog;
   readonly #writer = new FrameWriter();
   readonly #backoff = new Backoff();
   readonly #flush = () => this.#write();
   #socket: Socket | undefined;
-  #connected = false;
+  #isConnected = false;
   #closed = false;
-  #dropped = 0;
+  #droppedCount = 0;
 
   constructor(
     { self, secret }: { readonly self: NodeId; readonly secret: string },
@@ -37,11 +37,11 @@ export class PeerLink {
     turn: EndOfTurn,
     log: NodeLog,
   ) {
-    this.#self = self;
+    this.#ownId = self;
     this.#secret = secret;
-    this.#peer = peer;
+    this.#peerId = peer;
     this.#address = address;
-    this.#turn = turn;
+    this.#endOfTurn = turn;
     this.#log = log;
   }
 
@@ -50,15 +50,15 @@ export class PeerLink {
     const payload = wire.messageFrame(message);
     const queued = this.#writer.size + (this.#socket?.writableLength ?? 0);
     if (queued + atLeast(payload) > MAX_QUEUE) {
-      if (this.#dropped++ === 0) this.#log.write('peer-queue-full', { peer: this.#peer });
+      if (this.#droppedCount++ === 0) this.#log.write('peer-queue-full', { peer: this.#peerId });
       return;
     }
-    if (this.#dropped > 0 && queued < MAX_QUEUE / 2) {
-      this.#log.write('peer-messages-dropped', { peer: this.#peer, count: this.#dropped });
-      this.#dropped = 0;
+    if (this.#droppedCount > 0 && queued < MAX_QUEUE / 2) {
+      this.#log.write('peer-messages-dropped', { peer: this.#peerId, count: this.#droppedCount });
+      this.#droppedCount = 0;
     }
     if (!this.#writer.push(payload)) throw new Error(`a message longer than ${MAX_FRAME} bytes`);
-    this.#turn.add(this.#flush);
+    this.#endOfTurn.add(this.#flush);
   }
 
   close(): void {
@@ -69,25 +69,25 @@ export class PeerLink {
 
   #write(): void {
     if (this.#closed || this.#writer.size === 0) return;
-    if (this.#socket === undefined) this.#backoff.attempt(() => this.#dial());
-    else if (this.#connected) writeAll(this.#socket, this.#writer.take());
+    if (this.#socket === undefined) this.#backoff.attempt(() => this.#openConnection());
+    else if (this.#isConnected) writeAll(this.#socket, this.#writer.take());
   }
 
-  #dial(): void {
+  #openConnection(): void {
     const socket = connect({ ...this.#address, noDelay: true });
     this.#socket = socket;
     socket.on('connect', () => {
-      this.#connected = true;
+      this.#isConnected = true;
       this.#backoff.connected();
       const greeting = new FrameWriter();
-      greeting.push(wire.helloFrame(this.#self, this.#secret));
+      greeting.push(wire.helloFrame(this.#ownId, this.#secret));
       writeAll(socket, greeting.take());
       this.#write();
     });
     socket.on('error', () => undefined); // ignore: a 'close' event always follows an error
     socket.on('close', () => {
       this.#socket = undefined;
-      this.#connected = false;
+      this.#isConnected = false;
       this.#backoff.lost();
       this.#write();
     });

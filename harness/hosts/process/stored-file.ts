@@ -85,25 +85,25 @@ export class StoredFile {
   append(bytes: Uint8Array): void {
     this.#exists = true;
     this.#heldBack += bytes.length;
-    this.#hold({ kind: 'append', bytes });
+    this.#enqueueBuffered({ kind: 'append', bytes });
   }
 
   truncate(size: number): void {
-    this.#hold({ kind: 'truncate', size });
+    this.#enqueueBuffered({ kind: 'truncate', size });
   }
 
   sync(token: DiskToken): void {
-    this.#demand({ kind: 'sync', token });
+    this.#enqueueUrgent({ kind: 'sync', token });
   }
 
   replace(bytes: Uint8Array, token: DiskToken): void {
     this.#exists = true;
-    this.#demand({ kind: 'replace', bytes, token });
+    this.#enqueueUrgent({ kind: 'replace', bytes, token });
   }
 
   remove(): void {
     this.#exists = false;
-    this.#demand({ kind: 'remove' });
+    this.#enqueueUrgent({ kind: 'remove' });
   }
 
   /** Returns the content after all requested steps. Bytes that no step affects are read from disk. */
@@ -141,10 +141,10 @@ export class StoredFile {
   work(): void {
     if (this.#readySteps === 0 || this.#isWorking) return;
     this.#isWorking = true;
-    void this.#work();
+    void this.#runReadySteps();
   }
 
-  #hold(step: FileStep): void {
+  #enqueueBuffered(step: FileStep): void {
     this.#queue.push(step);
     if (this.#heldBack > MAX_BUFFERED_BYTES) this.#readySteps = this.#queue.length;
     this.#writeLater();
@@ -158,11 +158,11 @@ export class StoredFile {
     }, WRITE_BACK).unref();
   }
 
-  #demand(step: FileStep): void {
+  #enqueueUrgent(step: FileStep): void {
     this.#readySteps = this.#queue.push(step);
   }
 
-  async #work(): Promise<void> {
+  async #runReadySteps(): Promise<void> {
     while (this.#readySteps > 0) {
       this.#heldBack = 0;
       clearTimeout(this.#writeBack);
@@ -184,9 +184,9 @@ export class StoredFile {
         grows: batch.some(({ kind }) => kind === 'append' || kind === 'replace'),
       });
       const kind = batch[0]?.kind;
-      if (kind === 'replace') await this.#replace(batch);
+      if (kind === 'replace') await this.#replaceContent(batch);
       else if (kind === 'remove') await this.#remove();
-      else await this.#extend(batch);
+      else await this.#appendAndSync(batch);
     } catch (cause) {
       error = cause instanceof Error ? cause.message : String(cause);
       this.#batch = [];
@@ -227,7 +227,7 @@ export class StoredFile {
     this.#batch = [];
   }
 
-  async #extend(batch: readonly FileStep[]): Promise<void> {
+  async #appendAndSync(batch: readonly FileStep[]): Promise<void> {
     // After a failed fsync the kernel may drop the dirty pages and let the next fsync succeed, so the error is sticky.
     if (this.#writeError !== undefined) throw new Error(this.#writeError);
     try {
@@ -255,7 +255,7 @@ export class StoredFile {
   }
 
   /** Writes only the last of several consecutive replaces, since the others are never visible. */
-  async #replace(batch: readonly FileStep[]): Promise<void> {
+  async #replaceContent(batch: readonly FileStep[]): Promise<void> {
     const last = batch.at(-1);
     if (last?.kind !== 'replace') return;
     try {

@@ -18,7 +18,7 @@ export class ProgramClock {
   readonly #clocks = new Map<number, ProcessClock>();
   #currentSkew = NO_SKEW;
   #timer: NodeJS.Timeout | undefined;
-  #covering: Promise<void> | undefined;
+  #pendingScan: Promise<void> | undefined;
   /** Error from setting the clock of a process found by polling. */
   #failure: unknown;
 
@@ -32,14 +32,14 @@ export class ProgramClock {
   async set(skew: Skew | null): Promise<void> {
     this.#currentSkew = skew === null ? NO_SKEW : toClockSkew(skew, Date.now());
     for (const clock of this.#clocks.values()) clock.set(this.#currentSkew);
-    await this.#cover();
-    this.#follow();
+    await this.#patchNewProcesses();
+    this.#scheduleScan();
   }
 
   /** Returns the clock error in ms of the process farthest from the requested skew, or undefined without processes. */
   async error(): Promise<number | undefined> {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#timer !== undefined) await this.#cover();
+    if (this.#timer !== undefined) await this.#patchNewProcesses();
     // An unpatched process reads the true time. While a skew is active, it has just started or ended and is skipped.
     const untouched = this.#timer === undefined ? NO_SKEW : undefined;
     const now = Date.now();
@@ -61,12 +61,12 @@ export class ProgramClock {
   }
 
   /** Patches new processes, one scan at a time. A call made during a scan waits for another scan after it. */
-  async #cover(): Promise<void> {
-    await this.#covering;
-    this.#covering ??= this.#runExclusively(() => this.#coverAll()).finally(
-      () => (this.#covering = undefined),
+  async #patchNewProcesses(): Promise<void> {
+    await this.#pendingScan;
+    this.#pendingScan ??= this.#runExclusively(() => this.#coverAll()).finally(
+      () => (this.#pendingScan = undefined),
     );
-    await this.#covering;
+    await this.#pendingScan;
   }
 
   /** Repeats until no new process is found, because processes can fork during a scan. */
@@ -91,14 +91,14 @@ export class ProgramClock {
     }
   }
 
-  #follow(): void {
+  #scheduleScan(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     if (this.#currentSkew === NO_SKEW) return;
     this.#timer = setTimeout(() => {
       const isOver = (): boolean => this.#timer === undefined;
       const fail = (error: unknown): void => void (isOver() || (this.#failure = error));
-      this.#cover().then(() => isOver() || this.#follow(), fail);
+      this.#patchNewProcesses().then(() => isOver() || this.#scheduleScan(), fail);
     }, POLL_INTERVAL_MS).unref();
   }
 }

@@ -78,7 +78,7 @@ class ProgramHost implements Host {
     this.#signal = AbortSignal.any([this.#ended.signal, ...(options.signal ? [options.signal] : [])]);
     this.#readiness = new Readiness({
       system: options.system,
-      env: this.#env(0, 'harness'),
+      env: this.#programEnv(0, 'harness'),
       runOn: this.#runOn,
       hasStatus: async (node, timeout) => (await this.status(node, timeout)) !== undefined,
       signal: this.#signal,
@@ -96,7 +96,7 @@ class ProgramHost implements Host {
       this.#ended.abort(new SetupError(reason));
       if (this.#isUp) this.#options.onLost?.(reason);
     });
-    const env = this.#env(0, 'harness');
+    const env = this.#programEnv(0, 'harness');
     this.#upgrades = await createNodes(this.#backend, this.#options, this.#topology, {
       onCreated: (node, disk) => {
         this.#nodes.set(node.id, node);
@@ -132,7 +132,7 @@ class ProgramHost implements Host {
     const { system, options, copy, during = (_phase, _host, work) => work() } = this.#options;
     const { program } = system;
     const steps = startupSteps(program, copy);
-    const env = this.#env(0, 'harness');
+    const env = this.#programEnv(0, 'harness');
     if (copy?.kind === 'save') await backdateFiles(nodes, this.#backend);
     const watching = async (step: Promise<void> | undefined): Promise<void> =>
       step && this.#readiness.during(rethrowAsSetupError(step), nodes);
@@ -152,7 +152,7 @@ class ProgramHost implements Host {
   /** Spreads clients evenly over the nodes that serve them, because a node without a client would go unchecked. */
   clientEnv(seed: number, client = 0): ClientEnv {
     const nodes = this.#topology.clientNodes;
-    return { ...this.#env(seed, 'clients'), nodes, home: nodes[client % nodes.length]! };
+    return { ...this.#programEnv(seed, 'clients'), nodes, home: nodes[client % nodes.length]! };
   }
 
   cut(links: readonly Link[], mode: CutMode): Promise<void> {
@@ -266,7 +266,7 @@ class ProgramHost implements Host {
       return { role: node.kind, leader: null };
     let question = this.#pendingStatuses.get(node.id);
     if (question === undefined) {
-      question = Promise.resolve(node.program.status?.(this.#env(0, 'harness'), node.id, this.#runOn))
+      question = Promise.resolve(node.program.status?.(this.#programEnv(0, 'harness'), node.id, this.#runOn))
         .then(
           (status) =>
             status && {
@@ -285,7 +285,7 @@ class ProgramHost implements Host {
     const action = this.#options.system.program.actions?.[name];
     if (action === undefined) throw new Error(`this program has no action ${JSON.stringify(name)}`);
     try {
-      return await action.run(this.#env(0, 'harness'), node, this.#runOn);
+      return await action.run(this.#programEnv(0, 'harness'), node, this.#runOn);
     } catch (error) {
       const state = this.state(node);
       // Another fault stopped the node during the action, which says nothing about the action.
@@ -329,7 +329,7 @@ class ProgramHost implements Host {
 
   readonly #runOn: RunOn = (node, command) => this.#node(node).run(command);
 
-  #env(seed: number, by: 'clients' | 'harness'): ProgramEnv {
+  #programEnv(seed: number, by: 'clients' | 'harness'): ProgramEnv {
     const draw = uniformRandom(seed, this.#options.branching);
     const { nodes } = this;
     const { secure = (address: Address): Address => address, portOf, aliasesOf } = this.#options;

@@ -90,7 +90,7 @@ export class ProcessSet {
       return void (await Promise.all([...this.#members.keys()].map((name) => this.settle(name))));
     const held = [...this.#members].flatMap(([name, { tree }]) => (holds.has(name) ? tree.list() : []));
     if (held.length === 0) return place.processes.resume();
-    return this.#subset(() => place.processes.list().filter((pid) => !held.includes(pid))).resume();
+    return this.#processSubset(() => place.processes.list().filter((pid) => !held.includes(pid))).resume();
   }
 
   kill(): Promise<void> {
@@ -126,7 +126,7 @@ export class ProcessSet {
     const descendants = new ProcessTree(`${PROCESS_MARK}=${mark}`);
     const mains: number[] = [];
     return {
-      processes: this.#subset(() => descendants.list(mains.splice(0))),
+      processes: this.#processSubset(() => descendants.list(mains.splice(0))),
       env: { ...place.env, [PROCESS_MARK]: mark },
       began: (pid) => {
         mains.push(pid);
@@ -135,7 +135,7 @@ export class ProcessSet {
     };
   }
 
-  #subset(find: () => readonly number[]): NodeProcesses {
+  #processSubset(find: () => readonly number[]): NodeProcesses {
     return this.#options.place.subset?.(find) ?? new Processes(find);
   }
 }

@@ -66,7 +66,7 @@ export class ProgramNode {
   readonly #holds: ProcessHolds = new Map();
   readonly #options: ProgramNodeOptions;
   readonly #sdkOutput: SdkOutput;
-  readonly #life: NodeLifecycle<NodeProcess | ProcessSet>;
+  readonly #lifecycle: NodeLifecycle<NodeProcess | ProcessSet>;
   #startedAt = 0;
   readonly #readyPattern: RegExp | undefined;
   #hasSaid = false;
@@ -80,7 +80,7 @@ export class ProgramNode {
     this.release = options.release;
     this.#options = options;
     this.#sdkOutput = options.sdkOutput;
-    this.#life = new NodeLifecycle(this.id, {
+    this.#lifecycle = new NodeLifecycle(this.id, {
       onEnd: (end) => this.#onEnded(end),
       endState: () => this.#endedBy(),
     });
@@ -89,14 +89,14 @@ export class ProgramNode {
       boot: options.boot,
       clock: options.place.clock,
       processes: () => options.place.processes.list(),
-      exclusively: (work) => this.#life.change(work),
+      exclusively: (work) => this.#lifecycle.change(work),
     });
     const { says } = options.program;
     this.#readyPattern = says === undefined ? undefined : new RegExp(says);
   }
 
   get state(): NodeState {
-    return this.#life.state;
+    return this.#lifecycle.state;
   }
 
   /** Changes whenever a process of the node starts. Undefined during a shutdown, when a program may clear its state. */
@@ -111,11 +111,11 @@ export class ProgramNode {
 
   /** Reason for the last exit, if the program ended on its own. */
   get reason(): string | undefined {
-    return this.#life.reason;
+    return this.#lifecycle.reason;
   }
 
   get recentOutput(): readonly string[] {
-    return this.#life.process?.recentOutput ?? [];
+    return this.#lifecycle.process?.recentOutput ?? [];
   }
 
   /** The information from which the node's next start is built. */
@@ -127,7 +127,7 @@ export class ProgramNode {
   }
 
   get hasStarted(): boolean {
-    return this.#life.starts > 0;
+    return this.#lifecycle.starts > 0;
   }
 
   get hasHeldProcess(): boolean {
@@ -147,8 +147,8 @@ export class ProgramNode {
 
   /** Starts the program without waiting for readiness. */
   start(): Promise<void> {
-    return this.#life.change(async () => {
-      this.#life.checkStartable();
+    return this.#lifecycle.change(async () => {
+      this.#lifecycle.checkStartable();
       const { program, about } = this;
       const { redact } = this.#options;
       await this.#writeFiles(program.files?.(about) ?? {});
@@ -157,7 +157,7 @@ export class ProgramNode {
       await this.#options.awaitTurn?.();
       this.#hasSaid = false;
       this.#startedAt = performance.now();
-      this.#life.start((incarnation, ended) => {
+      this.#lifecycle.start((incarnation, ended) => {
         const onEnd = (reason: string | undefined): void =>
           ended(
             reason === undefined
@@ -183,7 +183,7 @@ export class ProgramNode {
           },
         });
       });
-      for (const name of this.#holds.keys()) await this.#set?.settle(name);
+      for (const name of this.#holds.keys()) await this.#processSet?.settle(name);
     });
   }
 
@@ -191,16 +191,16 @@ export class ProgramNode {
   stateOf(name: string): NodeState {
     if (this.state === 'exited') return 'exited';
     const hold = this.#holds.get(name);
-    const observed = this.#set?.member(name)?.observe();
+    const observed = this.#processSet?.member(name)?.observe();
     if (hold === undefined) return 'up';
     return observed === undefined ? hold : observed === 'stopped' ? 'paused' : 'up';
   }
 
   /** Kills or shuts down one process, and keeps it down until `releaseProcess`. */
   endProcess(name: string, how: 'kill' | 'shutdown'): Promise<ShutdownResult> {
-    return this.#life.change(async () => {
+    return this.#lifecycle.change(async () => {
       this.#holds.set(name, 'down');
-      const process = this.#set?.member(name);
+      const process = this.#processSet?.member(name);
       if (process === undefined) return { how: 'the node was down', isKilled: false };
       if (how === 'shutdown') return this.#shutDown(process);
       await process.kill();
@@ -210,55 +210,55 @@ export class ProgramNode {
 
   /** Pauses one process until `releaseProcess`. */
   pauseProcess(name: string): Promise<void> {
-    return this.#life.change(async () => {
+    return this.#lifecycle.change(async () => {
       this.#holds.set(name, 'paused');
-      await Promise.all([this.#set?.settle(name), this.#options.disk?.releaseHolds()]);
+      await Promise.all([this.#processSet?.settle(name), this.#options.disk?.releaseHolds()]);
     });
   }
 
   /** Restarts or resumes one process, unless the whole node is down or paused. */
   releaseProcess(name: string): Promise<void> {
-    return this.#life.change(async () => {
+    return this.#lifecycle.change(async () => {
       this.#holds.delete(name);
-      if (this.#set !== undefined && this.#set.member(name) === undefined) {
+      if (this.#processSet !== undefined && this.#processSet.member(name) === undefined) {
         this.#startedAt = performance.now();
-        this.#set.start(name);
+        this.#processSet.start(name);
       }
-      await this.#set?.settle(name);
+      await this.#processSet?.settle(name);
     });
   }
 
   pause(): Promise<void> {
     // Send the signal before releasing the disk, so that a thread suspended in a file operation stops as its system
     // call returns.
-    return this.#life.pause(() => this.#options.disk?.releaseHolds());
+    return this.#lifecycle.pause(() => this.#options.disk?.releaseHolds());
   }
 
   resume(): Promise<void> {
-    return this.#life.resume();
+    return this.#lifecycle.resume();
   }
 
   /** Kills the processes. Unsynced data stays, and a later power loss can still undo it. */
   kill(): Promise<DataLoss> {
-    return this.#life.change(async () => {
-      await Promise.all([this.#life.kill(), this.#options.disk?.failWaitingSyncs()]);
-      this.#life.markDown();
+    return this.#lifecycle.change(async () => {
+      await Promise.all([this.#lifecycle.kill(), this.#options.disk?.failWaitingSyncs()]);
+      this.#lifecycle.markDown();
       return { loses: 'nothing', bytes: 0, files: [], names: [] };
     });
   }
 
   powerLoss(loses: Losses, seed: number): Promise<DataLoss> {
-    return this.#life.change(async () => {
+    return this.#lifecycle.change(async () => {
       // Kill and cut the power concurrently, because a process that waits for a slow sync ends only once the power is
       // off.
-      const [, loss] = await Promise.all([this.#life.kill(), this.clockAndDisk.powerOff(loses, seed)]);
+      const [, loss] = await Promise.all([this.#lifecycle.kill(), this.clockAndDisk.powerOff(loses, seed)]);
       return loss;
     });
   }
 
   /** Shuts the program down gracefully. Unsynced data is kept, because the machine stays up. */
   shutdown(): Promise<ShutdownResult> {
-    return this.#life.shutDown((process) => this.#shutDown(process));
+    return this.#lifecycle.shutDown((process) => this.#shutDown(process));
   }
 
   /** Sets the disk fault. When clearing one that caused errors, waits up to `HALT_LIMIT` ms for a resulting exit. */
@@ -266,21 +266,24 @@ export class ProgramNode {
     const wasTold = await this.clockAndDisk.trouble(trouble);
     if (trouble !== null || !wasTold) return;
     const late = new AbortController();
-    await Promise.race([this.#life.process?.gone, sleep(HALT_LIMIT, undefined, late).catch(() => undefined)]);
+    await Promise.race([
+      this.#lifecycle.process?.gone,
+      sleep(HALT_LIMIT, undefined, late).catch(() => undefined),
+    ]);
     late.abort();
   }
 
   /** Stops the node permanently. */
   async stop(): Promise<void> {
     // Stop the disk too, so that the program cannot stay blocked on it.
-    await Promise.all([this.#life.stop(), this.clockAndDisk.stop()]);
+    await Promise.all([this.#lifecycle.stop(), this.clockAndDisk.stop()]);
     await this.#options.place.processes.kill();
     this.#sdkOutput.removeIfEmpty();
   }
 
   /** Runs a command to completion in the node's environment and data folder, as the node's user. */
   async run(command: Command): Promise<string> {
-    this.#life.checkNotStopped();
+    this.#lifecycle.checkNotStopped();
     const { argv, env = {} } = this.#commandInNode(command);
     return this.#machine.run(argv, {
       cwd: this.#options.about.data,
@@ -315,8 +318,8 @@ export class ProgramNode {
     return (this.program.stop ?? 'SIGTERM') as NodeJS.Signals;
   }
 
-  get #set(): ProcessSet | undefined {
-    const { process } = this.#life;
+  get #processSet(): ProcessSet | undefined {
+    const { process } = this.#lifecycle;
     return process instanceof ProcessSet ? process : undefined;
   }
 
@@ -382,7 +385,7 @@ export class ProgramNode {
   }
 
   #onEnded({ state, reason }: NodeEnd): void {
-    const isRestarting = this.#life.starts > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD;
+    const isRestarting = this.#lifecycle.starts > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD;
     this.#options.onEnd({ node: this.id, state, reason, isRestarting });
   }
 

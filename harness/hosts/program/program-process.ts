@@ -70,7 +70,7 @@ export class ProgramProcess {
         await processes.kill();
         pipe?.close();
         this.#output.close();
-        onEnd(this.#isOver ? undefined : this.#reason(how, left));
+        onEnd(this.#isOver ? undefined : this.#exitReason(how, left));
         resolve();
       };
       this.#child.once('error', (error) => void ended(`it could not be started: ${error.message}`));
@@ -122,7 +122,7 @@ export class ProgramProcess {
     return { how: this.#exitDescription, isKilled: isLate };
   }
 
-  #reason(how: string, left: number): string {
+  #exitReason(how: string, left: number): string {
     const background =
       how.endsWith('code 0') && left > 0
         ? ' and left processes in the background; start the program in the foreground'

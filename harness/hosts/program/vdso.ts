@@ -24,12 +24,12 @@ const NOT_RUNNING_STATES = new Set(['T', 't', 'D', 'Z', 'X']);
 export class ProcessClock {
   readonly #pid: number;
   readonly #memory: number;
-  readonly #base: number;
+  readonly #baseAddress: number;
 
   private constructor(pid: number, memory: number, base: number) {
     this.#pid = pid;
     this.#memory = memory;
-    this.#base = base;
+    this.#baseAddress = base;
   }
 
   /** Patches a process's clock. Returns undefined if the process has ended or has no vDSO, like a kernel thread. */
@@ -40,7 +40,7 @@ export class ProcessClock {
       if (place === undefined) return undefined;
       memory = openSync(`/proc/${pid}/mem`, 'r+');
       const clock = new ProcessClock(pid, memory, place.start);
-      if (!clock.isInstalled()) await clock.#install(place.size);
+      if (!clock.isInstalled()) await clock.#installCode(place.size);
       return clock;
     } catch (error) {
       if (memory !== undefined) closeSync(memory);
@@ -76,7 +76,7 @@ export class ProcessClock {
     closeSync(this.#memory);
   }
 
-  async #install(size: number): Promise<void> {
+  async #installCode(size: number): Promise<void> {
     const { bytes, code, functions } = vdsoImage();
     if (
       size !== bytes.length ||
@@ -94,17 +94,17 @@ export class ProcessClock {
    * jump instruction, so in that case the process is resumed and stopped again.
    */
   async #whileStopped(work: () => void): Promise<void> {
-    const wasStopped = this.#threads().every(({ state }) => state === 'T');
+    const wasStopped = this.#threadStates().every(({ state }) => state === 'T');
     const deadline = performance.now() + STOP_TIMEOUT;
     for (;;) {
       if (!wasStopped) process.kill(this.#pid, 'SIGSTOP');
       try {
-        while (!this.#threads().every(({ state }) => NOT_RUNNING_STATES.has(state))) {
+        while (!this.#threadStates().every(({ state }) => NOT_RUNNING_STATES.has(state))) {
           if (performance.now() > deadline)
             throw new Error(`process ${this.#pid} did not stop to have its clock set`);
           await sleep(1);
         }
-        if (!this.#threads().some(({ place }) => this.#isReplaced(place))) return work();
+        if (!this.#threadStates().some(({ place }) => this.#isReplaced(place))) return work();
       } finally {
         if (!wasStopped) process.kill(this.#pid, 'SIGCONT');
       }
@@ -114,11 +114,11 @@ export class ProcessClock {
 
   #isReplaced(place: number): boolean {
     return vdsoImage().functions.some(
-      ({ at }) => place > this.#base + at && place < this.#base + at + JUMP_SIZE,
+      ({ at }) => place > this.#baseAddress + at && place < this.#baseAddress + at + JUMP_SIZE,
     );
   }
 
-  #threads(): readonly { readonly state: string; readonly place: number }[] {
+  #threadStates(): readonly { readonly state: string; readonly place: number }[] {
     return readdirSync(`/proc/${this.#pid}/task`).map((thread) => {
       try {
         const stat = readFileSync(`/proc/${this.#pid}/task/${thread}/stat`, 'utf8');
@@ -137,14 +137,14 @@ export class ProcessClock {
   #read(at: number, length: number): Buffer | undefined {
     const bytes = Buffer.alloc(length);
     try {
-      return readSync(this.#memory, bytes, 0, length, this.#base + at) === length ? bytes : undefined;
+      return readSync(this.#memory, bytes, 0, length, this.#baseAddress + at) === length ? bytes : undefined;
     } catch {
       return undefined; // the process has called exec
     }
   }
 
   #write(at: number, bytes: Buffer): void {
-    writeSync(this.#memory, bytes, 0, bytes.length, this.#base + at);
+    writeSync(this.#memory, bytes, 0, bytes.length, this.#baseAddress + at);
   }
 }
 

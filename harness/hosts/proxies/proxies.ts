@@ -51,7 +51,7 @@ export class Proxies implements Backend {
     this.#supervisor = new Supervisor();
     const hosts = nodes.map((node) => [
       node,
-      { proxy: this.#proxyAddress(node), behind: this.#listens(node) },
+      { proxy: this.#proxyAddress(node), behind: this.#listenAddress(node) },
     ]);
     const marks = nodes.map((node) => [node, `${NODE_MARK}=${this.#markOf(node)}`]);
     this.#proxy = new LinkProxy(
@@ -104,7 +104,7 @@ export class Proxies implements Backend {
   addresses(node: NodeId): ReturnType<Backend['addresses']> {
     return {
       at: (other, port) => `${this.#proxyAddress(other)}:${port}`,
-      address: this.#listens(node),
+      address: this.#listenAddress(node),
       addressOf: (other) => this.#proxyAddress(other),
     };
   }
@@ -141,7 +141,7 @@ export class Proxies implements Backend {
   }
 
   /** Returns the address that a node's program listens on. */
-  #listens(node: NodeId): string {
+  #listenAddress(node: NodeId): string {
     return loopback(this.#options.nodes.indexOf(node));
   }
 

@@ -83,7 +83,7 @@ export class FrameWriter {
     if (!fitsFrame(payload)) return false;
     if (typeof payload === 'string') {
       this.#reserve(HEADER_SIZE + payload.length * 3);
-      this.#frame(this.#slab.write(payload, this.#end + HEADER_SIZE));
+      this.#completeFrame(this.#slab.write(payload, this.#end + HEADER_SIZE));
       return true;
     }
     const { text, bytes } = payload;
@@ -94,7 +94,7 @@ export class FrameWriter {
     this.#slab[at] = BINARY_FRAME_MARKER;
     this.#slab.writeUInt32BE(length, at + 1);
     if (isShort) this.#slab.set(bytes, at + PREAMBLE_SIZE + length);
-    this.#frame(PREAMBLE_SIZE + length + (isShort ? bytes.length : 0), isShort ? undefined : bytes);
+    this.#completeFrame(PREAMBLE_SIZE + length + (isShort ? bytes.length : 0), isShort ? undefined : bytes);
     return true;
   }
 
@@ -108,7 +108,7 @@ export class FrameWriter {
   }
 
   /** Completes a frame whose first `length` content bytes are already in the slab, followed by `rest`. */
-  #frame(length: number, rest?: Uint8Array): void {
+  #completeFrame(length: number, rest?: Uint8Array): void {
     this.#slab.writeUInt32BE(length + (rest?.length ?? 0), this.#end);
     this.#end += HEADER_SIZE + length;
     if (rest === undefined) return;
@@ -139,16 +139,16 @@ export class FrameAssembler {
   #parts: Buffer[] = [];
   #heldBytes = 0;
   #neededBytes = HEADER_SIZE;
-  #malformed: boolean;
+  #isMalformed: boolean;
 
   /** Set `isRaw` if the stream is known to be unframed. */
   constructor(isRaw = false) {
-    this.#malformed = isRaw;
+    this.#isMalformed = isRaw;
   }
 
   /** True if the stream is raw or a length exceeded `MAX_FRAME`. `push` then returns nothing; use `rest`. */
   get malformed(): boolean {
-    return this.#malformed;
+    return this.#isMalformed;
   }
 
   /** Number of buffered bytes of an incomplete frame. */
@@ -163,8 +163,8 @@ export class FrameAssembler {
 
   /** Like `push`, but returns the pieces without concatenating them. */
   pieces(chunk: Buffer): readonly Buffer[] {
-    if (this.#heldBytes + chunk.length < this.#neededBytes || this.#malformed) {
-      this.#hold(chunk);
+    if (this.#heldBytes + chunk.length < this.#neededBytes || this.#isMalformed) {
+      this.#bufferPartial(chunk);
       return [];
     }
     const isInHeader = this.#heldBytes > 0 && this.#heldBytes < HEADER_SIZE;
@@ -177,7 +177,7 @@ export class FrameAssembler {
     while (bytes.length - end >= HEADER_SIZE) {
       const length = bytes.readUInt32BE(end);
       if (length > MAX_FRAME) {
-        this.#malformed = true;
+        this.#isMalformed = true;
         break;
       }
       needed = HEADER_SIZE + length;
@@ -186,7 +186,7 @@ export class FrameAssembler {
       needed = HEADER_SIZE;
     }
     this.#neededBytes = needed;
-    this.#hold(bytes.subarray(end));
+    this.#bufferPartial(bytes.subarray(end));
     return end === 0 ? [] : [...before, bytes.subarray(0, end)];
   }
 
@@ -198,7 +198,7 @@ export class FrameAssembler {
     return rest;
   }
 
-  #hold(bytes: Buffer): void {
+  #bufferPartial(bytes: Buffer): void {
     if (bytes.length === 0) return;
     this.#parts.push(bytes);
     this.#heldBytes += bytes.length;

@@ -57,7 +57,7 @@ export class KeptMessages {
     let length = 0;
     for (const piece of pieces) length += piece.length;
     if (length === 0 || HEADER_SIZE + length > BUFFER_BYTES) return;
-    if (this.#newerBuffer.end + HEADER_SIZE + length > this.#newerBuffer.bytes.length) this.#turn();
+    if (this.#newerBuffer.end + HEADER_SIZE + length > this.#newerBuffer.bytes.length) this.#rotateBuffers();
     const { bytes, end: start } = this.#newerBuffer;
     bytes.writeUInt32LE(length, start);
     bytes.writeUInt16LE(link, start + 4);
@@ -80,7 +80,7 @@ export class KeptMessages {
     return { halves, links: this.#links, beginning: timeOrigin() };
   }
 
-  #turn(): void {
+  #rotateBuffers(): void {
     [this.#olderBuffer, this.#newerBuffer] = [this.#newerBuffer, this.#olderBuffer];
     this.#newerBuffer.end = 0;
     if (this.#newerBuffer.bytes.length === 0) this.#newerBuffer.bytes = Buffer.allocUnsafeSlow(BUFFER_BYTES);

@@ -46,7 +46,7 @@ export class Pipe {
   #timer: NodeJS.Timeout | undefined;
   #paused = false;
   /** The sink's buffer is full. */
-  #blocked = false;
+  #isSinkFull = false;
   #sawHandshake = false;
   #sawEnd = false;
   #carried: boolean;
@@ -76,14 +76,14 @@ export class Pipe {
     source.on('close', (failed) => {
       if (failed || !this.#sawEnd) this.fail();
     });
-    this.#regulate();
+    this.#applyBackpressure();
   }
 
   /** Sets the sink and writes any data that is due. Call once the socket is connected. */
   writeTo(sink: Socket): void {
     this.#sink = sink;
     sink.on('drain', () => {
-      this.#blocked = false;
+      this.#isSinkFull = false;
       this.#release();
     });
     sink.on('close', () => this.finish());
@@ -126,19 +126,19 @@ export class Pipe {
     this.#link.offered += chunk.length;
     this.#carried = true;
     const pieces = this.#assembler.pieces(chunk);
-    if (pieces.length > 0) this.#offer(pieces);
-    if (this.#assembler.malformed) this.#offer([this.#assembler.rest()]);
+    if (pieces.length > 0) this.#forwardOrQueue(pieces);
+    if (this.#assembler.malformed) this.#forwardOrQueue([this.#assembler.rest()]);
     if (this.#link.mode === 'reset') this.#resetConnection();
   }
 
   /** Forwards or queues complete frames, given in pieces, or the raw bytes of an unframed stream. */
-  #offer(pieces: readonly Buffer[]): void {
+  #forwardOrQueue(pieces: readonly Buffer[]): void {
     const { mode, shape } = this.#link;
-    if (mode !== 'discard' && shape === null && this.#writable() && this.#head === this.#queue.length) {
+    if (mode !== 'discard' && shape === null && this.#isWritable() && this.#head === this.#queue.length) {
       this.#sawHandshake = true;
       this.#write(pieces, performance.now());
     } else this.#queueOrDiscard(concatenateFrames(pieces));
-    this.#regulate();
+    this.#applyBackpressure();
   }
 
   /** Queues or discards data that cannot be forwarded immediately. */
@@ -148,27 +148,27 @@ export class Pipe {
       if (this.#assembler.malformed) this.#resetConnection();
       else {
         this.#link.tell('cut', now, now, [run]);
-        if (!this.#sawHandshake) this.#push(this.#bytes(run.subarray(0, frameEnd(run, 0))), now);
+        if (!this.#sawHandshake) this.#queueItem(this.#itemFor(run.subarray(0, frameEnd(run, 0))), now);
       }
     } else if (this.#assembler.malformed) {
-      this.#push(this.#bytes(run), this.#link.due(now));
+      this.#queueItem(this.#itemFor(run), this.#link.due(now));
       this.#release();
     } else {
       // Queue each message separately: each has its own delay, and a later discard may drop any of them.
       for (let start = 0; start < run.length;) {
         const end = frameEnd(run, start);
         const isHandshake = !this.#sawHandshake;
-        const item = this.#bytes(run.subarray(start, end));
+        const item = this.#itemFor(run.subarray(start, end));
         const copies = isHandshake ? [{ due: this.#link.due(now), heldBack: false }] : this.#link.copies(now);
         if (copies.length === 0) this.#link.tell('lost', now, now, [run.subarray(start, end)]);
-        for (const { due, heldBack } of copies) this.#push(item, due, heldBack);
+        for (const { due, heldBack } of copies) this.#queueItem(item, due, heldBack);
         start = end;
       }
       this.#release();
     }
   }
 
-  #bytes(bytes: Buffer): PipeItem {
+  #itemFor(bytes: Buffer): PipeItem {
     const handshake = !this.#sawHandshake;
     this.#sawHandshake = true;
     return { bytes, handshake };
@@ -182,20 +182,20 @@ export class Pipe {
     }
     // The close must also follow messages held back for reordering.
     const last = this.#queue.at(-1)?.due ?? 0;
-    this.#push(end, Math.max(last, this.#link.due(performance.now())));
+    this.#queueItem(end, Math.max(last, this.#link.due(performance.now())));
     this.#release();
   }
 
   /** Queues an item in order, but ahead of held-back items that are due later. */
-  #push(item: PipeItem, due: number, heldBack = false): void {
+  #queueItem(item: PipeItem, due: number, heldBack = false): void {
     let at = this.#queue.length;
     while (at > this.#head && this.#queue[at - 1]!.heldBack && this.#queue[at - 1]!.due > due) at--;
     this.#queue.splice(at, 0, { item, sent: performance.now(), due, heldBack });
     if (typeof item === 'object') this.#queuedBytes += item.bytes.length;
   }
 
-  #writable(): boolean {
-    return this.#link.mode === 'open' && this.#sink !== undefined && !this.#blocked;
+  #isWritable(): boolean {
+    return this.#link.mode === 'open' && this.#sink !== undefined && !this.#isSinkFull;
   }
 
   /** Delivers the items that are due and schedules a timer for the rest. */
@@ -203,7 +203,7 @@ export class Pipe {
     clearTimeout(this.#timer);
     const now = performance.now();
     this.#sink?.cork();
-    while (this.#writable()) {
+    while (this.#isWritable()) {
       const next = this.#queue[this.#head];
       if (next === undefined) break;
       if (next.due > now) {
@@ -218,7 +218,7 @@ export class Pipe {
       this.#queue.splice(0, this.#head);
       this.#head = 0;
     }
-    this.#regulate();
+    this.#applyBackpressure();
   }
 
   #deliver({ item, sent }: QueuedItem): void {
@@ -237,7 +237,7 @@ export class Pipe {
     if (this.#sink === undefined || !isUp) return;
     for (const { length } of pieces) this.#link.delivered += length;
     // Do not wait for 'drain' if the kernel accepted everything at once.
-    this.#blocked = !writeAll(this.#sink, pieces) && this.#sink.writableLength > 0;
+    this.#isSinkFull = !writeAll(this.#sink, pieces) && this.#sink.writableLength > 0;
   }
 
   #recordQueued(fate: Fate): void {
@@ -258,7 +258,7 @@ export class Pipe {
   }
 
   /** Pauses or resumes the source, depending on the room in the queue. */
-  #regulate(): void {
+  #applyBackpressure(): void {
     if (this.#isDone || this.#source === undefined) return;
     const read = this.#hasRoom();
     if (read === !this.#paused) return;
@@ -275,7 +275,9 @@ export class Pipe {
       case 'stall':
         return this.#queuedBytes < HELD_BYTES;
       case 'open':
-        return !this.#blocked && this.#queuedBytes < (this.#sink === undefined ? HELD_BYTES : DELAYED_BYTES);
+        return (
+          !this.#isSinkFull && this.#queuedBytes < (this.#sink === undefined ? HELD_BYTES : DELAYED_BYTES)
+        );
     }
   }
 }

@@ -94,7 +94,7 @@ export class Switchboard {
       this.#connectionOwners?.began(command.node, command.pid);
       return [];
     }
-    const links = command.links.map((link) => this.#link(link));
+    const links = command.links.map((link) => this.#directedLink(link));
     switch (command.kind) {
       case 'cut':
         for (const link of links) link.setMode(command.mode);
@@ -112,16 +112,19 @@ export class Switchboard {
     return [];
   }
 
-  #link({ from, to }: Link): DirectedLink {
+  #directedLink({ from, to }: Link): DirectedLink {
     const link = this.#links.get(from)?.get(to);
     if (link === undefined) throw new Error(`there is no link from ${from} to ${to}`);
     return link;
   }
 
   async #listen(link: DirectedLink): Promise<Entrance> {
-    const pair = { link, reverse: this.#link({ from: link.to, to: link.from }) };
+    const pair = { link, reverse: this.#directedLink({ from: link.to, to: link.from }) };
     const enter = (near: Socket): void =>
-      this.#enter(new ProxiedConnection(near, pair, () => this.#addresses.get(link.to), false), link);
+      this.#admitConnection(
+        new ProxiedConnection(near, pair, () => this.#addresses.get(link.to), false),
+        link,
+      );
     const guard =
       this.#secret === undefined
         ? undefined
@@ -148,19 +151,22 @@ export class Switchboard {
       }
       // A node's connections to itself and the harness's own probes use no link, so they bypass all cuts.
       const isFree = from === node || near.remoteAddress === watch;
-      const link = isFree ? free(from, node) : this.#link({ from, to: node });
-      const reverse = isFree ? free(node, from) : this.#link({ from: node, to: from });
-      this.#enter(new ProxiedConnection(near, { link, reverse }, () => ({ host: behind, port }), true), link);
+      const link = isFree ? free(from, node) : this.#directedLink({ from, to: node });
+      const reverse = isFree ? free(node, from) : this.#directedLink({ from: node, to: from });
+      this.#admitConnection(
+        new ProxiedConnection(near, { link, reverse }, () => ({ host: behind, port }), true),
+        link,
+      );
     });
     server.maxConnections = MAX_ENTRANCE_CONNECTIONS;
     await listenAt(server, { host: proxy, port });
   }
 
-  #enter(passage: ProxiedConnection, link: DirectedLink): void {
-    if (!passage.dial()) this.#hold(link, passage);
+  #admitConnection(passage: ProxiedConnection, link: DirectedLink): void {
+    if (!passage.dial()) this.#stallConnection(link, passage);
   }
 
-  #hold(link: DirectedLink, passage: ProxiedConnection): void {
+  #stallConnection(link: DirectedLink, passage: ProxiedConnection): void {
     const held = this.#stalledConnections.get(link) ?? new Set();
     this.#stalledConnections.set(link, held);
     held.add(passage);

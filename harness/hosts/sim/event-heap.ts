@@ -16,62 +16,62 @@ export class EventHeap {
    */
   #heap = assignSlots(new Float64Array(WIDTH * 64), 0);
   /** Offset just past the last entry. */
-  #end = 0;
+  #endOffset = 0;
   /** Events indexed by seat. The seats of entries past the end of the heap are free. */
   readonly #events: (SimEvent | undefined)[] = [];
   #first = 0;
   #last = 0;
-  #cancelled = 0;
+  #cancelledCount = 0;
 
   /** Time of the first entry, which may be a cancelled event. Infinity if the heap is empty. */
   get earliest(): number {
-    return this.#end === 0 ? Infinity : this.#heap[0]!;
+    return this.#endOffset === 0 ? Infinity : this.#heap[0]!;
   }
 
   /** Adds an event after all others with the same time. */
   add(event: SimEvent): void {
-    this.#rise(event, this.#last++);
+    this.#siftUp(event, this.#last++);
   }
 
   /** Adds an event before all others with the same time. */
   addFirst(event: SimEvent): void {
-    this.#rise(event, --this.#first);
+    this.#siftUp(event, --this.#first);
   }
 
   /** Removes and returns the earliest event that is not cancelled. */
   take(): SimEvent | undefined {
-    while (this.#end > 0) {
+    while (this.#endOffset > 0) {
       const heap = this.#heap;
-      const last = (this.#end -= WIDTH);
+      const last = (this.#endOffset -= WIDTH);
       const free = heap[2]!;
       const event = this.#events[free]!;
       this.#events[free] = undefined;
       if (last > 0) {
         const seat = heap[last + 2]!;
         heap[last + 2] = free;
-        this.#sink(heap[last]!, heap[last + 1]!, seat, 0);
+        this.#siftDown(heap[last]!, heap[last + 1]!, seat, 0);
       }
       if (event.happen !== undefined) return event;
-      this.#cancelled--;
+      this.#cancelledCount--;
     }
     return undefined;
   }
 
   /** Records that an event in the heap was cancelled. */
   cancelled(): void {
-    this.#cancelled++;
+    this.#cancelledCount++;
     // Remove cancelled events once they make up half the heap. Most requests complete long before their timeout, and
     // thousands of cancelled timeouts would deepen the heap.
-    if (this.#cancelled > MAX_IGNORED_CANCELLED && 2 * WIDTH * this.#cancelled > this.#end)
+    if (this.#cancelledCount > MAX_IGNORED_CANCELLED && 2 * WIDTH * this.#cancelledCount > this.#endOffset)
       this.#removeCancelled();
   }
 
-  #rise(event: SimEvent, sequence: number): void {
-    if (this.#end === this.#heap.length) this.#grow();
+  #siftUp(event: SimEvent, sequence: number): void {
+    if (this.#endOffset === this.#heap.length) this.#grow();
     const heap = this.#heap;
     const { time } = event;
-    let at = this.#end;
-    this.#end += WIDTH;
+    let at = this.#endOffset;
+    this.#endOffset += WIDTH;
     const seat = heap[at + 2]!;
     this.#events[seat] = event;
     while (at > 0) {
@@ -84,9 +84,9 @@ export class EventHeap {
   }
 
   /** Sifts an entry down from offset `at` to its position. */
-  #sink(time: number, sequence: number, seat: number, at: number): void {
+  #siftDown(time: number, sequence: number, seat: number, at: number): void {
     const heap = this.#heap;
-    const end = this.#end;
+    const end = this.#endOffset;
     for (;;) {
       let child = 2 * at + WIDTH;
       if (child >= end) break;
@@ -110,18 +110,18 @@ export class EventHeap {
   #removeCancelled(): void {
     const heap = this.#heap;
     let end = 0;
-    for (let at = 0; at < this.#end; at += WIDTH) {
+    for (let at = 0; at < this.#endOffset; at += WIDTH) {
       const seat = heap[at + 2]!;
       if (this.#events[seat]!.happen === undefined) continue;
       heap[at + 2] = heap[end + 2]!;
       setHeapEntry(heap, end, heap[at]!, heap[at + 1]!, seat);
       end += WIDTH;
     }
-    for (let at = end; at < this.#end; at += WIDTH) this.#events[heap[at + 2]!] = undefined;
-    this.#end = end;
-    this.#cancelled = 0;
+    for (let at = end; at < this.#endOffset; at += WIDTH) this.#events[heap[at + 2]!] = undefined;
+    this.#endOffset = end;
+    this.#cancelledCount = 0;
     for (let at = ((end >>> 3) << 2) - WIDTH; at >= 0; at -= WIDTH)
-      this.#sink(heap[at]!, heap[at + 1]!, heap[at + 2]!, at);
+      this.#siftDown(heap[at]!, heap[at + 1]!, heap[at + 2]!, at);
   }
 
   #grow(): void {

@@ -13,7 +13,7 @@ const MAX_LIST_LENGTH = 64;
 
 export class EventQueue {
   /** Sentinel of the circular list. */
-  readonly #end: SimEvent;
+  readonly #sentinel: SimEvent;
   #listLength = 0;
   readonly #laterEvents = new EventHeap();
   /** Events due at or after this time go into the heap. */
@@ -25,9 +25,9 @@ export class EventQueue {
   /** `trace` is called before each event runs. */
   constructor(trace?: (line: string) => void) {
     this.#trace = trace;
-    this.#end = eventOf('', undefined, undefined, undefined);
-    this.#end.next = this.#end;
-    this.#end.previous = this.#end;
+    this.#sentinel = eventOf('', undefined, undefined, undefined);
+    this.#sentinel.next = this.#sentinel;
+    this.#sentinel.previous = this.#sentinel;
   }
 
   /** Milliseconds of virtual time. */
@@ -42,7 +42,7 @@ export class EventQueue {
 
   /** When the next event is due, if there is one. */
   get next(): number | undefined {
-    return this.#first()?.time;
+    return this.#peekFirst()?.time;
   }
 
   at<A, B>(time: number, label: string, happen: (given: A, more: B) => void, given?: A, more?: B): SimEvent {
@@ -59,7 +59,7 @@ export class EventQueue {
       this.#laterEvents.add(event);
       return;
     }
-    const end = this.#end;
+    const end = this.#sentinel;
     let behind = end.next!;
     while (behind !== end && behind.time <= due) behind = behind.next!;
     insertBefore(event, behind);
@@ -80,7 +80,7 @@ export class EventQueue {
 
   /** Runs the next event if it is due no later than `until`. Returns whether an event ran. */
   step(until = Infinity): boolean {
-    const next = this.#first();
+    const next = this.#peekFirst();
     if (next === undefined || next.time > until) return false;
     this.#remove(next);
     const { happen } = next;
@@ -99,9 +99,9 @@ export class EventQueue {
     this.#now = end;
   }
 
-  #first(): SimEvent | undefined {
+  #peekFirst(): SimEvent | undefined {
     if (this.#listLength === 0) this.#refillFromHeap();
-    return this.#listLength === 0 ? undefined : this.#end.next;
+    return this.#listLength === 0 ? undefined : this.#sentinel.next;
   }
 
   #remove(event: SimEvent): void {
@@ -116,7 +116,7 @@ export class EventQueue {
   /** Moves the later half of the list to the heap. */
   #spillToHeap(): void {
     while (this.#listLength > MAX_LIST_LENGTH / 2) {
-      const last = this.#end.previous!;
+      const last = this.#sentinel.previous!;
       this.#remove(last);
       this.#laterEvents.addFirst(last);
     }
@@ -128,7 +128,7 @@ export class EventQueue {
     while (this.#listLength < MAX_LIST_LENGTH / 2) {
       const event = this.#laterEvents.take();
       if (event === undefined) break;
-      insertBefore(event, this.#end);
+      insertBefore(event, this.#sentinel);
       this.#listLength++;
     }
     this.#horizon = this.#laterEvents.earliest;

@@ -80,7 +80,7 @@ export class Network {
   gate: ((link: LinkState, parcel: MessageInFlight) => void) | undefined;
   listener: FateCallback | undefined;
   /** Stalled messages that have not been delivered. Tracked only for the listener. */
-  readonly #stalled = new Map<MessageInFlight, Link>();
+  readonly #stalledMessages = new Map<MessageInFlight, Link>();
 
   constructor(
     queue: EventQueue,
@@ -141,14 +141,14 @@ export class Network {
         this.listener?.('cut', link, parcel);
         return;
       }
-      if (this.listener !== undefined) this.#stalled.set(parcel, link);
+      if (this.listener !== undefined) this.#stalledMessages.set(parcel, link);
       link.held.push(parcel);
       link.heldBytes += size;
       return;
     }
     link.delivered += size;
     if (this.listener !== undefined) {
-      this.#stalled.delete(parcel);
+      this.#stalledMessages.delete(parcel);
       this.listener('ok', link, parcel);
     }
     parcel.arrive(json, parcel.receiver);
@@ -170,7 +170,7 @@ export class Network {
 
   /** Reports all messages that are still stalled as cut. */
   close(): void {
-    for (const [parcel, link] of this.#stalled) this.listener?.('cut', link, parcel);
+    for (const [parcel, link] of this.#stalledMessages) this.listener?.('cut', link, parcel);
   }
 
   shape(links: readonly Link[], shape: Shape | null): void {
@@ -193,7 +193,7 @@ export class Network {
   #dispatch(link: LinkState, parcel: MessageInFlight, outOfOrder: boolean): void {
     if (link.underWay >= MAX_IN_TRANSIT) return;
     link.underWay++;
-    const time = this.#queue.now + this.#latency(link, outOfOrder);
+    const time = this.#queue.now + this.#drawLatency(link, outOfOrder);
     if (!outOfOrder) link.last = Math.max(link.last, time);
     parcel.happen = this.#arrive as NonNullable<SimEvent['happen']>;
     this.#queue.put(outOfOrder ? time : link.last, parcel);
@@ -235,7 +235,7 @@ export class Network {
   };
 
   /** Returns a latency near the minimum, with a tail up to the maximum (the cube of a uniform draw). */
-  #latency(link: LinkState, outOfOrder: boolean): number {
+  #drawLatency(link: LinkState, outOfOrder: boolean): number {
     const { min, max } = this.#settings.latency;
     const tail = link.draw('latency');
     let latency = min + (max - min) * link.length * tail * tail * tail;

@@ -119,7 +119,7 @@ export class SimNode {
         this.#node = system.createNode(env, config);
         this.#node.onStart();
       },
-      this.#env(),
+      this.#createEnv(),
       undefined,
       undefined,
     );
@@ -140,7 +140,7 @@ export class SimNode {
 
   /** Ends the node immediately. `survival` decides which unsynced data remains. */
   crash(survival: CrashSurvival): void {
-    this.#end('down');
+    this.#endIncarnation('down');
     this.disk.crash(survival);
   }
 
@@ -180,7 +180,7 @@ export class SimNode {
     for (const timer of this.#timers) if (first === undefined || timer[1].due < first[1].due) first = timer;
     if (first === undefined) return;
     if (first[1].event !== undefined) this.#queue.cancel(first[1].event);
-    this.#fire(first[0], this.#generation);
+    this.#fireTimer(first[0], this.#generation);
   }
 
   set skew(skew: Skew | null) {
@@ -233,12 +233,12 @@ export class SimNode {
     this.#options.onLog?.(this.id, 'failed', {
       reason: error instanceof Error ? (error.stack ?? error.message) : String(error),
     });
-    this.#end('exited');
+    this.#endIncarnation('exited');
     // Omit the stack: it contains local paths, and a history must be identical on every machine.
     this.#options.onEnd(this.id, 'exited', String(error));
   }
 
-  #end(state: NodeState): void {
+  #endIncarnation(state: NodeState): void {
     this.#node = undefined;
     this.#state = state;
     this.#generation++;
@@ -248,14 +248,14 @@ export class SimNode {
     this.#timers.clear();
   }
 
-  readonly #fire = (timer: TimerId, life: number): void => this.toNode(this.#onTimer, timer, life);
+  readonly #fireTimer = (timer: TimerId, life: number): void => this.toNode(this.#onTimer, timer, life);
 
   /** A due timer can still be cancelled before a paused node handles it. */
   readonly #onTimer = (node: Node, timer: TimerId, life: number): void => {
     if (this.#generation === life && this.#timers.delete(timer)) node.onTimer(timer);
   };
 
-  #env(): Env {
+  #createEnv(): Env {
     const { id, peers, draw, send, reply, onLog, onMark, onEnd, handTimers } = this.#options;
     const life = this.#generation;
     const label = `${id} timer`;
@@ -272,7 +272,7 @@ export class SimNode {
         mustBeHandler('setTimer');
         const timer = ++this.#lastTimer;
         const due = this.#queue.now + Math.max(0, delay);
-        const event = handTimers ? undefined : this.#queue.at(due, label, this.#fire, timer, life);
+        const event = handTimers ? undefined : this.#queue.at(due, label, this.#fireTimer, timer, life);
         this.#timers.set(timer, { due, event });
         return timer;
       },
@@ -300,7 +300,7 @@ export class SimNode {
       halt: (reason) => {
         if (!mustBeHandler('halt')) return;
         asHarness(() => onLog?.(id, 'halted', { reason }));
-        this.#end('halted');
+        this.#endIncarnation('halted');
         asHarness(() => onEnd(id, 'halted', reason));
       },
     };

@@ -47,9 +47,9 @@ export class Requests {
   readonly #network: Network;
   readonly #nodes: readonly NodeId[];
   readonly #connections: ReadonlyMap<NodeId, NodeConnection>;
-  /** Pending requests, indexed by request id minus `#first`. */
+  /** Pending requests, indexed by request id minus `#firstRequestId`. */
   #open: (PendingRequest | undefined)[] = [];
-  #first: RequestId = 1;
+  #firstRequestId: RequestId = 1;
   /** All requests before this index have finished. */
   #finishedCount = 0;
   #clients = 0;
@@ -101,7 +101,7 @@ export class Requests {
       time: NaN,
       next: undefined,
       previous: undefined,
-      request: this.#first + this.#open.length,
+      request: this.#firstRequestId + this.#open.length,
       seat,
       life: seat.node.life,
       client,
@@ -115,7 +115,7 @@ export class Requests {
 
   reply(from: NodeId, request: RequestId, response: Message): void {
     const seat = this.#connectionTo(from);
-    const asked = this.#open[request - this.#first];
+    const asked = this.#open[request - this.#firstRequestId];
     const open = asked?.seat === seat ? asked : undefined;
     this.#network.send(seat.back, serialise(response), false, this.#onAnswer, open, open?.client);
   }
@@ -140,15 +140,15 @@ export class Requests {
 
   // These callbacks are shared by all requests, to avoid allocating closures for each.
   readonly #onTimeout = (open: PendingRequest): void =>
-    this.#end(open, { kind: 'no-answer', why: 'timeout' });
+    this.#completeRequest(open, { kind: 'no-answer', why: 'timeout' });
   readonly #closed = (_: Message, open: PendingRequest): void =>
-    this.#end(open, { kind: 'no-answer', why: 'closed' });
+    this.#completeRequest(open, { kind: 'no-answer', why: 'closed' });
   readonly #onAnswer = (body: Message, open: PendingRequest | undefined): void => {
-    if (open !== undefined) this.#end(open, { kind: 'reply', body });
+    if (open !== undefined) this.#completeRequest(open, { kind: 'reply', body });
   };
 
-  #end(open: PendingRequest, answer: Answer): void {
-    const place = open.request - this.#first;
+  #completeRequest(open: PendingRequest, answer: Answer): void {
+    const place = open.request - this.#firstRequestId;
     if (this.#open[place] !== open) return;
     this.#open[place] = undefined;
     this.#queue.cancel(open);
@@ -156,7 +156,7 @@ export class Requests {
       this.#finishedCount++;
     if (this.#finishedCount > COMPACT_AFTER) {
       this.#open = this.#open.slice(this.#finishedCount);
-      this.#first += this.#finishedCount;
+      this.#firstRequestId += this.#finishedCount;
       this.#finishedCount = 0;
     }
     open.done(answer);

@@ -57,7 +57,7 @@ export class Agent {
     this.#control = control;
     createInterface({ input: control.output }).on('line', (line) => this.#receive(line));
     void control.closed.then((reason) => this.lose(reason ?? 'the shell exited'));
-    this.#heartbeat = setInterval(() => this.#beat(), BEAT_INTERVAL);
+    this.#heartbeat = setInterval(() => this.#sendHeartbeat(), BEAT_INTERVAL);
   }
 
   static async connect(options: AgentOptions): Promise<Agent> {
@@ -106,19 +106,19 @@ export class Agent {
     if (this.#ended !== undefined) return;
     const message = `lost the connection to ${this.name}: ${reason}`;
     this.#options.onLost(message);
-    this.#end(new Error(message));
+    this.#failPending(new Error(message));
     this.#kill();
   }
 
   /** Resolves when the machine has cleaned up. Never rejects. */
   async close(): Promise<void> {
-    this.#end(new Error(`the connection to ${this.name} is closed`));
+    this.#failPending(new Error(`the connection to ${this.name} is closed`));
     this.#control.input.end();
     await within(CLOSE_TIMEOUT, this.#control.closed);
     this.#kill();
   }
 
-  #end(error: Error): void {
+  #failPending(error: Error): void {
     this.#ended ??= error;
     clearInterval(this.#heartbeat);
     for (const { reject } of this.#pending.values()) reject(error);
@@ -130,7 +130,7 @@ export class Agent {
   }
 
   /** Counts heartbeats instead of time, so that a stall of this process is not blamed on the machine. */
-  #beat(): void {
+  #sendHeartbeat(): void {
     if (++this.#unansweredBeats * BEAT_INTERVAL > LEASE_SECONDS * 1000)
       this.lose(`no response for ${LEASE_SECONDS} s`);
     else this.#control.input.write('beat\n');

@@ -47,7 +47,7 @@ export class Delays {
     }
     await agent.ask(`echo ${shellWord(devices.join(' '))} >devices`);
     const sshPorts = [...new Set(machines.map(({ sshPort }) => sshPort))];
-    await this.#tc((dev) => [
+    await this.#runTc((dev) => [
       `qdisc add ${dev} root handle ${QDISC_HANDLE} htb`,
       ...sshPorts.flatMap((port) =>
         ['sport', 'dport'].map((end) => trafficFilter(dev, 1, `${end} ${port} 0xffff`, 0)),
@@ -77,7 +77,7 @@ export class Delays {
   async #apply(): Promise<void> {
     const { machine, shapeOf, ports } = this.#options;
     const newPorts = [...ports].filter((port) => !this.#filteredPorts.has(port));
-    await this.#tc((dev) => [
+    await this.#runTc((dev) => [
       ...newPorts.map((port) => trafficFilter(dev, 3, `sport ${port} 0xffff`, 1)),
       ...this.#receivers.map((to, index) => {
         const links = [
@@ -94,7 +94,7 @@ export class Delays {
     for (const port of newPorts) this.#filteredPorts.add(port);
   }
 
-  async #tc(commandsFor: (dev: string) => readonly string[]): Promise<void> {
+  async #runTc(commandsFor: (dev: string) => readonly string[]): Promise<void> {
     const { agent, devices } = this.#options.machine;
     const commands = devices.flatMap((device) => commandsFor(`dev ${device}`));
     await agent.ask(`printf '%s\\n' ${shellWord(commands.join('\n'))} | $root tc -batch -`);

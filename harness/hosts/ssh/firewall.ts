@@ -47,14 +47,15 @@ export class Firewall {
         `network faults need nft on ${agent.name}; on Debian or Ubuntu: apt-get install nftables`,
       );
     await agent.ask(': >rules');
-    await this.#nft([this.#rules(), ...this.#fillSetCommands('ports', [...this.#options.ports])]).catch(
-      (error: Error) => {
-        const need = /not supported|No such file/.test(error.message)
-          ? 'the kernel modules nf_tables, nft_objref and nft_reject_ipv4'
-          : 'root, or sudo without a password for nft';
-        throw new Error(`network faults need ${need}: ${error.message}`);
-      },
-    );
+    await this.#runNft([
+      this.#rulesetText(),
+      ...this.#fillSetCommands('ports', [...this.#options.ports]),
+    ]).catch((error: Error) => {
+      const need = /not supported|No such file/.test(error.message)
+        ? 'the kernel modules nf_tables, nft_objref and nft_reject_ipv4'
+        : 'root, or sudo without a password for nft';
+      throw new Error(`network faults need ${need}: ${error.message}`);
+    });
   }
 
   /** Applies the current cuts, and keeps renewing them. */
@@ -100,7 +101,7 @@ export class Firewall {
       this.#renewal = setTimeout(() => this.update().catch(() => undefined), RENEWAL_INTERVAL).unref();
     const spared = hasCuts ? (await neighboursOn(machine.agent)).flatMap((other) => other.ports) : [];
     const leased = PROTOCOLS.map((protocol) => `${protocol} timeout ${LEASE_SECONDS}s`);
-    await this.#nft([
+    await this.#runNft([
       ...this.#fillSetCommands('ports', [...ports]),
       ...this.#fillSetCommands(
         'spared',
@@ -117,14 +118,14 @@ export class Firewall {
   }
 
   /** Runs the commands as one transaction. */
-  async #nft(commands: readonly string[]): Promise<void> {
+  async #runNft(commands: readonly string[]): Promise<void> {
     await this.#options.machine.agent.ask(
       `printf '%s\\n' ${shellWord(commands.join('\n'))} | $root nft -f -`,
     );
   }
 
   /** `spared` holds the ports of other runs on the machine. */
-  #rules(): string {
+  #rulesetText(): string {
     const sshPorts = `{ ${[...new Set(this.#options.machines.map(({ sshPort }) => sshPort))].join(', ')} }`;
     const passSsh = `tcp dport ${sshPorts} return; tcp sport ${sshPorts} return`;
     const either = (match: string): string => `tcp ${match}; udp ${match}`;

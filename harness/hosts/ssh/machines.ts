@@ -28,7 +28,7 @@ export class Machines implements Backend {
   readonly #uploads: readonly string[];
   /** The program's known ports, and every port that a client has connected to. */
   readonly #ports: Set<number>;
-  readonly #connected: ConnectedMachine[] = [];
+  readonly #connectedMachines: ConnectedMachine[] = [];
   #machines: readonly Machine[] = [];
   #links!: Links;
   #onLost!: (reason: string) => void;
@@ -64,16 +64,16 @@ export class Machines implements Backend {
   }
 
   releaseOf(node: NodeId, needs: readonly Executable[], choice: ReleaseChoice): Promise<Release> {
-    const { agent, path } = this.#machine(node);
+    const { agent, path } = this.#machineOf(node);
     return releaseOn(
-      { agent, path, translate: this.#translator(node), uploads: this.#uploads },
+      { agent, path, translate: this.#pathTranslator(node), uploads: this.#uploads },
       needs,
       choice,
     );
   }
 
   async shown(folder: string, node: NodeId): Promise<string> {
-    return this.#translator(node)(resolve(folder));
+    return this.#pathTranslator(node)(resolve(folder));
   }
 
   disk(): Promise<never> {
@@ -81,17 +81,17 @@ export class Machines implements Backend {
   }
 
   place(node: NodeId): NodeSandbox {
-    const { agent, isRoot } = this.#machine(node);
-    return sandboxOn({ agent, isRoot, translate: this.#translator(node) });
+    const { agent, isRoot } = this.#machineOf(node);
+    return sandboxOn({ agent, isRoot, translate: this.#pathTranslator(node) });
   }
 
   addresses(node: NodeId): ReturnType<Backend['addresses']> {
-    const addressOf = (other: NodeId): string => this.#machine(other).address;
+    const addressOf = (other: NodeId): string => this.#machineOf(other).address;
     return { at: (other, port) => `${addressOf(other)}:${port}`, address: addressOf(node), addressOf };
   }
 
   reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address {
-    const { settings, address } = this.#machine(node);
+    const { settings, address } = this.#machineOf(node);
     if (by === 'clients' && port > 0) this.#ports.add(port);
     return { host: settings.at ?? address, port };
   }
@@ -114,7 +114,7 @@ export class Machines implements Backend {
 
   async down(): Promise<void> {
     await Promise.all(
-      this.#connected.map(async ({ node, agent }) => {
+      this.#connectedMachines.map(async ({ node, agent }) => {
         if (this.#machines.length > 0 && agent.isConnected)
           await download(agent, this.#settings.download ?? [], resolve(this.#directory, node)).catch(
             // The sandbox's output goes to `clients.log`.
@@ -148,7 +148,7 @@ export class Machines implements Backend {
           `cannot use the machine ${settings.ssh}: ${errorText(error).replace(/\.$/, '')}${hint}`,
         );
       });
-      this.#connected.push({ node, agent, settings });
+      this.#connectedMachines.push({ node, agent, settings });
       return { node, agent, settings };
     };
     const machines = machinesOf(this.#settings);
@@ -157,16 +157,16 @@ export class Machines implements Backend {
     return Promise.all(attempts);
   }
 
-  #translator(node: NodeId): (text: string) => string {
+  #pathTranslator(node: NodeId): (text: string) => string {
     return translatorOf({
-      remote: this.#machine(node).agent.folder,
+      remote: this.#machineOf(node).agent.folder,
       local: resolve(this.#directory, node),
       planFolder: resolve(this.#settings.folder),
       uploads: this.#uploads,
     });
   }
 
-  #machine(node: NodeId): Machine {
+  #machineOf(node: NodeId): Machine {
     const machine = this.#machines.find((each) => each.node === node);
     if (machine === undefined) throw new Error(`no node is named ${JSON.stringify(node)}`);
     return machine;

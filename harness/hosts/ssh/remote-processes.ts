@@ -55,7 +55,7 @@ export class RemoteProcesses implements NodeProcesses {
   }
 
   async count(): Promise<number> {
-    return Number(await this.#agent.ask(`members '${this.#pattern}' | wc -l`));
+    return Number(await this.#agent.ask(`members '${this.#processPattern}' | wc -l`));
   }
 
   isPaused(): boolean {
@@ -63,18 +63,18 @@ export class RemoteProcesses implements NodeProcesses {
   }
 
   async stop(): Promise<void> {
-    await this.#signal('STOP', '^TtZX');
+    await this.#sendSignal('STOP', '^TtZX');
     for (const tag of this.#tags) this.#sharedState.paused.add(tag);
   }
 
   async resume(): Promise<void> {
-    await this.#signal('CONT', 'T');
+    await this.#sendSignal('CONT', 'T');
     for (const tag of this.#tags) this.#sharedState.paused.delete(tag);
   }
 
   /** Also resolves if the connection is lost, because the machine then kills the processes itself. */
   async kill(): Promise<void> {
-    await this.#signal('KILL', '^ZX').catch((error: unknown) => {
+    await this.#sendSignal('KILL', '^ZX').catch((error: unknown) => {
       if (this.#agent.isConnected) throw error;
     });
   }
@@ -83,12 +83,12 @@ export class RemoteProcesses implements NodeProcesses {
     return this.#tag === undefined ? this.#sharedState.tags : [this.#tag];
   }
 
-  get #pattern(): string {
+  get #processPattern(): string {
     return this.#agent.run + (this.#tag ?? ANY_PROCESS);
   }
 
-  async #signal(name: string, pendingStates: string): Promise<void> {
+  async #sendSignal(name: string, pendingStates: string): Promise<void> {
     await this.#sharedState.started;
-    await this.#agent.ask(`signal ${name} '${this.#pattern}' '${pendingStates}'`);
+    await this.#agent.ask(`signal ${name} '${this.#processPattern}' '${pendingStates}'`);
   }
 }

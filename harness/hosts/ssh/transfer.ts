@@ -53,7 +53,7 @@ export async function download(agent: Agent, patterns: readonly string[], folder
 export class FollowedFile {
   readonly #agent: Agent;
   readonly #name: string;
-  #received = 0;
+  #receivedBytes = 0;
   /** The bytes at the start of the remote file whose disk space was freed. */
   #freedBytes = 0;
   #onData: (() => void) | undefined;
@@ -77,7 +77,7 @@ export class FollowedFile {
   async catchUp(): Promise<void> {
     const size = Number(await this.#agent.ask(`: >>${this.#name}; wc -c <${this.#name}`));
     const arrived = new Promise<void>((resolve) => {
-      this.#onData = () => void (this.#received >= size && resolve());
+      this.#onData = () => void (this.#receivedBytes >= size && resolve());
       this.#onData();
     });
     await within(CATCH_UP_TIMEOUT, arrived);
@@ -85,10 +85,10 @@ export class FollowedFile {
 
   #append(local: string, chunk: Buffer): void {
     appendFileSync(local, chunk);
-    this.#received += chunk.length;
+    this.#receivedBytes += chunk.length;
     this.#onData?.();
-    if (this.#received - this.#freedBytes < MAX_OUTPUT) return;
-    this.#freedBytes = this.#received;
+    if (this.#receivedBytes - this.#freedBytes < MAX_OUTPUT) return;
+    this.#freedBytes = this.#receivedBytes;
     this.#agent.request(`fallocate --punch-hole -l ${this.#freedBytes} ${this.#name}`).catch(() => undefined);
   }
 }

@@ -66,11 +66,11 @@ class StdioHost implements Host {
   readonly #supervisor: Supervisor | undefined;
   readonly #network: Network;
   readonly #clients: Clients;
-  readonly #lab: LabRpc | undefined;
+  readonly #labRpc: LabRpc | undefined;
   /** Sends `init` and `topology`. */
-  readonly #ask: ClientEnv['request'];
+  readonly #setupClient: ClientEnv['request'];
   /** The protocol errors that were reported, by node and kind. */
-  readonly #reported = new Set<string>();
+  readonly #reportedProblems = new Set<string>();
   /** Why each node exited since its last start. */
   readonly #failures = new Map<NodeId, string>();
   /** Callbacks that stop waiting for a node's response to `init` or `topology`. */
@@ -78,7 +78,7 @@ class StdioHost implements Host {
   /** Nodes that are starting. Their messages bypass lockstep, because a start takes real time. */
   readonly #startingNodes = new Set<NodeId>();
   #isUp = false;
-  #delivered = 0;
+  #deliveredCount = 0;
   /** Runs at a normal exit. The supervisor handles every other end of the harness. */
   readonly #onExit = (): void => {
     for (const node of this.#nodes.values()) node.killNow();
@@ -109,7 +109,7 @@ class StdioHost implements Host {
           this.#network.notify(message, delay),
         )
       : undefined;
-    this.#lab = lab;
+    this.#labRpc = lab;
     this.#network = new Network({
       nodes,
       settings,
@@ -128,7 +128,7 @@ class StdioHost implements Host {
       onSend,
     });
     this.#clients = new Clients(nodes, this.#network, lockstep?.timeline, branching);
-    this.#ask = this.#clients.greeter();
+    this.#setupClient = this.#clients.greeter();
     lockstep?.carriedBy(({ from, message, line }) => this.#routeMessage(from, message, line));
     const turn = new EndOfTurn();
     for (const id of lab ? [...nodes, CLERKS_PROCESS] : nodes) {
@@ -152,7 +152,7 @@ class StdioHost implements Host {
       this.#nodes.set(id, node);
       this.#network.attach(id, (message, line) => {
         lockstep?.woke(node);
-        return node.give(withId(this.#delivered++, message, line));
+        return node.give(withId(this.#deliveredCount++, message, line));
       });
     }
     for (const [name, service] of services((name) => uniformRandom(subSeed(seed, name), branching))) {
@@ -174,8 +174,8 @@ class StdioHost implements Host {
       this.#startingNodes.add(id);
       node.start();
     }
-    await Promise.all([...this.#nodes.keys()].map((node) => this.#greet(node)));
-    await Promise.all(this.nodes.map((node) => this.#introduce(node)));
+    await Promise.all([...this.#nodes.keys()].map((node) => this.#sendInit(node)));
+    await Promise.all(this.nodes.map((node) => this.#sendTopology(node)));
     for (const node of this.#nodes.keys()) this.#checkAlive(node);
     this.#startingNodes.clear();
     this.#isUp = true;
@@ -186,7 +186,7 @@ class StdioHost implements Host {
   }
 
   cut(links: readonly Link[], mode: CutMode): Promise<void> {
-    this.#lab?.onCut(links);
+    this.#labRpc?.onCut(links);
     return Promise.resolve(this.#network.cut(links, mode));
   }
 
@@ -213,24 +213,24 @@ class StdioHost implements Host {
 
   crash(node: NodeId): Promise<void> {
     const killed = this.#node(node).kill();
-    return this.#runWithLockstep(killed.then(() => this.#lab?.onExit(node)));
+    return this.#runWithLockstep(killed.then(() => this.#labRpc?.onExit(node)));
   }
 
   restart(node: NodeId): Promise<void> {
-    return this.#runWithLockstep(this.#startAgain(node));
+    return this.#runWithLockstep(this.#restartNode(node));
   }
 
   #runWithLockstep<T>(work: Promise<T>): Promise<T> {
     return this.#options.lockstep?.during(work) ?? work;
   }
 
-  async #startAgain(node: NodeId): Promise<void> {
+  async #restartNode(node: NodeId): Promise<void> {
     this.#failures.delete(node);
     this.#startingNodes.add(node);
     try {
       this.#node(node).start();
-      await this.#greet(node);
-      await this.#introduce(node);
+      await this.#sendInit(node);
+      await this.#sendTopology(node);
     } finally {
       this.#startingNodes.delete(node);
     }
@@ -242,7 +242,7 @@ class StdioHost implements Host {
 
   /** Returns a node's status. Only `protocol: labrpc` reports one; Maelstrom's protocol has none. */
   status(node: NodeId): Promise<ProgramStatus | undefined> {
-    return Promise.resolve(this.state(node) === 'up' ? this.#lab?.status(node) : undefined);
+    return Promise.resolve(this.state(node) === 'up' ? this.#labRpc?.status(node) : undefined);
   }
 
   reached(_mark: string, signal: AbortSignal): Promise<undefined> {
@@ -271,9 +271,9 @@ class StdioHost implements Host {
   }
 
   /** Resolves when the node has answered `init`. */
-  async #greet(id: NodeId): Promise<void> {
+  async #sendInit(id: NodeId): Promise<void> {
     const body = { type: 'init', node_id: id, node_ids: this.nodes };
-    const answer = await this.#answer(id, body, INIT_LIMIT);
+    const answer = await this.#awaitResponse(id, body, INIT_LIMIT);
     if (answer?.['type'] === 'init_ok' || this.#options.signal?.aborted === true) return;
     this.#checkAlive(id);
     const how =
@@ -289,17 +289,17 @@ class StdioHost implements Host {
   }
 
   /** Sends the topology. */
-  async #introduce(id: NodeId): Promise<void> {
+  async #sendTopology(id: NodeId): Promise<void> {
     const { topology: name } = this.#options;
     if (name === undefined) return;
     const body = { type: 'topology', topology: buildTopology(name, this.nodes) };
-    const answer = await this.#answer(id, body, TOPOLOGY_LIMIT);
+    const answer = await this.#awaitResponse(id, body, TOPOLOGY_LIMIT);
     if (answer === undefined && this.#node(id).state === 'up' && this.#options.signal?.aborted !== true)
       this.#reportProblem(id, 'topology', 'it did not answer `topology`');
   }
 
   /** Resolves with undefined on a timeout, if the node has exited, or if the run is interrupted. */
-  #answer(node: NodeId, body: MessageBody, timeout: number): Promise<MessageBody | undefined> {
+  #awaitResponse(node: NodeId, body: MessageBody, timeout: number): Promise<MessageBody | undefined> {
     const { signal } = this.#options;
     if (this.#failures.has(node) || signal?.aborted === true) return Promise.resolve(undefined);
     return new Promise((resolve) => {
@@ -310,7 +310,7 @@ class StdioHost implements Host {
       };
       signal?.addEventListener('abort', abort);
       this.#greetingWaiters.set(node, finish);
-      this.#ask(node, body, timeout, (answer) =>
+      this.#setupClient(node, body, timeout, (answer) =>
         finish(answer.kind === 'reply' ? (answer.body as MessageBody) : undefined),
       );
     });
@@ -329,14 +329,14 @@ class StdioHost implements Host {
 
   #reportProblem(node: NodeId, kind: string, what: string): void {
     const key = `${node} ${kind}`;
-    if (this.#reported.has(key)) return;
-    this.#reported.add(key);
+    if (this.#reportedProblems.has(key)) return;
+    this.#reportedProblems.add(key);
     this.#options.onMisfit?.(node, what);
   }
 
   #onEnded(node: NodeId, reason: string): void {
     this.#failures.set(node, reason);
-    this.#lab?.onExit(node);
+    this.#labRpc?.onExit(node);
     this.#greetingWaiters.get(node)?.();
     if (this.#isUp) this.#options.onEvent({ node, state: 'exited', reason });
   }

@@ -31,7 +31,7 @@ export class Link {
   ): readonly number[] {
     const { shape } = this;
     if (shape === null && loss === 0 && duplicate === 0 && reorder === 0)
-      return [this.#latency(latency, spread)];
+      return [this.#drawLatency(latency, spread)];
     const isLost = this.#withProbability(probabilityOfEither(loss, shape?.loss));
     const isTwice = this.#withProbability(probabilityOfEither(duplicate, shape?.duplicate));
     const isLate = this.#withProbability(probabilityOfEither(reorder, shape?.reorder));
@@ -43,12 +43,12 @@ export class Link {
       : 0;
     const copies = isTwice ? 2 : 1;
     return Array.from({ length: copies }, () => {
-      const usual = this.#latency(latency, spread);
+      const usual = this.#drawLatency(latency, spread);
       return Math.max(usual, Math.min(usual + added, longest)) + held;
     });
   }
 
-  #latency(average: number, spread: NetworkSettings['spread']): number {
+  #drawLatency(average: number, spread: NetworkSettings['spread']): number {
     if (average === 0 || spread === 'constant') return average;
     const draw = this.#random();
     return average * (spread === 'uniform' ? 2 * draw : -Math.log(1 - draw));

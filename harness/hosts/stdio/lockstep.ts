@@ -40,7 +40,7 @@ export class Lockstep {
   /** Returns virtual time as ms since 1970. */
   readonly wallTime = (): number => this.#started + this.queue.now;
   readonly #started = Date.now();
-  readonly #busy = new Set<Promise<unknown>>();
+  readonly #pendingWork = new Set<Promise<unknown>>();
   readonly #wokenWorkers = new Set<Worker>();
   #receivedMessages: ReceivedMessage[] = [];
   #onHeard = (): void => undefined;
@@ -65,8 +65,8 @@ export class Lockstep {
 
   /** Suspends events until `work`, which takes real time, has settled. */
   during<T>(work: Promise<T>): Promise<T> {
-    this.#busy.add(work);
-    const over = (): void => void this.#busy.delete(work);
+    this.#pendingWork.add(work);
+    const over = (): void => void this.#pendingWork.delete(work);
     work.then(over, over);
     return work;
   }
@@ -83,14 +83,14 @@ export class Lockstep {
     work.then(done, done);
     const start = performance.now();
     for (;;) {
-      await this.#settle();
+      await this.#waitUntilIdle();
       if (end.reached) return work;
       const took = performance.now() - start;
       if (took > REAL_TIME_LIMIT.least + REAL_TIME_LIMIT.times * this.queue.now)
         throw new SetupError(slowRunError(this.queue.now, took));
       const ahead = this.#timeUntilDue;
       if (ahead > 0) {
-        await this.#wait(ahead);
+        await this.#waitForMessage(ahead);
         continue;
       }
       if (!this.queue.step(limit))
@@ -100,11 +100,11 @@ export class Lockstep {
     }
   }
 
-  async #settle(): Promise<void> {
+  async #waitUntilIdle(): Promise<void> {
     // Wait one event loop turn, so that input for nodes is written and promises have settled.
     await turn();
-    while (this.#busy.size > 0) {
-      await Promise.allSettled(this.#busy);
+    while (this.#pendingWork.size > 0) {
+      await Promise.allSettled(this.#pendingWork);
       await turn();
     }
     if (this.#wokenWorkers.size === 0 && this.#receivedMessages.length === 0) return;
@@ -134,7 +134,7 @@ export class Lockstep {
   }
 
   /** Waits for `ahead` ms, or until a node sends a message. */
-  async #wait(ahead: number): Promise<void> {
+  async #waitForMessage(ahead: number): Promise<void> {
     const waiting = new AbortController();
     this.#onHeard = () => waiting.abort();
     await sleep(ahead, undefined, { signal: waiting.signal }).catch(() => undefined);

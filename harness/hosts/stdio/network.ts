@@ -95,19 +95,19 @@ export class Network {
       this.#types.set(type, (this.#types.get(type) ?? 0) + 1);
     }
     this.#options.onSend?.(line);
-    const link = this.#link(src, dest);
+    const link = this.#linkBetween(src, dest);
     link.offered += line.length;
     const sent = this.#options.now();
     const { schedule, isAtOnce } = this.#options;
     if (schedule !== undefined && (isAtOnce?.(src) === true || isAtOnce?.(dest) === true))
-      return this.#arrive(link, sent, message, line);
+      return this.#onArrival(link, sent, message, line);
     const delays = link.delays(
       isNear ? PERFECT_NETWORK : this.#settings,
       this.#options.longestDelay?.(message),
     );
     if (delays.length === 0) this.#options.onFate?.('lost', sent, sent, message, line);
     for (const delay of delays) {
-      const arrive = (): void => this.#arrive(link, sent, message, line);
+      const arrive = (): void => this.#onArrival(link, sent, message, line);
       if (schedule !== undefined) schedule(sent + delay, arrive);
       else if (delay === 0) arrive();
       else this.#scheduleArrival(sent + delay, arrive);
@@ -121,24 +121,24 @@ export class Network {
   }
 
   cut(links: readonly Ends[], mode: CutMode): void {
-    for (const { from, to } of links) this.#link(from, to).mode = mode;
+    for (const { from, to } of links) this.#linkBetween(from, to).mode = mode;
   }
 
   heal(links: readonly Ends[]): void {
     for (const { from, to } of links) {
-      const link = this.#link(from, to);
+      const link = this.#linkBetween(from, to);
       link.mode = 'open';
       for (const arrive of link.held.splice(0)) arrive();
     }
   }
 
   shape(links: readonly Ends[], shape: Shape | null): void {
-    for (const { from, to } of links) this.#link(from, to).shape = shape;
+    for (const { from, to } of links) this.#linkBetween(from, to).shape = shape;
   }
 
   counters(links: readonly Ends[]): readonly LinkCounters[] {
     return links.map(({ from, to }) => {
-      const { offered, delivered, mangled } = this.#link(from, to);
+      const { offered, delivered, mangled } = this.#linkBetween(from, to);
       return { offered, delivered, mangled };
     });
   }
@@ -159,9 +159,9 @@ export class Network {
     this.#inboxes.clear();
   }
 
-  #arrive(link: Link, sent: number, message: Message, line: string): void {
+  #onArrival(link: Link, sent: number, message: Message, line: string): void {
     if (link.mode === 'stall') {
-      link.held.push(() => this.#arrive(link, sent, message, line));
+      link.held.push(() => this.#onArrival(link, sent, message, line));
       return;
     }
     const isCut = link.mode !== 'open';
@@ -196,7 +196,7 @@ export class Network {
     return name.startsWith('c') && !this.#nodes.has(name);
   }
 
-  #link(src: string, dest: string): Link {
+  #linkBetween(src: string, dest: string): Link {
     const from = this.#isClient(src) ? CLIENTS : src;
     const to = this.#isClient(dest) ? CLIENTS : dest;
     let row = this.#links.get(from);

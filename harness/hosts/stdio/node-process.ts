@@ -47,17 +47,17 @@ export class NodeProcess {
   readonly #group: ProcessGroup | undefined;
   readonly #output: OutputLog;
   readonly #file: string;
-  readonly #turn: EndOfTurn;
+  readonly #endOfTurn: EndOfTurn;
   readonly #flush = (): void => this.#write();
   /** The ids of the process and its descendants, listed once it has started. */
-  #tree: readonly number[] | undefined;
+  #processTree: readonly number[] | undefined;
   #waiting: string[] = [];
   #partialLine = '';
-  #killed = false;
+  #wasKilled = false;
 
   constructor(options: NodeProcessOptions) {
     const { command, cwd, logs, incarnation, supervisor, turn, now, onOutput, onLine, onEnd } = options;
-    this.#turn = turn;
+    this.#endOfTurn = turn;
     this.#file = `${logs}/output.log`;
     const fd = openSync(this.#file, 'a');
     if (incarnation === 0) linkLog(this.#file, `${logs}/node.log`);
@@ -82,7 +82,7 @@ export class NodeProcess {
     this.gone = new Promise((resolve) => {
       const ended = (how: string): void => {
         this.#output.close();
-        onEnd(this.#killed ? undefined : describeFailure(how, this.#output.recentLines));
+        onEnd(this.#wasKilled ? undefined : describeFailure(how, this.#output.recentLines));
         resolve();
       };
       child.once('error', (error) => pid === undefined && ended(`it could not be started: ${error.message}`));
@@ -108,7 +108,7 @@ export class NodeProcess {
   /** Queues a line for stdin until the end of this event-loop turn. Returns false if the buffer is full. */
   give(line: string): boolean {
     if (this.#child.stdin.writableLength > MAX_PENDING_CHARS) return false;
-    if (this.#waiting.length === 0) this.#turn.add(this.#flush);
+    if (this.#waiting.length === 0) this.#endOfTurn.add(this.#flush);
     this.#waiting.push(line);
     return true;
   }
@@ -124,8 +124,8 @@ export class NodeProcess {
 
   /** Returns whether all threads of the process and its descendants are idle. */
   async isAtRest(): Promise<boolean> {
-    this.#tree ??= new ProcessTree().list([this.#child.pid ?? -1]);
-    const states = await Promise.all(this.#tree.map(threadStates));
+    this.#processTree ??= new ProcessTree().list([this.#child.pid ?? -1]);
+    const states = await Promise.all(this.#processTree.map(threadStates));
     const isAtRest = states.flat().every((state) => state !== 'R' && state !== 'D');
     if (isAtRest) this.#output.read();
     return isAtRest;
@@ -140,7 +140,7 @@ export class NodeProcess {
   }
 
   kill(): void {
-    this.#killed = true;
+    this.#wasKilled = true;
     this.#group?.kill();
   }
 

@@ -111,9 +111,9 @@ export class FunctionAdapter implements Adapter {
       attempt.sending();
       result = await operation.call(this.#module, invocation, context);
     } catch (error) {
-      return this.#failure(invocation, error, attempt);
+      return this.#failureOutcome(invocation, error, attempt);
     }
-    return this.#success(invocation, result);
+    return this.#successOutcome(invocation, result);
   }
 
   close(): void {
@@ -126,7 +126,7 @@ export class FunctionAdapter implements Adapter {
     return { node, host: reach(node, 0).host, nodes: env.nodes, reach, options: this.#options };
   }
 
-  #success(invocation: Invocation, result: unknown): Outcome {
+  #successOutcome(invocation: Invocation, result: unknown): Outcome {
     const { f } = invocation;
     if (hasNoResult(invocation) || (isConditional(f) && result === true)) return { kind: 'ok' };
     if (isConditional(f) && result === false) return { kind: 'declined', error: DECLINED_ERRORS[f] };
@@ -141,7 +141,7 @@ export class FunctionAdapter implements Adapter {
     return isRead(invocation) ? { kind: 'ok', value: null } : { kind: 'ok' };
   }
 
-  #failure(invocation: Invocation, error: unknown, attempt: Attempt): Outcome {
+  #failureOutcome(invocation: Invocation, error: unknown, attempt: Attempt): Outcome {
     // A ReferenceError is always a bug in the module, so abort the run. A TypeError may come from an unexpected
     // response or a failed `fetch`.
     if (error instanceof ReferenceError) this.#env.abort?.(userError(this.#subject, error));

@@ -61,12 +61,12 @@ export class LineProgram {
     this.#child.stdin.on('error', () => undefined); // ignore: a `close` event follows
     this.#child.stdout
       .setEncoding('utf8')
-      .on('data', (chunk: string) => this.#count(chunk) && this.#read(chunk));
+      .on('data', (chunk: string) => this.#countOutput(chunk) && this.#read(chunk));
     this.#child.stderr
       .setEncoding('utf8')
-      .on('data', (chunk: string) => this.#count(chunk) && this.#log(chunk));
-    this.#child.once('error', (error) => this.#end(`could not be started (${error.message})`));
-    this.#child.once('close', (code, signal) => this.#end(`ended (${signal ?? `exit code ${code}`})`));
+      .on('data', (chunk: string) => this.#countOutput(chunk) && this.#log(chunk));
+    this.#child.once('error', (error) => this.#onExit(`could not be started (${error.message})`));
+    this.#child.once('close', (code, signal) => this.#onExit(`ended (${signal ?? `exit code ${code}`})`));
   }
 
   get hasEnded(): boolean {
@@ -113,7 +113,7 @@ export class LineProgram {
     this.#child.stderr.destroy();
   }
 
-  #count(chunk: string): boolean {
+  #countOutput(chunk: string): boolean {
     this.#sinceAnswer += chunk.length;
     if (this.#sinceAnswer <= MAX_OUTPUT_MB * 2 ** 20) return true;
     this.#onProtocolError(this.explain(`printed more than ${MAX_OUTPUT_MB} MB without an answer`));
@@ -168,7 +168,7 @@ export class LineProgram {
     process.stderr.write(text);
   }
 
-  #end(how: string): void {
+  #onExit(how: string): void {
     this.#exitDescription ??= this.explain(how);
     for (const { reject } of this.#waiting.values()) reject(new Error(this.#exitDescription));
     this.#waiting.clear();

@@ -24,7 +24,7 @@ const [NO_KEY, OTHER_VALUE] = [20, 22];
 
 export class MaelstromClient implements Client {
   readonly #env: ClientEnv;
-  readonly #logs = new LogClient();
+  readonly #logClient = new LogClient();
   #sentAt = 0;
 
   constructor(env: ClientEnv) {
@@ -43,7 +43,7 @@ export class MaelstromClient implements Client {
       // A read changes nothing, so a read with an unknown outcome can be recorded as `fail`.
       done({ ...completion, type: isRead && completion.type === 'info' ? 'fail' : completion.type, node });
     if (LOG_FUNCTIONS.includes(f))
-      return this.#logs.invoke(invocation, send, finish(f !== 'send' && f !== 'commit'));
+      return this.#logClient.invoke(invocation, send, finish(f !== 'send' && f !== 'commit'));
     const known = REQUESTS[f];
     if (known === undefined) throw new RangeError(`the protocol has no request for ${f}`);
     send(known.body(invocation), known.answer, finish(known.isRead === true));

@@ -28,7 +28,7 @@ const MAX_POLLS = 100_000;
 
 export class LogClient {
   /** The offset at which the next poll of each key begins. */
-  #next: OffsetsByKey = new Map();
+  #nextOffsets: OffsetsByKey = new Map();
   /** Keys for which a poll has returned messages since the last `assign`. */
   readonly #polledKeys = new Set<string>();
 
@@ -41,16 +41,16 @@ export class LogClient {
           onOk(done, (offset) => [offset, value]),
         );
       case 'assign':
-        return this.#assign(value as readonly string[], send, done);
+        return this.#seekToCommitted(value as readonly string[], send, done);
       case 'poll':
-        return pollOnce(this.#next, send, done, (messages, completion) => {
+        return pollOnce(this.#nextOffsets, send, done, (messages, completion) => {
           for (const [polled, pairs] of messages) if (pairs.length > 0) this.#polledKeys.add(polled);
-          advanceOffsets(this.#next, messages);
+          advanceOffsets(this.#nextOffsets, messages);
           done({ ...completion, value: messagesJson(messages) });
         });
       case 'commit': {
         const offsets = new Map(
-          [...this.#polledKeys].map((polled) => [polled, this.#next.get(polled)! - 1n]),
+          [...this.#polledKeys].map((polled) => [polled, this.#nextOffsets.get(polled)! - 1n]),
         );
         return send(
           { type: 'commit_offsets', offsets: offsetsJson(offsets, wireKey) },
@@ -64,7 +64,7 @@ export class LogClient {
   }
 
   /** Seeks to the committed offset, not the one after it, because many nodes report 0 for a key without a commit. */
-  #assign(keys: readonly string[], send: SendRequest, done: CompletionCallback): void {
+  #seekToCommitted(keys: readonly string[], send: SendRequest, done: CompletionCallback): void {
     send(
       { type: 'list_committed_offsets', keys: keys.map(wireKey) },
       { member: 'offsets', kind: '{ "KEY": OFFSET }' },
@@ -74,8 +74,8 @@ export class LogClient {
           return offset < 0n ? 0n : offset;
         };
         this.#polledKeys.clear();
-        this.#next = new Map(keys.map((key) => [key, start(key)]));
-        return offsetsJson(this.#next);
+        this.#nextOffsets = new Map(keys.map((key) => [key, start(key)]));
+        return offsetsJson(this.#nextOffsets);
       }),
     );
   }

@@ -42,7 +42,7 @@ export class Dashboard implements View {
   #version = 0;
   #onChange: () => void = () => {};
   #lastDrawn = -Infinity;
-  #next: NodeJS.Timeout | undefined;
+  #nextFrameTimer: NodeJS.Timeout | undefined;
   readonly #clock: NodeJS.Timeout;
 
   readonly live: LiveControl = {
@@ -68,7 +68,7 @@ export class Dashboard implements View {
     if (event.kind === 'started') this.#onStarted(event);
     if ('ms' in event) this.#start = performance.now() - event.ms;
     // Do not stop a run that is already finishing, because its final reads may reveal more about the violation.
-    if (event.kind === 'ending' || event.kind === 'final-reads') this.#decide(false);
+    if (event.kind === 'ending' || event.kind === 'final-reads') this.#answerPrompt(false);
     this.#redraw();
   };
 
@@ -82,8 +82,8 @@ export class Dashboard implements View {
   /** Stops redrawing. A pending violation prompt is answered with "stop". */
   close(): void {
     clearInterval(this.#clock);
-    clearTimeout(this.#next);
-    this.#decide(true);
+    clearTimeout(this.#nextFrameTimer);
+    this.#answerPrompt(true);
   }
 
   frame({ columns, rows }: Size): readonly Line[] {
@@ -114,7 +114,7 @@ export class Dashboard implements View {
     const seen = { picture: this.#state, menu: this.#menu, ...this.#frame };
     const { ui, action } = handleKey(this.#ui, name, seen);
     this.#ui = ui;
-    if (action !== undefined) this.#act(action);
+    if (action !== undefined) this.#performAction(action);
     this.#draw();
   }
 
@@ -135,7 +135,7 @@ export class Dashboard implements View {
     );
   }
 
-  #act(action: UiAction): void {
+  #performAction(action: UiAction): void {
     const handle = this.#handle;
     switch (action.kind) {
       case 'interrupt':
@@ -152,7 +152,7 @@ export class Dashboard implements View {
         return this.#showIfRefused(handle?.startFault(action.entry));
       case 'decide': {
         const ends = action.decision !== 'continue';
-        if (this.#pendingPrompt) this.#decide(ends);
+        if (this.#pendingPrompt) this.#answerPrompt(ends);
         else if (ends) handle?.end();
         return;
       }
@@ -178,7 +178,7 @@ export class Dashboard implements View {
     });
   }
 
-  #decide(ends: boolean): void {
+  #answerPrompt(ends: boolean): void {
     this.#pendingPrompt?.ends(ends);
     this.#pendingPrompt = undefined;
   }
@@ -186,7 +186,7 @@ export class Dashboard implements View {
   #tick(): void {
     if (this.#pendingPrompt && performance.now() > this.#pendingPrompt.until) {
       this.#ui = { ...this.#ui, decision: 'stop' };
-      this.#decide(true);
+      this.#answerPrompt(true);
     }
     this.#redraw();
   }
@@ -198,12 +198,12 @@ export class Dashboard implements View {
   #redraw(): void {
     const wait = this.#lastDrawn + FRAME_MS - performance.now();
     if (wait <= 0) this.#draw();
-    else this.#next ??= setTimeout(() => this.#draw(), wait);
+    else this.#nextFrameTimer ??= setTimeout(() => this.#draw(), wait);
   }
 
   #draw(): void {
-    clearTimeout(this.#next);
-    this.#next = undefined;
+    clearTimeout(this.#nextFrameTimer);
+    this.#nextFrameTimer = undefined;
     this.#lastDrawn = performance.now();
     this.#version++;
     this.#onChange();

@@ -20,7 +20,7 @@ export class Activity {
 
   push(time: number, ending: CompletionType): void {
     if (!(time >= 0)) return;
-    while (time >= this.width * BUCKET_COUNT) this.#halve();
+    while (time >= this.width * BUCKET_COUNT) this.#mergeBucketPairs();
     const piece = Math.floor(time / this.width);
     this.#counts[ending][piece] = this.#counts[ending][piece]! + 1;
     if (time > this.last) this.last = time;
@@ -46,7 +46,7 @@ export class Activity {
   }
 
   /** Merges each pair of adjacent buckets. */
-  #halve(): void {
+  #mergeBucketPairs(): void {
     this.width *= 2;
     for (const counts of Object.values(this.#counts)) {
       for (let at = 0; at < BUCKET_COUNT / 2; at++) counts[at] = counts[2 * at]! + counts[2 * at + 1]!;

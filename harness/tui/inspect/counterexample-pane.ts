@@ -19,7 +19,7 @@ const MIN_DETAIL_COLUMNS = 80;
 export class CounterexamplePane implements Pane {
   readonly #run: Run;
   readonly #host: PaneHost;
-  readonly #jump: (index: number) => void;
+  readonly #jumpToOp: (index: number) => void;
   #counterexamples: readonly Counterexample[] | undefined;
   #problem: string | undefined;
   #currentIndex = 0;
@@ -32,7 +32,7 @@ export class CounterexamplePane implements Pane {
   constructor(run: Run, host: PaneHost, jump: (index: number) => void) {
     this.#run = run;
     this.#host = host;
-    this.#jump = jump;
+    this.#jumpToOp = jump;
     this.#load();
   }
 
@@ -85,10 +85,10 @@ export class CounterexamplePane implements Pane {
         this.#scrollOffset = 0;
         return this.#goToStep(this.#steps.length - 1);
       case 'v':
-        this.#jump(shown.blocked);
+        this.#jumpToOp(shown.blocked);
         return true;
       case 'return':
-        this.#jump(this.#steps[this.#step]?.operation ?? shown.blocked);
+        this.#jumpToOp(this.#steps[this.#step]?.operation ?? shown.blocked);
         return true;
       case 'l': {
         const { from, until } = rangeOf(shown);

@@ -38,35 +38,35 @@ export class Cursor {
     switch (name) {
       case 'up':
       case 'k':
-        this.#move(-1, length);
+        this.#moveBy(-1, length);
         return true;
       case 'down':
       case 'j':
-        this.#move(1, length);
+        this.#moveBy(1, length);
         return true;
       case 'pageup':
       case 'ctrl-b':
         this.#top -= page;
-        this.#move(-page, length);
+        this.#moveBy(-page, length);
         return true;
       case 'pagedown':
       case 'ctrl-f':
         this.#top += page;
-        this.#move(page, length);
+        this.#moveBy(page, length);
         return true;
       case 'home':
-        this.#move(-Infinity, length);
+        this.#moveBy(-Infinity, length);
         return true;
       case 'end':
       case 'G':
-        this.#move(Infinity, length);
+        this.#moveBy(Infinity, length);
         return true;
       default:
         return false;
     }
   }
 
-  #move(by: number, length: number): void {
+  #moveBy(by: number, length: number): void {
     this.#position = Math.max(0, Math.min(this.#position + by, length - 1));
   }
 }

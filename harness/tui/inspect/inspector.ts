@@ -52,11 +52,11 @@ export class Inspector implements View, PaneHost {
   frame({ columns, rows }: Size): readonly Line[] {
     const pane = this.#panes.at(-1);
     if (pane === undefined) return [];
-    const room = Math.max(1, rows - this.#bottom(columns, pane).length);
+    const room = Math.max(1, rows - this.#bottomLines(columns, pane).length);
     const lines = pane.frame({ columns, rows: room }).slice(0, room);
     const blank = Array.from({ length: room - lines.length }, (): Line => []);
     // Compute the key bar again, because rendering the pane can change the available keys.
-    return [...lines, ...blank, ...this.#bottom(columns, pane)];
+    return [...lines, ...blank, ...this.#bottomLines(columns, pane)];
   }
 
   key(name: KeyName): void {
@@ -136,7 +136,7 @@ export class Inspector implements View, PaneHost {
     }
   }
 
-  #bottom(width: number, pane: Pane): readonly Line[] {
+  #bottomLines(width: number, pane: Pane): readonly Line[] {
     if (this.#prompt !== undefined) return this.#prompt.lines(width);
     const rest: KeyHint[] = [
       ...(this.#panes.length > 1 ? [{ key: 'Esc', does: 'back' }] : []),

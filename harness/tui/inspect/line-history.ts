@@ -44,7 +44,7 @@ export class LineHistory implements HistorySource {
   /** The byte offset and time (ns) of every `INDEX_STRIDE`th row. */
   readonly #offsets: number[] = [];
   readonly #times: number[] = [];
-  #pass: Generator<void> | undefined;
+  #indexingPass: Generator<void> | undefined;
   #indexedBytes = 0;
   #isClosed = false;
 
@@ -54,8 +54,8 @@ export class LineHistory implements HistorySource {
     this.#fd = openSync(file, 'r');
     this.#content = contentOf(this.#fd);
     this.#size = this.#content.size;
-    this.#pass = this.#buildIndex();
-    this.#step();
+    this.#indexingPass = this.#buildIndex();
+    this.#indexNextChunk();
   }
 
   get progress(): number {
@@ -63,9 +63,9 @@ export class LineHistory implements HistorySource {
   }
 
   async load(onChange: () => void): Promise<void> {
-    while (this.#pass !== undefined && !this.#isClosed) {
+    while (this.#indexingPass !== undefined && !this.#isClosed) {
       const until = performance.now() + SLICE_MS;
-      while (this.#step() && performance.now() < until);
+      while (this.#indexNextChunk() && performance.now() < until);
       onChange();
       await turn();
     }
@@ -113,29 +113,29 @@ export class LineHistory implements HistorySource {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#pass = undefined;
+    this.#indexingPass = undefined;
     closeSync(this.#fd);
   }
 
   /** Indexes one more chunk. Returns false when indexing is done. */
-  #step(): boolean {
+  #indexNextChunk(): boolean {
     try {
-      if (this.#pass?.next().done !== false) this.#end();
+      if (this.#indexingPass?.next().done !== false) this.#finishIndexing();
     } catch (error) {
-      this.#end(error instanceof Error ? error.message : String(error));
+      this.#finishIndexing(error instanceof Error ? error.message : String(error));
     }
-    return this.#pass !== undefined;
+    return this.#indexingPass !== undefined;
   }
 
-  #end(problem?: string): void {
-    this.#pass = undefined;
+  #finishIndexing(problem?: string): void {
+    this.#indexingPass = undefined;
     this.isComplete = true;
     this.problem = problem;
   }
 
   *#buildIndex(): Generator<void> {
-    for (const { buffer, from, to, offset, isEnded, isLastOfChunk } of this.#lines(0)) {
-      this.#note(buffer, from, to, isEnded);
+    for (const { buffer, from, to, offset, isEnded, isLastOfChunk } of this.#linesFrom(0)) {
+      this.#recordLine(buffer, from, to, isEnded);
       if (this.length % INDEX_STRIDE === 0) {
         this.#offsets.push(offset);
         // A line without a time inherits that of the previous line.
@@ -149,21 +149,21 @@ export class LineHistory implements HistorySource {
   }
 
   /** Updates the counts, faults and last time from one line. */
-  #note(buffer: Buffer, from: number, to: number, isEnded: boolean): void {
+  #recordLine(buffer: Buffer, from: number, to: number, isEnded: boolean): void {
     const header = isEnded ? headerOf(buffer, from, to) : undefined;
     if (header === undefined) {
       const row = this.#reader.read(buffer, from, to, this.length, isEnded);
       if (row.kind !== 'op') return;
       this.lastTime = Math.max(this.lastTime, row.op.time);
       if (typeof row.op.process === 'string') this.faults.push(row.op);
-      else this.#count(row.op.type, row.op.time);
+      else this.#countOp(row.op.type, row.op.time);
       return;
     }
     this.lastTime = Math.max(this.lastTime, header.time);
-    this.#count(header.type, header.time);
+    this.#countOp(header.type, header.time);
   }
 
-  #count(type: keyof Counts, time: number): void {
+  #countOp(type: keyof Counts, time: number): void {
     this.counts[type]++;
     if (type !== 'invoke') this.activity.push(time, type);
   }
@@ -175,7 +175,7 @@ export class LineHistory implements HistorySource {
     if (offset === undefined || this.#isClosed) return;
     let at = place * INDEX_STRIDE;
     // Start with a small read, since usually only one screen of rows is needed.
-    for (const { buffer, from, to, isEnded } of this.#lines(offset, 16 * 1024)) {
+    for (const { buffer, from, to, isEnded } of this.#linesFrom(offset, 16 * 1024)) {
       if (at >= this.length) return;
       if (at >= start) yield [this.#reader.read(buffer, from, to, at, isEnded), at];
       at++;
@@ -183,7 +183,7 @@ export class LineHistory implements HistorySource {
   }
 
   /** Yields the non-blank lines from byte offset `start`. The buffer is valid only until the next iteration. */
-  *#lines(
+  *#linesFrom(
     start: number,
     first = CHUNK_BYTES,
   ): Generator<{

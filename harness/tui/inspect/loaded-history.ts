@@ -22,7 +22,7 @@ export class LoadedHistory implements HistorySource {
   readonly #readOptions: ReadOptions;
   readonly #ops: Op[] = [];
   /** A truncated last line, as left by a writer that was killed. */
-  #torn: Row | undefined;
+  #tornLine: Row | undefined;
   readonly #size: number;
   #isClosed = false;
   #loading: Promise<void> | undefined;
@@ -35,7 +35,7 @@ export class LoadedHistory implements HistorySource {
   }
 
   get length(): number {
-    return this.#ops.length + (this.#torn === undefined ? 0 : 1);
+    return this.#ops.length + (this.#tornLine === undefined ? 0 : 1);
   }
 
   get lastTime(): number {
@@ -49,10 +49,10 @@ export class LoadedHistory implements HistorySource {
 
   async #read(onChange: () => void): Promise<void> {
     try {
-      this.format = await readOps(this.file, (op) => this.#push(op), {
+      this.format = await readOps(this.file, (op) => this.#addOp(op), {
         ...this.#readOptions,
         onTorn: ({ text }) => {
-          this.#torn = { kind: 'broken', text, problem: 'the line is truncated' };
+          this.#tornLine = { kind: 'broken', text, problem: 'the line is truncated' };
         },
         onProgress: (bytes) => {
           // Decompressed bytes can exceed the file size, so progress is capped until reading ends.
@@ -71,8 +71,9 @@ export class LoadedHistory implements HistorySource {
 
   rows(from: number, count: number): readonly Row[] {
     const rows = this.#ops.slice(Math.max(0, from), from + count).map((op): Row => ({ kind: 'op', op }));
-    const isLast = this.#torn !== undefined && from <= this.#ops.length && from + count > this.#ops.length;
-    return isLast ? [...rows, this.#torn!] : rows;
+    const isLast =
+      this.#tornLine !== undefined && from <= this.#ops.length && from + count > this.#ops.length;
+    return isLast ? [...rows, this.#tornLine!] : rows;
   }
 
   rowAt(time: number): number {
@@ -89,7 +90,7 @@ export class LoadedHistory implements HistorySource {
     let until = performance.now() + SLICE_MS;
     for (let at = from; at < this.length; at++) {
       const op = this.#ops[at];
-      const row: Row = op === undefined ? this.#torn! : { kind: 'op', op };
+      const row: Row = op === undefined ? this.#tornLine! : { kind: 'op', op };
       if (visit(row, at) === 'stop' || this.#isClosed) return;
       if (at % 64 !== 0 || performance.now() < until) continue;
       await turn();
@@ -101,7 +102,7 @@ export class LoadedHistory implements HistorySource {
     this.#isClosed = true;
   }
 
-  #push(op: Op): void {
+  #addOp(op: Op): void {
     this.#ops.push(op);
     if (!isClientOp(op)) {
       this.faults.push(op);

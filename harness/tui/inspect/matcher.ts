@@ -45,11 +45,11 @@ export class Matcher {
       );
     }
     const { op } = row;
-    if (this.#needsKeys) this.#note(op);
+    if (this.#needsKeys) this.#recordKey(op);
     return this.#tests.every((test) => test(op));
   }
 
-  #note({ process, type, key }: Op): void {
+  #recordKey({ process, type, key }: Op): void {
     if (type === 'invoke' && key !== undefined) this.#keys.set(process, key);
   }
 

@@ -46,7 +46,7 @@ export class OpTable {
     const pointer = span(isChosen ? '▶' : ' ', 'bold');
     if (row.kind === 'broken') {
       return [
-        ...this.#gutter(undefined),
+        ...this.#faultGutter(undefined),
         pointer,
         mark(true, '!'),
         numberCell(String(at), indexWidth),
@@ -57,7 +57,7 @@ export class OpTable {
     const { op } = row;
     const isViolation = this.#marks.violations.has(op.index);
     return [
-      ...this.#gutter(op.time),
+      ...this.#faultGutter(op.time),
       pointer,
       isViolation ? mark(true, '✗') : mark(this.#marks.involved.has(op.index), '•'),
       numberCell(String(op.index), indexWidth, isChosen ? 'bold' : 'plain'),
@@ -73,7 +73,7 @@ export class OpTable {
   }
 
   /** Renders one column per nemesis entry, with the initial of the fault that is active at `time`. */
-  #gutter(time: number | undefined): readonly Span[] {
+  #faultGutter(time: number | undefined): readonly Span[] {
     return this.#lanes.map(([, windows]) => {
       const on =
         time === undefined

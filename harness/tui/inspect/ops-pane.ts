@@ -26,7 +26,7 @@ export class OpsPane implements Pane {
   #terms: Filter = [];
   #search: Search | undefined;
   /** A position to jump to once enough of the history has loaded. */
-  #goal: JumpTarget | undefined;
+  #jumpTarget: JumpTarget | undefined;
   #violation = -1;
 
   constructor(run: Run, host: PaneHost, filter = '') {
@@ -58,7 +58,7 @@ export class OpsPane implements Pane {
   }
 
   goTo(goal: JumpTarget): void {
-    this.#goal = goal;
+    this.#jumpTarget = goal;
     this.#reachGoal();
   }
 
@@ -72,16 +72,16 @@ export class OpsPane implements Pane {
       involved: this.#run.involved,
     });
     const indexWidth = Math.max(4, String(history.length).length);
-    const lines = this.#rows(top, height).map(([row, at], place) =>
+    const lines = this.#visibleRows(top, height).map(([row, at], place) =>
       table.line(row, at, indexWidth, top + place === this.#cursor.at),
     );
-    const status = this.#status(length);
+    const status = this.#statusLine(length);
     return [status, table.head(indexWidth), ...(lines.length > 0 ? lines : this.#emptyStateLines(columns))];
   }
 
   key(name: KeyName): boolean {
     if (this.#cursor.key(name, this.#length)) {
-      this.#goal = undefined;
+      this.#jumpTarget = undefined;
       return true;
     }
     switch (name) {
@@ -131,7 +131,7 @@ export class OpsPane implements Pane {
     return place < this.#run.history.length ? place : undefined;
   }
 
-  #rows(top: number, height: number): readonly (readonly [Row, number])[] {
+  #visibleRows(top: number, height: number): readonly (readonly [Row, number])[] {
     const { history } = this.#run;
     if (this.#terms.length === 0)
       return history.rows(top, height).map((row, place) => [row, top + place] as const);
@@ -153,7 +153,7 @@ export class OpsPane implements Pane {
     });
   }
 
-  #status(length: number): Line {
+  #statusLine(length: number): Line {
     const { history } = this.#run;
     const percent = (share: number): string => `${Math.floor(share * 100)} %`;
     const place = length === 0 ? '0' : count(this.#cursor.at + 1);
@@ -241,7 +241,7 @@ export class OpsPane implements Pane {
   }
 
   #reachGoal(): void {
-    const goal = this.#goal;
+    const goal = this.#jumpTarget;
     if (goal === undefined) return;
     const { history } = this.#run;
     const row = goal.kind === 'op' ? history.rowOf(goal.index) : history.rowAt(goal.ns);
@@ -254,7 +254,7 @@ export class OpsPane implements Pane {
       const last = this.#search?.at(this.#search.length - 1);
       if (last === undefined || row === undefined || last < row) return;
     }
-    this.#goal = undefined;
+    this.#jumpTarget = undefined;
     if (!isKnown) {
       const end = timeOf(history.rows(history.length - 1, 1)[0]);
       this.#host.say(

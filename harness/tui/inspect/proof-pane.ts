@@ -9,14 +9,14 @@ import type { Pane, Size } from './pane.ts';
 
 export class ProofPane implements Pane {
   readonly #proofs: readonly Proof[];
-  readonly #jump: (index: number) => void;
+  readonly #jumpToOp: (index: number) => void;
   #currentIndex = 0;
   #step = 0;
 
   /** `jump` is a callback that selects an op in the list of all ops. */
   constructor(proofs: readonly Proof[], jump: (index: number) => void) {
     this.#proofs = proofs;
-    this.#jump = jump;
+    this.#jumpToOp = jump;
   }
 
   frame({ columns, rows }: Size): readonly Line[] {
@@ -78,7 +78,7 @@ export class ProofPane implements Pane {
         this.#step = 0;
         return true;
       case 'return':
-        this.#jump(this.#current.transactions[this.#spokenOf[0] ?? 0]?.begin ?? 0);
+        this.#jumpToOp(this.#current.transactions[this.#spokenOf[0] ?? 0]?.begin ?? 0);
         return true;
       default:
         return false;

@@ -44,7 +44,7 @@ export class RunPane implements Pane {
   }
 
   frame({ columns, rows }: Size): readonly Line[] {
-    return [this.#title(), this.#tabs(), ...this.#currentPane.frame({ columns, rows: rows - 2 })];
+    return [this.#titleLine(), this.#tabBar(), ...this.#currentPane.frame({ columns, rows: rows - 2 })];
   }
 
   key(name: KeyName): boolean {
@@ -69,7 +69,7 @@ export class RunPane implements Pane {
         this.#tab = 'counterexample';
         return true;
       case 'J':
-        void this.#judge();
+        void this.#checkHistory();
         return true;
       case 'y':
         this.#host.copy(typeable(this.#run.reproduce[0]!));
@@ -101,7 +101,7 @@ export class RunPane implements Pane {
     if (this.#run.violations.length > 0) this.#counterexampleShown();
   }
 
-  async #judge(): Promise<void> {
+  async #checkHistory(): Promise<void> {
     const run = this.#run;
     if (run.findings !== undefined || this.#isJudging) return;
     this.#isJudging = true;
@@ -146,7 +146,7 @@ export class RunPane implements Pane {
     return this.#counterexample;
   }
 
-  #title(): Line {
+  #titleLine(): Line {
     const { verdict, findings, name, problem } = this.#run;
     return [
       span(' '),
@@ -157,7 +157,7 @@ export class RunPane implements Pane {
     ];
   }
 
-  #tabs(): Line {
+  #tabBar(): Line {
     return TABS.flatMap((tab, at): Span[] => {
       const text = `${at + 1} ${tab}`;
       return tab === this.#tab ? [span(' '), span(`[${text}]`, 'chosen')] : [span(`  ${text} `)];

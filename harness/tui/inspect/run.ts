@@ -64,7 +64,7 @@ export class Run {
       return;
     }
     this.verdict = read.verdict;
-    this.#note(read.verdict, read.verdict.seen?.index);
+    this.#recordFindings(read.verdict, read.verdict.seen?.index);
   }
 
   /** The reason that there is no verdict, or undefined if there is one. */
@@ -91,7 +91,7 @@ export class Run {
     this.#findings = judgement.findings;
     this.#model = Promise.resolve(judgement.model);
     this.#counterexamples = undefined;
-    this.#note(judgement.findings, undefined);
+    this.#recordFindings(judgement.findings, undefined);
     return undefined;
   }
 
@@ -106,7 +106,7 @@ export class Run {
 
   /** Returns one counterexample for each failing key that has one. */
   counterexamples(): Promise<readonly Counterexample[]> {
-    return (this.#counterexamples ??= this.#explain());
+    return (this.#counterexamples ??= this.#buildCounterexamples());
   }
 
   /** Commands that reproduce the run, most faithful first. Never empty. */
@@ -128,7 +128,7 @@ export class Run {
     return Number.isNaN(epoch) ? {} : logsAround(this.folder.nodes, from / 1e6, until / 1e6, epoch);
   }
 
-  #note({ checks }: CheckFindings, seen: number | undefined): void {
+  #recordFindings({ checks }: CheckFindings, seen: number | undefined): void {
     const shown = invalidKeys(checks).flatMap(({ counterexample }) => counterexample ?? []);
     const blocked = shown.map((one) => one.blocked);
     this.violations = blocked.length > 0 ? blocked : seen !== undefined ? [seen] : citedOps(checks);
@@ -139,7 +139,7 @@ export class Run {
     );
   }
 
-  async #explain(): Promise<readonly Counterexample[]> {
+  async #buildCounterexamples(): Promise<readonly Counterexample[]> {
     const { folder, findings } = this;
     if (findings === undefined) return [];
     this.#model ??= folder === undefined ? Promise.resolve(undefined) : modelOf(folder);

@@ -74,7 +74,7 @@ export class RunsPane implements Pane {
     return [
       title,
       head,
-      ...this.#places.slice(top, top + height).map((place, at) => this.#line(place, top + at, widths)),
+      ...this.#places.slice(top, top + height).map((place, at) => this.#runLine(place, top + at, widths)),
     ];
   }
 
@@ -87,7 +87,7 @@ export class RunsPane implements Pane {
         this.#actions.open(place.path);
         return true;
       case 'd':
-        this.#mark(place);
+        this.#markForComparison(place);
         return true;
       default:
         return false;
@@ -107,7 +107,7 @@ export class RunsPane implements Pane {
     this.#isClosed = true;
   }
 
-  #mark(place: RunPlace): void {
+  #markForComparison(place: RunPlace): void {
     const marked = this.#markedRun;
     if (marked === undefined) {
       this.#markedRun = place;
@@ -118,7 +118,7 @@ export class RunsPane implements Pane {
     if (marked !== place) this.#actions.compare(marked.path, place.path);
   }
 
-  #line(place: RunPlace, at: number, widths: ColumnWidths): Line {
+  #runLine(place: RunPlace, at: number, widths: ColumnWidths): Line {
     const isChosen = at === this.#cursor.at;
     const state = (this.#states[at] ??= stateOf(place));
     const begin = [

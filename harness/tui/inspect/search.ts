@@ -18,7 +18,7 @@ export class Search {
     await eachMatch(history, matcher, (_, at, isMatch) => {
       if (this.#isStopped) return 'stop';
       this.seen = at + 1;
-      if (isMatch) this.#push(at);
+      if (isMatch) this.#addMatch(at);
       if (at % 4096 === 0) onChange();
       return undefined;
     });
@@ -47,7 +47,7 @@ export class Search {
     return low;
   }
 
-  #push(row: number): void {
+  #addMatch(row: number): void {
     if (this.length === this.#rows.length) {
       const larger = new Uint32Array(this.length * 2);
       larger.set(this.#rows);

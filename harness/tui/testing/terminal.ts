@@ -66,7 +66,7 @@ export class Terminal {
   readonly #pty: ReturnType<typeof spawn>;
   readonly #screen: InstanceType<typeof headless.Terminal>;
   readonly #changeListeners = new Set<() => void>();
-  #raw = '';
+  #rawOutput = '';
   /** The number of output chunks that the emulator has not processed yet. */
   #waiting = 0;
   /** The output length at the last resize. Frames before that point have the old size. */
@@ -89,7 +89,7 @@ export class Terminal {
     const decoder = new StringDecoder();
     const receive = (bytes: string | Buffer): void => {
       const data = decoder.write(bytes);
-      this.#raw += data;
+      this.#rawOutput += data;
       this.#waiting++;
       this.#screen.write(data, () => {
         this.#waiting--;
@@ -155,7 +155,7 @@ export class Terminal {
 
   /** Returns all output so far, including escape sequences. */
   raw(): string {
-    return this.#raw;
+    return this.#rawOutput;
   }
 
   /** Sends input. Use escape sequences for special keys, such as `\x1b[A` for the up arrow. */
@@ -164,7 +164,7 @@ export class Terminal {
   }
 
   resize(columns: number, rows: number): void {
-    this.#stale = this.#raw.length;
+    this.#stale = this.#rawOutput.length;
     this.#screen.resize(columns, rows);
     this.#pty.resize(columns, rows);
   }
@@ -212,8 +212,8 @@ export class Terminal {
     return this.until(
       (screen) =>
         this.#waiting === 0 &&
-        this.#raw.length > this.#stale &&
-        this.#raw.endsWith(END_FRAME) &&
+        this.#rawOutput.length > this.#stale &&
+        this.#rawOutput.endsWith(END_FRAME) &&
         shows(screen),
       timeout,
     ).catch((error: unknown) => {

@@ -42,8 +42,8 @@ export class ChunkFile {
   readonly #disk: Disk;
   readonly #name: string;
   /** Save counters: `asked` were requested, `saved` are durable, and `writing` is the sync in flight. */
-  #asked = 0;
-  #saved = 0;
+  #requestedSaves = 0;
+  #durableSaves = 0;
   #pendingWrite: { readonly token: DiskToken; readonly upTo: number } | undefined;
   readonly #waiting: { readonly from: number; readonly then: () => void }[] = [];
   #grownBytes = 0;
@@ -105,28 +105,29 @@ export class ChunkFile {
 
   rewrite(pieces: readonly FilePiece[]): void {
     this.#grownBytes = 0;
-    this.#asked++;
+    this.#requestedSaves++;
     const token = this.#disk.replace(
       this.#name,
       concatenate([...pieces.flatMap(encodePiece), endOfSyncRecord()]),
     );
     // Completions for a file arrive in order, so this one also covers any sync in flight.
-    this.#pendingWrite = { token, upTo: this.#asked };
+    this.#pendingWrite = { token, upTo: this.#requestedSaves };
   }
 
   /** Calls `then` once everything appended so far is durable, either immediately or from `completed`. */
   whenDurable(then: () => void): void {
-    if (this.#saved === this.#asked) then();
-    else this.#waiting.push({ from: this.#asked, then });
+    if (this.#durableSaves === this.#requestedSaves) then();
+    else this.#waiting.push({ from: this.#requestedSaves, then });
   }
 
   /** Handles a disk completion. Returns false if the token belongs to another file. */
   completed(token: DiskToken): boolean {
     if (this.#pendingWrite?.token !== token) return false;
-    this.#saved = this.#pendingWrite.upTo;
+    this.#durableSaves = this.#pendingWrite.upTo;
     this.#pendingWrite = undefined;
-    if (this.#saved < this.#asked) this.#sync();
-    while (this.#waiting.length > 0 && this.#waiting[0]!.from <= this.#saved) this.#waiting.shift()!.then();
+    if (this.#durableSaves < this.#requestedSaves) this.#sync();
+    while (this.#waiting.length > 0 && this.#waiting[0]!.from <= this.#durableSaves)
+      this.#waiting.shift()!.then();
     return true;
   }
 
@@ -138,13 +139,13 @@ export class ChunkFile {
   }
 
   #save(): void {
-    this.#asked++;
+    this.#requestedSaves++;
     if (this.#pendingWrite === undefined) this.#sync();
   }
 
   #sync(): void {
     this.#disk.append(this.#name, endOfSyncRecord());
-    this.#pendingWrite = { token: this.#disk.sync(this.#name), upTo: this.#asked };
+    this.#pendingWrite = { token: this.#disk.sync(this.#name), upTo: this.#requestedSaves };
   }
 }
 

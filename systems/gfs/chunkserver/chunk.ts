@@ -54,7 +54,7 @@ export class Chunk {
   #buffer: Uint8Array = new Uint8Array(0);
   #committedLength = 0;
   #sessions = new Map<ClientId, readonly [seq: number, offset: number]>();
-  #sum: { readonly commit: number; readonly length: number; readonly hash: number } | undefined;
+  #cachedChecksum: { readonly commit: number; readonly length: number; readonly hash: number } | undefined;
 
   constructor(disk: Disk, handle: Handle, options: ChunkOptions) {
     this.handle = handle;
@@ -122,11 +122,14 @@ export class Chunk {
   /** The CRC-32 of the committed content, or 0 if the content is too large to hash cheaply. */
   get hash(): number {
     if (this.#committedLength > BLOCK_SIZE) return 0;
-    if (this.#sum?.commit !== this.commit || this.#sum.length !== this.#committedLength) {
+    if (
+      this.#cachedChecksum?.commit !== this.commit ||
+      this.#cachedChecksum.length !== this.#committedLength
+    ) {
       const hash = crc32(this.#buffer, 0, this.#committedLength);
-      this.#sum = { commit: this.commit, length: this.#committedLength, hash };
+      this.#cachedChecksum = { commit: this.commit, length: this.#committedLength, hash };
     }
-    return this.#sum.hash;
+    return this.#cachedChecksum.hash;
   }
 
   /** Loads the chunk from disk at startup. Returns undefined if the file has no usable data. */
@@ -138,7 +141,7 @@ export class Chunk {
     }
     if (found.pieces.length === 0) return undefined;
     for (const piece of found.pieces) {
-      if (!this.#replay(piece)) {
+      if (!this.#replayPiece(piece)) {
         this.damaged = true;
         return { damagedAt: 0 };
       }
@@ -172,7 +175,7 @@ export class Chunk {
     this.#buffer = content;
     this.#committedLength = content.length;
     this.#sessions = new Map(sessions.map(([client, seq, offset]) => [client, [seq, offset]]));
-    this.#rewrite();
+    this.#rewriteFile();
   }
 
   /**
@@ -232,7 +235,7 @@ export class Chunk {
     if (data !== null) this.#buffer.set(data, offset);
     this.#committedLength = Math.max(this.#committedLength, end);
     this.commit = Math.max(this.commit, serial);
-    this.#sum = undefined;
+    this.#cachedChecksum = undefined;
     if (kind === 'pad') return;
     this.#sessions.delete(client);
     this.#sessions.set(client, [seq, offset]);
@@ -252,12 +255,12 @@ export class Chunk {
 
   #compactIfLong(): void {
     if (this.file.grown > this.#options.compactAfter + this.#committedLength) {
-      this.#rewrite();
+      this.#rewriteFile();
       this.#options.onCompacted();
     }
   }
 
-  #rewrite(): void {
+  #rewriteFile(): void {
     const { version, learning, begun, commit } = this;
     const length = this.#committedLength;
     const pieces: FilePiece[] = [
@@ -279,7 +282,7 @@ export class Chunk {
     this.file.rewrite(pieces);
   }
 
-  #replay({ head, bytes }: FilePiece): boolean {
+  #replayPiece({ head, bytes }: FilePiece): boolean {
     const { base, block, op, commit, version, learning, begun, keep } = head;
     if (isObject(base)) {
       if (!isCount(base.version) || !isCount(base.begun) || !isCount(base.commit) || !isCount(base.length))

@@ -45,7 +45,7 @@ export class Chunkserver implements Node {
     this.holdings.recover();
     this.#env.log('started', { chunks: this.holdings.chunks.size });
     this.#ticker = this.#env.setTimer(this.#settings.resend);
-    this.#beat();
+    this.#sendHeartbeat();
   }
 
   onMessage(from: NodeId, json: AnyMessage): void {
@@ -84,7 +84,7 @@ export class Chunkserver implements Node {
   }
 
   onTimer(timer: TimerId): void {
-    if (timer === this.#heartbeatTimer) this.#beat();
+    if (timer === this.#heartbeatTimer) this.#sendHeartbeat();
     else if (timer === this.#ticker) {
       this.#ticker = this.#env.setTimer(this.#settings.resend);
       for (const [handle, lead] of this.holdings.leads) {
@@ -125,7 +125,7 @@ export class Chunkserver implements Node {
     };
   }
 
-  #beat(): void {
+  #sendHeartbeat(): void {
     this.#heartbeatTimer = this.#env.setTimer(this.#settings.heartbeat);
     const leads = [...this.holdings.leads.values()].flatMap((lead) => (lead.holds ? [lead.grant] : []));
     this.holdings.send(MASTER, {

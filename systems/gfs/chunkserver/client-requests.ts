@@ -40,7 +40,7 @@ export class ClientRequestHandler {
         this.#holdings.env.reply(request, this.#read(body));
         return;
       default:
-        this.#change(request, body);
+        this.#handleMutation(request, body);
     }
   }
 
@@ -89,7 +89,7 @@ export class ClientRequestHandler {
     return { bytes: chunk.read(offset, length).slice(), ok: { length: chunk.length } };
   }
 
-  #change(request: RequestId, change: MutationRequest): void {
+  #handleMutation(request: RequestId, change: MutationRequest): void {
     const chunk = this.#holdings.chunks.get(change.handle);
     const lead = chunk === undefined ? 'not-primary' : this.#leadOf(chunk, change.version);
     if (chunk === undefined || typeof lead === 'string') {
@@ -115,11 +115,11 @@ export class ClientRequestHandler {
     } else if (!lead.hasRoomFor(sizes.reduce((total, size) => total + size, 0))) {
       this.#holdings.env.reached('overloaded');
       this.#refuse(request, 'overloaded');
-    } else this.#order(request, change, chunk, lead, before);
+    } else this.#orderMutation(request, change, chunk, lead, before);
   }
 
   /** `before` is the client's latest mutation on this chunk, which may be part of this request. */
-  #order(
+  #orderMutation(
     request: RequestId,
     change: MutationRequest,
     chunk: Chunk,

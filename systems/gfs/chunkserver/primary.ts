@@ -160,7 +160,7 @@ export class ChunkPrimary {
     for (const follower of this.#followers) {
       if (!follower.begun) continue;
       follower.owesSince ??= this.#env.now();
-      this.#send(follower.id, this.#prepare(mutations));
+      this.#send(follower.id, this.#prepareMessage(mutations));
     }
     this.#announcedCommit = this.#commitPosition;
     return serial;
@@ -169,7 +169,7 @@ export class ChunkPrimary {
   /** Replies to `request` once all mutations up to `serial` are committed. */
   answerAt(serial: number, request: RequestId, response: Response): void {
     this.#waiting.push({ serial, request, response, since: this.#env.now() });
-    this.#advance();
+    this.#advanceCommit();
   }
 
   onAnswer(from: NodeId, message: ToPrimary): void {
@@ -181,11 +181,11 @@ export class ChunkPrimary {
         // Reset the timeout only if the transfer advanced. A new replica that restarted reports a lower offset.
         if (message.offset > follower.installed) follower.owesSince = this.#env.now();
         follower.installed = message.offset;
-        this.#install(follower);
+        this.#sendInstall(follower);
         return;
       case 'lacks':
         this.#env.reached('data-lacking');
-        this.#send(from, this.#prepare(this.#mutationsFrom(message.serial)));
+        this.#send(from, this.#prepareMessage(this.#mutationsFrom(message.serial)));
         return;
       case 'prepared':
         if (follower.installed !== undefined) this.#env.reached('learner-installed');
@@ -196,7 +196,7 @@ export class ChunkPrimary {
           follower.owesSince = this.#env.now();
         }
         if (follower.acked >= this.#chunk.last) follower.owesSince = undefined;
-        this.#advance();
+        this.#advanceCommit();
     }
   }
 
@@ -234,12 +234,12 @@ export class ChunkPrimary {
     const { last } = this.#chunk;
     this.#chunk.file.whenDurable(() => {
       this.#ownDurable = Math.max(this.#ownDurable, last);
-      this.#advance();
+      this.#advanceCommit();
     });
   }
 
   /** Commits the mutations that all replicas have on disk, and replies to their clients. */
-  #advance(): void {
+  #advanceCommit(): void {
     const committed = this.#commitPosition;
     if (!this.#followers.every(({ begun }) => begun) && !this.#bugs.has('ack-before-secondaries')) return;
     this.#chunk.commitTo(committed);
@@ -257,13 +257,13 @@ export class ChunkPrimary {
     const least = this.#commitPosition;
     this.#recent = this.#recent.filter(([serial]) => serial > least);
     for (const follower of this.#followers) {
-      if (follower.installed !== undefined) this.#install(follower);
+      if (follower.installed !== undefined) this.#sendInstall(follower);
       else if (!follower.begun) {
         const { handle, commit, tail, last } = this.#chunk;
         this.#send(follower.id, { type: 'begin', handle, version: this.version, commit, last, tail });
       } else if (follower.acked < this.#chunk.last) {
-        this.#send(follower.id, this.#prepare(this.#mutationsFrom(follower.acked + 1)));
-      } else if (this.#announcedCommit < least) this.#send(follower.id, this.#prepare([]));
+        this.#send(follower.id, this.#prepareMessage(this.#mutationsFrom(follower.acked + 1)));
+      } else if (this.#announcedCommit < least) this.#send(follower.id, this.#prepareMessage([]));
     }
     this.#announcedCommit = least;
   }
@@ -284,7 +284,7 @@ export class ChunkPrimary {
     this.#env.send(to, toWireMessage(message));
   }
 
-  #prepare(mutations: readonly Mutation[]) {
+  #prepareMessage(mutations: readonly Mutation[]) {
     const { handle } = this.#chunk;
     return {
       type: 'prepare' as const,
@@ -295,7 +295,7 @@ export class ChunkPrimary {
     };
   }
 
-  #install({ id, installed = 0 }: Follower): void {
+  #sendInstall({ id, installed = 0 }: Follower): void {
     const { handle, commit, length, tail, sessionList } = this.#chunk;
     const data = this.#chunk.read(installed, MESSAGE_SIZE);
     const isLast = installed + data.length >= length;

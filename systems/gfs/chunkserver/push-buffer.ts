@@ -27,7 +27,7 @@ export class PushBuffer {
 
   /** Stores one piece of a push that is `size` bytes in total. Returns the number of entries evicted. */
   put(id: string, offset: number, size: number, data: Uint8Array): number {
-    const held = this.#touch(id) ?? this.#begin(id, size, data);
+    const held = this.#touch(id) ?? this.#beginPush(id, size, data);
     // Ignore a duplicate piece: its data is identical, and the buffer may already be in use.
     if (!held.pieces.has(offset)) {
       if (held.bytes !== data) held.bytes.set(data, offset);
@@ -48,7 +48,7 @@ export class PushBuffer {
     return held?.missing === 0 ? held.bytes : undefined;
   }
 
-  #begin(id: string, size: number, data: Uint8Array): PushedData {
+  #beginPush(id: string, size: number, data: Uint8Array): PushedData {
     const bytes = data.length === size ? data : new Uint8Array(size);
     const held = { bytes, pieces: new Set<number>(), missing: size, sum: 0, summed: 0 };
     this.#entries.set(id, held);

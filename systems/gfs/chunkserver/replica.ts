@@ -39,11 +39,11 @@ export class Replica {
     if (chunk !== undefined && chunk.version > version && !chunk.damaged) return;
     if (chunk?.version !== version || chunk.damaged) {
       if (!this.#raiseVersion(raise, chunk)) {
-        this.#confirm(master, raise, false);
+        this.#confirmRaise(master, raise, false);
         return;
       }
     }
-    holdings.chunks.get(handle)?.file.whenDurable(() => this.#confirm(master, raise, true));
+    holdings.chunks.get(handle)?.file.whenDurable(() => this.#confirmRaise(master, raise, true));
   }
 
   onMessage(from: NodeId, message: FromPrimary): void {
@@ -65,7 +65,7 @@ export class Replica {
         this.#acknowledge(from, chunk);
         return;
       case 'install':
-        if (chunk.learning) this.#install(from, chunk, message);
+        if (chunk.learning) this.#installCopy(from, chunk, message);
         else this.#acknowledge(from, chunk);
     }
   }
@@ -112,7 +112,7 @@ export class Replica {
     }
   }
 
-  #confirm(master: NodeId, { handle, version }: RaiseVersionMessage, ok: boolean): void {
+  #confirmRaise(master: NodeId, { handle, version }: RaiseVersionMessage, ok: boolean): void {
     const chunk = this.#holdings.chunks.get(handle);
     if (ok && chunk?.version !== version) return;
     const whole = ok && chunk?.learning === false;
@@ -153,7 +153,7 @@ export class Replica {
     });
   }
 
-  #install(from: NodeId, chunk: Chunk, message: FromPrimary & { readonly type: 'install' }): void {
+  #installCopy(from: NodeId, chunk: Chunk, message: FromPrimary & { readonly type: 'install' }): void {
     const { handle, version, commit, size, offset, data, sessions, tail } = message;
     let installing = this.#pendingInstalls.get(handle);
     if (installing?.version !== version || installing.commit !== commit || installing.size !== size) {

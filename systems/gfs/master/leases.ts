@@ -34,7 +34,7 @@ export class Leases {
   readonly #servers: Servers;
   readonly #states = new Map<Handle, LeaseState>();
   /** The chunks whose leases are being revoked. Their leases are neither granted nor extended. */
-  #blocked: ReadonlySet<Handle> = new Set();
+  #revokedChunks: ReadonlySet<Handle> = new Set();
   /** Until this time, a lease granted before the master restarted may still be valid. */
   #graceUntil = 0;
   readonly #onChange: () => void;
@@ -61,19 +61,19 @@ export class Leases {
 
   /** Returns the chunk's lease if clients can be directed to its primary. */
   usable(handle: Handle): Lease | undefined {
-    const { lease, raising } = this.#state(handle);
-    if (lease === undefined || raising !== undefined || this.#blocked.has(handle)) return undefined;
+    const { lease, raising } = this.#stateOf(handle);
+    if (lease === undefined || raising !== undefined || this.#revokedChunks.has(handle)) return undefined;
     if (this.#bugs.has('overlapping-leases') && !this.#servers.lives(lease.primary)) return undefined;
     return this.#env.now() < lease.expires ? lease : undefined;
   }
 
   isRaising(handle: Handle): boolean {
-    return this.#state(handle).raising !== undefined;
+    return this.#stateOf(handle).raising !== undefined;
   }
 
   /** Returns whether a chunkserver may hold a lease on the chunk or is about to receive one. */
   isLeased(handle: Handle): boolean {
-    const { lease, raising } = this.#state(handle);
+    const { lease, raising } = this.#stateOf(handle);
     if (raising !== undefined) return true;
     return lease === undefined ? this.#mayBeForgotten(handle) : this.#env.now() < lease.expires;
   }
@@ -83,22 +83,22 @@ export class Leases {
    * extended, and a lease forgotten in a restart could be adopted.
    */
   end(handle: Handle): void {
-    const { inForce, raised } = this.#row(handle);
-    const state = this.#state(handle);
+    const { inForce, raised } = this.#versionsOf(handle);
+    const state = this.#stateOf(handle);
     if (state.lease !== undefined) state.lease = { ...state.lease, expires: -Infinity };
     if (inForce > 0) this.#ledger.record(['raise', handle, raised + 1]);
   }
 
   /** Replaces the set of blocked chunks and revokes the leases of those newly blocked. */
   block(handles: ReadonlySet<Handle>): void {
-    const news = [...handles].filter((handle) => !this.#blocked.has(handle));
-    this.#blocked = handles;
-    this.#revoke(news);
+    const news = [...handles].filter((handle) => !this.#revokedChunks.has(handle));
+    this.#revokedChunks = handles;
+    this.#revokeLeases(news);
   }
 
-  #revoke(handles: Iterable<Handle>): void {
+  #revokeLeases(handles: Iterable<Handle>): void {
     for (const handle of handles) {
-      const { lease } = this.#state(handle);
+      const { lease } = this.#stateOf(handle);
       if (lease === undefined || this.#env.now() >= lease.expires) continue;
       this.#env.send(lease.primary, { type: 'revoke', handle, version: lease.version });
     }
@@ -106,9 +106,9 @@ export class Leases {
 
   /** Starts raising the chunk's version, if that is currently allowed. */
   want(handle: Handle, wanted: RaiseOptions): void {
-    const state = this.#state(handle);
+    const state = this.#stateOf(handle);
     const { raising, lease, notBefore } = state;
-    if (raising !== undefined || this.#blocked.has(handle) || this.#env.now() < notBefore) return;
+    if (raising !== undefined || this.#revokedChunks.has(handle) || this.#env.now() < notBefore) return;
     const isHeld = this.isLeased(handle) && !this.#bugs.has('overlapping-leases');
     // Raising the version ends the lease of a primary that is alive. If the lease holder is unknown or dead, wait for
     // the lease to expire.
@@ -116,7 +116,7 @@ export class Leases {
       this.#env.reached('lease-waited-out');
       return;
     }
-    const told = this.#placement(handle, wanted);
+    const told = this.#placementFor(handle, wanted);
     if (told.size === 0) return;
     if ([...told.values()].includes('learn') && wanted.copy === undefined) this.#env.reached('re-replicated');
     state.raising = {
@@ -127,12 +127,12 @@ export class Leases {
       phase: 'logging',
       deadline: 0,
     };
-    this.#raise(handle, state.raising);
+    this.#raiseVersion(handle, state.raising);
   }
 
   onRaised(from: NodeId, message: ToMaster & { readonly type: 'raised' }): void {
     const { handle, version, ok, whole, sentAt } = message;
-    const { raising } = this.#state(handle);
+    const { raising } = this.#stateOf(handle);
     if (raising?.version !== version || raising.phase !== 'telling' || !raising.told.has(from)) return;
     if (ok) {
       raising.confirmed.set(from, { sentAt, whole });
@@ -142,11 +142,11 @@ export class Leases {
       raising.told.delete(from);
       if (raising.wanted.copy === undefined) this.#servers.correct(from, handle, undefined);
     }
-    this.#settle(handle, raising);
+    this.#settleRaise(handle, raising);
   }
 
   onGivenUp(from: NodeId, handle: Handle, version: Version): void {
-    const state = this.#state(handle);
+    const state = this.#stateOf(handle);
     if (state.lease?.primary !== from || state.lease.version !== version) return;
     if (state.lease.expires === -Infinity) return;
     state.lease = { ...state.lease, expires: -Infinity };
@@ -154,7 +154,7 @@ export class Leases {
   }
 
   onDrop(from: NodeId, { handle, version, failed }: ToMaster & { readonly type: 'drop' }): void {
-    const { lease } = this.#state(handle);
+    const { lease } = this.#stateOf(handle);
     if (lease?.primary !== from || lease.version !== version) return;
     this.#env.reached('replica-dropped');
     this.want(handle, { without: failed });
@@ -162,11 +162,11 @@ export class Leases {
 
   /** Extends the leases of a heartbeat's sender to one full duration from now, and returns them. */
   extended(from: NodeId, leads: readonly Grant[]): readonly Grant[] {
-    for (const grant of leads) this.#adopt(from, grant);
+    for (const grant of leads) this.#adoptLease(from, grant);
     const grants: Grant[] = [];
     for (const [handle, { lease, raising }] of this.#states) {
-      if (lease?.primary !== from || raising !== undefined || this.#blocked.has(handle)) continue;
-      const { inForce, raised } = this.#row(handle);
+      if (lease?.primary !== from || raising !== undefined || this.#revokedChunks.has(handle)) continue;
+      const { inForce, raised } = this.#versionsOf(handle);
       if (lease.expires === -Infinity || inForce !== lease.version || raised !== lease.version) continue;
       lease.expires = this.#env.now() + this.#settings.lease;
       grants.push([handle, lease.version, lease.members, lease.learners]);
@@ -178,18 +178,18 @@ export class Leases {
   isGarbage(from: NodeId, handle: Handle, version: Version, isDamaged: boolean): boolean {
     const row = this.#ledger.tables.chunks.get(handle);
     if (row === undefined) return true;
-    if (this.#state(handle).raising?.told.has(from) === true) return false;
+    if (this.#stateOf(handle).raising?.told.has(from) === true) return false;
     if (isDamaged) return this.whole(handle).some(([id]) => id !== from);
     return version < row.inForce && !this.#bugs.has('stale-replica-served');
   }
 
   tick(): void {
-    this.#revoke(this.#blocked);
+    this.#revokeLeases(this.#revokedChunks);
     for (const [handle, { raising }] of this.#states) {
       if (raising === undefined) continue;
-      if (raising.phase === 'settling') this.#settle(handle, raising);
+      if (raising.phase === 'settling') this.#settleRaise(handle, raising);
       else if (raising.phase === 'telling') {
-        if (this.#env.now() > raising.deadline) this.#narrow(handle, raising);
+        if (this.#env.now() > raising.deadline) this.#raiseWithoutStragglers(handle, raising);
         else this.#sendRaises(handle, raising);
       }
     }
@@ -205,13 +205,13 @@ export class Leases {
       const whole = this.whole(handle);
       if (inForce === 0 || whole.length === 0 || whole.length >= enough || this.#isLearnt(handle)) continue;
       this.want(handle, { replicate: true });
-      if (this.#state(handle).raising !== undefined) under++;
+      if (this.#stateOf(handle).raising !== undefined) under++;
     }
   }
 
   /** Returns the live chunkservers that have a complete, up-to-date replica. */
   whole(handle: Handle): readonly (readonly [NodeId, { readonly version: Version }])[] {
-    const { inForce } = this.#row(handle);
+    const { inForce } = this.#versionsOf(handle);
     return this.#servers
       .holders(handle)
       .filter(
@@ -228,32 +228,32 @@ export class Leases {
 
   /** Returns whether the primary is still transferring the content to a new replica. */
   #isLearnt(handle: Handle): boolean {
-    const { lease } = this.#state(handle);
+    const { lease } = this.#stateOf(handle);
     if (lease === undefined || this.#env.now() >= lease.expires) return false;
     const whole = this.whole(handle).map(([id]) => id);
     return lease.learners.some((id) => this.#servers.lives(id) && !whole.includes(id));
   }
 
-  #placement(handle: Handle, wanted: RaiseOptions): Placement {
+  #placementFor(handle: Handle, wanted: RaiseOptions): Placement {
     const { replicas } = this.#settings;
     if (wanted.copy !== undefined) {
       const lease = this.usable(wanted.copy.of);
       return lease === undefined ? new Map() : placeCopy(this.#servers, replicas, lease.primary);
     }
-    if (this.#row(handle).inForce === 0) return placeNewChunk(this.#servers, replicas);
+    if (this.#versionsOf(handle).inForce === 0) return placeNewChunk(this.#servers, replicas);
     const current = this.whole(handle).map(([id]) => id);
     return placeNextVersion(this.#servers, replicas, current, wanted);
   }
 
-  #raise(handle: Handle, raising: PendingRaise): void {
-    const { raised, inForce } = this.#row(handle);
+  #raiseVersion(handle: Handle, raising: PendingRaise): void {
+    const { raised, inForce } = this.#versionsOf(handle);
     raising.version = Math.max(raised, inForce, this.#servers.highest(handle)) + 1;
     raising.confirmed = new Map();
     raising.phase = 'logging';
     this.#env.reached('version-raised');
     this.#ledger.record(['raise', handle, raising.version]);
     this.#ledger.log.whenDurable(() => {
-      if (this.#state(handle).raising !== raising) return;
+      if (this.#stateOf(handle).raising !== raising) return;
       raising.phase = 'telling';
       raising.deadline = this.#env.now() + this.#settings.secondaryTimeout;
       this.#sendRaises(handle, raising);
@@ -261,7 +261,7 @@ export class Leases {
   }
 
   #sendRaises(handle: Handle, { version, told, confirmed, wanted }: PendingRaise): void {
-    const { inForce: from } = this.#row(handle);
+    const { inForce: from } = this.#versionsOf(handle);
     for (const [id, how] of told) {
       if (confirmed.has(id)) continue;
       const source = wanted.copy?.of ?? handle;
@@ -270,20 +270,20 @@ export class Leases {
   }
 
   /** Raises a higher version without the replicas that did not confirm in time. */
-  #narrow(handle: Handle, raising: PendingRaise): void {
+  #raiseWithoutStragglers(handle: Handle, raising: PendingRaise): void {
     const { told, confirmed } = raising;
     const whole = [...confirmed].filter(([, { whole }]) => whole);
     if (whole.length === 0) {
-      this.#abandon(handle);
+      this.#abandonRaise(handle);
       return;
     }
     this.#env.reached('raise-narrowed');
     raising.told = new Map([...told].filter(([id]) => confirmed.has(id)));
-    this.#raise(handle, raising);
+    this.#raiseVersion(handle, raising);
   }
 
-  #abandon(handle: Handle): void {
-    const state = this.#state(handle);
+  #abandonRaise(handle: Handle): void {
+    const state = this.#stateOf(handle);
     // If the raise was for a copy, abandon the copy, because no file will ever reference it.
     if (state.raising?.wanted.copy !== undefined) this.#ledger.record(['abandon', handle]);
     state.raising = undefined;
@@ -291,15 +291,15 @@ export class Leases {
     this.#onChange();
   }
 
-  #settle(handle: Handle, raising: PendingRaise): void {
+  #settleRaise(handle: Handle, raising: PendingRaise): void {
     const { told, confirmed, wanted } = raising;
     if (confirmed.size < told.size) return;
     if (![...confirmed.values()].some(({ whole }) => whole)) {
-      this.#abandon(handle);
+      this.#abandonRaise(handle);
       return;
     }
     raising.phase = 'settling';
-    const { lease } = this.#state(handle);
+    const { lease } = this.#stateOf(handle);
     const isOver = lease === undefined || confirmed.has(lease.primary) || this.#env.now() >= lease.expires;
     if (!isOver && !this.#bugs.has('overlapping-leases')) {
       this.#env.reached('lease-waited-out');
@@ -308,7 +308,7 @@ export class Leases {
     const may = wanted.copy?.settled() ?? 'yes';
     if (may === 'wait') return;
     if (may === 'no') {
-      this.#abandon(handle);
+      this.#abandonRaise(handle);
       return;
     }
     raising.phase = 'coming-into-force';
@@ -318,11 +318,11 @@ export class Leases {
       this.end(wanted.copy.of);
       this.#ledger.record(wanted.copy.change);
     }
-    this.#ledger.log.whenDurable(() => this.#grant(handle, raising));
+    this.#ledger.log.whenDurable(() => this.#grantLease(handle, raising));
   }
 
-  #grant(handle: Handle, { version, confirmed }: PendingRaise): void {
-    const state = this.#state(handle);
+  #grantLease(handle: Handle, { version, confirmed }: PendingRaise): void {
+    const state = this.#stateOf(handle);
     const whole = [...confirmed].flatMap(([id, { whole }]) => (whole ? [id] : []));
     const learners = [...confirmed.keys()].filter((id) => !whole.includes(id));
     const before = state.lease?.primary;
@@ -341,8 +341,8 @@ export class Leases {
   }
 
   /** Adopts a lease granted before the master restarted, if its version is in force and no higher one was raised. */
-  #adopt(from: NodeId, [handle, version, members, learners]: Grant): void {
-    const state = this.#state(handle);
+  #adoptLease(from: NodeId, [handle, version, members, learners]: Grant): void {
+    const state = this.#stateOf(handle);
     const row = this.#ledger.tables.chunks.get(handle);
     if (state.lease !== undefined || state.raising !== undefined || row === undefined) return;
     if (row.inForce !== version || row.raised !== version) return;
@@ -353,14 +353,14 @@ export class Leases {
   }
 
   #mayBeForgotten(handle: Handle): boolean {
-    return this.#row(handle).inForce > 0 && this.#env.now() < this.#graceUntil;
+    return this.#versionsOf(handle).inForce > 0 && this.#env.now() < this.#graceUntil;
   }
 
-  #row(handle: Handle): { readonly inForce: Version; readonly raised: Version } {
+  #versionsOf(handle: Handle): { readonly inForce: Version; readonly raised: Version } {
     return this.#ledger.tables.chunks.get(handle) ?? { inForce: 0, raised: 0 };
   }
 
-  #state(handle: Handle): LeaseState {
+  #stateOf(handle: Handle): LeaseState {
     let state = this.#states.get(handle);
     if (state === undefined) {
       state = { lease: undefined, raising: undefined, notBefore: 0 };

@@ -101,7 +101,7 @@ export class Lookups {
       this.#ledger.record(['allocate', path, index, handle]);
     }
     if (isMutation && (tables.chunks.get(handle)?.shares ?? 0) > 1) {
-      this.#copy(path, index, handle);
+      this.#copySharedChunk(path, index, handle);
       return false;
     }
     const location = isMutation || this.#settings.strong ? this.#leaseLocation(handle) : this.#heldBy(handle);
@@ -129,7 +129,7 @@ export class Lookups {
   }
 
   /** Starts copying a shared chunk so that the file gets its own. */
-  #copy(path: string, index: number, shared: Handle): void {
+  #copySharedChunk(path: string, index: number, shared: Handle): void {
     const isUnderWay = this.#copies.some((copy) => copy.path === path && copy.index === index);
     if (isUnderWay && this.#leases.isRaising(this.#copyFor(path, index))) return;
     this.#copies = this.#copies.filter((copy) => copy.path !== path || copy.index !== index);

@@ -85,7 +85,7 @@ export class Master implements Node {
     } else if (timer === this.#housekeeper) {
       this.#housekeeper = this.#env.setTimer(this.#settings.heartbeat);
       this.leases.replicate();
-      this.#purge();
+      this.#purgeTrash();
     }
     this.#afterChange();
   }
@@ -152,7 +152,7 @@ export class Master implements Node {
     }
   }
 
-  #purge(): void {
+  #purgeTrash(): void {
     const { trash } = this.ledger.tables;
     const before = this.#env.now() - this.#settings.trash;
     const count = trash.findIndex(({ at }) => at > before);

@@ -63,7 +63,7 @@ export class OperationLog {
    */
   recover(restore: (checkpoint: Json) => boolean, replay: (record: Json | undefined) => boolean): number {
     const checkpoint = this.#disk.read(CHECKPOINT_FILE);
-    if (checkpoint !== undefined) this.#restore(checkpoint, restore);
+    if (checkpoint !== undefined) this.#restoreCheckpoint(checkpoint, restore);
     const file = this.#disk.read(LOG_FILE) ?? new Uint8Array(0);
     const { records, end, ending } = scanRecords(file);
     if (ending === 'corrupt') throw new CorruptFile(LOG_FILE, end, 'damaged record');
@@ -112,7 +112,7 @@ export class OperationLog {
   /** Handles a disk completion. Returns what became durable, or undefined if the token does not belong to this log. */
   completed(token: DiskToken): 'records' | 'checkpoint' | undefined {
     if (token === this.#pendingCheckpoint?.token) {
-      this.#cut(this.#pendingCheckpoint.index);
+      this.#truncateUpTo(this.#pendingCheckpoint.index);
       this.#pendingCheckpoint = undefined;
       return 'checkpoint';
     }
@@ -132,7 +132,7 @@ export class OperationLog {
   }
 
   /** Rewrites the log without the records up to `index`, which the checkpoint covers. */
-  #cut(index: number): void {
+  #truncateUpTo(index: number): void {
     this.#checkpointIndex = index;
     this.#records = this.#options.forgetsTail ? [] : this.#records.filter((record) => record.index > index);
     const seal = encodeRecord(new Uint8Array(0));
@@ -144,7 +144,7 @@ export class OperationLog {
     this.#pendingWrite = { token, upTo: this.#lastIndex };
   }
 
-  #restore(file: Uint8Array, restore: (checkpoint: Json) => boolean): void {
+  #restoreCheckpoint(file: Uint8Array, restore: (checkpoint: Json) => boolean): void {
     const { records, ending } = scanRecords(file);
     // The checkpoint is replaced atomically, so it cannot be torn.
     const json =

@@ -59,7 +59,7 @@ export class Tables {
 
   /** Applies a record without validating it, because the master logs only valid changes. */
   apply({ change, by }: LogRecord): void {
-    if (by !== undefined) this.#remember(by);
+    if (by !== undefined) this.#rememberResponse(by);
     switch (change[0]) {
       case 'start':
         this.epoch++;
@@ -68,39 +68,39 @@ export class Tables {
         this.files.set(change[1], []);
         return;
       case 'delete':
-        this.trash.push({ at: change[2], chunks: this.#file(change[1]) });
+        this.trash.push({ at: change[2], chunks: this.#chunksOfFile(change[1]) });
         this.files.delete(change[1]);
         return;
       case 'rename': {
-        const chunks = this.#file(change[1]);
+        const chunks = this.#chunksOfFile(change[1]);
         this.files.delete(change[1]);
         this.files.set(change[2], chunks);
         return;
       }
       case 'snapshot': {
-        const chunks = this.#file(change[1]);
+        const chunks = this.#chunksOfFile(change[1]);
         this.files.set(change[2], chunks);
-        for (const handle of chunks) if (handle !== null) this.#chunk(handle).shares++;
+        for (const handle of chunks) if (handle !== null) this.#chunkRow(handle).shares++;
         return;
       }
       case 'allocate': {
         const [, path, index, handle] = change;
         this.#add(handle);
         this.#setChunk(path, index, handle);
-        this.#chunk(handle).shares++;
+        this.#chunkRow(handle).shares++;
         return;
       }
       case 'raise':
         this.#add(change[1]);
-        this.#chunk(change[1]).raised = change[2];
+        this.#chunkRow(change[1]).raised = change[2];
         return;
       case 'in-force':
-        this.#chunk(change[1]).inForce = change[2];
+        this.#chunkRow(change[1]).inForce = change[2];
         return;
       case 'own': {
         const [, path, index, shared, handle] = change;
         this.#setChunk(path, index, handle);
-        this.#chunk(handle).shares++;
+        this.#chunkRow(handle).shares++;
         this.#release(shared);
         return;
       }
@@ -150,16 +150,17 @@ export class Tables {
     for (const [at, of] of rows(trash))
       if (typeof at === 'number') this.trash.push({ at, chunks: chunksIn(of) });
     for (const [client, seq, outcome] of rows(answered)) {
-      if (isCount(client) && isCount(seq) && isText(outcome, 100)) this.#remember([client, seq, outcome]);
+      if (isCount(client) && isCount(seq) && isText(outcome, 100))
+        this.#rememberResponse([client, seq, outcome]);
     }
     return true;
   }
 
-  #file(path: string): ChunkHandles {
+  #chunksOfFile(path: string): ChunkHandles {
     return this.files.get(path) ?? [];
   }
 
-  #chunk(handle: Handle): ChunkRow {
+  #chunkRow(handle: Handle): ChunkRow {
     this.#add(handle);
     return this.chunks.get(handle)!;
   }
@@ -170,18 +171,18 @@ export class Tables {
   }
 
   #setChunk(path: string, index: number, handle: Handle): void {
-    const chunks = [...this.#file(path)];
+    const chunks = [...this.#chunksOfFile(path)];
     while (chunks.length < index) chunks.push(null);
     chunks[index] = handle;
     this.files.set(path, chunks);
   }
 
   #release(handle: Handle): void {
-    const row = this.#chunk(handle);
+    const row = this.#chunkRow(handle);
     if (--row.shares === 0) this.chunks.delete(handle);
   }
 
-  #remember([client, seq, outcome]: LastResponse): void {
+  #rememberResponse([client, seq, outcome]: LastResponse): void {
     this.answered.delete(client);
     this.answered.set(client, [seq, outcome]);
     if (this.answered.size > MAX_REMEMBERED_CLIENTS) this.answered.delete(this.answered.keys().next().value!);

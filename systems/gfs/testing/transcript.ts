@@ -34,7 +34,7 @@ export class Transcript extends TranscriptPlayer {
       case 'begin':
         return this.#invoke(invocationOf(f, rest));
       case 'await':
-        return this.#settle();
+        return this.#runUntilIdle();
       default:
         super.execute(command, words);
     }
@@ -42,7 +42,7 @@ export class Transcript extends TranscriptPlayer {
 
   protected override request(f: string, words: readonly string[]): void {
     this.#invoke(invocationOf(f, words));
-    this.#settle();
+    this.#runUntilIdle();
   }
 
   protected override onMark(node: NodeId, mark: string): void {
@@ -66,7 +66,7 @@ export class Transcript extends TranscriptPlayer {
     });
   }
 
-  #settle(): void {
+  #runUntilIdle(): void {
     while (this.#open > 0) if (!this.cluster.queue.step()) throw new Error('nothing is left to happen');
   }
 

@@ -13,9 +13,9 @@ export class MapRun {
   readonly #split: number;
   readonly #text: string;
   #position = 0;
-  /** `#combinedValues` holds one value per key if the job has `combine`. Otherwise `#emitted` holds all values in order. */
+  /** `#combinedValues` holds one value per key if the job has `combine`. Otherwise `#emittedPairs` holds all values in order. */
   readonly #combinedValues = new Map<string, { value: Json }>();
-  readonly #emitted = new Map<string, Json[]>();
+  readonly #emittedPairs = new Map<string, Json[]>();
   readonly #emit: Emit;
 
   constructor(job: Job, split: number, text: string) {
@@ -50,8 +50,8 @@ export class MapRun {
   /** Returns the content of each partition's intermediate file, or '' for an empty partition. */
   buckets(reducers: number, partition: (key: string) => number): readonly string[] {
     const buckets: string[][] = Array.from({ length: reducers }, () => []);
-    for (const key of [...this.#combinedValues.keys(), ...this.#emitted.keys()].sort(byKey)) {
-      const values = this.#emitted.get(key) ?? [this.#combinedValues.get(key)!.value];
+    for (const key of [...this.#combinedValues.keys(), ...this.#emittedPairs.keys()].sort(byKey)) {
+      const values = this.#emittedPairs.get(key) ?? [this.#combinedValues.get(key)!.value];
       const bucket = buckets[partition(key)]!;
       for (const value of values) bucket.push(JSON.stringify([key, value]));
     }
@@ -70,8 +70,8 @@ export class MapRun {
 
   #storePair(key: string, value: Json): void {
     this.pairs++;
-    const held = this.#emitted.get(key);
-    if (held === undefined) this.#emitted.set(key, [value]);
+    const held = this.#emittedPairs.get(key);
+    if (held === undefined) this.#emittedPairs.set(key, [value]);
     else held.push(value);
   }
 }

@@ -23,7 +23,7 @@ export class SafetyMonitor {
       const { node } = this.#cluster.at(id);
       if (!(node instanceof Replica)) continue;
       const { role, term, applied } = node.status();
-      if (role === 'primary') this.#serves(id, term);
+      if (role === 'primary') this.#recordPrimary(id, term);
       const seen = this.#lastChecked.get(id);
       if (seen?.replica === node && seen.applied === applied) continue;
       this.#lastChecked.set(id, { replica: node, applied });
@@ -32,7 +32,7 @@ export class SafetyMonitor {
     }
   }
 
-  #serves(id: NodeId, epoch: number): void {
+  #recordPrimary(id: NodeId, epoch: number): void {
     const other = this.#primaries.get(epoch);
     if (other === undefined) this.#primaries.set(epoch, id);
     else if (other !== id) this.#recordViolation(`${other} and ${id} serve in epoch ${epoch}`);

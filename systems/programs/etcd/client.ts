@@ -57,7 +57,7 @@ export class EtcdAdapter implements Adapter {
   readonly #usesLockService: boolean;
   readonly #gateway: Gateway;
   readonly #name = newClientName();
-  #enqueued = 0;
+  #enqueuedCount = 0;
 
   constructor(env: ProgramEnv, { serializable, hasAuth, forms, usesLockService }: EtcdOptions) {
     this.#gateway = new Gateway(env, hasAuth, forms);
@@ -164,7 +164,7 @@ export class EtcdAdapter implements Adapter {
       case 'release':
         return writeIf([valueEquals(key, operation.text)], [deleteStep(key)], DECLINED_ERRORS.release);
       case 'enqueue': // every element gets its own key, because elements can be equal
-        return write(putRequest(`${key}/${this.#name}-${++this.#enqueued}`, operation.text));
+        return write(putRequest(`${key}/${this.#name}-${++this.#enqueuedCount}`, operation.text));
       case 'dequeue': {
         const [head] = await read(listRequest(`${key}/`, false, 1));
         if (head === undefined) return okOutcome(null);

@@ -113,7 +113,7 @@ class WatchStream {
     this.created = new Promise((resolve, reject) => {
       const ended = (error: Error): void => {
         this.#read();
-        this.#end({ ended: true });
+        this.#endStream({ ended: true });
         reject(error);
       };
       this.#request.on('socket', (socket) => socket.unref());
@@ -150,20 +150,20 @@ class WatchStream {
     const lines = (this.#partialLine + ((this.#response?.read() as string | null) ?? '')).split('\n');
     this.#partialLine = lines.pop()!;
     const messages = lines.map(decodeElement);
-    for (const message of messages) this.#convert(fieldOf(message, 'result'));
+    for (const message of messages) this.#convertResponse(fieldOf(message, 'result'));
     return messages;
   }
 
-  #convert(result: Json): void {
+  #convertResponse(result: Json): void {
     const [events, oldest] = [fieldOf(result, 'events'), Number(fieldOf(result, 'compact_revision'))];
     if (this.#hasEnded) return;
-    if (oldest > 0) this.#end({ ended: true, oldest });
-    else if (result === null || fieldOf(result, 'canceled') === true) this.#end({ ended: true });
+    if (oldest > 0) this.#endStream({ ended: true, oldest });
+    else if (result === null || fieldOf(result, 'canceled') === true) this.#endStream({ ended: true });
     else if (Array.isArray(events)) this.#items.push(events.map(eventOf));
     else if (fieldOf(result, 'created') !== true) this.#items.push({ progress: Number(revisionOf(result)) });
   }
 
-  #end(item: Json): void {
+  #endStream(item: Json): void {
     if (!this.#hasEnded) this.#items.push(item);
     this.#hasEnded = true;
   }

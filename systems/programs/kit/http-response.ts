@@ -29,13 +29,13 @@ export class ResponseReader {
   add(bytes: Buffer): boolean {
     this.size += bytes.length;
     this.#unread = this.#unread.length === 0 ? bytes : Buffer.concat([this.#unread, bytes]);
-    while (this.#expects !== 'nothing') if (!this.#advance()) return false;
+    while (this.#expects !== 'nothing') if (!this.#readNextPart()) return false;
     this.isPersistent &&= this.#unread.length === 0;
     return true;
   }
 
   /** Reads the next part. Returns false if more bytes are needed. */
-  #advance(): boolean {
+  #readNextPart(): boolean {
     if (this.#expects === 'content' || this.#expects === 'chunk') {
       const part = this.#unread.subarray(0, this.#missingBytes);
       this.#body.push(part);

@@ -15,7 +15,7 @@ const AVOID_NODE_MS = 3000;
 export class NodeChoice {
   readonly #env: ClientEnv;
   readonly #routing: Routing;
-  readonly #home: NodeId;
+  readonly #homeNode: NodeId;
   readonly #avoidedUntil = new Map<NodeId, number>();
   /** Used while the home node is avoided. */
   #fallback: NodeId | undefined;
@@ -24,12 +24,12 @@ export class NodeChoice {
   constructor(env: ClientEnv, routing: Routing) {
     this.#env = env;
     this.#routing = routing;
-    this.#home = homeOf(env);
+    this.#homeNode = homeOf(env);
   }
 
   nodeFor(invocation: Invocation): NodeId {
     if (this.#leader !== undefined && this.#needsLeader(invocation)) return this.#leader;
-    return this.#env.now() < (this.#avoidedUntil.get(this.#home) ?? 0) ? this.#fallback! : this.#home;
+    return this.#env.now() < (this.#avoidedUntil.get(this.#homeNode) ?? 0) ? this.#fallback! : this.#homeNode;
   }
 
   learn(invocation: Invocation, { kind }: Outcome, { node, wasConnected }: Attempt): void {

@@ -63,8 +63,8 @@ export class MongoAdapter implements Adapter {
     const isTransaction = invocation.f === 'txn';
     try {
       return await (isTransaction
-        ? this.#transact(client, invocation, attempt)
-        : this.#operate(client, invocation, attempt));
+        ? this.#runTransaction(client, invocation, attempt)
+        : this.#runOperation(client, invocation, attempt));
     } catch (error) {
       const write = this.#options.retries ? 'retried write' : 'write';
       const stage = !attempt.wasSent || isRead(invocation) ? 'no effect' : isTransaction ? 'commit' : write;
@@ -76,7 +76,7 @@ export class MongoAdapter implements Adapter {
     this.#connections.close();
   }
 
-  async #transact(client: MongoClient, { value }: Invocation, attempt: Attempt): Promise<Outcome> {
+  async #runTransaction(client: MongoClient, { value }: Invocation, attempt: Attempt): Promise<Outcome> {
     const { concerns, retries } = this.#options;
     const session = client.startSession({ causalConsistency: false });
     const steps = async (): Promise<Json> => {
@@ -99,7 +99,7 @@ export class MongoAdapter implements Adapter {
     }
   }
 
-  async #operate(client: MongoClient, invocation: Invocation, attempt: Attempt): Promise<Outcome> {
+  async #runOperation(client: MongoClient, invocation: Invocation, attempt: Attempt): Promise<Outcome> {
     const operation = storeOperation(invocation, '');
     const { writeConcern } = this.#options.concerns;
     // The final reads show which writes were kept. Only the current primary answers at this level, so they cannot lag.

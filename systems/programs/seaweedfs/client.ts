@@ -64,8 +64,8 @@ export class FilerAdapter implements Adapter {
           [201],
         );
       case 'set-read': {
-        const names = await this.#list(path, attempt);
-        const texts = invocation.final ? await this.#contents(path, names, attempt) : names;
+        const names = await this.#listDirectory(path, attempt);
+        const texts = invocation.final ? await this.#fetchContents(path, names, attempt) : names;
         return { kind: 'ok', value: texts.map(decodeElement) };
       }
       default:
@@ -77,7 +77,7 @@ export class FilerAdapter implements Adapter {
     this.#http.close();
   }
 
-  async #list(directory: string, attempt: Attempt): Promise<readonly string[]> {
+  async #listDirectory(directory: string, attempt: Attempt): Promise<readonly string[]> {
     const elements: string[] = [];
     for (let last = ''; ;) {
       const path = `${directory}/?limit=${ENTRIES_PER_PAGE}&lastFileName=${last}`;
@@ -108,7 +108,11 @@ export class FilerAdapter implements Adapter {
   }
 
   /** A listing shows only the filer's metadata, so it cannot show that a volume server has lost a file. */
-  async #contents(directory: string, names: readonly string[], attempt: Attempt): Promise<readonly string[]> {
+  async #fetchContents(
+    directory: string,
+    names: readonly string[],
+    attempt: Attempt,
+  ): Promise<readonly string[]> {
     const paths = names.map((name) => `${directory}/${nameOf(name)}`);
     const missing = paths.filter((path) => !fetchedContents.has(path));
     const address = this.#env.reach(attempt.node!, FILER_PORT);

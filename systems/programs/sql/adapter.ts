@@ -65,8 +65,8 @@ export class SqlAdapter implements Adapter {
     const timer = cancelAfter > 0 ? setTimeout(() => void this.#cancel(session), cancelAfter) : undefined;
     try {
       const outcome = await (invocation.f === 'txn'
-        ? this.#transact(invocation, attempt, target, query)
-        : this.#operate(invocation, attempt, query));
+        ? this.#runTransaction(invocation, attempt, target, query)
+        : this.#runOperation(invocation, attempt, query));
       const isDoubtful = outcome.kind === 'ok' && isUnreplicated && cancelAfter === 0;
       return isDoubtful ? { kind: 'error', error: 'not replicated' } : outcome;
     } finally {
@@ -78,7 +78,7 @@ export class SqlAdapter implements Adapter {
     this.#sessions.close();
   }
 
-  async #operate(invocation: Invocation, attempt: Attempt, query: RunQuery): Promise<Outcome> {
+  async #runOperation(invocation: Invocation, attempt: Attempt, query: RunQuery): Promise<Outcome> {
     const { dialect, catalogue } = this.#database;
     const statement = statementFor(catalogue.store, storeOperation(invocation, this.#name));
     attempt.sending();
@@ -90,7 +90,7 @@ export class SqlAdapter implements Adapter {
   }
 
   /** Nothing takes effect before the commit is sent, so an earlier error or timeout is a `fail`. */
-  async #transact(
+  async #runTransaction(
     invocation: Invocation,
     attempt: Attempt,
     target: ServerChoice,

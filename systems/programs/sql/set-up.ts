@@ -38,7 +38,7 @@ export class SetUp {
   readonly #prefix: string;
   readonly #withConnection: <T>(work: (connection: Connection) => Promise<T>) => Promise<T>;
   readonly #schema = new Set<string>();
-  readonly #unsupported = new Set<string>();
+  readonly #unsupportedForms = new Set<string>();
   #trials = 0;
 
   constructor(
@@ -60,10 +60,10 @@ export class SetUp {
     const { tables, changes, isolation } = this.#settings;
     const { schema, session, forms } = this.#catalogue;
     await this.#withConnection(async (connection) => {
-      await this.#create(connection, schema);
+      await this.#createTables(connection, schema);
       for (let table = 0; table < tables && forms.table.length > 0; table++)
         await this.#createTable(connection, table);
-      await this.#create(connection, changes.more?.schema ?? []);
+      await this.#createTables(connection, changes.more?.schema ?? []);
       for (const text of forEachTable(session, tables, { isolation })) await this.#send(connection, text);
     });
     const supported: Partial<Record<FormGroup, readonly Form[]>> = {};
@@ -71,10 +71,10 @@ export class SetUp {
       const isTried = group !== 'table' && group !== 'maintenance';
       supported[group] = isTried ? await this.#supportedIn(group) : forms[group];
     }
-    return { forms: supported as Forms, schema: [...this.#schema], unsupported: [...this.#unsupported] };
+    return { forms: supported as Forms, schema: [...this.#schema], unsupported: [...this.#unsupportedForms] };
   }
 
-  async #create(connection: Connection, texts: readonly string[]): Promise<void> {
+  async #createTables(connection: Connection, texts: readonly string[]): Promise<void> {
     for (const text of forEachTable(texts, this.#settings.tables)) {
       if (!this.#schema.has(text)) await this.#send(connection, text);
       this.#schema.add(text);
@@ -86,12 +86,12 @@ export class SetUp {
     const textsOf = ({ send }: Form): string[] => send.map((one) => fillPlaceholders(textOf(one), { table }));
     const form = forms[table % forms.length]!;
     try {
-      await this.#create(connection, textsOf(form));
+      await this.#createTables(connection, textsOf(form));
     } catch (error) {
       this.#omitForm(form, error);
       for (const text of textsOf(form)) this.#schema.delete(text);
       await this.#send(connection, `drop table if exists lists${table} cascade`);
-      await this.#create(connection, textsOf(this.#dialect.catalogue.forms.table[0]!));
+      await this.#createTables(connection, textsOf(this.#dialect.catalogue.forms.table[0]!));
     }
   }
 
@@ -114,7 +114,7 @@ export class SetUp {
       isolation: this.#settings.isolation,
       txn: `${this.#prefix}trial_${++this.#trials}`,
     };
-    await this.#create(connection, form.schema ?? []);
+    await this.#createTables(connection, form.schema ?? []);
     const own = form.send.map(textOf);
     const texts =
       group === 'setting'
@@ -153,6 +153,6 @@ export class SetUp {
   #omitForm({ name }: Form, error: unknown): void {
     const isAsked = name === PLAN_FORM || namesIn(this.#settings.statements).includes(name);
     if (isAsked || !(error instanceof FormRejectedError)) throw error;
-    this.#unsupported.add(`${name}: ${error.message}`);
+    this.#unsupportedForms.add(`${name}: ${error.message}`);
   }
 }

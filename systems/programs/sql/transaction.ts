@@ -68,9 +68,9 @@ export class Transaction {
     if (commit.send.length === 0) committing();
     const results: Json[] = [];
     for (const [at, step] of this.#steps.entries()) {
-      await this.#pause();
+      await this.#pauseRandomly();
       results.push(
-        await this.#perform(step, forms[at]!, {
+        await this.#performStep(step, forms[at]!, {
           step: at,
           ...(commit.send.length === 0 && { commits: true }),
         }),
@@ -79,7 +79,7 @@ export class Transaction {
     if (commit.aborts !== true) committing();
     for (const [at, statement] of commit.send.entries()) {
       // Pause between PREPARE and COMMIT, so that other sessions and faults can overlap a prepared transaction.
-      if (at > 0) await this.#pause();
+      if (at > 0) await this.#pauseRandomly();
       const commits = at === commit.send.length - 1 && commit.aborts !== true;
       await query(fillPlaceholders(textOf(statement), values), commits ? { commits } : {});
       this.isPastPrepare = true;
@@ -102,13 +102,13 @@ export class Transaction {
   }
 
   /** Most pauses are short, and a few are long enough for other transactions to begin and commit. */
-  async #pause(): Promise<void> {
+  async #pauseRandomly(): Promise<void> {
     const { pause, random } = this.#context;
     const time = pause * random() ** 3;
     if (time >= 1 && this.#invocation.final !== true) await sleep(time);
   }
 
-  async #perform(step: MicroOp, form: Form, purpose: StatementPurpose): Promise<Json> {
+  async #performStep(step: MicroOp, form: Form, purpose: StatementPurpose): Promise<Json> {
     const [f, target, value] = step;
     const { locate, values, query } = this.#context;
     if (!isReadStep(f)) {

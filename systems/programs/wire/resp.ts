@@ -22,7 +22,7 @@ interface PendingReply {
 export class Resp {
   readonly #socket: Socket;
   readonly #waiting: PendingReply[] = [];
-  #received: Buffer = Buffer.alloc(0);
+  #receivedBytes: Buffer = Buffer.alloc(0);
 
   private constructor(socket: Socket, onClose: (() => void) | undefined) {
     this.#socket = socket;
@@ -74,12 +74,13 @@ export class Resp {
   }
 
   #read(piece: Buffer): void {
-    this.#received = this.#received.length > 0 ? Buffer.concat([this.#received, piece]) : piece;
+    this.#receivedBytes =
+      this.#receivedBytes.length > 0 ? Buffer.concat([this.#receivedBytes, piece]) : piece;
     while (this.#waiting.length > 0) {
-      const found = decodeReply(this.#received, 0);
+      const found = decodeReply(this.#receivedBytes, 0);
       if (found === undefined) return;
       if (found === 'garbage') return void this.#socket.destroy(new Error('the reply is not RESP'));
-      this.#received = this.#received.subarray(found.end);
+      this.#receivedBytes = this.#receivedBytes.subarray(found.end);
       this.#waiting.shift()!.resolve(found.value);
     }
   }

@@ -45,13 +45,13 @@ export class Transcript extends TranscriptPlayer {
         return this.#elect(id, rest[0] === 'cut-off');
       case 'lapse':
         this.#expireStickiness(id);
-        return this.#settle();
+        return this.#runUntilIdle();
       case 'heartbeat':
         this.cluster.at(id).fireTimer();
-        return this.#settle();
+        return this.#runUntilIdle();
       case 'restart':
         super.execute(command, words);
-        return this.#settle();
+        return this.#runUntilIdle();
       case 'log':
         for (const node of id === '' ? this.cluster.nodes : [id]) this.print(this.#logOf(node));
         return;
@@ -63,13 +63,13 @@ export class Transcript extends TranscriptPlayer {
       case 'held':
       case 'pass':
       case 'release':
-        return this.#network(command, id);
+        return this.#runNetworkCommand(command, id);
       default:
         super.execute(command, words);
     }
   }
 
-  #network(command: 'hold' | 'held' | 'pass' | 'release', link: string): void {
+  #runNetworkCommand(command: 'hold' | 'held' | 'pass' | 'release', link: string): void {
     const { cluster } = this;
     switch (command) {
       case 'hold':
@@ -84,12 +84,12 @@ export class Transcript extends TranscriptPlayer {
         const [arriving] = at < 0 ? [] : cluster.held.splice(at, 1);
         if (arriving === undefined) throw new Error(`nothing is held from ${link}`);
         cluster.letIn(arriving);
-        return this.#settle();
+        return this.#runUntilIdle();
       }
       case 'release':
         cluster.holding = false;
         for (const arriving of cluster.held.splice(0)) cluster.letIn(arriving);
-        return this.#settle();
+        return this.#runUntilIdle();
     }
   }
 
@@ -97,7 +97,7 @@ export class Transcript extends TranscriptPlayer {
     this.#cutOff = cutOff ? id : undefined;
     this.#expireStickiness(id);
     this.cluster.at(id).fireTimer();
-    this.#settle();
+    this.#runUntilIdle();
     this.#cutOff = undefined;
   }
 
@@ -128,11 +128,11 @@ export class Transcript extends TranscriptPlayer {
     this.cluster.request(node, body, Infinity, (reply) => {
       if (reply !== undefined) this.print(`client: ${asked}: ${formatFields(reply).trim()}`);
     });
-    this.#settle();
+    this.#runUntilIdle();
   }
 
   /** Runs all pending events to completion, except timers. */
-  #settle(): void {
+  #runUntilIdle(): void {
     while (this.cluster.queue.step(Number.MAX_VALUE));
   }
 

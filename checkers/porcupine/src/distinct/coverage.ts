@@ -32,18 +32,18 @@ export class Coverage {
     const middle = (low + high) >> 1;
     if (from < middle) this.#add(2 * node, low, middle, from, to, by);
     if (middle < to) this.#add(2 * node + 1, middle, high, from, to, by);
-    this.#minimums[node] = Math.min(this.#count(2 * node), this.#count(2 * node + 1));
+    this.#minimums[node] = Math.min(this.#minimumBelow(2 * node), this.#minimumBelow(2 * node + 1));
   }
 
   #firstFree(node: number, low: number, high: number, from: number): number {
-    if (high <= from || this.#count(node) > 0) return this.#size;
+    if (high <= from || this.#minimumBelow(node) > 0) return this.#size;
     if (high - low === 1) return low;
     const middle = (low + high) >> 1;
     const left = this.#firstFree(2 * node, low, middle, from);
     return left < this.#size ? left : this.#firstFree(2 * node + 1, middle, high, from);
   }
 
-  #count(node: number): number {
+  #minimumBelow(node: number): number {
     return this.#rangeCounts[node]! + this.#minimums[node]!;
   }
 }

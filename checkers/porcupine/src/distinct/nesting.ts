@@ -75,9 +75,9 @@ class NonEmptyIntervals {
   run(): NestingResult {
     this.#lifetimes.forEach((lifetime, i) => {
       this.#byEarliestPush.set(i, -lifetime.insertFrom);
-      this.#cover(lifetime, 1);
+      this.#addCoverage(lifetime, 1);
     });
-    this.#split(0, this.#lifetimes.length);
+    this.#splitIntoGroups(0, this.#lifetimes.length);
     for (let task = this.#tasks.pop(); task; task = this.#tasks.pop()) {
       this.#budget.tick();
       if ('lifetime' in task) this.#moves.push(task);
@@ -106,10 +106,10 @@ class NonEmptyIntervals {
     const lifetime = this.#lifetimes[bottom]!;
     this.#byLatestPop.set(bottom, -Infinity);
     this.#next[bottom] = bottom + 1;
-    this.#cover(lifetime, -1);
+    this.#addCoverage(lifetime, -1);
     this.#moves.push({ lifetime, at: begins, isRemoval: false });
     this.#tasks.push({ lifetime, at: ends, isRemoval: true });
-    this.#split(from, end);
+    this.#splitIntoGroups(from, end);
     return true;
   }
 
@@ -117,7 +117,7 @@ class NonEmptyIntervals {
    * Splits the unplaced elements of a range into groups, one per interval in which some element is always certainly
    * present, and schedules each group for nesting.
    */
-  #split(from: number, end: number): void {
+  #splitIntoGroups(from: number, end: number): void {
     const stretches: NestingTask[] = [];
     for (let first = this.#nextUnplaced(from); first < end;) {
       this.#budget.tick();
@@ -129,7 +129,7 @@ class NonEmptyIntervals {
     for (const stretch of stretches.reverse()) this.#tasks.push(stretch);
   }
 
-  #cover({ insertBy, removeFrom }: Lifetime, by: number): void {
+  #addCoverage({ insertBy, removeFrom }: Lifetime, by: number): void {
     this.#coverage.add(this.#pointOf(insertBy) + 1, this.#pointOf(removeFrom), by);
   }
 

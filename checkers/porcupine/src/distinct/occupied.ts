@@ -13,7 +13,7 @@ export class OccupiedIntervals {
    * Bounds of the maximal intervals, in order. Touching intervals stay separate: the collection may be empty between.
    */
   readonly #starts: number[] = [];
-  readonly #ends: number[] = [];
+  readonly #intervalEnds: number[] = [];
 
   constructor(lifetimes: readonly Lifetime[]) {
     const certain = lifetimes.filter(({ insertBy, removeFrom }) => insertBy < removeFrom);
@@ -22,17 +22,17 @@ export class OccupiedIntervals {
     for (const { insertBy, removeFrom } of certain) {
       if (insertBy >= end) {
         this.#starts.push(insertBy);
-        this.#ends.push(removeFrom);
+        this.#intervalEnds.push(removeFrom);
       }
       end = Math.max(end, removeFrom);
-      this.#ends[this.#ends.length - 1] = end;
+      this.#intervalEnds[this.#intervalEnds.length - 1] = end;
     }
   }
 
   /** Returns the first time at or after `time` at which the collection may be empty, or Infinity if there is none. */
   freeFrom(time: number): number {
     const before = countBelow(this.#starts, time) - 1;
-    return before < 0 ? time : Math.max(time, this.#ends[before]!);
+    return before < 0 ? time : Math.max(time, this.#intervalEnds[before]!);
   }
 }
 

@@ -23,7 +23,7 @@ export class Memo {
   /** Entry layout: k, state, spent, offset of the next entry in the bucket, then the words of `done`. */
   #entries: Int32Array;
   #heads = new Int32Array(1 << 10).fill(-1);
-  #end = 0;
+  #usedLength = 0;
   #count = 0;
 
   constructor(words: number, spent: Sets) {
@@ -47,29 +47,30 @@ export class Memo {
    */
   covers(k: number, state: number, spent: number, done: Int32Array): boolean {
     const entries = this.#entries;
-    const head = this.#hash(k, state, done, 0);
+    const head = this.#hashConfiguration(k, state, done, 0);
     let left = MAX_COMPARISONS;
     for (let at = this.#heads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
-      if (entries[at] !== k || entries[at + 1] !== state || !this.#isDone(at + HEADER_SIZE, done)) continue;
+      if (entries[at] !== k || entries[at + 1] !== state || !this.#hasSameDoneSet(at + HEADER_SIZE, done))
+        continue;
       if (this.#usedUnknownSets.within(entries[at + 2]!, spent)) return true;
     }
     this.#add(head, k, state, spent, done);
     return false;
   }
 
-  #isDone(at: number, done: Int32Array): boolean {
+  #hasSameDoneSet(at: number, done: Int32Array): boolean {
     for (let w = 0; w < this.#words; w++) if (this.#entries[at + w] !== done[w]) return false;
     return true;
   }
 
   #add(head: number, k: number, state: number, spent: number, done: Int32Array): void {
-    if (this.#end + this.#size > this.#entries.length) {
+    if (this.#usedLength + this.#size > this.#entries.length) {
       const larger = new Int32Array(this.#entries.length * 2);
       larger.set(this.#entries);
       this.#entries = larger;
     }
-    const at = this.#end;
-    this.#end += this.#size;
+    const at = this.#usedLength;
+    this.#usedLength += this.#size;
     this.#entries[at] = k;
     this.#entries[at + 1] = state;
     this.#entries[at + 2] = spent;
@@ -82,15 +83,15 @@ export class Memo {
   #rehash(): void {
     const entries = this.#entries;
     this.#heads = new Int32Array(this.#heads.length * 4).fill(-1);
-    for (let at = 0; at < this.#end; at += this.#size) {
-      const head = this.#hash(entries[at]!, entries[at + 1]!, entries, at + HEADER_SIZE);
+    for (let at = 0; at < this.#usedLength; at += this.#size) {
+      const head = this.#hashConfiguration(entries[at]!, entries[at + 1]!, entries, at + HEADER_SIZE);
       entries[at + 3] = this.#heads[head]!;
       this.#heads[head] = at;
     }
   }
 
   /** Hashes a configuration whose `done` words start at offset `from`. */
-  #hash(k: number, state: number, done: Int32Array, from: number): number {
+  #hashConfiguration(k: number, state: number, done: Int32Array, from: number): number {
     let mixed = Math.imul(k, 0x9e3779b1) ^ Math.imul(state, 0x85ebca77);
     for (let w = 0; w < this.#words; w++)
       mixed = Math.imul((mixed ^ (mixed >>> 15)) + done[from + w]!, 0xc2b2ae3d);

@@ -58,24 +58,24 @@ export class RemainingOperations {
     this.#previous[this.#next[operation]!] = this.#previous[operation]!;
     this.#isDone[operation] = 1;
     if (returns[this.k] !== operation) {
-      this.#flip(slotOf[operation]!);
+      this.#toggleDone(slotOf[operation]!);
       return;
     }
     for (this.k++; this.k < count && this.#isDone[returns[this.k]!] === 1; this.k++)
-      this.#flip(slotOf[returns[this.k]!]!);
+      this.#toggleDone(slotOf[returns[this.k]!]!);
   }
 
   /** Undoes the last `lift`. `k` is the value that `this.k` had before that lift. */
   putBack(operation: number, k: number): void {
     const { returns, slotOf } = this.#layout;
-    if (this.k === k) this.#flip(slotOf[operation]!);
-    else while (--this.k > k) this.#flip(slotOf[returns[this.k]!]!);
+    if (this.k === k) this.#toggleDone(slotOf[operation]!);
+    else while (--this.k > k) this.#toggleDone(slotOf[returns[this.k]!]!);
     this.#isDone[operation] = 0;
     this.#previous[this.#next[operation]!] = operation;
     this.#next[this.#previous[operation]!] = operation;
   }
 
-  #flip(slot: number): void {
+  #toggleDone(slot: number): void {
     this.done[slot >> 5]! ^= 1 << (slot & 31);
   }
 }

@@ -49,7 +49,7 @@ export class Search<S, I, O> {
   readonly #layout: Layout;
   readonly #steps: Steps<S, I, O>;
   readonly #budget: Budget;
-  readonly #hold: () => void;
+  readonly #reportMemory: () => void;
   readonly #sets: Sets;
   readonly unknowns: UnknownOrder;
   readonly #memo: Memo;
@@ -67,7 +67,7 @@ export class Search<S, I, O> {
   readonly #usedPerGroup: Int32Array;
   /** For each group, the index of the first return at or after the call of its next member. */
   readonly #nextAvailableAt: Int32Array;
-  /** Buffers for `#collect`: the candidate operations and their ranks. */
+  /** Buffers for `#pushChoices`: the candidate operations and their ranks. */
   readonly #candidates: Int32Array;
   readonly #ranks: Int32Array;
   #frames = new Int32Array(FRAME_SIZE << 8);
@@ -94,7 +94,7 @@ export class Search<S, I, O> {
     this.unknowns = unknowns;
     this.#steps = steps;
     this.#budget = budget;
-    this.#hold = hold;
+    this.#reportMemory = hold;
     this.#remaining = new RemainingOperations(layout);
     this.#sets = new Sets(layout.lost.length);
     this.#memo = new Memo(this.#remaining.done.length, this.#sets);
@@ -104,7 +104,7 @@ export class Search<S, I, O> {
     this.#tries = new Float64Array(layout.groups.length);
     this.#candidates = new Int32Array(layout.slots);
     this.#ranks = new Int32Array(layout.slots);
-    if (layout.count > 0) this.#collect();
+    if (layout.count > 0) this.#pushChoices();
   }
 
   /** The length, in completions, of the longest history prefix that the search has linearized. */
@@ -114,7 +114,9 @@ export class Search<S, I, O> {
 
   /** Ids along the path that got furthest. After success, this is the linearization. */
   get longest(): number[] {
-    return this.#remaining.k > this.#furthest ? this.#idsOf(this.#choices()) : this.#idsOf(this.#longest);
+    return this.#remaining.k > this.#furthest
+      ? this.#idsOf(this.#currentChoices())
+      : this.#idsOf(this.#longest);
   }
 
   /** Maps the id of each group's first operation to the number of times a member of the group was linearized. */
@@ -144,7 +146,7 @@ export class Search<S, I, O> {
   }
 
   /** Pushes the completed operations that may come next onto the stack of choices, with the best on top. */
-  #collect(): void {
+  #pushChoices(): void {
     const { called, returns, classOf } = this.#layout;
     const due = returns[this.#remaining.k]!;
     const end = called[this.#remaining.k]!;
@@ -181,7 +183,7 @@ export class Search<S, I, O> {
     const start = this.#depth === 0 ? 0 : this.#frames[(this.#depth - 1) * FRAME_SIZE + 5]!;
     while (this.#pendingEnd > start) {
       const operation = this.#pending[--this.#pendingEnd]!;
-      this.#push(operation);
+      this.#pushFrame(operation);
       this.#state = this.#steps.result(this.#state, this.#layout.classOf[operation]!);
       this.#remaining.lift(operation);
       if (this.#isNew()) return true;
@@ -203,9 +205,9 @@ export class Search<S, I, O> {
       const result = this.#steps.result(this.#state, of);
       if (result === NO_STATE || result === this.#state || this.#isWasted(of, result)) continue;
       const operation = members[this.#usedPerGroup[this.#group]!]!;
-      this.#push(~operation);
+      this.#pushFrame(~operation);
       this.#tries[this.#group]!++;
-      this.#use(1);
+      this.#adjustGroupUse(1);
       this.#state = result;
       this.#usedUnknowns = this.#sets.add(this.#usedUnknowns, operation);
       if (this.#isNew()) return true;
@@ -214,7 +216,7 @@ export class Search<S, I, O> {
   }
 
   /** Adjusts the number of linearized members of the current group by `more`. */
-  #use(more: 1 | -1): void {
+  #adjustGroupUse(more: 1 | -1): void {
     const { groups, lost } = this.#layout;
     const used = (this.#usedPerGroup[this.#group]! += more);
     const next = groups[this.#group]!.members[used];
@@ -240,15 +242,15 @@ export class Search<S, I, O> {
   /** Returns whether the current configuration is new. If not, undoes the last step. */
   #isNew(): boolean {
     if (!this.#memo.covers(this.#remaining.k, this.#state, this.#usedUnknowns, this.#remaining.done)) {
-      if (this.#remaining.k < this.#layout.count) this.#collect();
-      if ((this.#memo.count & 1023) === 0) this.#hold();
+      if (this.#remaining.k < this.#layout.count) this.#pushChoices();
+      if ((this.#memo.count & 1023) === 0) this.#reportMemory();
       return true;
     }
-    this.#pop();
+    this.#popFrame();
     return false;
   }
 
-  #push(choice: number): void {
+  #pushFrame(choice: number): void {
     if ((this.#depth + 1) * FRAME_SIZE > this.#frames.length) {
       const larger = new Int32Array(this.#frames.length * 2);
       larger.set(this.#frames);
@@ -264,11 +266,11 @@ export class Search<S, I, O> {
   }
 
   /** Undoes the last step. */
-  #pop(): number {
+  #popFrame(): number {
     const frame = --this.#depth * FRAME_SIZE;
     const choice = this.#frames[frame]!;
     this.#group = this.#frames[frame + 1]!;
-    if (choice < 0) this.#use(-1);
+    if (choice < 0) this.#adjustGroupUse(-1);
     else this.#remaining.putBack(choice, this.#frames[frame + 2]!);
     this.#state = this.#frames[frame + 3]!;
     this.#usedUnknowns = this.#frames[frame + 4]!;
@@ -285,12 +287,12 @@ export class Search<S, I, O> {
     }
     if (this.#depth === 0) return false;
     this.#shared = Math.min(this.#shared, this.#depth - 1);
-    const choice = this.#pop();
+    const choice = this.#popFrame();
     if (choice < 0) this.#group++;
     return true;
   }
 
-  #choices(): number[] {
+  #currentChoices(): number[] {
     return Array.from({ length: this.#depth }, (_, i) => this.#frames[i * FRAME_SIZE]!);
   }
 

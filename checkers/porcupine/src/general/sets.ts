@@ -38,7 +38,7 @@ export class Sets {
 
   #add(set: number, item: number, depth: number): number {
     const left = this.#leftChildren[set]!;
-    if (depth === 0) return this.#leaf(left | (1 << (item & 31)));
+    if (depth === 0) return this.#internLeaf(left | (1 << (item & 31)));
     const right = this.#right[set]!;
     const isRight = ((item >> (4 + depth)) & 1) === 1;
     return isRight
@@ -56,7 +56,7 @@ export class Sets {
     );
   }
 
-  #leaf(word: number): number {
+  #internLeaf(word: number): number {
     const high = word >>> 16;
     const low = word & 0xffff;
     const known = this.#leaves.get(high, low);

@@ -58,15 +58,15 @@ export class Branches {
   readonly #attemptsFrom: ClassLists;
   /** The latest return of a failed cas whose expected state an operation of unknown outcome can produce. */
   #unknownRejected = -1;
-  /** The states worth reaching before the returning operation is linearized. If `#any` is set, every state may be. */
+  /** The states worth reaching before the returning operation is linearized. If `#isAnyStateUseful` is set, every state may be. */
   readonly #targets: Int32Array;
   #targetCount = 0;
-  readonly #targeted: Int32Array;
+  readonly #targetedInRound: Int32Array;
   /** For each state, the first return of an operation waiting for it. Valid only if `#awaitedIn` equals `#round`. */
   readonly #awaitedUntil: Int32Array;
   readonly #awaitedIn: Int32Array;
   #round = 0;
-  #any = false;
+  #isAnyStateUseful = false;
 
   constructor(position: Position) {
     const { problem } = position;
@@ -75,8 +75,8 @@ export class Branches {
     this.#problem = problem;
     this.#updates = classes.kind.includes(UPDATE);
     this.#lookahead = new Lookahead(position);
-    this.#targeted = new Int32Array(this.#updates || problem.opaque ? 0 : states.size);
-    this.#targets = new Int32Array(this.#targeted.length);
+    this.#targetedInRound = new Int32Array(this.#updates || problem.opaque ? 0 : states.size);
+    this.#targets = new Int32Array(this.#targetedInRound.length);
     this.#awaitedUntil = new Int32Array(states.size);
     this.#awaitedIn = new Int32Array(states.size);
     this.#writers = new Int32Array(states.size).fill(NO_INDEX);
@@ -117,7 +117,7 @@ export class Branches {
     // The dead-end check is needed only if the current state cannot be produced again, which is rare.
     const comesAgain = this.#lookahead.comesAgain();
     if (!comesAgain && this.#lookahead.isDeadEnd()) return;
-    this.#gather();
+    this.#gatherChoices();
     let kept = 0;
     for (let i = 0; i < this.count; i++) {
       const choice = this.choices[i]!;
@@ -127,7 +127,7 @@ export class Branches {
     this.count = kept;
   }
 
-  #gather(): void {
+  #gatherChoices(): void {
     const position = this.#position;
     const { classes, classOf, slotOf } = this.#problem;
     const operation = position.deadline;
@@ -138,10 +138,10 @@ export class Branches {
     const result = hasSlot(position.pure, slot) ? NO_STATE : position.resultOf(CHOICE_TAKE);
     if (hidden && !this.#addReturnChoices(kind, result)) return;
     if (!hidden && result !== NO_STATE) this.#add(CHOICE_TAKE, PRIORITY_OWN);
-    this.#aim(kind);
-    if (!this.#any && !this.#updates && this.#targetCount === 0) return;
+    this.#findTargetStates(kind);
+    if (!this.#isAnyStateUseful && !this.#updates && this.#targetCount === 0) return;
     this.#addSlots(slot);
-    if (this.#any || this.#updates) this.#addAnyUnknown(kind);
+    if (this.#isAnyStateUseful || this.#updates) this.#addAnyUnknown(kind);
     else this.#addUnknownProducers();
   }
 
@@ -200,12 +200,12 @@ export class Branches {
   /**
    * Finds the states worth reaching before the returning operation, because they can make a pending operation legal.
    */
-  #aim(kind: number): void {
+  #findTargetStates(kind: number): void {
     const { opaque, horizon, classes, classOf, returnedAt } = this.#problem;
     const position = this.#position;
     // The effect of an append-like operation or of a cas of unknown outcome depends on the previous state.
     const shapes = kind === UPDATE && horizon.latestReject > position.event;
-    this.#any = opaque || kind === ATTEMPT || shapes;
+    this.#isAnyStateUseful = opaque || kind === ATTEMPT || shapes;
     this.#round++;
     this.#targetCount = 0;
     if (opaque) return;
@@ -217,10 +217,10 @@ export class Branches {
       ) {
         const operation = position.occupant[lowestSlot(w, left)]!;
         const of = classOf[operation]!;
-        if (classes.kind[of] === REJECT) this.#any = true;
+        if (classes.kind[of] === REJECT) this.#isAnyStateUseful = true;
         else {
-          this.#await(classes.from[of]!, returnedAt[operation]!);
-          this.#target(classes.from[of]!);
+          this.#addAwaitedState(classes.from[of]!, returnedAt[operation]!);
+          this.#addTargetState(classes.from[of]!);
         }
       }
     }
@@ -230,19 +230,19 @@ export class Branches {
     for (let i = 0; i < this.#targetCount; i++) {
       for (let of = attempts.first(this.#targets[i]!); of >= 0; of = attempts.next(of)) {
         const from = classes.from[of]!;
-        if (this.#targeted[from] === this.#round) continue;
-        if (this.#knownAttempts || this.#isThere(of)) this.#target(from);
+        if (this.#targetedInRound[from] === this.#round) continue;
+        if (this.#knownAttempts || this.#hasAvailableUnknown(of)) this.#addTargetState(from);
       }
     }
   }
 
-  #target(state: number): void {
-    if (this.#updates || this.#targeted[state] === this.#round) return;
-    this.#targeted[state] = this.#round;
+  #addTargetState(state: number): void {
+    if (this.#updates || this.#targetedInRound[state] === this.#round) return;
+    this.#targetedInRound[state] = this.#round;
     this.#targets[this.#targetCount++] = state;
   }
 
-  #await(state: number, until: number): void {
+  #addAwaitedState(state: number, until: number): void {
     if (this.#awaitedIn[state] === this.#round && this.#awaitedUntil[state]! <= until) return;
     this.#awaitedIn[state] = this.#round;
     this.#awaitedUntil[state] = until;
@@ -254,8 +254,8 @@ export class Branches {
   }
 
   #isUsefulState(state: number, deadlineKind: number): boolean {
-    if (this.#any) return true;
-    if (!this.#updates) return this.#targeted[state] === this.#round;
+    if (this.#isAnyStateUseful) return true;
+    if (!this.#updates) return this.#targetedInRound[state] === this.#round;
     const { horizon } = this.#problem;
     const { event } = this.#position;
     const last = horizon.lastOf(state);
@@ -303,9 +303,12 @@ export class Branches {
       const { first, last } = seen.get(of)!;
       // This class leads only to states that no operation observes, so trying one such class of each kind is enough.
       const dead = !opaque && last < event;
-      if (dead && (!this.#any || (kind === WRITE ? deadWrite : kind === UPDATE ? deadUpdate : deadAttempt)))
+      if (
+        dead &&
+        (!this.#isAnyStateUseful || (kind === WRITE ? deadWrite : kind === UPDATE ? deadUpdate : deadAttempt))
+      )
         continue;
-      if (!this.#any && first > event && deadlineKind !== UPDATE) continue;
+      if (!this.#isAnyStateUseful && first > event && deadlineKind !== UPDATE) continue;
       const result = dead ? NO_STATE : this.#position.resultOf(choice);
       if (!dead && (result === NO_STATE || result === state || !this.#isUsefulState(result, deadlineKind)))
         continue;
@@ -326,19 +329,23 @@ export class Branches {
     for (let i = 0; i < this.#targetCount; i++) {
       const target = this.#targets[i]!;
       const writer = this.#writers[target]!;
-      if (writer >= 0 && this.#isThere(writer) && (target !== state || this.#isWorthOverwriting(-1, -1)))
+      if (
+        writer >= 0 &&
+        this.#hasAvailableUnknown(writer) &&
+        (target !== state || this.#isWorthOverwriting(-1, -1))
+      )
         this.#add(FIRST_SLOT_CHOICE + slots + writer, this.#rankOf(target));
     }
     const attempts = this.#attemptsFrom;
     for (let of = attempts.first(state); of >= 0; of = attempts.next(of)) {
       const to = classes.to[of]!;
-      if (to !== state && this.#targeted[to] === this.#round && this.#isThere(of))
+      if (to !== state && this.#targetedInRound[to] === this.#round && this.#hasAvailableUnknown(of))
         this.#add(FIRST_SLOT_CHOICE + slots + of, this.#rankOf(to));
     }
   }
 
   /** Returns whether the class has an operation of unknown outcome that was called and has not been linearized. */
-  #isThere(of: number): boolean {
+  #hasAvailableUnknown(of: number): boolean {
     return this.#position.called[of]! > this.#position.used[of]!;
   }
 
@@ -367,7 +374,7 @@ export class Branches {
     }
     const attempts = this.#attemptsFrom;
     for (let of = attempts.first(position.state); of >= 0; of = attempts.next(of)) {
-      if (this.#knownAttempts || this.#isThere(of)) return true;
+      if (this.#knownAttempts || this.#hasAvailableUnknown(of)) return true;
     }
     return false;
   }
@@ -385,22 +392,22 @@ export class Branches {
 
 /** Linked lists of classes by state, stored in two arrays to avoid allocating a list per state. */
 class ClassLists {
-  readonly #first: Int32Array;
+  readonly #heads: Int32Array;
   readonly #next: Int32Array;
 
   constructor(states: number, classes: number) {
-    this.#first = new Int32Array(states).fill(NO_INDEX);
+    this.#heads = new Int32Array(states).fill(NO_INDEX);
     this.#next = new Int32Array(classes).fill(NO_INDEX);
   }
 
   add(state: number, of: number): void {
-    this.#next[of] = this.#first[state]!;
-    this.#first[state] = of;
+    this.#next[of] = this.#heads[state]!;
+    this.#heads[state] = of;
   }
 
   /** Returns the first class of a state, or a negative number if there is none. `next` is negative at the end. */
   first(state: number): number {
-    return this.#first[state] ?? NO_INDEX;
+    return this.#heads[state] ?? NO_INDEX;
   }
 
   next(of: number): number {

@@ -93,7 +93,7 @@ export class Classes<S, I, O> {
       case ATTEMPT:
         return state === this.from[of] ? this.to[of]! : state;
       default:
-        return this.#step(state, of, true);
+        return this.#applyClass(state, of, true);
     }
   }
 
@@ -102,10 +102,10 @@ export class Classes<S, I, O> {
    * instead of assigning the state a number.
    */
   peek(state: number, of: number): number {
-    return this.kind[of] === UPDATE ? this.#step(state, of, false) : this.result(state, of);
+    return this.kind[of] === UPDATE ? this.#applyClass(state, of, false) : this.result(state, of);
   }
 
-  #step(state: number, of: number, name: boolean): number {
+  #applyClass(state: number, of: number, name: boolean): number {
     const key = state * this.size + of;
     const known = this.#results.get(key);
     if (known !== undefined) return known;

@@ -63,8 +63,8 @@ export class StateDemand {
       this.#supplier[to[of]!] = combineSuppliers(this.#supplier[to[of]!]!, i);
     }
     for (let state = 0; state < states; state++) {
-      this.#demand(state, source);
-      this.#supply(state, direct);
+      this.#propagateDemand(state, source);
+      this.#propagateSupply(state, direct);
     }
   }
 
@@ -94,7 +94,7 @@ export class StateDemand {
     return (this.#lastSupplyingReturn[state] ?? NEVER_NEEDED) <= event;
   }
 
-  #demand(state: number, source: Uint8Array): void {
+  #propagateDemand(state: number, source: Uint8Array): void {
     const called = this.#lastObservingCall[state]!;
     for (let at = state; at >= 0 && this.#lastNeedingCall[at]! < called;) {
       this.#lastNeedingCall[at] = called;
@@ -102,7 +102,7 @@ export class StateDemand {
     }
   }
 
-  #supply(state: number, direct: Int32Array): void {
+  #propagateSupply(state: number, direct: Int32Array): void {
     const path: number[] = [];
     let at = state;
     for (; at >= 0 && this.#lastSupplyingReturn[at] === UNSET; at = this.#horizon.parentOf(at)) path.push(at);

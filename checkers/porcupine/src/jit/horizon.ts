@@ -64,7 +64,7 @@ export class ObservationHorizon<S, I, O> {
       if (kind !== READ && kind !== REJECT && kind !== CAS) continue;
       const state = classes.from[of]!;
       const returned = operations.returnedAt[i]!;
-      this.#observe(state, operations.calledAt[i]!, returned);
+      this.#recordObservation(state, operations.calledAt[i]!, returned);
       if (kind === REJECT) this.#reject(state, returned);
     }
     this.#followAttempts(classes);
@@ -91,7 +91,7 @@ export class ObservationHorizon<S, I, O> {
   /** Returns the first call and last return among observers of states matching `of`. `last` is -1 if there are none. */
   window(of: (state: S) => boolean): { first: number; last: number } {
     const window = { first: Infinity, last: NEVER_OBSERVED };
-    for (const state of this.#furthest()) {
+    for (const state of this.#maximalStates()) {
       if (!of(this.#states.get(state))) continue;
       // An observer of a state also observes the state's ancestors, so the earliest matching ancestor is observed for
       // longest.
@@ -106,7 +106,7 @@ export class ObservationHorizon<S, I, O> {
   }
 
   /** Returns the observed states from which no other observed state is derived by operations such as append. */
-  #furthest(): readonly number[] {
+  #maximalStates(): readonly number[] {
     if (this.#leaves === undefined) {
       const hasChild = new Set(this.#parent);
       this.#leaves = [...this.last.keys()].filter(
@@ -116,9 +116,9 @@ export class ObservationHorizon<S, I, O> {
     return this.#leaves;
   }
 
-  #observe(state: number, called: number, returned: number): void {
+  #recordObservation(state: number, called: number, returned: number): void {
     this.#grow();
-    if (this.#lineage && this.#parent[state] === undefined) this.#seed(state);
+    if (this.#lineage && this.#parent[state] === undefined) this.#numberAncestors(state);
     for (let at = state; at !== NO_PARENT; at = this.#parent[at] ?? NO_PARENT) {
       // An observer of a state also observes the state's ancestors. If this state's interval already covers the
       // observer, so do theirs.
@@ -133,7 +133,7 @@ export class ObservationHorizon<S, I, O> {
    * Numbers the earlier states from which appends derived `state`, and links each to its predecessor. Stops at the
    * first state seen before.
    */
-  #seed(state: number): void {
+  #numberAncestors(state: number): void {
     let child = NO_PARENT;
     for (const ancestor of this.#lineage!(this.#states.get(state))) {
       this.#budget.tick();
@@ -168,7 +168,7 @@ export class ObservationHorizon<S, I, O> {
         const to = classes.to[of]!;
         if (this.lastOf(to) === NEVER_OBSERVED) continue;
         if (this.firstOf(from) <= this.firstOf(to) && this.lastOf(from) >= this.lastOf(to)) continue;
-        this.#observe(from, this.firstOf(to), this.lastOf(to));
+        this.#recordObservation(from, this.firstOf(to), this.lastOf(to));
         news = true;
       }
     }

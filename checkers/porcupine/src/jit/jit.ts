@@ -44,7 +44,7 @@ class Jit<S, I, O> implements Algorithm {
   }
 
   run(): AlgorithmResult {
-    const history = this.#history();
+    const history = this.#numericHistory();
     const compiled = history
       ? compileRead(this.#model, history, this.#budget)
       : compile(this.#model, this.#givenOperations.operations, this.#budget);
@@ -70,7 +70,7 @@ class Jit<S, I, O> implements Algorithm {
    * Returns the history in numeric form, or undefined if that form is unavailable or the history has appends, which the
    * numeric form does not fully describe.
    */
-  #history(): History<S, I, O> | undefined {
+  #numericHistory(): History<S, I, O> | undefined {
     const read = this.#read?.();
     return read && !('why' in read) && read.appends.size === 0 ? read : undefined;
   }

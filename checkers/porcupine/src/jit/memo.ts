@@ -23,7 +23,7 @@ export class Memo {
   /** Entry layout: e, state, spent, offset of the next entry in the bucket, then the words of D and of K. */
   #entries: Int32Array;
   #heads = new Int32Array(1 << 10).fill(-1);
-  #end = 0;
+  #usedLength = 0;
   #count = 0;
 
   constructor(words: number, spent: SpentTable) {
@@ -54,18 +54,21 @@ export class Memo {
     pure: Int32Array,
   ): boolean {
     const entries = this.#entries;
-    const head = this.#hash(e, state);
+    const head = this.#hashConfiguration(e, state);
     let left = MAX_COMPARISONS;
     for (let at = this.#heads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
       if (entries[at] !== e || entries[at + 1] !== state) continue;
-      if (this.#includes(at, done, either, pure) && this.#spentTable.within(entries[at + 2]!, spent))
+      if (
+        this.#coversConfiguration(at, done, either, pure) &&
+        this.#spentTable.within(entries[at + 2]!, spent)
+      )
         return true;
     }
     this.#add(head, e, state, spent, done, either);
     return false;
   }
 
-  #includes(at: number, done: Int32Array, either: Int32Array, pure: Int32Array): boolean {
+  #coversConfiguration(at: number, done: Int32Array, either: Int32Array, pure: Int32Array): boolean {
     const entries = this.#entries;
     const d = at + HEADER_SIZE;
     const k = d + this.#words;
@@ -79,13 +82,13 @@ export class Memo {
   }
 
   #add(head: number, e: number, state: number, spent: number, done: Int32Array, either: Int32Array): void {
-    if (this.#end + this.#size > this.#entries.length) {
+    if (this.#usedLength + this.#size > this.#entries.length) {
       const larger = new Int32Array(this.#entries.length * 2);
       larger.set(this.#entries);
       this.#entries = larger;
     }
-    const at = this.#end;
-    this.#end += this.#size;
+    const at = this.#usedLength;
+    this.#usedLength += this.#size;
     this.#entries[at] = e;
     this.#entries[at + 1] = state;
     this.#entries[at + 2] = spent;
@@ -101,14 +104,14 @@ export class Memo {
 
   #rehash(): void {
     this.#heads = new Int32Array(this.#heads.length * 4).fill(-1);
-    for (let at = 0; at < this.#end; at += this.#size) {
-      const head = this.#hash(this.#entries[at]!, this.#entries[at + 1]!);
+    for (let at = 0; at < this.#usedLength; at += this.#size) {
+      const head = this.#hashConfiguration(this.#entries[at]!, this.#entries[at + 1]!);
       this.#entries[at + 3] = this.#heads[head]!;
       this.#heads[head] = at;
     }
   }
 
-  #hash(e: number, state: number): number {
+  #hashConfiguration(e: number, state: number): number {
     const mixed = Math.imul(e, 0x9e3779b1) ^ Math.imul(state + 2, 0x85ebca77);
     return (mixed ^ (mixed >>> 15)) & (this.#heads.length - 1);
   }

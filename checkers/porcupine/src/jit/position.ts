@@ -78,10 +78,10 @@ export class Position {
       const slot = slotOf[operation]!;
       if ((event & 1) === 0) {
         if (slot < 0) this.called[classOf[operation]!]!++;
-        else this.#call(operation, slot);
+        else this.#applyCall(operation, slot);
       } else {
         if ((this.done[slot >> 5]! & (1 << (slot & 31))) === 0) return true;
-        this.#vacate(slot);
+        this.#vacateSlot(slot);
       }
     }
     return false;
@@ -92,7 +92,7 @@ export class Position {
     const operation = this.deadline;
     const slot = slotOf[operation]!;
     if (choice === CHOICE_PASS || choice === CHOICE_TAKE) {
-      this.#vacate(slot);
+      this.#vacateSlot(slot);
       this.event++;
       if (choice === CHOICE_TAKE) this.#linearize(classOf[operation]!, -1);
       return;
@@ -140,14 +140,14 @@ export class Position {
       const undone = events[--this.event]!;
       const operation = undone >> 1;
       const slot = slotOf[operation]!;
-      if ((undone & 1) === 1) this.#occupy(operation, slot);
+      if ((undone & 1) === 1) this.#occupySlot(operation, slot);
       else if (slot < 0) this.called[classOf[operation]!]!--;
-      else this.#vacate(slot);
+      else this.#vacateSlot(slot);
     }
   }
 
-  #call(operation: number, slot: number): void {
-    this.#occupy(operation, slot);
+  #applyCall(operation: number, slot: number): void {
+    this.#occupySlot(operation, slot);
     const word = slot >> 5;
     const bit = 1 << (slot & 31);
     const { classes, classOf } = this.problem;
@@ -160,7 +160,7 @@ export class Position {
   #linearize(of: number, deadlineSlot: number): void {
     const { classes } = this.problem;
     this.state = classes.result(this.state, of);
-    if (classes.kind[of] === WRITE) this.#hide(deadlineSlot);
+    if (classes.kind[of] === WRITE) this.#hideOverwritten(deadlineSlot);
     for (let w = 0; w < this.words; w++) {
       for (let left = this.pure[w]! & ~this.done[w]!; left !== 0; left &= left - 1) {
         if (this.#stateAfterLowest(w, left) !== NO_STATE) this.done[w]! |= left & -left;
@@ -179,17 +179,17 @@ export class Position {
     return classes.peek(this.state, classOf[this.occupant[slot]!]!);
   }
 
-  #hide(deadlineSlot: number): void {
+  #hideOverwritten(deadlineSlot: number): void {
     for (let w = 0; w < this.words; w++)
       this.either[w]! |= this.total[w]! & ~this.done[w]! & ~bitOf(w, deadlineSlot);
   }
 
-  #occupy(operation: number, slot: number): void {
+  #occupySlot(operation: number, slot: number): void {
     this.occupant[slot] = operation;
     this.#slotsOf(operation)[slot >> 5]! |= 1 << (slot & 31);
   }
 
-  #vacate(slot: number): void {
+  #vacateSlot(slot: number): void {
     const word = slot >> 5;
     const others = ~(1 << (slot & 31));
     this.#slotsOf(this.occupant[slot]!)[word]! &= others;

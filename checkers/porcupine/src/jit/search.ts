@@ -45,7 +45,7 @@ export class Search {
   #common = 0;
   /** If true, the search collects paths to the configurations at the furthest return reached. */
   readonly #isSampling: boolean;
-  #sampled = -1;
+  #sampledEvent = -1;
   #samples: SearchPath[] = [];
   #moreSamples = false;
   /** For each class, the number of times an operation of unknown outcome was linearized. */
@@ -91,11 +91,11 @@ export class Search {
     const branches = this.#branches;
     while (position.advance()) {
       this.#budget.tick();
-      if (this.#isSampling) this.#sample();
+      if (this.#isSampling) this.#samplePath();
       branches.collect();
       if (branches.count === 1) this.#applyChoice(branches.choices[0]!);
       else if (branches.count > 1 && !this.#wasVisited()) {
-        this.#remember();
+        this.#memoize();
         this.#applyChoice(branches.choices[0]!);
       } else if (!this.#stepBack()) return false;
     }
@@ -116,7 +116,7 @@ export class Search {
     return this.#memo.covers(event, known, spent, done, either, pure);
   }
 
-  #remember(): void {
+  #memoize(): void {
     const { event, state, spent, done, either } = this.#position;
     const frames = this.#frames;
     frames.push(event);
@@ -128,12 +128,12 @@ export class Search {
     for (let w = 0; w < either.length; w++) frames.push(either[w]!);
     const { choices, count } = this.#branches;
     for (let i = count - 1; i > 0; i--) this.#pending.push(choices[i]!);
-    if ((this.#memo.count & 1023) === 0) this.#budget.hold(this.#bytes());
+    if ((this.#memo.count & 1023) === 0) this.#budget.hold(this.#bytesInUse());
   }
 
   /** Backtracks to the most recent untried choice and applies it. Returns false if there is none. */
   #stepBack(): boolean {
-    this.#end();
+    this.#recordDeadEnd();
     if (this.#frames.length === 0) return false;
     const position = this.#position;
     const frame = this.#frames.length - this.#frameSize;
@@ -155,7 +155,7 @@ export class Search {
   }
 
   /** Records the current dead-end path if it got further than all earlier paths. */
-  #end(): void {
+  #recordDeadEnd(): void {
     const { event } = this.#position;
     if (event > this.#furthest) {
       this.#furthest = event;
@@ -164,11 +164,11 @@ export class Search {
     }
   }
 
-  #sample(): void {
+  #samplePath(): void {
     const { event } = this.#position;
-    if (event < this.#sampled) return;
-    if (event > this.#sampled) {
-      this.#sampled = event;
+    if (event < this.#sampledEvent) return;
+    if (event > this.#sampledEvent) {
+      this.#sampledEvent = event;
       this.#samples = [];
       this.#moreSamples = false;
     }
@@ -176,7 +176,7 @@ export class Search {
     else this.#moreSamples = true;
   }
 
-  #bytes(): number {
+  #bytesInUse(): number {
     return (
       this.#memo.bytes +
       this.#position.spentTable.bytes +

@@ -48,29 +48,29 @@ export class SpentTable {
     if (this.#heads[HEADER_SIZE * less + TOTAL_OFFSET]! >= this.#heads[HEADER_SIZE * more + TOTAL_OFFSET]!)
       return false;
     const items = this.#items;
-    const end = this.#end(less);
-    const endOfMore = this.#end(more);
-    let j = this.#end(more - 1);
-    for (let i = this.#end(less - 1); i < end; i += 2) {
+    const end = this.#endOffsetOf(less);
+    const endOfMore = this.#endOffsetOf(more);
+    let j = this.#endOffsetOf(more - 1);
+    for (let i = this.#endOffsetOf(less - 1); i < end; i += 2) {
       while (j < endOfMore && items[j]! < items[i]!) j += 2;
       if (j >= endOfMore || items[j] !== items[i] || items[j + 1]! < items[i + 1]!) return false;
     }
     return true;
   }
 
-  #end(id: number): number {
+  #endOffsetOf(id: number): number {
     return id <= EMPTY_MULTISET ? 0 : this.#heads[HEADER_SIZE * id]!;
   }
 
   #intern(id: number, of: number): number {
-    const start = this.#end(this.#size - 1);
+    const start = this.#endOffsetOf(this.#size - 1);
     const end = this.#write(start, id, of);
     const hash = (this.#heads[HEADER_SIZE * id + HASH_OFFSET]! + classHash(of)) | 0;
     const mask = this.#numbers.length - 1;
     let at = scatterHash(hash) & mask;
     for (; this.#numbers[at] !== EMPTY_MULTISET; at = (at + 1) & mask) {
       const known = this.#numbers[at]!;
-      if (this.#heads[HEADER_SIZE * known + HASH_OFFSET] === hash && this.#equals(known, start, end))
+      if (this.#heads[HEADER_SIZE * known + HASH_OFFSET] === hash && this.#hasSameEntries(known, start, end))
         return known;
     }
     const number = this.#size++;
@@ -85,8 +85,8 @@ export class SpentTable {
 
   /** Writes multiset `id` plus one operation of class `of` after all stored multisets. Returns the end offset. */
   #write(start: number, id: number, of: number): number {
-    let from = this.#end(id - 1);
-    const fromEnd = this.#end(id);
+    let from = this.#endOffsetOf(id - 1);
+    const fromEnd = this.#endOffsetOf(id);
     while (start + (fromEnd - from) + 2 > this.#items.length) this.#items = withDoubleCapacity(this.#items);
     const items = this.#items;
     let to = start;
@@ -105,9 +105,9 @@ export class SpentTable {
     return to;
   }
 
-  #equals(id: number, start: number, end: number): boolean {
-    let at = this.#end(id - 1);
-    if (this.#end(id) - at !== end - start) return false;
+  #hasSameEntries(id: number, start: number, end: number): boolean {
+    let at = this.#endOffsetOf(id - 1);
+    if (this.#endOffsetOf(id) - at !== end - start) return false;
     for (let i = start; i < end; i++) if (this.#items[i] !== this.#items[at++]) return false;
     return true;
   }

@@ -72,11 +72,11 @@ class WitnessBuilder {
     let made = 0;
     for (let e = 0; e < events.length; e++) {
       const operation = events[e]! >> 1;
-      if ((events[e]! & 1) === 0) this.#call(operation);
+      if ((events[e]! & 1) === 0) this.#applyCall(operation);
       else {
         const slot = slotOf[operation]!;
-        while (this.#isOpen(slot) && made < choices.length) this.#make(choices[made++]!, operation);
-        if (this.#isOpen(slot)) break;
+        while (this.#isPending(slot) && made < choices.length) this.#applyChoice(choices[made++]!, operation);
+        if (this.#isPending(slot)) break;
       }
     }
     const order = new Int32Array(this.#placedCount);
@@ -85,11 +85,11 @@ class WitnessBuilder {
     return { order, state: this.#state };
   }
 
-  #isOpen(slot: number): boolean {
+  #isPending(slot: number): boolean {
     return hasSlot(this.#open, slot);
   }
 
-  #call(operation: number): void {
+  #applyCall(operation: number): void {
     const { slotOf, classOf } = this.#problem;
     const slot = slotOf[operation]!;
     if (slot < 0) {
@@ -100,10 +100,10 @@ class WitnessBuilder {
     }
     this.#bySlot[slot] = operation;
     this.#open[slot >> 5]! |= 1 << (slot & 31);
-    this.#settle(slot);
+    this.#settlePending(slot);
   }
 
-  #make(choice: number, deadline: number): void {
+  #applyChoice(choice: number, deadline: number): void {
     const { classOf, slotOf, slots } = this.#problem;
     const slot = slotOf[deadline]!;
     if (choice === CHOICE_PASS) {
@@ -116,7 +116,7 @@ class WitnessBuilder {
       this.#close(slot);
       this.#linearize(deadline, classOf[deadline]!, NO_INDEX);
     } else {
-      this.#forget(slot);
+      this.#clearInsertionPoints(slot);
       if (choice < FIRST_SLOT_CHOICE + slots) {
         const other = choice - FIRST_SLOT_CHOICE;
         this.#close(other);
@@ -141,7 +141,7 @@ class WitnessBuilder {
         if (hides && slot !== deadlineSlot && !this.#mayHaveRun(slot)) {
           if (isTotal(classes.kind[classOf[this.#bySlot[slot]!]!]!)) this.#insertBefore[slot] = operation + 1;
         }
-        this.#settle(slot);
+        this.#settlePending(slot);
       }
     }
   }
@@ -150,7 +150,7 @@ class WitnessBuilder {
    * Checks a pending operation against the current state. A read-only operation is linearized if it is legal. Any other
    * operation is recorded as possibly having run here if it would leave the state unchanged.
    */
-  #settle(slot: number): void {
+  #settlePending(slot: number): void {
     const { classes, classOf } = this.#problem;
     const operation = this.#bySlot[slot]!;
     const of = classOf[operation]!;
@@ -166,14 +166,14 @@ class WitnessBuilder {
     return this.#insertAfter[slot]! >= 0 || this.#insertBefore[slot]! >= 0;
   }
 
-  #forget(slot: number): void {
+  #clearInsertionPoints(slot: number): void {
     this.#insertAfter[slot] = NO_INDEX;
     this.#insertBefore[slot] = NO_INDEX;
   }
 
   #close(slot: number): void {
     this.#open[slot >> 5]! &= ~(1 << (slot & 31));
-    this.#forget(slot);
+    this.#clearInsertionPoints(slot);
   }
 
   #insert(operation: number, behind: number): void {

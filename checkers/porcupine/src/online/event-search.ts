@@ -78,21 +78,21 @@ export class EventSearch<S, I> {
     switch (kind) {
       case 'call':
         this.#recent.forward();
-        return this.#call(from, operation);
+        return this.#applyCall(from, operation);
       case 'return': {
-        const after = operation.action ? this.#return(from, operation, extent) : from;
+        const after = operation.action ? this.#applyReturn(from, operation, extent) : from;
         this.#recent.forward();
         return after;
       }
       case 'unknown':
         this.#recent.forward();
-        return operation.action ? this.#giveUp(from, operation) : from;
+        return operation.action ? this.#applyUnknownOutcome(from, operation) : from;
       case 'fail':
         throw new Error('a failed operation reached the search');
     }
   }
 
-  #call(
+  #applyCall(
     from: readonly Configuration<S>[],
     { slot, action }: OnlineOperation<S, I>,
   ): readonly Configuration<S>[] {
@@ -104,7 +104,7 @@ export class EventSearch<S, I> {
     });
   }
 
-  #return(
+  #applyReturn(
     from: readonly Configuration<S>[],
     operation: OnlineOperation<S, I>,
     extent: SearchLimits,
@@ -140,7 +140,7 @@ export class EventSearch<S, I> {
     return after.configurations;
   }
 
-  #giveUp(
+  #applyUnknownOutcome(
     from: readonly Configuration<S>[],
     { slot, unknown }: OnlineOperation<S, I>,
   ): readonly Configuration<S>[] {

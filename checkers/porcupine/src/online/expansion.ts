@@ -49,12 +49,12 @@ export class Expansion<S, I> {
   #enteredConfigurations: Configuration<S>[] = [];
   #remainingSteps = 0;
   /**
-   * The states that the search tries to reach, because they can make a pending read or compare-and-set legal. If `#any`
+   * The states that the search tries to reach, because they can make a pending read or compare-and-set legal. If `#isAnyStateUseful`
    * is set, the search tries all other states too.
    */
   #targetStates = new Set<State<S>>();
   #origins: ReadonlySet<unknown> | undefined;
-  #any = false;
+  #isAnyStateUseful = false;
   #anyLive = false;
 
   constructor(
@@ -87,7 +87,7 @@ export class Expansion<S, I> {
     this.#visit = take;
     this.#remainingSteps = steps;
     this.#enteredConfigurations = [];
-    this.#enter(from);
+    this.#searchFrom(from);
     return this.#remainingSteps >= 0;
   }
 
@@ -100,7 +100,7 @@ export class Expansion<S, I> {
    * Searches depth-first from `from` for ways to linearize the returning operation. Returns true if the callback or the
    * step limit stopped the search.
    */
-  #enter(from: Configuration<S>): boolean {
+  #searchFrom(from: Configuration<S>): boolean {
     const { slot, action } = this.#deadline;
     const mark = from.slots[slot] ?? PENDING;
     if (mark === LINEARIZED) return this.#visit(from.withSlot(slot, PENDING));
@@ -112,8 +112,8 @@ export class Expansion<S, I> {
     if (mark === MAYBE_LINEARIZED && (action!.kind !== WRITE || next !== from.state)) {
       if (this.#visit(from.withSlot(slot, PENDING))) return true;
     }
-    this.#aim(from);
-    if (!this.#any && !this.#anyLive && this.#targetStates.size === 0) return false;
+    this.#findTargetStates(from);
+    if (!this.#isAnyStateUseful && !this.#anyLive && this.#targetStates.size === 0) return false;
     if (this.#enteredConfigurations.some((other) => isAtLeast(this.#moment, other, from))) return false;
     this.#remainingSteps -= 1 + (this.#enteredConfigurations.length >> COMPARED_PER_STEP);
     if (this.#remainingSteps < 0) return true;
@@ -121,16 +121,16 @@ export class Expansion<S, I> {
     // The candidates are linearized before the returning operation, so that operation can no longer count as already
     // linearized.
     const before = mark === MAYBE_LINEARIZED ? from.withSlot(slot, PENDING) : from;
-    return this.#candidates(before).some((candidate) => this.#enter(candidate));
+    return this.#successors(before).some((candidate) => this.#searchFrom(candidate));
   }
 
-  #candidates(from: Configuration<S>): Configuration<S>[] {
+  #successors(from: Configuration<S>): Configuration<S>[] {
     const found: Configuration<S>[] = [];
     this.#open.forEach((operation, slot) => {
       if (!operation?.action || operation.action.isPure || operation === this.#deadline) return;
       if (from.slots[slot] === LINEARIZED) return;
       const next = operation.action.result(from.state);
-      if (!next || !this.#helps(from, operation.action, next, slot)) return;
+      if (!next || !this.#isUsefulStep(from, operation.action, next, slot)) return;
       found.push(this.#linearize(from, operation.action, next, slot, undefined));
     });
     for (const one of this.#unknownCandidates()) {
@@ -146,7 +146,7 @@ export class Expansion<S, I> {
 
   *#unknownCandidates(): Iterable<UnknownClass<S>> {
     const unknown = this.#unknown;
-    if (this.#any) yield* unknown.all();
+    if (this.#isAnyStateUseful) yield* unknown.all();
     else if (this.#anyLive || this.#origins) {
       yield* unknown.writers();
       yield* unknown.attempts();
@@ -165,16 +165,16 @@ export class Expansion<S, I> {
 
   #tryUnknown(from: Configuration<S>, one: UnknownClass<S>, found: Configuration<S>[]): void {
     const next = one.action.result(from.state);
-    if (!next || !this.#helps(from, one.action, next, -1)) return;
+    if (!next || !this.#isUsefulStep(from, one.action, next, -1)) return;
     if (countOf(from.spent, one) >= one.called) return;
     found.push(this.#linearize(from, one.action, next, -1, one));
   }
 
-  #helps(from: Configuration<S>, { kind }: Action<S>, next: State<S>, slot: number): boolean {
+  #isUsefulStep(from: Configuration<S>, { kind }: Action<S>, next: State<S>, slot: number): boolean {
     // An operation that leaves the state unchanged can already count as linearized. Applying it helps only if it is a
     // write, because other pending operations can then be placed just before the write and be overwritten.
     if (next === from.state && (kind !== WRITE || !this.#wouldHide(from, slot))) return false;
-    if (this.#any || kind === CAS || this.#targetStates.has(next)) return true;
+    if (this.#isAnyStateUseful || kind === CAS || this.#targetStates.has(next)) return true;
     if (this.#anyLive && !this.#isDead(next, from.slots)) return true;
     return this.#origins?.has(this.#states.bucketOf(next.value)) === true;
   }
@@ -182,7 +182,7 @@ export class Expansion<S, I> {
   #wouldHide({ slots }: Configuration<S>, slot: number): boolean {
     return this.#open.some((operation, other) => {
       if (!operation?.action || other === slot || operation === this.#deadline) return false;
-      return (slots[other] ?? PENDING) === PENDING && this.#hides(operation, operation.action);
+      return (slots[other] ?? PENDING) === PENDING && this.#canHideBeforeWrite(operation, operation.action);
     });
   }
 
@@ -203,7 +203,7 @@ export class Expansion<S, I> {
       if (!waiting) continue;
       if (waiting.isPure) {
         if (waiting.result(state)) slots[other] = LINEARIZED;
-      } else if (hides && operation !== this.#deadline && this.#hides(operation, waiting)) {
+      } else if (hides && operation !== this.#deadline && this.#canHideBeforeWrite(operation, waiting)) {
         slots[other] = MAYBE_LINEARIZED;
       } else if (waiting.result(state) === state) slots[other] = MAYBE_LINEARIZED;
     }
@@ -223,14 +223,14 @@ export class Expansion<S, I> {
    * operation must be legal in every state. A compare-and-set that is still running does not qualify, because its
    * result may reveal the state that it found.
    */
-  #hides({ status }: OnlineOperation<S, I>, action: Action<S>): boolean {
+  #canHideBeforeWrite({ status }: OnlineOperation<S, I>, action: Action<S>): boolean {
     return action.isTotal && (action.kind !== ATTEMPT || status !== 'open');
   }
 
-  #aim({ slots, state }: Configuration<S>): void {
+  #findTargetStates({ slots, state }: Configuration<S>): void {
     const wanted = this.#targetStates;
     wanted.clear();
-    this.#any = false;
+    this.#isAnyStateUseful = false;
     this.#anyLive = false;
     let updates = this.#unknown.hasOthers;
     for (let slot = 0; slot < this.#open.length; slot++) {
@@ -248,27 +248,28 @@ export class Expansion<S, I> {
         case REJECT:
           // A failed compare-and-set is legal in every state but the one it expected, so any state change may help. No
           // extra change is needed if the returning operation itself changes the state.
-          if (isDeadline || this.#deadline.action!.result(state) === state) this.#any = true;
+          if (isDeadline || this.#deadline.action!.result(state) === state) this.#isAnyStateUseful = true;
           break;
         case PURE:
         case OPAQUE:
-          this.#any = true;
+          this.#isAnyStateUseful = true;
           break;
         case UPDATE:
           updates = true;
           if (isDeadline) this.#addUpdateTargets(state, action);
           break;
         case ATTEMPT:
-          if (isDeadline) this.#any = true;
+          if (isDeadline) this.#isAnyStateUseful = true;
           break;
       }
     }
     this.#origins = undefined;
-    if (this.#any || (wanted.size === 0 && !this.#anyLive)) return;
-    for (const { action } of this.#unknown.others()) if (action.kind === OPAQUE) this.#any = true;
+    if (this.#isAnyStateUseful || (wanted.size === 0 && !this.#anyLive)) return;
+    for (const { action } of this.#unknown.others())
+      if (action.kind === OPAQUE) this.#isAnyStateUseful = true;
     if (!updates) this.#extendTargets();
     else if (this.#model.lineage) this.#extendTargetsByLineage(this.#model.lineage.bind(this.#model));
-    else this.#any = true;
+    else this.#isAnyStateUseful = true;
   }
 
   /**
@@ -281,7 +282,7 @@ export class Expansion<S, I> {
     const { outlook, at } = this.#moment;
     const next = action.result(state);
     if (next && outlook?.isAsGoodAsDead(next, at)) this.#anyLive = true;
-    else this.#any = true;
+    else this.#isAnyStateUseful = true;
   }
 
   /**

@@ -43,14 +43,14 @@ export class Frontier<S, I> {
 
   add(added: Configuration<S>): void {
     const all = this.#configurations;
-    for (const known of all) if (this.#covers(known, added)) return;
+    for (const known of all) if (this.#subsumes(known, added)) return;
     let kept = 0;
-    for (const known of all) if (!this.#covers(added, known)) all[kept++] = known;
+    for (const known of all) if (!this.#subsumes(added, known)) all[kept++] = known;
     all.length = kept;
     all.push(added);
   }
 
-  #covers(a: Configuration<S>, b: Configuration<S>): boolean {
+  #subsumes(a: Configuration<S>, b: Configuration<S>): boolean {
     if (isAtLeast(this.#moment, a, b)) return true;
     if (a.state === b.state || b.spent.length === 0) return false;
     const writer = this.#unknown.writerOf(b.state);

@@ -68,10 +68,10 @@ export class KeyChecker<S, I, O> {
   readonly #eventSearch: EventSearch<S, I>;
   readonly #freeSlots: number[] = [];
   #slots = 0;
-  #base: readonly Configuration<S>[];
+  #baseConfigurations: readonly Configuration<S>[];
   #front: readonly Configuration<S>[];
   #explainedCount = 0;
-  /** Number of stored events at which the checker next tries to advance its checkpoint (`#base`). */
+  /** Number of stored events at which the checker next tries to advance its checkpoint (`#baseConfigurations`). */
   #moveAt: number;
   #sweepAt = SWEEP_AT_LEAST;
   #ended: FinalVerdict | undefined;
@@ -90,7 +90,7 @@ export class KeyChecker<S, I, O> {
     this.#eventSearch = new EventSearch(this.#recent, this.#unknown, expansion);
     const path = { state: this.#states.intern(model.init()), at: 0, previous: undefined };
     this.#eventSearch.allow(MAX_ACCUMULATED_STEPS, MAX_ACCUMULATED_STEPS);
-    this.#base = this.#front = [new Configuration([], [], path)];
+    this.#baseConfigurations = this.#front = [new Configuration([], [], path)];
   }
 
   /** True once the verdict of this key is final. */
@@ -101,7 +101,7 @@ export class KeyChecker<S, I, O> {
   /** Counts of retained objects, for measurements. */
   get held(): { readonly configurations: number; readonly states: number; readonly events: number } {
     return {
-      configurations: this.#base.length + this.#front.length,
+      configurations: this.#baseConfigurations.length + this.#front.length,
       states: this.#states.size,
       events: this.#recent.length,
     };
@@ -190,8 +190,8 @@ export class KeyChecker<S, I, O> {
     recent.rewind(recent.start);
     try {
       const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknown);
-      this.#front = this.#eventSearch.run(this.#base, recent.end, this.#exactLimits, outlook);
-      if (this.#front.length === 0) this.#end({ verdict: 'invalid', blocked: operation.id });
+      this.#front = this.#eventSearch.run(this.#baseConfigurations, recent.end, this.#exactLimits, outlook);
+      if (this.#front.length === 0) this.#finishWith({ verdict: 'invalid', blocked: operation.id });
       else if (this.#front.length > NARROW_SEARCH.width)
         this.#front = this.#front.slice(0, NARROW_SEARCH.width);
     } catch (error) {
@@ -202,7 +202,7 @@ export class KeyChecker<S, I, O> {
   }
 
   /**
-   * Advances the checkpoint (`#base`), so that earlier events can be discarded. The new position is the last read that
+   * Advances the checkpoint (`#baseConfigurations`), so that earlier events can be discarded. The new position is the last read that
    * limits the possible states or, if there is none, the call of the oldest pending operation.
    */
   #moveBase(): void {
@@ -216,14 +216,19 @@ export class KeyChecker<S, I, O> {
     }
     recent.rewind(start);
     const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknown, settled);
-    const isEarly = length < MAX_WAITING_CHUNKS * this.#chunk && this.#bytes <= this.#memory;
+    const isEarly = length < MAX_WAITING_CHUNKS * this.#chunk && this.#bytesInUse <= this.#memory;
     const target = outlook && (isEarly || outlook.limit - start > length / 4) ? outlook.limit : settled;
     if (isEarly && (outlook?.limit ?? start) - start < length / 4) {
       recent.unwind();
       return;
     }
     try {
-      this.#base = this.#eventSearch.run(this.#base, target, this.#exactLimits, outlook);
+      this.#baseConfigurations = this.#eventSearch.run(
+        this.#baseConfigurations,
+        target,
+        this.#exactLimits,
+        outlook,
+      );
     } catch (error) {
       if (!(error instanceof TooManyConfigurations)) throw error;
       this.#endUnknown('configurations', error.costly);
@@ -231,12 +236,13 @@ export class KeyChecker<S, I, O> {
     recent.unwind();
     if (this.#ended) return;
     // Every current configuration descends from the checkpoint, so an empty checkpoint would be a bug.
-    if (this.#base.length === 0) throw new Error('the base has no configuration, although the front has one');
+    if (this.#baseConfigurations.length === 0)
+      throw new Error('the base has no configuration, although the front has one');
     recent.drop(target);
     this.#moveAt = Math.max(this.#chunk, recent.length * 2);
     for (const { path } of this.#retainedConfigurations()) truncatePath(path, target);
     this.#discardSettledUnknowns();
-    if (this.#states.size >= this.#sweepAt) this.#sweep();
+    if (this.#states.size >= this.#sweepAt) this.#sweepStates();
     this.#keepWithin();
   }
 
@@ -247,11 +253,11 @@ export class KeyChecker<S, I, O> {
   }
 
   /**
-   * Discards the operations of unknown outcome that took effect in every configuration of the checkpoint (`#base`), and
+   * Discards the operations of unknown outcome that took effect in every configuration of the checkpoint (`#baseConfigurations`), and
    * therefore in every linearization.
    */
   #discardSettledUnknowns(): void {
-    const [first, ...others] = this.#base;
+    const [first, ...others] = this.#baseConfigurations;
     const settled = new Map<UnknownClass<S>, number>();
     for (const one of new Set(first!.spent)) {
       const least = others.reduce(
@@ -261,7 +267,9 @@ export class KeyChecker<S, I, O> {
       if (least > 0) settled.set(one, least);
     }
     if (settled.size === 0) return;
-    this.#base = this.#base.map((configuration) => withoutSettled(configuration, settled)!);
+    this.#baseConfigurations = this.#baseConfigurations.map((configuration) =>
+      withoutSettled(configuration, settled)!,
+    );
     // Drop the current configurations in which the discarded operations did not take effect. These configurations are
     // redundant, and `#front` need not be complete.
     this.#front = this.#front.flatMap((configuration) => withoutSettled(configuration, settled) ?? []);
@@ -274,12 +282,12 @@ export class KeyChecker<S, I, O> {
 
   /** Yields all retained configurations. */
   *#retainedConfigurations(): IterableIterator<Configuration<S>> {
-    yield* this.#base;
+    yield* this.#baseConfigurations;
     yield* this.#front;
     for (const open of this.#recent.open) if (open) yield* open.before;
   }
 
-  #sweep(): void {
+  #sweepStates(): void {
     this.#states.sweep(this.#statesInUse());
     this.#sweepAt = Math.max(SWEEP_AT_LEAST, this.#states.size * 2);
   }
@@ -297,18 +305,18 @@ export class KeyChecker<S, I, O> {
     }
   }
 
-  get #bytes(): number {
+  get #bytesInUse(): number {
     const { configurations, events, states } = this.held;
     return events * BYTES_PER_EVENT + configurations * BYTES_PER_CONFIGURATION + states * BYTES_PER_STATE;
   }
 
   #keepWithin(): void {
-    if (this.#bytes <= this.#memory) return;
+    if (this.#bytesInUse <= this.#memory) return;
     const events = this.#recent.length;
     const half = this.#recent.start + this.#recent.length / 2;
     const oldest = this.#recent.open.filter((open) => open !== undefined && open.call < half);
     if (events * BYTES_PER_EVENT < this.#memory / 2 || oldest.length === 0) {
-      this.#endUnknown('memory', costly(this.#base));
+      this.#endUnknown('memory', costly(this.#baseConfigurations));
       return;
     }
     // Treat the oldest pending operations as having an unknown outcome, so that old events can be discarded.
@@ -332,12 +340,15 @@ export class KeyChecker<S, I, O> {
         ? `needs more than ${Math.round(this.#memory / 2 ** 20)} MiB`
         : `has too many possible configurations (the limit is ${this.#exactLimits.width})`;
     const which = blame.length === 0 ? '' : `; the main cause is the unknown outcome of ${blame.join(', ')}`;
-    this.#end({ verdict: 'unknown', reason: { kind, message: `the key ${most}${which}`, costly: blame } });
+    this.#finishWith({
+      verdict: 'unknown',
+      reason: { kind, message: `the key ${most}${which}`, costly: blame },
+    });
   }
 
-  #end(ended: FinalVerdict): void {
+  #finishWith(ended: FinalVerdict): void {
     this.#ended = ended;
-    this.#base = this.#front = [];
+    this.#baseConfigurations = this.#front = [];
   }
 }
 

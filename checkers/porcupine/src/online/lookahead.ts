@@ -43,7 +43,7 @@ export class Lookahead<S, I> {
   readonly #open: readonly (OnlineOperation<S, I> | undefined)[];
   readonly #observers: ReadonlyMap<State<S>, readonly StateObserver[]>;
   /** For each state, the last event at which a failed cas expects the state or a state derived from it. */
-  readonly #rejected: ReadonlyMap<State<S>, number>;
+  readonly #lastRejectedAt: ReadonlyMap<State<S>, number>;
   readonly #lastReject: number;
   /** Lazily finds the append-like operations of unknown outcome that may have contributed to an observed state. */
   readonly #observedAppends: () => ReadonlySet<UnknownClass<S>>;
@@ -58,7 +58,7 @@ export class Lookahead<S, I> {
     this.limit = limit;
     this.#open = open;
     this.#observers = observers;
-    this.#rejected = rejected;
+    this.#lastRejectedAt = rejected;
     this.#lastReject = Math.max(-1, ...rejected.values());
     this.#observedAppends = memoized(shown);
   }
@@ -171,7 +171,7 @@ export class Lookahead<S, I> {
   }
 
   #isRejected(state: State<S>, at: number): boolean {
-    return (this.#rejected.get(state) ?? -1) >= at;
+    return (this.#lastRejectedAt.get(state) ?? -1) >= at;
   }
 }
 

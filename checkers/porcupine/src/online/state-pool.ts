@@ -47,7 +47,7 @@ export class StatePool<S> {
       if (known) return known;
     }
     const state = new State(value);
-    this.#put(key, bucket, state);
+    this.#addToBucket(key, bucket, state);
     return state;
   }
 
@@ -60,11 +60,11 @@ export class StatePool<S> {
       if (state.seen === this.#sweeps) continue;
       state.seen = this.#sweeps;
       const key = this.#bucket(state.value);
-      this.#put(key, this.#buckets.get(key), state);
+      this.#addToBucket(key, this.#buckets.get(key), state);
     }
   }
 
-  #put(key: unknown, bucket: State<S> | State<S>[] | undefined, state: State<S>): void {
+  #addToBucket(key: unknown, bucket: State<S> | State<S>[] | undefined, state: State<S>): void {
     this.#size++;
     if (bucket === undefined) this.#buckets.set(key, state);
     else if (bucket instanceof State) this.#buckets.set(key, [bucket, state]);

@@ -104,7 +104,7 @@ class PlacementSweep<S, I, O> {
         this.#placeObserver(next);
       }
       if (!this.#advanceTo(end[looker]!, true)) return false;
-      if (this.slots.slotOf[looker] !== NONE || this.#force(looker)) continue;
+      if (this.slots.slotOf[looker] !== NONE || this.#forceStateChange(looker)) continue;
       this.stuck = looker;
       return false;
     }
@@ -148,9 +148,9 @@ class PlacementSweep<S, I, O> {
       const nextDue = next === NONE ? Infinity : this.#dueOf[next]!;
       const due = Math.min(blockDue, nextDue);
       if (due > time || (due === time && !inclusive)) return true;
-      if (next !== NONE && nextDue <= blockDue) this.#enter(next);
+      if (next !== NONE && nextDue <= blockDue) this.#enterVersion(next);
       else if (this.#earliestEnd() > due) return false;
-      else this.#begin(block);
+      else this.#beginBlock(block);
     }
   }
 
@@ -169,23 +169,23 @@ class PlacementSweep<S, I, O> {
    * Changes the state early for a failed compare-and-set that would otherwise find its expected state from call to
    * return. Returns whether the compare-and-set could then be linearized.
    */
-  #force(looker: number): boolean {
+  #forceStateChange(looker: number): boolean {
     const { history, versions, blocks } = this.#facts;
     const now = history.return[looker]!;
     const next = blocks.next[this.#version]!;
     if (next !== NONE) {
       if (history.call[versions.maker[next]!]! > now) return false;
-      this.#enter(next);
+      this.#enterVersion(next);
     } else if (this.#earliestEnd() > now) return false;
     else {
-      const unseen = this.#unseen(now);
+      const unseen = this.#unseenAttempt(now);
       if (unseen !== undefined) this.#enterUnseen(unseen);
       else if (!this.#beginEarly(now) && !this.#putLast(now)) return false;
     }
     return this.slots.slotOf[looker] !== NONE;
   }
 
-  #unseen(now: number): number | undefined {
+  #unseenAttempt(now: number): number | undefined {
     const { call, to } = this.#facts.history;
     const attempts = this.#unseenAttempts.get(this.#state);
     if (attempts && attempts.length > 0 && call[attempts.at(-1)!]! <= now) return attempts.pop();
@@ -216,7 +216,7 @@ class PlacementSweep<S, I, O> {
       if (isOver) break;
     }
     if (found === NONE) return false;
-    this.#begin(found);
+    this.#beginBlock(found);
     return true;
   }
 
@@ -229,13 +229,14 @@ class PlacementSweep<S, I, O> {
   }
 
   /** Enters the remaining versions of the current block, then begins `block`. */
-  #begin(block: number): void {
+  #beginBlock(block: number): void {
     const { blocks } = this.#facts;
-    for (let next = blocks.next[this.#version]!; next !== NONE; next = blocks.next[next]!) this.#enter(next);
+    for (let next = blocks.next[this.#version]!; next !== NONE; next = blocks.next[next]!)
+      this.#enterVersion(next);
     this.#hasBegun[block] = 1;
     this.#block = block;
     this.#schedule(block);
-    this.#enter(blocks.root[block]!);
+    this.#enterVersion(blocks.root[block]!);
   }
 
   #schedule(block: number): void {
@@ -252,10 +253,10 @@ class PlacementSweep<S, I, O> {
 
   #enterUnseen(operation: number): void {
     this.#block = NONE;
-    this.#enter(this.#facts.versions.own[operation]!);
+    this.#enterVersion(this.#facts.versions.own[operation]!);
   }
 
-  #enter(version: number): void {
+  #enterVersion(version: number): void {
     this.slots.push(version, this.#block);
     this.#isNow(version);
   }

@@ -58,7 +58,7 @@ export class Slots {
 
   /** Linearizes a no-op or failed cas in the latest state. */
   look(looker: number): void {
-    this.#put(looker, this.versions.length - 1);
+    this.#placeObserver(looker, this.versions.length - 1);
   }
 
   /**
@@ -78,7 +78,7 @@ export class Slots {
       if (this.#blockBySlot[slot - 1] === block) continue;
       const last = this.#stateOf[this.versions[end - 1]!];
       const mayBeLast = end < count && this.#blocks.first[block]! >= lasts && last !== state;
-      if (mayBeLast && this.#move(slot, end, lasts, now, again)) return block;
+      if (mayBeLast && this.#moveBlockToEnd(slot, end, lasts, now, again)) return block;
       lasts = Math.max(lasts, this.#blocks.last[block]!);
       end = slot;
     }
@@ -89,7 +89,7 @@ export class Slots {
    * Moves the block in slots [begin, end) to the end, if every no-op and failed cas from `begin` on keeps a place or
    * may still find one. Returns whether the block was moved. The blocks after it last until `lasts`.
    */
-  #move(begin: number, end: number, lasts: number, now: number, again: number[]): boolean {
+  #moveBlockToEnd(begin: number, end: number, lasts: number, now: number, again: number[]): boolean {
     const count = this.versions.length;
     const shift = end - begin;
     const due = this.#blocks.first[this.#blockBySlot[begin]!]!;
@@ -121,7 +121,7 @@ export class Slots {
     this.#blockBySlot.push(...this.#blockBySlot.splice(begin, shift));
     this.#lastObserverBySlot.fill(NONE, begin);
     lookers.forEach((looker, i) => {
-      if (places[i] !== NOT_YET_PLACED) return this.#put(looker, places[i]!);
+      if (places[i] !== NOT_YET_PLACED) return this.#placeObserver(looker, places[i]!);
       this.slotOf[looker] = NONE;
       again.push(looker);
     });
@@ -169,7 +169,7 @@ export class Slots {
     return found;
   }
 
-  #put(looker: number, slot: number): void {
+  #placeObserver(looker: number, slot: number): void {
     this.slotOf[looker] = slot;
     this.#previousObserver[looker] = this.#lastObserverBySlot[slot]!;
     this.#lastObserverBySlot[slot] = looker;

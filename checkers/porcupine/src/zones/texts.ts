@@ -53,18 +53,18 @@ export class Texts {
     for (;;) {
       this.#budget.tick();
       const top = waiting.at(-1)!;
-      const splits = this.#splits(top);
+      const splits = this.#possibleSplits(top);
       const open = splits.filter(({ before }) => !this.#producers.has(before));
       if (open.length > 0) waiting.push(...open.map(({ before }) => before));
       else {
-        if (!this.#producers.has(top)) this.#producers.set(top, this.#combine(top, splits));
+        if (!this.#producers.has(top)) this.#producers.set(top, this.#combineProducers(top, splits));
         waiting.pop();
         if (waiting.length === 0) return this.#producers.get(top)!;
       }
     }
   }
 
-  #splits(text: string): AppendSplit[] {
+  #possibleSplits(text: string): AppendSplit[] {
     if (this.#producers.has(text)) return [];
     const splits: AppendSplit[] = [];
     for (const length of this.#lengths) {
@@ -89,7 +89,7 @@ export class Texts {
     return this.#baseLengths.has(text.length) && this.#bases.has(text);
   }
 
-  #combine(text: string, splits: readonly AppendSplit[]): Producer {
+  #combineProducers(text: string, splits: readonly AppendSplit[]): Producer {
     let made: Producer = (this.#isBase(text) ? this.#bases.get(text) : undefined) ?? NO_PRODUCER;
     let only: AppendSplit | undefined;
     for (const split of splits) {

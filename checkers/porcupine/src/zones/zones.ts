@@ -58,10 +58,10 @@ class Zones<S, I, O> implements Algorithm {
     const { scratch } = history;
     const lease = scratch.lease;
     const decide = (until: number): PrefixResult =>
-      scratch.within(() => this.#decide(history, versions, until));
+      scratch.within(() => this.#decidePrefix(history, versions, until));
     const decision = decide(Number.MAX_VALUE);
     if ('why' in decision) return decision;
-    if (!('suspects' in decision)) return this.#valid(history, decision);
+    if (!('suspects' in decision)) return this.#validResult(history, decision);
     this.#explainedProgress = () => {
       if (scratch.lease !== lease) return NO_PROGRESS;
       const { completions, isMost, until, next, order, violation } = explainedBefore(
@@ -91,7 +91,7 @@ class Zones<S, I, O> implements Algorithm {
     }
   }
 
-  #valid(history: History<S, I, O>, order: Int32Array): AlgorithmResult {
+  #validResult(history: History<S, I, O>, order: Int32Array): AlgorithmResult {
     // The fast verifier (`verify-rows.ts`) needs the original operation order, and cannot handle appends.
     const isRead =
       this.#read !== undefined && history.given === this.#givenOperations && history.appends.size === 0;
@@ -99,7 +99,7 @@ class Zones<S, I, O> implements Algorithm {
     return new LazyLinearization(() => idsOf(history, order), course);
   }
 
-  #decide(whole: History<S, I, O>, versions: Versions, until: number): PrefixResult {
+  #decidePrefix(whole: History<S, I, O>, versions: Versions, until: number): PrefixResult {
     const history = prefixUntil(whole, until);
     const evidence = evidenceOf(history, versions, until, this.#budget);
     if ('suspects' in evidence) return evidence;

@@ -57,9 +57,9 @@ export class AcyclicGraph {
     const { positions } = this.ordering;
     if (positions[from]! > positions[to]!) {
       const [low, high] = [positions[to]!, positions[from]!];
-      const descendants = this.#reach(this.#forward, to, from, low, high);
-      if (descendants === undefined) return this.#cycle(from, to, label);
-      this.#reorder(this.#reach(this.#backward, from, to, low, high)!, descendants);
+      const descendants = this.#reachableBetween(this.#forward, to, from, low, high);
+      if (descendants === undefined) return this.#buildCycle(from, to, label);
+      this.#reorder(this.#reachableBetween(this.#backward, from, to, low, high)!, descendants);
     }
     addEdge(this.#forward, from, to);
     addEdge(this.#backward, to, from);
@@ -79,7 +79,13 @@ export class AcyclicGraph {
   }
 
   /** Returns the nodes that `start` reaches between two positions, or undefined if `goal` is among them. */
-  #reach(edges: Adjacency, start: number, goal: number, low: number, high: number): number[] | undefined {
+  #reachableBetween(
+    edges: Adjacency,
+    start: number,
+    goal: number,
+    low: number,
+    high: number,
+  ): number[] | undefined {
     const { rows, fixed, last, previous, ends } = edges;
     const { positions } = this.ordering;
     const visited = this.#visited;
@@ -111,7 +117,7 @@ export class AcyclicGraph {
     return visited[goal] === search ? undefined : reached;
   }
 
-  #cycle(from: number, to: number, label: number): Cycle {
+  #buildCycle(from: number, to: number, label: number): Cycle {
     const nodes = [from];
     const labels = [label];
     for (let node = from; node !== to; node = this.#parents[node]!) {

@@ -83,12 +83,12 @@ class Solver<C extends Choice> {
       if (conflict === undefined) {
         const choice = this.#nextViolated();
         if (choice === undefined) return { ordering: this.#graph.ordering };
-        conflict = this.#decide(choice);
+        conflict = this.#decideOption(choice);
         if (conflict === undefined) continue;
       }
       if (this.#decisions.length === 0)
         return { contradiction: this.#resolveWithUnits(conflict, []), options: this.#options };
-      this.#learn(conflict);
+      this.#learnFromConflict(conflict);
     }
   }
 
@@ -99,7 +99,7 @@ class Solver<C extends Choice> {
       for (; this.#pending.length > 0; this.#pending.pop()) {
         const choice = this.#pending.at(-1)!;
         this.#budget.spend(10 * choice.options.length);
-        if (choice.options.every((edges) => this.#displacement(edges) > 0)) return choice;
+        if (choice.options.every((edges) => this.#backwardDistance(edges) > 0)) return choice;
       }
       const startOf = ({ options }: C): number => positions[options[0]?.[1] ?? 0]!;
       this.#pending = this.#source.violated(positions).sort((a, b) => startOf(b) - startOf(a));
@@ -109,7 +109,7 @@ class Solver<C extends Choice> {
   }
 
   /** How far the edges lead backward in the current order; 0 if the order satisfies them. */
-  #displacement(edges: readonly number[]): number {
+  #backwardDistance(edges: readonly number[]): number {
     const { positions } = this.#graph.ordering;
     let most = 0;
     for (let at = 0; at < edges.length; at += 2)
@@ -118,7 +118,7 @@ class Solver<C extends Choice> {
   }
 
   /** Takes the open option that changes the order least. Returns a conflict if the choice has no options. */
-  #decide(choice: C): Clause<C> | undefined {
+  #decideOption(choice: C): Clause<C> | undefined {
     let first = this.#firstVariables.get(choice.id);
     if (first === undefined) {
       first = this.#options.length;
@@ -126,18 +126,18 @@ class Solver<C extends Choice> {
       if (clause.literals.length < 2) {
         this.#backtrack(0);
         if (clause.literals.length === 0) return clause;
-        this.#assign(clause.literals[0]!, clause);
+        this.#assignLiteral(clause.literals[0]!, clause);
         return undefined;
       }
     }
     let [best, least] = [-1, Infinity];
     for (let variable = first; variable < first + choice.options.length; variable++) {
       if (this.#values[2 * variable] !== UNASSIGNED) continue;
-      const displacement = this.#displacement(this.#options[variable]!);
+      const displacement = this.#backwardDistance(this.#options[variable]!);
       if (displacement < least) [best, least] = [variable, displacement];
     }
     this.#decisions.push({ trail: this.#trail.length, edges: this.#graph.size });
-    this.#assign(2 * best, undefined);
+    this.#assignLiteral(2 * best, undefined);
     return undefined;
   }
 
@@ -150,23 +150,23 @@ class Solver<C extends Choice> {
       this.#reasons.push(undefined);
       return 2 * (this.#options.push(edges) - 1);
     });
-    this.#allocate(500 + 300 * literals.length);
-    return this.#watch({ literals, choice });
+    this.#chargeMemory(500 + 300 * literals.length);
+    return this.#watchClause({ literals, choice });
   }
 
-  #allocate(bytes: number): void {
+  #chargeMemory(bytes: number): void {
     this.#budget.spend(bytes / 4);
     this.#budget.hold((this.#bytes += bytes));
   }
 
-  #watch(clause: Clause<C>): Clause<C> {
+  #watchClause(clause: Clause<C>): Clause<C> {
     if (clause.literals.length < 2) return clause;
     (this.#watches[clause.literals[0]!] ??= []).push(clause);
     (this.#watches[clause.literals[1]!] ??= []).push(clause);
     return clause;
   }
 
-  #assign(literal: number, reason: Clause<C> | undefined): void {
+  #assignLiteral(literal: number, reason: Clause<C> | undefined): void {
     const level = this.#decisions.length;
     this.#values[literal] = TRUE;
     this.#values[literal ^ 1] = FALSE;
@@ -198,7 +198,7 @@ class Solver<C extends Choice> {
     for (let at = 0; at < edges.length; at += 2) {
       const cycle = this.#graph.add(edges[at]!, edges[at + 1]!, literal ^ 1);
       if (cycle === undefined) continue;
-      this.#allocate(300 + 8 * cycle.nodes.length);
+      this.#chargeMemory(300 + 8 * cycle.nodes.length);
       return { literals: [...new Set(cycle.labels)], cycle: cycle.nodes };
     }
     return undefined;
@@ -217,7 +217,7 @@ class Solver<C extends Choice> {
       while (next < literals.length && values[literals[next]!] === FALSE) next++;
       if (next === literals.length) {
         if (values[other] === FALSE) return clause;
-        this.#assign(other, clause);
+        this.#assignLiteral(other, clause);
         continue;
       }
       literals[0] = other;
@@ -231,7 +231,7 @@ class Solver<C extends Choice> {
   }
 
   /** Resolves the conflict up to the first unique implication point, and jumps back to where the result propagates. */
-  #learn(conflict: Clause<C>): void {
+  #learnFromConflict(conflict: Clause<C>): void {
     const levels = this.#levels;
     const premises = [conflict];
     const seen = new Set<number>();
@@ -256,8 +256,8 @@ class Solver<C extends Choice> {
     earlier.sort((a, b) => levels[b >> 1]! - levels[a >> 1]!);
     const asserted = this.#trail[at]! ^ 1;
     this.#backtrack(earlier.length === 0 ? 0 : levels[earlier[0]! >> 1]!);
-    this.#allocate(200 + 8 * (earlier.length + premises.length));
-    this.#assign(asserted, this.#watch({ literals: [asserted, ...earlier], premises }));
+    this.#chargeMemory(200 + 8 * (earlier.length + premises.length));
+    this.#assignLiteral(asserted, this.#watchClause({ literals: [asserted, ...earlier], premises }));
   }
 
   #backtrack(level: number): void {

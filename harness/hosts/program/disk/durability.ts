@@ -18,7 +18,7 @@ export class Durability {
   readonly names: NameLog;
   readonly #inodes: Inodes;
   readonly #journal: Journal;
-  readonly #unsynced = new Set<Inode>();
+  readonly #unsyncedInodes = new Set<Inode>();
 
   constructor(inodes: Inodes, journal: Journal, logsNames: boolean) {
     this.#inodes = inodes;
@@ -27,20 +27,20 @@ export class Durability {
   }
 
   get isSynced(): boolean {
-    return this.#unsynced.size === 0;
+    return this.#unsyncedInodes.size === 0;
   }
 
   /** Marks a file as unsynced and returns its undo log. Returns undefined for a file that is removed for good. */
   changing(inode: Inode): UndoLog | undefined {
     if (inode.isRemoved && !this.names.mayRestore(inode)) return undefined;
-    this.#unsynced.add(inode);
+    this.#unsyncedInodes.add(inode);
     return inode.undo;
   }
 
   /** Drops the undo log of a file that no power loss can bring back. */
   discard(inode: Inode): void {
     inode.undo.clear();
-    this.#unsynced.delete(inode);
+    this.#unsyncedInodes.delete(inode);
   }
 
   /** `data` is the result of starting the sync in the file's undo log. */
@@ -53,7 +53,7 @@ export class Durability {
   }
 
   syncAll(): CommitSync {
-    const inodes = [...this.#unsynced];
+    const inodes = [...this.#unsyncedInodes];
     return this.#sync(inodes, [...inodes.map(({ undo }) => undo.sync()), this.names.sync('all')]);
   }
 
@@ -65,13 +65,13 @@ export class Durability {
     const { earliest, latest, undo } = this.names.chooseLoss(loses, random);
     const cut =
       loses === 'unsynced' || earliest === latest ? earliest : earliest + random.int(latest - earliest + 1);
-    const lost = [...this.#unsynced]
+    const lost = [...this.#unsyncedInodes]
       .filter((inode) => inodes.isReachable(inode))
       .map((inode) => ({
         inode,
         bytes: inodes.withFile(inode, (file) => inode.undo.undo(file, cut, survivors)),
       }));
-    for (const inode of this.#unsynced) this.discard(inode);
+    for (const inode of this.#unsyncedInodes) this.discard(inode);
     const names = undo();
     this.names.clear();
     const files = lost
@@ -86,7 +86,7 @@ export class Durability {
     return () => {
       this.#journal.commit(position);
       for (const commit of commits) commit();
-      for (const inode of inodes) if (inode.undo.isEmpty) this.#unsynced.delete(inode);
+      for (const inode of inodes) if (inode.undo.isEmpty) this.#unsyncedInodes.delete(inode);
     };
   }
 }

@@ -32,18 +32,18 @@ export class Health {
   /** Sets the disk fault. Delayed syncs complete at once if the disk is no longer slow. */
   set(trouble: DiskFault | null): void {
     this.#fault = trouble;
-    if (trouble?.kind !== 'slow') this.#wake(false);
+    if (trouble?.kind !== 'slow') this.#wakeWaiters(false);
   }
 
   /** Switches the power. While it is off every request fails, including delayed syncs. */
   power(isOn: boolean): void {
     this.#hasPower = isOn;
-    if (!isOn) this.#wake(true);
+    if (!isOn) this.#wakeWaiters(true);
   }
 
   /** Fails the syncs that wait for a slow disk. */
   failWaiting(): void {
-    this.#wake(true);
+    this.#wakeWaiters(true);
   }
 
   /** Call before each request. Throws EIO while the power is off. */
@@ -54,7 +54,7 @@ export class Health {
   /** Call before each request that needs space. Throws ENOSPC if the disk is full. */
   grow(): void {
     if (!this.isFull) return;
-    this.#count({ failed: 1 });
+    this.#addToCounters({ failed: 1 });
     throwErrno('ENOSPC');
   }
 
@@ -66,7 +66,10 @@ export class Health {
     const trouble = this.#fault;
     if (trouble?.kind === 'full' && isSynced) return done();
     if (trouble?.kind === 'full') this.grow();
-    this.#count({ failed: trouble?.kind === 'fail' ? 1 : 0, slowed: trouble?.kind === 'slow' ? 1 : 0 });
+    this.#addToCounters({
+      failed: trouble?.kind === 'fail' ? 1 : 0,
+      slowed: trouble?.kind === 'slow' ? 1 : 0,
+    });
     if (trouble?.kind === 'fail') throwErrno('EIO');
     const delay = this.#latency + (trouble?.kind === 'slow' ? trouble.delay : 0);
     if (delay === 0) return done();
@@ -80,7 +83,7 @@ export class Health {
     this.#waiting.add(wake);
   }
 
-  #count({ slowed = 0, failed = 0 }): void {
+  #addToCounters({ slowed = 0, failed = 0 }): void {
     const { counters } = this;
     this.#counters = {
       syncs: counters.syncs + 1,
@@ -89,7 +92,7 @@ export class Health {
     };
   }
 
-  #wake(isLost: boolean): void {
+  #wakeWaiters(isLost: boolean): void {
     for (const wake of this.#waiting) wake(isLost);
   }
 }

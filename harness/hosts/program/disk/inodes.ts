@@ -28,7 +28,7 @@ export class Inodes {
   readonly #byId = new Map<number, Inode>();
   readonly #byBacking = new Map<bigint, Inode>();
   readonly #journal: Journal;
-  #next = ROOT;
+  #nextId = ROOT;
 
   constructor(root: string, journal: Journal) {
     this.#root = root;
@@ -128,14 +128,14 @@ export class Inodes {
       if (inode.id === ROOT) continue;
       this.#byId.delete(inode.id);
       if (inode.names.length === 0) continue;
-      inode.id = this.#next++;
+      inode.id = this.#nextId++;
       this.#byId.set(inode.id, inode);
     }
   }
 
   add(backing: bigint): Inode {
     const inode: Inode = {
-      id: this.#next++,
+      id: this.#nextId++,
       backing,
       names: [],
       isRemoved: false,

@@ -163,7 +163,7 @@ export class NameLog {
         for (const folder of change.folders) synced.add(folder);
         if (change.removal !== undefined) synced.add(change.removal.inode);
       }
-      this.#drop((change) => durable.has(change));
+      this.#dropDurable((change) => durable.has(change));
     };
   }
 
@@ -190,7 +190,7 @@ export class NameLog {
   /** Makes all names durable, and with them everything before them in the journal. */
   clear(): void {
     this.#journal.commit();
-    this.#drop(() => true);
+    this.#dropDurable(() => true);
   }
 
   #add(
@@ -209,7 +209,7 @@ export class NameLog {
     oldest.removal?.release();
   }
 
-  #drop(isDurable: (change: NameChange) => boolean): void {
+  #dropDurable(isDurable: (change: NameChange) => boolean): void {
     const durable = this.#changes.filter(isDurable);
     this.#changes = this.#changes.filter((change) => !isDurable(change));
     for (const { removal } of durable) removal?.release();

@@ -67,7 +67,7 @@ export class UndoLog {
   beforeWrite(file: number, range: Range): void {
     const { size } = fstatSync(file);
     const last = this.#epochs.at(-1);
-    const epoch = last === undefined || last.isClosed ? this.#begin(size) : last;
+    const epoch = last === undefined || last.isClosed ? this.#beginEpoch(size) : last;
     for (const page of pagesIn(range))
       if (!epoch.pages.has(page))
         epoch.pages.set(page, page * PAGE < size ? readPage(file, page) : ZERO_PAGE);
@@ -146,7 +146,7 @@ export class UndoLog {
     const before = fstatSync(file).size;
     const removed = dataPages(file, { from: erased.from, to: Math.min(erased.to, before) });
     return () => {
-      const epoch = this.#begin(before, { position: this.#journal.add(), removed });
+      const epoch = this.#beginEpoch(before, { position: this.#journal.add(), removed });
       [epoch.newSize, epoch.erased] = [size, [erased]];
       this.#compact();
     };
@@ -169,7 +169,7 @@ export class UndoLog {
     epochs[0]!.erased = [];
   }
 
-  #begin(size: number, change?: SizeChange): WriteEpoch {
+  #beginEpoch(size: number, change?: SizeChange): WriteEpoch {
     const epoch: WriteEpoch = {
       number: this.#nextEpoch++,
       sizeBefore: size,

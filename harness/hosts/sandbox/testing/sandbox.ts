@@ -15,12 +15,12 @@ const UNSHARE_FLAGS = [
 ];
 
 export class TestSandbox {
-  readonly #init: ChildProcess;
+  readonly #initProcess: ChildProcess;
   /** Arguments to put before a command to run it in the sandbox. */
   readonly within: readonly string[];
 
   private constructor(init: ChildProcess, pid: number) {
-    this.#init = init;
+    this.#initProcess = init;
     const user = isRoot ? [] : ['--preserve-credentials'];
     this.within = ['nsenter', '--target', String(pid), '--all', ...user];
   }
@@ -43,8 +43,8 @@ export class TestSandbox {
   }
 
   async close(): Promise<void> {
-    const gone = new Promise((resolve) => this.#init.once('exit', resolve));
-    this.#init.kill('SIGKILL');
+    const gone = new Promise((resolve) => this.#initProcess.once('exit', resolve));
+    this.#initProcess.kill('SIGKILL');
     await gone;
   }
 }
