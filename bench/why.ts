@@ -3,7 +3,7 @@
  *
  *     node dist/bench/why.js [BUDGET] [BUG...]
  */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -27,30 +27,32 @@ const EXPECTED_CAUSES: Readonly<Record<string, string>> = {
   'gfs/master-acks-before-log': 'crash',
 };
 
+const MAX_SEEDS = 20;
 const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
-const [budget = '1m', ...asked] = process.argv.slice(2);
+// By default, `why` ends by itself, so the result does not depend on the machine.
+const [budget = '1h', ...asked] = process.argv.slice(2);
 const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-why-'));
+
+/** Records the first seed that fails after `fault`. `cause` is the time of the last such fault. */
+function firstFailure(bug: string, fault: string): { run: RunFolder; seed: number; cause: number } {
+  for (let seed = 1; seed <= MAX_SEEDS; seed++) {
+    const args = ['run', `bugs/${bug}`, '--host', 'sim', '--seed', String(seed), '--out', resultsFolder];
+    // The plans expect their violation.
+    if (spawnSync(process.execPath, [CLI_PATH, ...args], { stdio: 'ignore' }).status !== 0) continue;
+    const run = new RunFolder(realpathSync(join(resultsFolder, 'latest')));
+    const last = startedFaults([...readHistory(run.history)]).findLast(({ op }) => op.f === `${fault}.start`);
+    if (last !== undefined) return { run, seed, cause: last.at };
+  }
+  throw new Error(`none of ${MAX_SEEDS} seeds of ${bug} fails after a ${fault}`);
+}
+
 try {
   for (const [bug, fault] of Object.entries(EXPECTED_CAUSES)) {
     if (asked.length > 0 && !asked.includes(bug)) continue;
-    execFileSync(
-      process.execPath,
-      [CLI_PATH, 'run', `bugs/${bug}`, '--host', 'sim', '--out', resultsFolder],
-      {
-        stdio: 'ignore',
-      },
-    );
-    const run = new RunFolder(realpathSync(join(resultsFolder, 'latest')));
-    const cause = startedFaults([...readHistory(run.history)]).findLast(
-      ({ op }) => op.f === `${fault}.start`,
-    )!.at;
-    const { stdout } = spawnSync(
-      process.execPath,
-      [CLI_PATH, 'why', run.path, '--budget', budget, '--json'],
-      {
-        encoding: 'utf8',
-      },
-    );
+    const { run, seed, cause } = firstFailure(bug, fault);
+    const { stdout } = spawnSync(process.execPath, [CLI_PATH, 'why', run.path, '--budget', budget, '--json'], {
+      encoding: 'utf8',
+    });
     const { timeline, factors, runs } = JSON.parse(stdout) as Why;
     const spans = [timeline?.interval ?? [], timeline?.rises ?? []]
       .flat()
@@ -58,7 +60,7 @@ try {
     const found = spans.findIndex(([from, to]) => from <= cause && cause <= to);
     const necessary = factors.filter(({ conclusion }) => conclusion === 'necessary').map(({ name }) => name);
     const isIn = found < 0 ? 'none' : found === 0 ? 'the interval' : 'a rise';
-    console.log(JSON.stringify({ bug, cause, isIn, spans, necessary, runs }));
+    console.log(JSON.stringify({ bug, seed, cause, isIn, spans, necessary, runs }));
   }
 } finally {
   rmSync(resultsFolder, { recursive: true });

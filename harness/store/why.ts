@@ -104,6 +104,20 @@ export type WhySpan = z.infer<typeof spanSchema>;
 export type WhyFunctions = z.infer<typeof functionsSchema>;
 export type WhyFactor = z.infer<typeof factorSchema>;
 
+/**
+ * Splits the functions that only the failing run has. Those that first ran after the failure had become inevitable cannot
+ * have made it so. The `later` ones are empty if the host does not record times.
+ */
+export function functionsByTime({
+  functions,
+  timeline,
+}: Why): Record<'earlier' | 'later', WhyFunctions['only']> {
+  const only = functions?.only ?? [];
+  const isLater = ({ at = 0 }: (typeof only)[number]): boolean =>
+    at > (timeline?.interval?.to.at ?? Infinity);
+  return { earlier: only.filter((each) => !isLater(each)), later: only.filter(isLater) };
+}
+
 /** Returns undefined if `why` has not examined the run in `folder`, or if its file is damaged. */
 export function readWhy(folder: string): Why | undefined {
   const file = join(folder, WHY_FILE);

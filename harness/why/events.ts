@@ -1,4 +1,6 @@
 /** What a recorded run did in a span of time. */
+import { describeUndone, hasUndone, lossesIn } from '../../checkers/run/data-losses.ts';
+import { memberOf } from '../../history/json.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { describeFault } from '../faults/describe.ts';
@@ -12,13 +14,35 @@ const MAX_EVENTS = { fault: 10, node: 10, log: 20, hold: 5, operation: 8 } as co
 const MAX_PRECEDING_EVENTS = { fault: 2, node: 2, log: 3, hold: 1, operation: 3 } as const;
 
 export function historyEvents(history: readonly Op[], from: number, to: number): readonly WhyEvent[] {
-  // A fault acts between its invocation and the op that reports it.
-  const starts = new Map(startedFaults(history).map(({ op, at }) => [op, at]));
-  return history.flatMap((op): WhyEvent[] => {
-    const at = starts.get(op) ?? op.time / 1e6;
-    const event = at >= from && at <= to ? eventOf(op) : undefined;
-    return event === undefined ? [] : [{ at, ...event, ...(op.node !== undefined && { node: op.node }) }];
+  // A fault is reported after its first effects, so it is listed at its invocation.
+  const started = startedFaults(history);
+  const starts = new Map(started.map(({ invocation, op }) => [invocation, op]));
+  const reports = new Set(started.map(({ op }) => op));
+  return history.flatMap((recorded): WhyEvent[] => {
+    const [at, start] = [recorded.time / 1e6, starts.get(recorded.index)];
+    if (at < from || at > to || (start === undefined && reports.has(recorded))) return [];
+    const op = start ?? recorded;
+    const event = eventOf(op);
+    return [
+      ...(event === undefined ? [] : [{ at, ...event, ...(op.node !== undefined && { node: op.node }) }]),
+      ...(start === undefined ? [] : lossEvents(history, start, at)),
+    ];
   });
+}
+
+/** Returns what a power loss undid. The history has that only at the end of the fault. */
+function lossEvents(history: readonly Op[], start: Op, at: number): WhyEvent[] {
+  const end = history.find(
+    ({ index, process, type }) => index > start.index && process === start.process && type !== 'invoke',
+  );
+  return lossesIn(memberOf(end?.value, 'evidence') ?? null)
+    .filter(hasUndone)
+    .map((loss) => ({
+      at,
+      kind: 'fault',
+      node: loss.node,
+      text: `lost what was not synced: ${describeUndone(loss)}`,
+    }));
 }
 
 function eventOf(op: Op): Pick<WhyEvent, 'kind' | 'text'> | undefined {

@@ -17,16 +17,19 @@ export interface StartedFault {
   readonly at: number;
   /** The op that reports its start. */
   readonly op: Op;
+  /** The index of its invocation. */
+  readonly invocation: number;
 }
 
 export function startedFaults(history: readonly Op[]): readonly StartedFault[] {
-  const invoked = new Map<Op['process'], number>();
+  const invoked = new Map<Op['process'], Op>();
   return history.flatMap((op) => {
-    const { process, type, f, time, value } = op;
+    const { process, type, f, value } = op;
     if (!String(process).startsWith('nemesis-') || !f.endsWith('.start')) return [];
-    if (type === 'invoke') invoked.set(process, time / 1e6);
+    if (type === 'invoke') invoked.set(process, op);
     const hasStarted = type === 'ok' && typeof value === 'object' && value !== null && 'targets' in value;
-    return hasStarted ? [{ lane: String(process), at: invoked.get(process) ?? time / 1e6, op }] : [];
+    const { time, index } = invoked.get(process) ?? op;
+    return hasStarted ? [{ lane: String(process), at: time / 1e6, op, invocation: index }] : [];
   });
 }
 

@@ -24,7 +24,8 @@ export function traceCommand(): Command {
       'after',
       `
 Without --kind, all kinds are listed but status and syscall. System calls, and the times of a command's output,
-come from a replay, so they need a run on host lockstep or a seed of exec. A call is listed when it returns.
+come from a replay, so they need a run on host lockstep or a seed of exec. A call is listed when it returns,
+or with the result ? when its thread ends.
 "faultline debug" can stop at the time, step or op of any line.
 
 Examples:

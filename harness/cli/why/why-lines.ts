@@ -1,26 +1,27 @@
 /** The result of `why` as text. Each statement comes with the runs that support it. */
 import chalk from 'chalk';
-import type {
-  Tally,
-  Why,
-  WhyEvent,
-  WhyFactor,
-  WhyFunctions,
-  WhyPoint,
-  WhySpan,
-  WhyTimeline,
+import {
+  functionsByTime,
+  type Tally,
+  type Why,
+  type WhyEvent,
+  type WhyFactor,
+  type WhyFunctions,
+  type WhyPoint,
+  type WhySpan,
+  type WhyTimeline,
 } from '../../store/why.ts';
 import { printableLine } from '../../words/printable.ts';
 import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
 
-const MAX_FUNCTIONS = 12;
+const MAX_FUNCTIONS = { earlier: 12, later: 3 } as const;
 const MAX_LISTED = 6;
 
 const formatFailureRatio = ({ runs, failed }: Tally): string => `${count(failed)} of ${count(runs)}`;
 const safeText = (text: string): string => printableLine(elided(text));
 
 export function whyLines(why: Why): readonly string[] {
-  const { finding, timeline, factors, functions, notes, runs, undecided, elapsedMs } = why;
+  const { finding, timeline, factors, notes, runs, undecided, elapsedMs } = why;
   const realTime = why.isDeterministic
     ? []
     : ['Times and functions need a run that repeats exactly, on host sim or lockstep.'];
@@ -28,7 +29,7 @@ export function whyLines(why: Why): readonly string[] {
     `${chalk.bold(safeText(finding.signature))}: ${printableLine(elidedSummary(finding.summary))}`,
     ...(timeline === undefined ? [] : sectionLines('When', timelineLines(timeline))),
     ...sectionLines('What it needs', factorLines(factors)),
-    ...(timeline === undefined ? [] : sectionLines('Functions', functionLines(functions))),
+    ...(timeline === undefined ? [] : sectionLines('Functions', functionLines(why))),
     '',
     ...notes,
     ...realTime,
@@ -49,7 +50,7 @@ function timelineLines(timeline: WhyTimeline): readonly string[] {
   const kept = (point: WhyPoint): string =>
     `kept until ${time(point.at)}, ${formatFailureRatio(point)} runs failed`;
   const eventLine = ({ at, node, text }: WhyEvent): string =>
-    `  ${time(at)}  ${safeText(node === undefined ? text : `${node}  ${text}`)}`;
+    `  ${time(at)}  ${printableLine(elidedSummary(node === undefined ? text : `${node}  ${text}`))}`;
   const eventLines = ({ events, omitted, preceding = [] }: WhySpan): readonly string[] => [
     ...(preceding.length === 0
       ? []
@@ -131,20 +132,34 @@ function namesOf(factors: readonly WhyFactor[]): string {
     .join('; ');
 }
 
-function functionLines(functions: WhyFunctions | undefined): readonly string[] {
-  if (functions === undefined)
+function functionLines(why: Why): readonly string[] {
+  if (why.functions === undefined)
     return ['Not compared: no neighbour with recorded functions passed within the budget.'];
-  const { neighbours, only } = functions;
-  const others = plural(neighbours, 'passing neighbour');
-  if (only.length === 0) return [`Every function of the failing run also ran in one of ${others}.`];
-  return [
-    `${plural(only.length, 'function')} ran in the failing run and in none of ${others}, as a cause or as a consequence:`,
-    ...only
-      .slice(0, MAX_FUNCTIONS)
+  const others = plural(why.functions.neighbours, 'passing neighbour');
+  const { earlier, later } = functionsByTime(why);
+  if (earlier.length + later.length === 0)
+    return [`Every function of the failing run also ran in one of ${others}.`];
+  const listed = (functions: WhyFunctions['only'], most: number): readonly string[] => [
+    ...functions
+      .slice(0, most)
       .map(
         ({ name, file, at, node }) =>
           `  ${safeText(name)}  ${chalk.dim(safeText([file, node, at === undefined ? '' : milliseconds(at)].filter(Boolean).join(', ')))}`,
       ),
-    ...(only.length > MAX_FUNCTIONS ? [`  and ${count(only.length - MAX_FUNCTIONS)} more in why.json`] : []),
+    ...(functions.length > most ? [`  and ${count(functions.length - most)} more in why.json`] : []),
+  ];
+  const summary = `${plural(earlier.length + later.length, 'function')} ran in the failing run and in none of ${others}`;
+  if (later.length === 0)
+    return [`${summary}, as a cause or as a consequence:`, ...listed(earlier, MAX_FUNCTIONS.earlier)];
+  if (earlier.length === 0)
+    return [
+      `${summary}, but only after the failure had become inevitable:`,
+      ...listed(later, MAX_FUNCTIONS.later),
+    ];
+  return [
+    `${summary}. Until the failure became inevitable:`,
+    ...listed(earlier, MAX_FUNCTIONS.earlier),
+    'Only afterwards:',
+    ...listed(later, MAX_FUNCTIONS.later),
   ];
 }

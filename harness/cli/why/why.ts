@@ -1,6 +1,7 @@
 /** Implements `faultline why`. */
 import { join } from 'node:path';
 import { parseDuration } from '../../fields/units.ts';
+import { readSummary } from '../../hosts/lockstep/index.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
 import { changedOnDisk } from '../../store/inputs.ts';
 import { replaceFileAtomically } from '../../store/run-files.ts';
@@ -99,11 +100,27 @@ async function explainFailure<Case extends Branchable>(
     return EXIT.unknown;
   }
   if (json) stdout.json(result);
-  humanOutput(json).lines([...whyLines(result), savedLine(folder, path, result)]);
+  humanOutput(json).lines([
+    ...whyLines(result),
+    savedLine(folder, path, result),
+    ...nextLines(folder, path, result),
+  ]);
   if (signal.aborted) return EXIT.interrupted;
   const isDecided =
     result.timeline?.interval || result.factors.some(({ conclusion }) => conclusion !== 'undecided');
   return isDecided ? EXIT.met : EXIT.unknown;
+}
+
+/** Returns the commands that show the interval in detail. */
+function nextLines(folder: string, path: string, { timeline }: Why): readonly string[] {
+  if (!timeline?.interval) return [];
+  const { from, to } = timeline.interval;
+  const [run, isTraced] = [shellWord(path), readSummary(folder) !== undefined];
+  const timeOf = (ms: number): string => `${Number(ms.toFixed(3))}ms`;
+  return [
+    `timeline:      faultline trace ${run} --time ${timeOf(from.at)}..${timeOf(to.at)}${isTraced ? ' --syscalls' : ''}`,
+    ...(isTraced ? [`to debug:      faultline debug ${run} --at ${timeOf(from.at)}`] : []),
+  ];
 }
 
 /** An interrupted analysis does not replace a complete one. */

@@ -14,13 +14,17 @@ import type { RunFolder } from '../../store/run-folder.ts';
 import type { TraceEvent } from './event.ts';
 
 export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
-  const answeredBy = nodesOfInvocations(history);
+  const { answeredBy, faultStarts } = completionsIn(history);
   const targets = new Map<Op['process'], readonly string[]>();
-  for (const op of readHistory(history)) {
-    const { time, node = answeredBy.get(op.index) } = op;
+  const shown = new Set([...faultStarts.values()].map(({ index }) => index));
+  for (const recorded of readHistory(history)) {
+    if (shown.has(recorded.index)) continue;
+    // A fault is reported after its first effects, so it is listed at its invocation.
+    const op = faultStarts.get(recorded.index) ?? recorded;
+    const { time, node = answeredBy.get(op.index) } = recorded;
     const nodes = node === undefined ? [] : [node];
     if (isClientOp(op)) yield { time, kind: 'op', nodes, text: operationText(op), op };
-    else if (String(op.process).startsWith('nemesis')) {
+    else if (isFault(op)) {
       // Only the start of a fault names its targets.
       const listed = memberOf(op.value, 'targets');
       if (op.f.endsWith('.start')) targets.set(op.process, isList(listed) ? listed.map(String) : []);
@@ -37,15 +41,26 @@ export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
   }
 }
 
-/** A history names the node only when an operation completes. */
-function nodesOfInvocations(history: string): ReadonlyMap<number, string> {
-  const [nodes, open] = [new Map<number, string>(), new Map<Op['process'], number>()];
-  for (const op of readHistory(history)) {
-    if (op.type === 'invoke') open.set(op.process, op.index);
-    else if (op.node !== undefined && isClientOp(op)) nodes.set(open.get(op.process) ?? -1, op.node);
-  }
-  return nodes;
+/** What a history says only when an operation or a fault completes, by the index of its invocation. */
+interface Completions {
+  readonly answeredBy: ReadonlyMap<number, string>;
+  readonly faultStarts: ReadonlyMap<number, Op>;
 }
+
+function completionsIn(history: string): Completions {
+  const [answeredBy, faultStarts] = [new Map<number, string>(), new Map<number, Op>()];
+  const open = new Map<Op['process'], number>();
+  for (const op of readHistory(history)) {
+    const invocation = open.get(op.process);
+    if (op.type === 'invoke') open.set(op.process, op.index);
+    else if (!open.delete(op.process)) continue;
+    else if (op.node !== undefined && isClientOp(op)) answeredBy.set(invocation!, op.node);
+    else if (op.type === 'ok' && isFault(op) && op.f.endsWith('.start')) faultStarts.set(invocation!, op);
+  }
+  return { answeredBy, faultStarts };
+}
+
+const isFault = ({ process }: Op): boolean => String(process).startsWith('nemesis');
 
 function operationText(op: Op): string {
   const { index, process, type, f, key, error } = op;

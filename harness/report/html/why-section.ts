@@ -1,12 +1,13 @@
 /** Shows the result of `faultline why`. Each statement carries the counts of the runs behind it. */
-import type {
-  Why,
-  WhyEvent,
-  WhyFactor,
-  WhyFunctions,
-  WhyPoint,
-  WhySpan,
-  WhyTimeline,
+import {
+  functionsByTime,
+  type Why,
+  type WhyEvent,
+  type WhyFactor,
+  type WhyFunctions,
+  type WhyPoint,
+  type WhySpan,
+  type WhyTimeline,
 } from '../../store/why.ts';
 import { count, plural } from '../../words/text.ts';
 import type { WhyChart } from '../page/data.ts';
@@ -47,7 +48,7 @@ export function whyContent(why: Why, id = CHART_ID): Content {
     ]),
     timeline && whyChart(why) && timelineContent(timeline, id),
     factors.length > 0 && factorsContent(factors),
-    functions && functionsContent(functions),
+    functions && functionsContent(why, functions),
     notes.map(note),
   ];
 }
@@ -123,10 +124,11 @@ function factorsContent(factors: readonly WhyFactor[]): Content {
   ];
 }
 
-function functionsContent({ neighbours, only }: WhyFunctions): Content {
+function functionsContent(why: Why, { neighbours, only }: WhyFunctions): Content {
   const others = plural(neighbours, 'similar passing run');
   if (only.length === 0) return note(`Every function of the failing run also ran in one of ${others}.`);
-  const rows = only.map(({ name, file, node, at }) => [
+  const { earlier, later } = functionsByTime(why);
+  const rows = [...earlier, ...later].map(({ name, file, node, at }) => [
     code(name),
     file,
     node,
@@ -135,5 +137,8 @@ function functionsContent({ neighbours, only }: WhyFunctions): Content {
   const entered = only.some(({ at }) => at !== undefined)
     ? [narrowColumn('Node'), numberColumn('First entered')]
     : [];
-  return markup`<h3>Functions of the failing run</h3><p>${plural(only.length, 'function')} ran in the failing run and in none of ${others}, as a cause or as a consequence.</p>${longTable(['Function', 'File', ...entered], rows, MAX_ROWS)}`;
+  const timing =
+    later.length > 0 &&
+    ` ${earlier.length === 0 ? 'All' : `The last ${count(later.length)}`} of them first ran after the failure had become inevitable.`;
+  return markup`<h3>Functions of the failing run</h3><p>${plural(only.length, 'function')} ran in the failing run and in none of ${others}, as a cause or as a consequence.${timing}</p>${longTable(['Function', 'File', ...entered], rows, MAX_ROWS)}`;
 }

@@ -82,9 +82,10 @@ export class Debuggee implements Tool {
     const address = this.#stepper.begin(thread);
     journey?.beginStretch(address);
     if (hasReached || journey?.hasArrived === true) this.#stop(thread, 'arrived');
+    // An interrupt may arrive after the debugger has left, and must not stop the rest of the run.
+    else if (order.kind !== 'resume') return;
     else if (this.#isInterrupted && this.#mayStop(thread)) this.#stop(thread, 'interrupt');
-    else if (order.kind === 'resume' && this.#wanted(thread).breakpoints.has(address))
-      this.#stop(thread, 'breakpoint');
+    else if (this.#wanted(thread).breakpoints.has(address)) this.#stop(thread, 'breakpoint');
   }
 
   beforeResume(thread: Thread): void {

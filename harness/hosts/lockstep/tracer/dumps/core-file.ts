@@ -8,6 +8,7 @@ import { ints, longs, readLong, type Memory } from '../kernel/memory.ts';
 import { floatRegisters, generalRegisters, signalInfo } from '../kernel/registers.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import type { Thread } from '../world/thread.ts';
+import { goroutineRegisters } from './goroutine.ts';
 import { maskerOf } from './secrets.ts';
 import { PAGE, segmentsOf, type Segment } from './segments.ts';
 
@@ -30,17 +31,24 @@ const CHUNK_BYTES = 4 * 2 ** 20;
 /** Chunks are masked with this much of the next one, so that a secret on the boundary is found. */
 const CHUNK_OVERLAP = 16 * PAGE;
 
-/** gdb selects the first of `threads`. `signal` is the one that this thread is stopped for, or 0. */
+/** What the first thread of a core file is stopped for. */
+export interface CoreCause {
+  readonly signal?: number | undefined;
+  readonly isGoPanic?: boolean | undefined;
+}
+
+/** gdb selects the first of `threads`. */
 export function writeCore(
   file: string,
   threads: readonly Thread[],
   mappings: readonly Mapping[],
-  signal: number,
+  { signal = 0, isGoPanic = false }: CoreCause,
 ): void {
   const { process, memory } = threads[0]!;
-  const stopped = threads.flatMap(({ tid }) => {
+  const stopped = threads.flatMap(({ tid }, index) => {
     const registers = generalRegisters(tid);
-    return registers === undefined ? [] : [{ tid, registers }];
+    if (registers === undefined) return [];
+    return { tid, registers: isGoPanic && index === 0 ? goroutineRegisters(registers, memory) : registers };
   });
   const notes = Buffer.concat([
     processNote(process.pid, memory.tid),

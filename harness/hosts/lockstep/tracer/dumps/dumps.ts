@@ -13,20 +13,20 @@ import { CRASH_SIGNALS, masksOf, signalBit, signalName } from '../world/signals.
 import type { Process, Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { copyIfTransient } from './copies.ts';
-import { writeCore } from './core-file.ts';
+import { writeCore, type CoreCause } from './core-file.ts';
 
 const [WRITE, LISTEN, EXIT_GROUP] = ['write', 'listen', 'exit_group'].map(syscallNumber);
 const STDERR = 2;
 /** How Go, Rust and the sanitizers begin to report a crash. They end the process with an exit code, not with a signal. */
-const CRASH_REPORT_START =
-  /^(?:panic: $|fatal error: $|==\d+==ERROR: \w+Sanitizer|\n?thread '.*panicked at)|^' panicked at /;
+const GO_REPORT_START = /^(?:panic|fatal error): $/;
+const OTHER_REPORT_START = /^(?:==\d+==ERROR: \w+Sanitizer|\n?thread '.*panicked at)|^' panicked at /;
 const REPORT_LENGTH = 200;
 /** A test suite may crash many children on purpose. The first process of a command is not subject to this limit. */
 const MAX_CRASHES = 4;
 /** The most processes that are dumped for one deadlock or stall. */
 const MAX_DUMPED_PROCESSES = 8;
 
-type Reason = Pick<Dump, 'cause' | 'event' | 'signal'>;
+type Reason = Pick<Dump, 'cause' | 'event'> & CoreCause;
 
 export class Dumps implements Observer {
   readonly #world: World;
@@ -51,8 +51,12 @@ export class Dumps implements Observer {
     else if (syscall === EXIT_GROUP && thread.int(0) !== 0 && this.#servers.has(process))
       this.#reportedCrash(thread, `exited with code ${thread.int(0) & 0xff}`);
     else if (syscall === WRITE && thread.int(0) === STDERR && !thread.isDriver) {
-      const text = thread.memory.read(thread.arg(1), Math.min(thread.arg(2), REPORT_LENGTH));
-      if (CRASH_REPORT_START.test(text.toString('latin1'))) this.#reportedCrash(thread, 'reported a crash');
+      const text = thread.memory
+        .read(thread.arg(1), Math.min(thread.arg(2), REPORT_LENGTH))
+        .toString('latin1');
+      const isGoPanic = GO_REPORT_START.test(text);
+      if (isGoPanic || OTHER_REPORT_START.test(text))
+        this.#reportedCrash(thread, 'reported a crash', { isGoPanic });
     }
   }
 
@@ -63,7 +67,7 @@ export class Dumps implements Observer {
     if (((caught | ignored) & signalBit(signal)) !== 0n) return void this.#handlers.set(process, thread);
     const handler = this.#handlers.get(process);
     const isSentAgain = handler?.hasEnded === false && /kill/.test(syscallName(handler.syscall));
-    this.#crash(isSentAgain ? handler : thread, `received ${signalName(signal)}`, signal);
+    this.#crash(isSentAgain ? handler : thread, `received ${signalName(signal)}`, { signal });
   }
 
   onStall(thread: Thread, isSpinning: boolean): void {
@@ -84,15 +88,15 @@ export class Dumps implements Observer {
     this.#takeAll({ cause: 'stall', event: 'was running while the system was stuck' });
   }
 
-  #reportedCrash(thread: Thread, event: string): void {
-    if (!this.#reported.has(thread.process)) this.#crash(thread, event);
+  #reportedCrash(thread: Thread, event: string, cause: CoreCause = {}): void {
+    if (!this.#reported.has(thread.process)) this.#crash(thread, event, cause);
     this.#reported.add(thread.process);
   }
 
-  #crash(thread: Thread, event: string, signal?: number): void {
+  #crash(thread: Thread, event: string, cause: CoreCause): void {
     const { process } = thread;
     if (this.#isTested(process) && (process === this.#world.root || this.#crashes++ < MAX_CRASHES))
-      this.#takeDump(process, { cause: 'crash', event, signal }, thread);
+      this.#takeDump(process, { cause: 'crash', event, ...cause }, thread);
   }
 
   #isTested({ group }: Process): boolean {
@@ -132,10 +136,12 @@ export class Dumps implements Observer {
     const name = `${CORES_FOLDER}/${node ?? basename(executable)}`;
     const [core, copies] = [`${name}-${this.#dumps.length + 1}.core`, `${name}-files`];
     mkdirSync(join(this.#folder, CORES_FOLDER), { recursive: true });
-    writeCore(join(this.#folder, core), threads, mappings, reason.signal ?? 0);
+    writeCore(join(this.#folder, core), threads, mappings, reason);
     const paths = [executable, ...code.map(({ path }) => path)];
     return {
-      ...reason,
+      cause: reason.cause,
+      event: reason.event,
+      signal: reason.signal,
       node,
       pid,
       executable,

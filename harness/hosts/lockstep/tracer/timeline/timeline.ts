@@ -63,7 +63,8 @@ export class Timeline implements Tool {
 
   beginStretch(thread: Thread): void {
     const { tid, number, process } = thread;
-    if (thread.isDriver) return;
+    // After a fault has killed the only node, the next step may be much later.
+    if (thread.isDriver) return this.#endKilledCalls();
     const program = readFileSync(`/proc/${process.pid}/comm`, 'utf8').trim();
     this.#who = {
       node: this.#isForNodes ? process.group.name : undefined,
@@ -101,13 +102,17 @@ export class Timeline implements Tool {
 
   onStep(): void {
     this.#noteOutput();
-    for (const thread of this.#calls.keys()) if (thread.hasEnded) this.#return(thread, 0, null);
+    this.#endKilledCalls();
   }
 
   onEnd(): void {
     this.#noteOutput();
     for (const thread of this.#calls.keys()) this.#return(thread, 0, null);
     this.#flush();
+  }
+
+  #endKilledCalls(): void {
+    for (const thread of this.#calls.keys()) if (thread.hasEnded) this.#return(thread, 0, null);
   }
 
   #isListed({ process: { group } }: Thread): boolean {
