@@ -49,6 +49,10 @@ export function codeSection(
   const body = [
     markup`<p>The seeds entered ${count(enteredFunctions)} of ${plural(functions, 'function')} and reached ${count(reachedBlocks)} of ${plural(blocks, 'block')} in ${programs}.</p>`,
     growth && chart(growth.id, title),
+    (growth?.lines[0]?.values.at(-1) ?? 0) > reachedBlocks &&
+      note(
+        'The chart also counts generated code and templates of the standard library, which the totals leave out.',
+      ),
     rows.length > 0 && [
       markup`<h3>Functions that no seed entered</h3>`,
       longTable(

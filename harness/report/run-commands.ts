@@ -1,6 +1,7 @@
 /** The commands with which a reader can examine a failing run. */
 import { existsSync, realpathSync } from 'node:fs';
-import { relative } from 'node:path';
+import { join, relative } from 'node:path';
+import { SUMMARY_FILE } from '../hosts/lockstep/protocol.ts';
 import { findingsOf } from '../judge/findings.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
@@ -32,5 +33,7 @@ export function examiningCommands(folder: RunFolder, verdict: RunVerdict, signat
   return [
     ...(existsSync(folder.shrink) ? [] : [command('shrink', 'Shrink', choice)]),
     command('why', 'Find the cause', choice),
+    command('trace', 'Timeline'),
+    ...(existsSync(join(folder.path, SUMMARY_FILE)) ? [command('debug', 'Debug')] : []),
   ];
 }

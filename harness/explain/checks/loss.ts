@@ -30,7 +30,8 @@ export function lossSentences(
     const [first, last, by] = [writes[0]!, writes.at(-1)!, node === undefined ? '' : ` by ${node}`];
     if (writes.length === 1)
       return `${capitalize(describeOperation(first))} was acknowledged${by}${completedAt(first)}.`;
-    const period = last.completed ? ` from ${seconds(first.completed!)} to ${seconds(last.completed)}` : '';
+    const [from, to] = last.completed ? [seconds(first.completed!), seconds(last.completed)] : [];
+    const period = to === undefined ? '' : from === to ? ` at ${to}` : ` from ${from} to ${to}`;
     const subject = writes.length === total ? 'They' : `${writes.length} of ${among}`;
     return `${subject} were acknowledged${by}${period}, starting with ${describeOperation(first)}.`;
   });

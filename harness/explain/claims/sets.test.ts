@@ -73,11 +73,11 @@ const CLAIMS: readonly SentenceCheck<Context>[] = [
       lost.some((add) => add.op === Number(op) && add.node === node && add.completed === time),
   ],
   [
-    /^(?:(\d+) of them|They) were acknowledged by (n\d) from (\S+) s to (\S+) s, starting with .*\(op (\d+)\)\.$/,
+    /^(?:(\d+) of them|They) were acknowledged by (n\d) (?:from (\S+) s to|at) (\S+) s, starting with .*\(op (\d+)\)\.$/,
     ([count, node, from, until, op], { lost }) => {
       const adds = lost.filter((add) => add.node === node).sort((a, b) => a.end - b.end);
       const found = [adds.length, adds[0]?.completed, adds.at(-1)?.completed, adds[0]?.op];
-      return found.join() === [count ?? lost.length, from, until, op].join();
+      return found.join() === [count ?? lost.length, from ?? until, until, op].join();
     },
   ],
   [

@@ -31,8 +31,8 @@ export function whySection(why: Why): Section {
 export function whyChart(why: Why | undefined, id = CHART_ID): WhyChart | undefined {
   const points = why?.timeline?.points.filter(({ runs }) => runs > 0) ?? [];
   if (why?.timeline === undefined || points.length === 0) return undefined;
-  const { interval } = why.timeline;
-  return { id, points, interval: interval && { from: interval.from.at, until: interval.to.at } };
+  const { interval, end } = why.timeline;
+  return { id, points, end, interval: interval && { from: interval.from.at, until: interval.to.at } };
 }
 
 export function whyContent(why: Why, id = CHART_ID): Content {
@@ -85,7 +85,7 @@ function spanContent(
       MAX_ROWS,
     );
   return [
-    markup`<p><b>The failure became ${change} between ${preciseMoment(from.at)} and ${preciseMoment(to.at)}.</b> Of the runs that branched at the start, ${from.failed} of ${from.runs} failed; at the end, ${to.failed} of ${to.runs}.</p>`,
+    markup`<p><b>The failure became ${change} between ${preciseMoment(from.at)} and ${preciseMoment(to.at)}.</b> Of the runs that branched at the first time, ${from.failed} of ${from.runs} failed; at the second, ${to.failed} of ${to.runs}.</p>`,
     preceding.length > 0 && folded('The events just before', list('Event', preceding)),
     events.length > 0
       ? list('Event in the interval', events)

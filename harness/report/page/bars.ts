@@ -72,6 +72,20 @@ export function bar({ id, text, node }: DrawnOperation, options: BarOptions): SV
   return group;
 }
 
+/** Removes each label that another operation's label covers, because the rest of it would read as part of that one. */
+export function removeCoveredLabels(picture: SVGElement): void {
+  const number = (of: Element, name: string): number => Number(of.getAttribute(name));
+  const rowOf = (part: Element): number => Math.floor(number(part, 'y') / ROW_HEIGHT);
+  const labels = [...picture.querySelectorAll('.bar:not(.involved) text')];
+  for (const backing of picture.querySelectorAll('.backing')) {
+    const [left, right] = [number(backing, 'x'), number(backing, 'x') + number(backing, 'width')];
+    for (const label of labels.filter((each) => rowOf(each) === rowOf(backing))) {
+      const x = number(label, 'x');
+      if (x < right && x + label.textContent.length * CHAR_WIDTH > left) label.remove();
+    }
+  }
+}
+
 /** Marks the bar of one operation as selected, without replacing elements, so that the keyboard focus stays. */
 export function markSelected(frame: HTMLElement, id: number | undefined): void {
   for (const each of frame.querySelectorAll<SVGElement>('.bar'))

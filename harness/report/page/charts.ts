@@ -63,14 +63,30 @@ export function performanceCharts(
 /** The share of fewer runs than this is mostly chance, so the line leaves it out. */
 const MIN_RUNS = 5;
 
-export function whyChart({ id, points, interval }: WhyChart, run: RunData | undefined): void {
-  const shares = (isReliable: boolean): (number | null)[] =>
-    points.map(({ runs, failed }) => (runs >= MIN_RUNS === isReliable ? (100 * failed) / runs : null));
+export function whyChart({ id, points, end, interval }: WhyChart, run: RunData | undefined): void {
+  // The ends of the interval differ significantly, however few runs they have.
+  const isOnLine = ({ at, runs }: WhyChart['points'][number]): boolean =>
+    runs >= MIN_RUNS || at === 0 || at === interval?.from;
+  const shares = (isWanted: boolean): (number | null)[] => [
+    ...points.map((point) => (isOnLine(point) === isWanted ? (100 * point.failed) / point.runs : null)),
+    null,
+  ];
   lineChart(id, {
-    x: points.map(({ at }) => at),
+    // The last x extends the axis to the end of the run.
+    x: [...points.map(({ at }) => at), Math.max(end, points.at(-1)!.at + 0.001)],
+    selectable: points.length,
     lines: [
-      { name: `${MIN_RUNS} or more runs`, colour: 'invalid', values: shares(true) },
-      { name: 'fewer runs', colour: 'soft', isScattered: true, values: shares(false) },
+      { name: 'runs that failed', colour: 'invalid', values: shares(true) },
+      ...(points.every(isOnLine)
+        ? []
+        : [
+            {
+              name: `fewer than ${MIN_RUNS} runs`,
+              colour: 'soft',
+              isScattered: true,
+              values: shares(false),
+            } as const,
+          ]),
     ],
     shadeColour: 'highlight',
     shape: 'points',

@@ -26,6 +26,8 @@ export interface WhyChart {
   /** The ID of the chart's element. */
   readonly id: string;
   readonly points: readonly { readonly at: number; readonly runs: number; readonly failed: number }[];
+  /** The end of the failing run. */
+  readonly end: number;
   /** The interval in which the failure became inevitable. */
   readonly interval: Interval | null;
 }

@@ -7,6 +7,7 @@ import {
   LABEL_WIDTH,
   markSelected,
   processLabels,
+  removeCoveredLabels,
   ROW_HEIGHT,
   selectionOf,
 } from './bars.ts';
@@ -128,6 +129,7 @@ export class HistoryView {
         this.#bar(each, processes.indexOf(each.process), axis, involved),
       ),
     );
+    removeCoveredLabels(picture);
     const header = element(
       'div',
       { class: 'axis' },
