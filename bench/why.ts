@@ -50,9 +50,13 @@ try {
   for (const [bug, fault] of Object.entries(EXPECTED_CAUSES)) {
     if (asked.length > 0 && !asked.includes(bug)) continue;
     const { run, seed, cause } = firstFailure(bug, fault);
-    const { stdout } = spawnSync(process.execPath, [CLI_PATH, 'why', run.path, '--budget', budget, '--json'], {
-      encoding: 'utf8',
-    });
+    const { stdout } = spawnSync(
+      process.execPath,
+      [CLI_PATH, 'why', run.path, '--budget', budget, '--json'],
+      {
+        encoding: 'utf8',
+      },
+    );
     const { timeline, factors, runs } = JSON.parse(stdout) as Why;
     const spans = [timeline?.interval ?? [], timeline?.rises ?? []]
       .flat()
