@@ -84,7 +84,11 @@ export class Nodes implements Checker {
       reason: op.error ?? '',
     };
     const isRestartDisturbed = this.#restarts.isDisturbed(exit.node, faults);
+    const isSecondRestart = this.#restarts.isSecond(exit.node);
     const failedRestart = this.#restarts.failedRestart(op, faults);
+    // The exit at a second restart adds nothing if the first one was already a violation.
+    const last = this.#ended.findLast(({ node }) => node === exit.node);
+    if (isSecondRestart && (last?.failedRestart ?? last?.isCrash) !== undefined) return;
     if (failedRestart !== undefined) this.#ended.push({ ...exit, failedRestart });
     else if (isCrash(exit, { faults, hasServed: this.#hasServed, isRestartDisturbed }))
       this.#ended.push({ ...exit, isCrash: true });

@@ -81,6 +81,25 @@ test.each<[string, string, readonly Line[]]>([
   expect({ valid: 'allowed', unknown: 'unknown', invalid: kind }[verdict]).toBe(expected);
 });
 
+test('an orderly exit during a partition is a failed restart only if it recurs after the heal', () => {
+  const partition = fault(1, 'partition', []);
+  const gaveUp: Line = { ...exited, error: 'it exited with code 1: no', value: { restarting: true } };
+  const again: Line = { process: 'runner', type: 'info', f: 'second-restart', node: 'n1' };
+  const first = [
+    ...partition.start,
+    ...restart,
+    gaveUp,
+    crash.stopped,
+    partition.stopping,
+    partition.stopped,
+  ];
+  expect(check([...first, again, served]).verdict).toBe('unknown');
+  const result = check([...first, again, gaveUp]);
+  expect(result.summary).toMatch(/^n1 could not restart on its own data at 10.0 s/);
+  expect(explainFailedRestart([result])?.sentences[0]).toContain('started once more at 9.000 s');
+  expect(check([...restart, gaveUp, crash.stopped, again, gaveUp]).summary).not.toContain('more');
+});
+
 test('a failed restart is summarized and explained with its cause', () => {
   const result = check([...restart, exited]);
   expect(result.summary).toBe(

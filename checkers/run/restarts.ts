@@ -13,11 +13,14 @@ export type FailedRestart = {
   /** The times at which the fault and the restart were requested, in ns. */
   readonly faultTime: number;
   readonly restartTime: number;
+  /** Set if the node had already exited during a restart, and was started once more after all faults were healed. */
+  readonly isSecond?: true;
 };
 
 interface Restart {
   readonly fault: Fault;
   readonly time: number;
+  readonly isSecond?: true;
 }
 
 const STOP_FAULTS = ['crash', 'power-loss', 'shutdown'];
@@ -25,12 +28,17 @@ const STOP_FAULTS = ['crash', 'power-loss', 'shutdown'];
 export class Restarts {
   /** The latest restart of each node that has not answered a client since. */
   readonly #latest = new Map<string, Restart>();
+  /** The restart that preceded each node's latest exit. */
+  readonly #beforeExit = new Map<string, Restart>();
   readonly #lastHalt = new Map<string, number>();
 
   /** Processes the next op of the history. `fault` is the fault that `op` belongs to, if any. */
   push(op: Op, fault: Fault | undefined): void {
     if (isClientOp(op)) {
       if (op.type === 'ok' && op.node !== undefined && this.#latest.size > 0) this.#latest.delete(op.node);
+    } else if (op.process === 'runner' && op.f === 'second-restart' && op.node !== undefined) {
+      const first = this.#beforeExit.get(op.node);
+      if (first !== undefined) this.#latest.set(op.node, { ...first, time: op.time, isSecond: true });
     } else if (fault !== undefined && op.type === 'invoke' && op.f.endsWith('.stop')) {
       for (const node of targetsOf(fault)) {
         const hasHalted = fault.mayHalt.includes(node) && (this.#lastHalt.get(node) ?? -1) >= fault.from;
@@ -45,19 +53,25 @@ export class Restarts {
     return restart !== undefined && faults.some((other) => mayExplain(other, node, restart));
   }
 
+  /** Returns whether the node has not answered a client since the runner started it a second time. */
+  isSecond(node: string): boolean {
+    return this.#latest.get(node)?.isSecond === true;
+  }
+
   /** Returns the failed restart that a `node.halted` or `node.exited` entry shows, if any, given all faults so far. */
   failedRestart(end: Op, faults: readonly Fault[]): FailedRestart | undefined {
     const node = end.node ?? '';
     const restart = this.#latest.get(node);
     this.#latest.delete(node);
+    if (restart !== undefined) this.#beforeExit.set(node, restart);
     if (end.f === 'node.halted') this.#lastHalt.set(node, end.time);
     if (restart === undefined || EXTERNAL_CAUSE.test(end.error ?? '')) return undefined;
-    const { fault, time } = restart;
+    const { fault, time, isSecond } = restart;
     // Program hosts record `restarting`. On other hosts a restart lasts until the fault's stop completes.
     const isRestarting = memberOf(end.value ?? null, 'restarting') ?? end.time <= (fault.until ?? Infinity);
     if (isRestarting !== true) return undefined;
     if (faults.some((other) => mayExplain(other, node, restart))) return undefined;
-    return { fault: fault.name, faultTime: fault.from, restartTime: time };
+    return { fault: fault.name, faultTime: fault.from, restartTime: time, ...(isSecond && { isSecond }) };
   }
 }
 

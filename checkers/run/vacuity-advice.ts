@@ -43,7 +43,7 @@ function idleFaultDetail(name: string): string {
 
 /** Explains why an active fault was not observed to take effect. */
 export function withoutEffectText(fault: Fault): string {
-  const { name, evidence } = fault;
+  const { name, evidence, problem } = fault;
   const killed = killedByShutdown(fault);
   if (killed.length > 0) return `: ${killed.join(', ')} did not exit in time and had to be killed`;
   const { error, errors = null, carried, delivered, asked, answered, leaks } = membersOf(evidence);
@@ -57,6 +57,7 @@ export function withoutEffectText(fault: Fault): string {
   if (carried === 0) return ': no message was sent before the fault; raise `after`';
   if (name === 'pause' && asked === 0) return ': the pause ended before any node was probed; raise `for`';
   if (Array.isArray(answered) && answered.length > 0) return `: ${answered.join(', ')} still answered`;
+  if (problem !== undefined) return `: ${problem.split('\n', 1)[0]}`;
   return '; raise `for`, and check the logs of the targeted nodes';
 }
 

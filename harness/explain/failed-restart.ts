@@ -19,13 +19,16 @@ export function explainFailedRestart(
   const end = (check?.details as NodesDetails | undefined)?.ended.find(({ failedRestart }) => failedRestart);
   if (end?.failedRestart === undefined) return undefined;
   const { node, time, reason } = end;
-  const { fault, faultTime, restartTime } = end.failedRestart;
+  const { fault, faultTime, restartTime, isSecond } = end.failedRestart;
   const at = (ns: number): string => moment(ns / 1e6);
+  const stop = `${node} was stopped by ${STOP_CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}`;
   return {
     pattern: 'failed restart',
     period: { from: faultTime, until: time },
     sentences: [
-      `${node} was stopped by ${STOP_CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}, and its restart was requested at ${at(restartTime)}.`,
+      isSecond
+        ? `${stop}, and exited during its restart. It was started once more at ${at(restartTime)}, after all faults were healed.`
+        : `${stop}, and its restart was requested at ${at(restartTime)}.`,
       `It exited at ${at(time)}: ${reasonLine(reason)}`,
       `No fault made its disk fail during the restart, and no bit was flipped in its files. Its data is in nodes/${node}/data.`,
     ],

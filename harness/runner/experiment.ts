@@ -35,6 +35,7 @@ import { ScriptedSource } from './listed-source.ts';
 import type { LiveControl, RunHandle } from './live.ts';
 import { Load } from './load.ts';
 import { PerSecondStats } from './per-second-stats.ts';
+import { restartAgain } from './second-restart.ts';
 import { seedOf } from './seeds.ts';
 import { randomOf, subSeed, type Random } from '../../nemesis/random.ts';
 import {
@@ -135,6 +136,8 @@ export async function experiment(
     if (!signal.aborted && (timeline.isVirtual || !haveAllEnded(host))) {
       await untilAborted(load.drain(), signal, timeline);
       host.calm?.();
+      if (host.hasExitedInRestart !== undefined)
+        await untilAborted(restartAgain(host, happened, history), signal, timeline);
       const traffic = host.traffic?.();
       if (traffic !== undefined)
         history.record({ process: 'host', type: 'info', f: 'traffic', value: traffic });

@@ -29,7 +29,8 @@ export function codeLines(code: CodeReport, isVerbose: boolean): readonly string
     ...(rows.length > 0 && !binaries[0]!.hasLines
       ? ['  without debug information, a function that ran only inlined counts as not entered']
       : []),
-    `  all of it: ${join(folder, code.hasLcov ? CODE_FILES.lcov : CODE_FILES.neverEntered)}`,
+    `  full list: ${join(folder, CODE_FILES.neverEntered)}`,
+    ...(code.hasLcov ? [`  lines: ${join(folder, CODE_FILES.lcov)}`] : []),
   ].map((line) => chalk.dim(printableLine(line)));
 }
 

@@ -43,6 +43,15 @@ describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
     },
   );
 
+  test('a node that exits during a restart beside another fault is restarted again after the heal', async () => {
+    const nemesis =
+      'nemesis=[{ fault: clock, offset: 100ms, after: 100ms, for: 1s, every: 9s }, { fault: crash, after: 500ms, for: 100ms, every: 9s }]';
+    const { stdout, exitCode } = await faultline('run', ...failing("one-start, '{data}'"), '--set', nemesis);
+    expect(stdout).toContain('n1 could not restart on its own data');
+    expect(stdout).toContain('started once more');
+    expect(exitCode).toBe(1);
+  });
+
   test('a crash fails the exploration and is shrunk, although a lost element is a known finding', async () => {
     const explore = (failures: string, ...args: string[]) =>
       faultline(

@@ -62,6 +62,8 @@ class ProgramHost implements Host {
   /** Pending status requests. A node gets no new request until the previous one settles. */
   readonly #pendingStatuses = new Map<NodeId, Promise<HostStatus | undefined>>();
   readonly #restartingNodes = new Set<NodeId>();
+  /** The nodes whose latest restart ended with an exit. */
+  readonly #failedRestarts = new Set<NodeId>();
   #isUp = false;
   readonly #topology: Topology;
   #upgrades: ReadonlyMap<string, Release> = new Map();
@@ -224,7 +226,13 @@ class ProgramHost implements Host {
     this.#restartingNodes.add(node.id);
     await this.#readiness.afterRestart(node);
     this.#restartingNodes.delete(node.id);
-    if (node.reason !== undefined) throw new Error(`${id} ended when it was started again: ${node.reason}`);
+    if (node.reason === undefined) return void this.#failedRestarts.delete(node.id);
+    this.#failedRestarts.add(node.id);
+    throw new Error(`${id} ended when it was started again: ${node.reason}`);
+  }
+
+  hasExitedInRestart(node: NodeId): boolean {
+    return this.#failedRestarts.has(node) && this.state(node) === 'exited';
   }
 
   async skew(node: NodeId, skew: Skew | null): Promise<void> {
