@@ -89,7 +89,7 @@ export const PLAIN_PLANS: readonly PlainPlan[] = [
       raftos(
         'raftos-3',
         'an exception in a message handler',
-        /uncaught KeyError in on_receive_append_entries_response/,
+        /uncaught KeyError.* in on_receive_append_entries_response/,
       ),
       raftos('raftos-4', 'commits stop after a change of leader', /writes stuck/),
     ],

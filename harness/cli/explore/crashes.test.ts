@@ -44,11 +44,14 @@ describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
   );
 
   test('a node that exits during a restart beside another fault is restarted again after the heal', async () => {
-    const nemesis =
-      'nemesis=[{ fault: clock, offset: 100ms, after: 100ms, for: 1s, every: 9s }, { fault: crash, after: 500ms, for: 100ms, every: 9s }]';
-    const { stdout, exitCode } = await faultline('run', ...failing("one-start, '{data}'"), '--set', nemesis);
+    const { stdout, exitCode } = await faultline(
+      'run',
+      ...failing("one-start, '{data}'"),
+      ...['--set', 'system.nodes=2', '--set'],
+      'nemesis=[{ fault: pause, target: n2, after: 300ms, for: 1s, every: 9s }, { fault: crash, target: n1, after: 500ms, for: 100ms, every: 9s }]',
+    );
     expect(stdout).toContain('n1 could not restart on its own data');
-    expect(stdout).toContain('started once more');
+    expect(readFileSync(join(folder, 'results/latest/history.jsonl'), 'utf8')).toContain('second-restart');
     expect(exitCode).toBe(1);
   });
 
