@@ -79,6 +79,18 @@ export const PLAIN_PLANS: readonly PlainPlan[] = [
     ],
   },
   {
+    plan: 'pysyncobj',
+    release: '0.3.14',
+    budget: 10,
+    rows: [
+      pysyncobj(
+        'pysyncobj-snapshot',
+        'part of a snapshot makes a deposed leader commit its own entries',
+        /without a restart, (linearizable|invariants: committed-entries-survive)/,
+      ),
+    ],
+  },
+  {
     plan: 'raftos',
     release: '0d6f9e0',
     control: { release: 'c51e144' },

@@ -32,7 +32,10 @@ export async function measurePlain(plain: PlainPlan, options: Options): Promise<
     const plan = planOf(plain, release, build === ROOT, options);
     const campaigns: Campaign[] = [];
     for (let seed = first; campaigns.length < count; seed += SEED_DISTANCE) {
-      const out = resolve(options.out, `${plain.plan}-${column.replaceAll(' ', '-')}-${seed}`);
+      const out = resolve(
+        options.out,
+        `${plain.plan}-${plain.release}-${column.replaceAll(' ', '-')}-${seed}`,
+      );
       const budget = 60 * (options.budget ?? plain.budget);
       const symptoms = rows.map(({ symptom }) => symptom);
       console.error(`${plain.plan} ${release.release}, ${column}: see ${join(out, 'output.log')}`);

@@ -18,7 +18,7 @@ import { Failures } from './failures.ts';
 import { onFallback } from './fallback.ts';
 import { VariationCoverage } from './variation-coverage.ts';
 import { withoutPart } from './omissions.ts';
-import { folderOf, type JudgedSeed, type SeedOutcome } from './outcome.ts';
+import { folderOf, hasRestart, type JudgedSeed, type SeedOutcome } from './outcome.ts';
 import { Search, type MutatorResult } from './search/search.ts';
 import type { Space } from './space.ts';
 import { freshCandidate, type Candidate, type Strategy } from './strategy.ts';
@@ -223,16 +223,17 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       traits.add(candidate, judged, triaged);
     }
     const seed = { seed: plan.seed, folder: folderOf(outcome), ...(variants && { variants }) };
+    const isRestarted = judged !== undefined && hasRestart(judged);
     const add = (groups: Failures, causes: readonly Finding[], saved?: string): boolean =>
-      causes.length > 0 && groups.add(causes, { ...seed, plan: saved });
+      causes.length > 0 && groups.add(causes, { ...seed, plan: saved }, groups === failures && isRestarted);
     const hosted = judged?.fallback === undefined ? plan : onFallback(plan, judged.fallback.host);
     const ran = judged?.omitted === undefined ? hosted : withoutPart(hosted, judged.omitted.part);
-    const isFirst = [
+    const isKept = [
       add(failures, triaged.failures, triaged.failures.length > 0 ? options.save(ran) : undefined),
       add(known, triaged.known),
       add(unknowns, triaged.status === 'unknown' ? [judged?.undecided[0] ?? NO_REASON] : []),
     ];
-    if (!isFirst.includes(true)) discard(outcome);
+    if (!isKept.includes(true)) discard(outcome);
   }
 
   function discard(outcome: SeedOutcome): void {

@@ -6,10 +6,15 @@ export interface Failure {
   readonly seed: number;
   /** Path of the seed's runnable plan. Undefined if the plan was not saved. */
   readonly plan?: string | undefined;
-  /** The run folder. Only the first seed of a group has one, and only if its nodes were processes. */
+  /** The run folder. Only a group's first seed and one with `withoutRestart` have one, if their nodes were processes. */
   readonly folder?: string | undefined;
   /** The seed's choices from `explore.variants`, each as `dimension=choice`. */
   readonly variants?: readonly string[] | undefined;
+  /**
+   * The summary of the finding, if this is the group's first seed in which no node restarted and all earlier ones had a
+   * restart. A shallow bug of durability often has the signature of a deeper one in the protocol.
+   */
+  readonly withoutRestart?: string | undefined;
 }
 
 export interface FailureGroup {
@@ -40,6 +45,8 @@ interface Group extends FailureGroup {
 
 export class Failures {
   readonly #groups = new Map<string, Group>();
+  /** The groups in which every seed so far had a restart. */
+  readonly #restarted = new Set<Group>();
   readonly #keep: number;
   #count = 0;
 
@@ -58,17 +65,24 @@ export class Failures {
     return [...this.#groups.values()].sort((a, b) => b.count - a.count);
   }
 
-  /** Adds a seed to the group of each cause. Returns whether it is the first seed of any. */
-  add(causes: readonly Finding[], { folder, ...failure }: Failure): boolean {
+  /** Adds a seed to the group of each cause. Returns whether any refers to its folder. */
+  add(causes: readonly Finding[], { folder, ...failure }: Failure, hasRestart = false): boolean {
     this.#count++;
-    let isFirst = false;
-    for (const group of new Set(causes.map((cause) => this.#groupOf(cause)))) {
-      isFirst ||= group.count === 0;
-      if (group.failures.length < this.#keep)
-        group.failures.push({ ...failure, ...(group.count === 0 && folder && { folder }) });
+    let isKept = false;
+    for (const [group, { summary }] of new Map(causes.map((cause) => [this.#groupOf(cause), cause]))) {
+      if (group.count === 0 && hasRestart) this.#restarted.add(group);
+      const isMilder = !hasRestart && this.#restarted.delete(group);
+      const isExample = group.count === 0 || isMilder;
+      isKept ||= isExample;
+      if (isExample || group.failures.length < this.#keep)
+        group.failures.push({
+          ...failure,
+          ...(isExample && folder && { folder }),
+          ...(isMilder && { withoutRestart: summary }),
+        });
       group.count++;
     }
-    return isFirst;
+    return isKept;
   }
 
   #groupOf({ checker, kind: given, summary }: Finding): Group {

@@ -17,6 +17,7 @@ const groupSchema = z.object({
         plan: z.string().optional(),
         folder: z.string().optional(),
         variants: z.array(z.string()).readonly().optional(),
+        withoutRestart: z.string().optional(),
       }),
     )
     .readonly(),

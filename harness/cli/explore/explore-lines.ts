@@ -152,13 +152,15 @@ function markLines({ marks, tally }: ExplorationReport): readonly string[] {
 function groupLines(group: FailureGroup, maxSeeds: number): readonly string[] {
   const { checker, summary, count: seeds, failures } = group;
   const shown = failures.slice(0, maxSeeds);
+  const milder = failures.find(({ withoutRestart }) => withoutRestart !== undefined);
+  if (milder !== undefined && !shown.includes(milder)) shown.push(milder);
   const more = seeds - shown.length;
   return [
     `${chalk.red('✗')} ${chalk.bold(printableLine(checker))}  ${printableLine(elidedSummary(summary))}  ${chalk.dim(`(${plural(seeds, 'seed')})`)}`,
     ...(hasVerdict(checker) ? [chalk.dim(`    signature: ${printableLine(quotedSignature(group))}`)] : []),
     ...shown.map(
-      ({ seed, plan, variants }) =>
-        `    seed ${seed}${variants === undefined ? '' : ` (${variants.join(' ')})`}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,
+      ({ seed, plan, variants, withoutRestart }) =>
+        `    seed ${seed}${variants === undefined ? '' : ` (${variants.join(' ')})`}${withoutRestart === undefined ? '' : ', without a restart'}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,
     ),
     ...(more > 0 ? [chalk.dim(`    … and ${plural(more, 'more seed')}, in report.json`)] : []),
   ];

@@ -88,17 +88,15 @@ export async function exploreFile(
     const { workerStatus, broken, shrink, explain } = executor;
     const signal = AbortSignal.any([interrupt.signal, broken]);
     // Print each new kind of failure immediately, because the report may be hours away.
-    const tellFailures = newKinds(({ checker, summary, failures }) => {
-      const { seed, plan: saved } = failures[0]!;
+    const tellFailures = newKinds(({ checker, summary }, { seed, plan: saved, withoutRestart }) => {
+      const how = withoutRestart === undefined ? '' : ', without a restart';
       write(
-        `${chalk.red('✗')} seed ${seed}, ${printableLine(checker)}: ${printableLine(elidedSummary(summary))}`,
+        `${chalk.red('✗')} seed ${seed}${how}, ${printableLine(checker)}: ${printableLine(elidedSummary(withoutRestart ?? summary))}`,
       );
       if (saved !== undefined && hasVerdict(checker)) explain?.(loadSavedPlan(saved, catalogue));
     });
-    const tellKnown = newKinds(({ checker, summary, failures }) =>
-      write(
-        chalk.dim(printableLine(`· seed ${failures[0]!.seed}, known, ${checker}: ${elidedSummary(summary)}`)),
-      ),
+    const tellKnown = newKinds(({ checker, summary }, { seed }) =>
+      write(chalk.dim(printableLine(`· seed ${seed}, known, ${checker}: ${elidedSummary(summary)}`))),
     );
     let hasFallenBack = false;
     const surveyed = options.moments

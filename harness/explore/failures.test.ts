@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { Failures } from './failures.ts';
+
+function groupOf(restarts: readonly boolean[]) {
+  const failures = new Failures();
+  const kept = restarts.map((hasRestart, seed) =>
+    failures.add(
+      [{ checker: 'set-full', kind: 'lost element', summary: `lost ${seed}` }],
+      { seed, folder: `run-${seed}` },
+      hasRestart,
+    ),
+  );
+  return { kept, listed: failures.groups[0]!.failures };
+}
+
+test('a group whose seeds all had a restart also keeps its first seed without one', () => {
+  const { kept, listed } = groupOf([true, true, false, false]);
+  expect(kept).toEqual([true, false, true, false]);
+  expect(listed.slice(1)).toEqual([
+    { seed: 1 },
+    { seed: 2, folder: 'run-2', withoutRestart: 'lost 2' },
+    { seed: 3 },
+  ]);
+});
+
+test('a group whose first seed had no restart keeps only that seed', () => {
+  expect(groupOf([false, true, false]).kept).toEqual([true, false, false]);
+});
