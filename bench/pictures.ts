@@ -1,6 +1,6 @@
 /**
- * `npm run pictures`: regenerates the screenshots in `docs/pictures/`. Captures the dashboard (during a run and at a
- * violation) and the inspector in a real terminal, and the pages of a run and a campaign in a real browser.
+ * `npm run pictures`: regenerates the screenshots in `docs/pictures/`. Captures the dashboard
+ * and the inspector in a real terminal, and the pages of a run and a campaign in a real browser.
  */
 import { execaSync } from 'execa';
 import { readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ try {
   const isBroken = (screen: string): boolean => / 1\d\.\d of 20\.0 s/.test(screen) && / ✗ /.test(screen);
   await picture('dashboard', plan, [{ shows: isBroken, keys: '\x03' }]);
   const bug = ['run', 'plans/bugs/raft-kv/stale-read.yaml', '--out', resultsFolder];
-  await picture('violation', bug, [{ shows: /key "k\d+": process/, keys: 's' }]);
+  execaSync(process.execPath, [CLI_PATH, ...bug]);
   const runs = join(resultsFolder, 'bug-stale-read');
   const run = join(runs, readdirSync(runs).sort().at(-1)!);
   await picture(

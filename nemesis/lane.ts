@@ -146,7 +146,7 @@ export class Lane {
     }
     if ('skipped' in target) this.#record('ok', f, { skipped: target.skipped });
     else if (this.#signal.aborted) this.#record('ok', f, { skipped: 'the run was over' });
-    else if (healed?.aborted) this.#record('ok', f, { skipped: 'it was healed before it was on' });
+    else if (healed?.aborted) this.#record('ok', f, { skipped: 'it was healed before it became active' });
     else await this.#runFault(target.effect, (now) => now + duration, injection);
   }
 

@@ -82,7 +82,7 @@ test('a fault that is healed while it looks for a leader never starts', async ()
   ]);
   expect(scene.records.filter(({ process }) => process === 'nemesis-hand')).toMatchObject([
     { type: 'invoke', f: 'partition.start' },
-    { type: 'ok', f: 'partition.start', value: { skipped: 'it was healed before it was on' } },
+    { type: 'ok', f: 'partition.start', value: { skipped: 'it was healed before it became active' } },
   ]);
   scene.expectHealed();
 });

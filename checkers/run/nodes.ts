@@ -2,7 +2,7 @@
  * Checks that no node crashed.
  *
  * - A node that cannot restart on its own data is a violation (`restarts.ts`).
- * - So is any other crash: an exit that nothing explains (`exits.ts`), or the report of a crashed thread or child process
+ * - So is any other crash: an exit without a known cause (`exits.ts`), or the report of a crashed thread or child process
  *   in the node's output (`logged-crashes.ts`).
  * - A node may halt while its disk fails, if the fault restarts it afterwards, and at any time after its data was
  *   corrupted. The fault lists such nodes in `mayHalt`.

@@ -75,7 +75,7 @@ const allNames: LoadNames = async () =>
 const noNames: LoadNames = () => Promise.resolve({ models: [], workloads: [], checkers: [], levels: [] });
 
 /** Builds commands for help and completion only, without loading the choices of their options. */
-async function commandStubs(names = Object.keys(COMMANDS)): Promise<readonly Command[]> {
+export async function commandStubs(names = Object.keys(COMMANDS)): Promise<readonly Command[]> {
   return Promise.all(names.map((name) => COMMANDS[name]!(noNames)));
 }
 

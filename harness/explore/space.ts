@@ -180,7 +180,7 @@ function checkKept({ nemesis, explore, system, time }: Plan): void {
   const lane = nemesis.findIndex((entry) => !fitsRun(entry, scene));
   if (lane < 0) return;
   throw new UnexplorableError(
-    `nemesis.${lane} can't happen with ${scene.nodes} nodes in ${formatDuration(scene.time)}, which explore may draw; set explore.faults to draw faults that fit, or narrow explore.nodes and explore.time`,
+    `nemesis.${lane} is not possible with ${scene.nodes} nodes in ${formatDuration(scene.time)}, which explore may draw; set explore.faults to draw faults that fit, or narrow explore.nodes and explore.time`,
   );
 }
 

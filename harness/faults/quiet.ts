@@ -18,7 +18,13 @@ export const quiet: FaultDefinition<
   toWritten: ({ fault }) => ({ fault }),
   mistakes: (entry, { path }) =>
     ownProperty(entry, 'always') === true
-      ? [{ path: [...path, 'always'], at: 'name', message: 'a run that is always quiet has no operations' }]
+      ? [
+          {
+            path: [...path, 'always'],
+            at: 'name',
+            message: 'a run with a permanent `quiet` fault has no operations',
+          },
+        ]
       : [],
 
   scheduled: scheduleEntrySchema,

@@ -100,7 +100,7 @@ export class NodeLifecycle<P extends Incarnation> {
 
   checkStartable(): void {
     this.checkNotStopped();
-    if (this.#process !== undefined) throw new Error(`${this.#id} is ${this.state}, so it can't be started`);
+    if (this.#process !== undefined) throw new Error(`${this.#id} is ${this.state}, so it cannot be started`);
   }
 
   /** Returns the current process, or throws an error that names `action`. */

@@ -20,6 +20,10 @@ const EXAMPLES = {
   nodeTest: ['docs/reference/history.md', 'node:test'],
   client: ['docs/guides/clients.md', 'export async function get'],
   clientFields: ['docs/guides/clients.md', 'module: ./client.mjs'],
+  machinesClient: ['docs/guides/machines.md', 'http: 8080'],
+  composeClient: ['docs/guides/compose.md', 'http: 8080'],
+  planModel: ['docs/reference/plan.md', 'model: stack'],
+  statusRule: ['docs/reference/checks.md', 'commitsOwnTerm'],
   sqlClient: ['docs/guides/sql.md', 'enable_seqscan'],
   check: ['docs/guides/javascript.md', 'check(operations)'],
   job: ['systems/mapreduce/README.md', 'export function map'],
@@ -144,6 +148,20 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     },
   );
 
+  /** Writes twice to the example server, which `bug` may make forget, and reads before and after. */
+  function runWithServer(fields: object, bug: string): Promise<string> {
+    const operations = [
+      { client: 0, at: '0ms', f: 'get', key: 'k1' },
+      { client: 0, at: '10ms', f: 'put', key: 'k1', value: 'a' },
+      { client: 0, at: '20ms', f: 'put', key: 'k1', value: 'b' },
+      { client: 0, at: '30ms', f: 'get', key: 'k1' },
+    ];
+    const command = `${JSON.stringify(process.execPath)} http-server.js {ip} ${bug}`;
+    const system = { nodes: 1, command, ports: [8080], ready: { port: 8080 }, ...fields };
+    const workload = { name: 'kv', clients: 1, keys: 1, opTimeout: '20s', operations };
+    return run({ system, workload, time: '3s' });
+  }
+
   test.runIf(process.platform === 'linux').each([
     ['', /\bVALID/],
     ['forgets', /INVALID/],
@@ -151,19 +169,32 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     'the documented client module, against a server with the bugs %j, gives the verdict %s',
     async (bug, verdict) => {
       write('client.mjs', example('client'));
-      const operations = [
-        { client: 0, at: '0ms', f: 'get', key: 'k1' },
-        { client: 0, at: '10ms', f: 'put', key: 'k1', value: 'a' },
-        { client: 0, at: '20ms', f: 'put', key: 'k1', value: 'b' },
-        { client: 0, at: '30ms', f: 'get', key: 'k1' },
-      ];
-      const command = `${JSON.stringify(process.execPath)} http-server.js {ip} ${bug}`;
-      const fields = parse(example('clientFields')) as object;
-      const system = { nodes: 1, command, ports: [8080], ready: { port: 8080 }, ...fields };
-      const workload = { name: 'kv', clients: 1, keys: 1, opTimeout: '20s', operations };
-      expect(await run({ system, workload, time: '3s' })).toMatch(verdict);
+      expect(await runWithServer(parse(example('clientFields')) as object, bug)).toMatch(verdict);
     },
   );
+
+  test.runIf(process.platform === 'linux').each(['machinesClient', 'composeClient'] as const)(
+    'the documented HTTP mapping %s reads and writes a correct server',
+    async (name) => {
+      const { system } = parse(example(name)) as { system: { client: object } };
+      expect(await runWithServer({ client: { ...system.client, to: undefined } }, '')).toMatch(/\bVALID/);
+    },
+  );
+
+  test('the documented workload with the model `stack` gives a valid run on a correct stack', async () => {
+    const system = { name: join(repositoryRoot, 'dist/workloads/testing/one-stack.js') };
+    const fields = parse(example('planModel')) as object;
+    expect(await run({ system, host: 'sim', time: '2s', ...fields })).toMatch(/\bVALID/);
+  });
+
+  test('the documented status rule reports only a leader that commits an entry of an earlier term', async () => {
+    const before = "const before = { role: 'leader', term: 3, commit: 1 };";
+    const calls =
+      'for (const commitTerm of [3, 2]) console.log(commitsOwnTerm({ ...before, commit: 2, commitTerm }, before));';
+    expect(await script(example('statusRule'), before, calls)).toBe(
+      'undefined\nthe leader of term 3 committed up to an entry of term 2',
+    );
+  });
 
   test.runIf(existsSync('/usr/lib/postgresql'))(
     'the documented SQL client appends to lists and reads them',

@@ -70,7 +70,7 @@ export class Store {
     const torn = this.log.recover();
     this.#lineage.recover();
     if (torn !== undefined) {
-      this.#env.log('torn tail of the log cut off', torn);
+      this.#env.log('truncated the incomplete end of the log', torn);
       this.#env.reached('torn-tail');
     }
     const { index, term } = snapshot?.position ?? { index: 0, term: 0 };

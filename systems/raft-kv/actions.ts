@@ -26,7 +26,7 @@ function membershipAction(isMember: boolean): NodeAction['run'] {
         if (ok !== undefined) return done({ answer: isMember ? 'added' : 'removed' });
         if (refused === 'no-change') return done({ idle: String(why) });
         if (refused === 'bad-request') return done({ error: String(why) });
-        if (env.now() >= deadline) return done({ idle: 'no leader did it in time' });
+        if (env.now() >= deadline) return done({ idle: 'no leader completed the change in time' });
         const next = refused === 'later' ? asked : typeof leader === 'string' ? leader : nextNode(env, asked);
         env.after(RETRY_DELAY_MS, () => ask(next));
       });

@@ -112,7 +112,7 @@ export class Member<M extends Machine = Machine> {
     const snapshot = this.snapshots.recover();
     const torn = this.log.recover();
     if (torn !== undefined) {
-      this.env.log('torn tail of the log cut off', torn);
+      this.env.log('truncated the incomplete end of the log', torn);
       this.env.reached('torn-tail');
     }
     if (this.log.start.index > (snapshot?.position.index ?? 0)) {

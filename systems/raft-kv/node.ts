@@ -112,7 +112,8 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
       return refuse(`there is no ${node}`, 'bad-request');
     if (members.includes(node) === isMember)
       return refuse(`${node} is ${isMember ? 'a' : 'no'} member already`);
-    if (!isMember && members.length <= least) return refuse(`there are never fewer than ${least} members`);
+    if (!isMember && members.length <= least)
+      return refuse(`the cluster cannot have fewer than ${least} members`);
     // Two concurrent changes could have disjoint majorities. The same applies to a change in this term and one from an
     // earlier leader, until an entry of this term is committed.
     const isSettled = !this.#isChanging && membership.changedAt <= commit && log.termAt(commit) === term;

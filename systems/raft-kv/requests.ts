@@ -16,11 +16,11 @@ export function parseRequest(body: Json): Request | string {
   if (f === 'get')
     return isText(key, MAX_KEY_LENGTH)
       ? { f, key }
-      : `a key is a string of up to ${MAX_KEY_LENGTH} characters`;
+      : `a key must be a string of up to ${MAX_KEY_LENGTH} characters`;
   if (f === 'members') {
     const { node, isMember } = body;
     if (typeof node !== 'string' || typeof isMember !== 'boolean')
-      return 'a change has a node and `isMember`';
+      return 'a membership change needs a node and `isMember`';
     return { f, change: { node, isMember } };
   }
   const command = commandOf(f, session, seq, key, value);

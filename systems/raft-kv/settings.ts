@@ -30,13 +30,13 @@ export const options = {
   },
   leaseReads: {
     about:
-      'The leader answers reads on a lease (thesis §6.4.1), without asking a majority each time. Safe only while clocks keep to `clockBound`: not under clock faults beyond it.',
+      'The leader answers reads on a lease (thesis §6.4.1), without asking a majority each time. Safe only while clock errors stay within `clockBound`.',
     kind: 'flag',
     default: false,
   },
   clockBound: {
     about:
-      'With `leaseReads`: the most time that a clock may lose within two election timeouts, by drift or by a jump. Leases are this much shorter than the election timeout.',
+      'With `leaseReads`: the maximum time that a clock may lose within two election timeouts, by drift or by a jump. Leases are this much shorter than the election timeout.',
     kind: 'duration',
     default: 50,
     min: 0,

@@ -152,7 +152,7 @@ function parseRequest(body: Json): TransactionRequest | string {
   if (!isObject(body) || body.f !== 'txn') return 'a request is a transaction: txn';
   const { session = 0, seq = 0, value: steps } = body;
   if (!areSteps(steps))
-    return 'a transaction is a list of steps: [r, key, null], [append, key, value], [w, key, value]';
+    return 'a transaction must be a list of steps: [r, key, null], [append, key, value], [w, key, value]';
   if (!isCount(session) || !isCount(seq) || (seq === 0 && !readsOnly(steps)))
     return 'its session or seq is missing';
   return { session, seq, steps };

@@ -89,7 +89,7 @@ function malformedError({ id, call, return: end }: Operation): MalformedHistory 
   if (!Number.isFinite(call)) return new MalformedHistory(id, `operation ${id} is called at ${call}`);
   if (!(end >= call))
     return new MalformedHistory(id, `operation ${id} is called at ${call} and returns at ${end}`);
-  return new MalformedHistory(id, `operation ${id} never returns and has an output`);
+  return new MalformedHistory(id, `operation ${id} has an output, but never returns`);
 }
 
 /** Converts events to operations, using list indices as times. */
@@ -102,7 +102,7 @@ export function toOperations<I, O>(events: readonly Event<I, O>[]): Operation<I,
       const { id, process, input } = event;
       operations.set(id, { id, process, input, output: undefined, call: at, return: Infinity });
     } else {
-      if (!open) throw new MalformedHistory(event.id, `operation ${event.id} returns and was not called`);
+      if (!open) throw new MalformedHistory(event.id, `operation ${event.id} returns, but was never called`);
       if (open.return !== Infinity)
         throw new MalformedHistory(event.id, `operation ${event.id} returns twice`);
       operations.set(event.id, { ...open, output: event.output, return: at });

@@ -20,7 +20,7 @@ export function whyUnwritable(reporters: readonly Reporter[]): string | undefine
       tryWriting(reporter.file);
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
-      return `--reporter junit=${reporter.file} can't be written: ${why}; choose another file. Nothing was started`;
+      return `--reporter junit=${reporter.file} cannot be written: ${why}; choose another file. Nothing was started`;
     }
   }
   return undefined;

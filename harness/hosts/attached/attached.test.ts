@@ -120,7 +120,7 @@ test('a fault on running servers counts only if its effect is observed', { tags:
     { nemesis: [once('crash')] },
   );
   expect(idle.exitCode, idle.all).toBe(2);
-  expect(site.recorded()).toContain('the sign of the crash of db did not appear');
+  expect(site.recorded()).toContain('the effect of the crash of db did not appear');
   expect(existsSync(join(site.folder, 'undone'))).toBe(true);
 });
 

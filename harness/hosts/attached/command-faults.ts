@@ -61,7 +61,7 @@ export class CommandFaults {
     const { name, isSeen, sign, start } = injection;
     if (this.isActive(name)) return;
     if (!(await waitUntilObserved(false, isSeen, BEGIN_TIMEOUT)))
-      throw new Error(`${name} was not started, because its sign was already there: ${sign}`);
+      throw new Error(`${name} was not started, because its effect was already observed: ${sign}`);
     const guard = new GuardedFault(injection);
     const active: ActiveFault = { injection, guard };
     this.#active.set(name, active);
@@ -73,7 +73,9 @@ export class CommandFaults {
     try {
       await withCommandTimeout(start, guard.started);
       if (!(await waitUntilObserved(true, check, BEGIN_TIMEOUT)))
-        throw new Error(`\`${start.join(' ')}\` succeeded, but the sign of ${name} did not appear: ${sign}`);
+        throw new Error(
+          `\`${start.join(' ')}\` succeeded, but the effect of ${name} did not appear: ${sign}`,
+        );
     } catch (error) {
       this.#active.delete(name);
       await withCommandTimeout(injection.stop, guard.stop()).catch((another: unknown) => {

@@ -9,7 +9,7 @@
 export class NondeterminismError extends Error {
   constructor(node: string, what: string, instead: string) {
     super(
-      `node code of ${node} used ${what}, which a simulation can't repeat; ${instead} (systems/contract.ts)`,
+      `node code of ${node} used ${what}, which a simulation cannot repeat; ${instead} (systems/contract.ts)`,
     );
     this.name = 'NondeterminismError';
   }

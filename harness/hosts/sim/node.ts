@@ -107,7 +107,7 @@ export class SimNode {
   }
 
   start(): void {
-    if (this.#node !== undefined) throw new Error(`${this.id} is ${this.#state}, so it can't be started`);
+    if (this.#node !== undefined) throw new Error(`${this.id} is ${this.#state}, so it cannot be started`);
     this.#generation++;
     this.#timers = new Map();
     this.#state = 'up';

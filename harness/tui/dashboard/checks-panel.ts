@@ -40,7 +40,7 @@ export function checkLines(picture: DashboardState): readonly Line[] {
       picture.watchLost === undefined;
     const text = isWatchedNow
       ? check === 'linearizable'
-        ? `every completion is checked against all orders that are possible; ${keysText(watched) || 'no key yet'}`
+        ? `every completion is checked against all possible orders; ${keysText(watched) || 'no key yet'}`
         : 'checked against the status of every node, four times a second'
       : 'checked after the run';
     return [span(` ${check}  `, 'bold'), span(text)];

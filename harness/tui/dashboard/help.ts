@@ -8,7 +8,7 @@ const KEYS: readonly (readonly [key: string, does: string])[] = [
   ['← →', 'show the log of the previous or next node'],
   ['p', 'pause or resume the workload; faults and the clock keep running'],
   ['f', 'inject a fault by hand; it is recorded, and replay repeats it'],
-  ['h', 'heal the fault that was started by hand'],
+  ['h', 'heal the manual fault'],
   ['e', 'end the run early: heal, do the final reads, check the history'],
   ['s c i', 'after a violation: stop, continue, stop and inspect'],
   ['ctrl-c', 'abort: clean up immediately; the verdict is unknown'],

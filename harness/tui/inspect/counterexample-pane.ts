@@ -259,7 +259,7 @@ function stepLines(shown: Counterexample, step: Step, place: string, width: numb
 function whyNoOrder(shown: Counterexample, width: number): readonly Line[] {
   const operation = shown.operations.find(({ id }) => id === shown.blocked);
   return wrapText(
-    `Nothing explains op ${shown.blocked}, process ${operation?.process}: ${operation?.text}. Stepping is not available, because there are too many operations or the plan's model is unknown.`,
+    `No valid order allows op ${shown.blocked}, process ${operation?.process}: ${operation?.text}. Stepping is not available, because there are too many operations or the plan's model is unknown.`,
     width,
   );
 }

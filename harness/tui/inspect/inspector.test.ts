@@ -97,7 +97,7 @@ test('the ops view jumps to the violation, applies filters with inline errors, a
   const terminal = inspect([EARLIER]);
   await terminal.frame('[1 summary]');
   terminal.type('v');
-  await sees(await terminal.frame('no order of the operations explains it'), 'violation');
+  await sees(await terminal.frame('no valid order allows it'), 'violation');
   terminal.type('\r');
   await sees(await terminal.frame('A fault was active'), 'op');
   terminal.type('\x1b');

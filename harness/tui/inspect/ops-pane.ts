@@ -235,7 +235,7 @@ export class OpsPane implements Pane {
     if (this.#terms.length > 0) this.filterBy('');
     this.goTo({ kind: 'op', index });
     this.#host.say(
-      `✗ op ${index}${violations.length > 1 ? `, ${this.#violation + 1} of ${violations.length}` : ''}: ${this.#run.involved.has(index) ? 'no order of the operations explains it' : 'a check names it, see the summary'}`,
+      `✗ op ${index}${violations.length > 1 ? `, ${this.#violation + 1} of ${violations.length}` : ''}: ${this.#run.involved.has(index) ? 'no valid order allows it' : 'a check names it, see the summary'}`,
       'bad',
     );
   }

@@ -34,7 +34,7 @@ export class Holdings {
         this.env.log('a replica is damaged', { handle, at: found.damagedAt });
         this.env.reached('damage-found');
       } else if (found !== undefined && found.torn > 0) {
-        this.env.log('torn tail of a chunk cut off', { handle, bytes: found.torn });
+        this.env.log('truncated the incomplete end of a chunk', { handle, bytes: found.torn });
         this.env.reached('torn-tail');
       }
     }

@@ -34,7 +34,7 @@ export class Ledger {
       },
     );
     if (torn > 0) {
-      this.#env.log('torn tail of the operation log cut off', { bytes: torn });
+      this.#env.log('truncated the incomplete end of the operation log', { bytes: torn });
       this.#env.reached('torn-tail');
     }
     if (this.log.last > 0) this.#env.reached('recovered');

@@ -34,7 +34,8 @@ const FILE_NAME_PATTERN = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 
 /** Parses a job specification, or returns an error message. `module` is the path of the user's job module, or ''. */
 export function parseSpec(json: Json | undefined, module: string): JobSpec | string {
-  if (typeof json !== 'object' || json === null || !('kind' in json)) return 'a job is an object with a kind';
+  if (typeof json !== 'object' || json === null || !('kind' in json))
+    return 'a job must be an object with a kind';
   const { kind, pattern, reducers } = json;
   if (!isIntegerBetween(reducers, 1, MAX_REDUCERS)) return `a job has 1 to ${MAX_REDUCERS} reducers`;
   const job = jobOf(kind, pattern, module);
@@ -87,7 +88,8 @@ function inputOf(json: { readonly [key: string]: Json }): Pick<JobSpec, 'splits'
       },
     };
   }
-  if (!isIntegerBetween(seed, 0, Number.MAX_SAFE_INTEGER)) return 'a job has a seed, texts or files to read';
+  if (!isIntegerBetween(seed, 0, Number.MAX_SAFE_INTEGER))
+    return 'a job needs a seed, texts or files to read';
   if (!isIntegerBetween(splits, 1, MAX_SPLITS)) return `a job has 1 to ${MAX_SPLITS} splits`;
   if (!isIntegerBetween(size, 1, MAX_SIZE)) return `the size of a split is 1 to ${MAX_SIZE} characters`;
   return { splits, textOf: (split) => textFromSeed(seed, split, size) };

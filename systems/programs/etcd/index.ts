@@ -67,7 +67,7 @@ export const system: ProgramSystem = {
     snapshotCount: count('entries between snapshots of the Raft log'),
     compactionBatch: count('versions that a compaction removes at a time'),
     commitInterval: durationOption('longest time between commits of the database file'),
-    commitBatch: count('most changes between commits of the database file'),
+    commitBatch: count('maximum number of changes between commits of the database file'),
     electionTimeout: durationOption('election timeout; the heartbeat interval is a tenth of it'),
     progressInterval: durationOption('time between progress notices on an idle watch (3.4.13 and later)'),
   },

@@ -60,7 +60,7 @@ export class ResponseReader {
   #takeUntil(delimiter: string): string | undefined {
     const end = this.#unread.indexOf(delimiter, 0, 'latin1');
     if (end < 0 && this.#unread.length > MAX_HEADER_BYTES)
-      throw new Error('the HTTP response has too long a header');
+      throw new Error('the header of the HTTP response is too long');
     if (end < 0) return undefined;
     const text = this.#unread.toString('latin1', 0, end);
     this.#unread = this.#unread.subarray(end + delimiter.length);

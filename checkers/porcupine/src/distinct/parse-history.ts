@@ -67,7 +67,7 @@ export function read<I, O>(
         break;
       }
       case 'take':
-        if (known) return undecidedResult(`operation ${operation.id} returned, and its answer is unknown`);
+        if (known) return undecidedResult(`operation ${operation.id} returned, but its result is unknown`);
         takes.push(operation);
         break;
       case 'empty':

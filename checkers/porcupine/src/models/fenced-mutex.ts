@@ -70,5 +70,5 @@ function tokenOf(answer: Answer | undefined): number | undefined {
   const { value } = answer;
   if (value === undefined || value === null) return undefined;
   if (typeof value === 'number' && Number.isSafeInteger(value)) return value;
-  throw new TypeError(`a fencing token is an integer, not ${JSON.stringify(value)}`);
+  throw new TypeError(`a fencing token must be an integer, not ${JSON.stringify(value)}`);
 }

@@ -41,7 +41,8 @@ export function priorityQueue(): Model<List, PriorityQueueInput, Answer> {
 }
 
 function insertSorted(state: List, value: number): List {
-  if (typeof value !== 'number') throw new TypeError(`a priority is a number, not ${JSON.stringify(value)}`);
+  if (typeof value !== 'number')
+    throw new TypeError(`a priority must be a number, not ${JSON.stringify(value)}`);
   const smaller: number[] = [];
   let rest = state;
   while (rest.tail !== undefined && typeof rest.head === 'number' && rest.head < value) {

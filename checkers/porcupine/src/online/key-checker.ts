@@ -329,7 +329,7 @@ export class KeyChecker<S, I, O> {
   #tooLate({ id }: OnlineOperation<S, I>): void {
     this.#lateResultReason ??= {
       kind: 'late',
-      message: `operation ${id} was open for too long to be remembered, and was then resolved`,
+      message: `operation ${id} completed after it had been pending for too long to be kept`,
       costly: [],
     };
   }

@@ -24,7 +24,7 @@ export function whyNotMinimal<S, I, O>(
   const needed = seen.filter((operation) => ids.has(operation.id));
   const others = seen.filter((operation) => !ids.has(operation.id));
   if (!minimal) return 'it was not found out whether it is minimal';
-  if (!ids.has(blocked.id)) return 'it lacks the operation that nothing explains';
+  if (!ids.has(blocked.id)) return 'it lacks the operation that cannot be linearized';
   if (!isAlwaysInvalid(model, needed, others)) return 'some of the others make it valid';
   for (const one of needed) {
     // Skip the operation at which the check failed: another operation that returned at the same time may be a violation

@@ -43,7 +43,7 @@ export function placeOperations<S, I, O>(known: PartitionFacts<S, I, O>, budget:
   const sweep = new PlacementSweep(known, budget);
   if (sweep.run(lookers.subarray(0, looking))) return rowLinearizationOf(known, sweep.slots);
   const wrong = sweep.stuck === NONE ? undefined : provenWithoutLaterWrite(known, sweep.stuck);
-  return wrong ?? undecided('a failed cas fits nowhere in this order');
+  return wrong ?? undecided('a failed cas has no valid position in this order');
 }
 
 class PlacementSweep<S, I, O> {

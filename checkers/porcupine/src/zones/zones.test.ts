@@ -209,7 +209,7 @@ const REGISTER: readonly Row[] = [
     // The second cas could only take effect together with the write of 1. The third cas is called after the second
     // returned, so it could not.
     'the same, where of two one after the other the first would come last',
-    'a failed cas fits nowhere in this order',
+    'a failed cas has no valid position in this order',
     `write 1              |-----------|
      write 2                |--------------|
      cas nil 9 → mismatch     |-|
@@ -219,7 +219,7 @@ const REGISTER: readonly Row[] = [
   ],
   [
     'the same, where another cas failed before the later write was called',
-    'a failed cas fits nowhere in this order',
+    'a failed cas has no valid position in this order',
     `write 9              |-|
      write 2                  |---------------|
      cas 9 4 → mismatch         |---|
@@ -228,7 +228,7 @@ const REGISTER: readonly Row[] = [
   ],
   [
     'two failed cas that each need the other order',
-    'a failed cas fits nowhere in this order',
+    'a failed cas has no valid position in this order',
     `write 1              |---------|
      write 2                |----|
      cas 2 4 → mismatch                |--|
@@ -298,7 +298,7 @@ const KV: readonly Row[] = [
   ],
   [
     'a cas that failed on what two appends certainly made',
-    'a failed cas fits nowhere in this order',
+    'a failed cas has no valid position in this order',
     `append a                |-----|
      append a                  |----|
      cas nil b → mismatch    |----------|
