@@ -37,7 +37,7 @@ describe('a benchmarked program', () => {
     },
   );
 
-  test('a program that exceeds the memory limit is stopped', async () => {
+  test('a program that exceeds the memory limit is stopped', { tags: ['deep'] }, async () => {
     const grow = 'const all = []; setInterval(() => all.push(Buffer.alloc(2e7, 1)), 5)';
     const performed = await runContestant(program([LOADED], grow), { seconds: 60, bytes: 3e8 });
     expect(performed.end).toEqual({ kind: 'memory', bytes: 3e8 });

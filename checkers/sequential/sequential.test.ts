@@ -245,7 +245,7 @@ function isSequential(history: readonly Op[]): boolean {
 }
 
 describe('properties of sequential', () => {
-  const runs = { numRuns: draws(1000) };
+  const runs = { numRuns: draws(1000, 33) };
 
   /** Asserts that the verdict agrees with brute force, and counts which method decided it. */
   function agrees(history: readonly Op[], count: Map<string, number>): void {
@@ -273,10 +273,10 @@ describe('properties of sequential', () => {
     fc.assert(
       fc.property(oneAfterTheOther, (history) => agrees(history, count)),
       // About one history in 180 is found invalid by the search, so this many runs always give more than five.
-      { numRuns: draws(5000) },
+      { numRuns: draws(5000, 166) },
     );
     expect(count.get('valid by search')).toBeGreaterThan(draws(100));
-    if (draws(5000) === 5000) expect(count.get('invalid by search')).toBeGreaterThan(5);
+    if (draws(5000, 166) === 5000) expect(count.get('invalid by search')).toBeGreaterThan(5);
   });
 
   test('the order reported for a valid history is legal', () => {

@@ -84,7 +84,7 @@ test.for<Write>(['append', 'w'])(
   { tags: ['drawn'] },
   (write) => {
     const summaries: string[] = [];
-    for (let seed = 1; seed <= draws(5000); seed++) {
+    for (let seed = 1; seed <= draws(5000, 166); seed++) {
       const transactions = randomHistory(seed, write);
       const { verdict, summary } = check(transactions);
       const expected = holds(write, transactions) ? 'valid' : 'invalid';

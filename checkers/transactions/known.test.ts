@@ -24,6 +24,7 @@ test.each(['lists', 'registers'] as const)(
 
 test.each(['lists', 'registers'] as const)(
   '%s: the online check reports no violation for a valid history',
+  { tags: ['deep'] },
   (on) => {
     const checker = new OnlineTransactions('serializable');
     for (const op of simulate({ transactions: 5000, on, isolation: 'serializable', hot: 5 })) {

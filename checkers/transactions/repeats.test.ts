@@ -25,7 +25,7 @@ test.each(['lists', 'registers'] as const)(
   { tags: ['drawn'] },
   (on) => {
     const counts = { holds: 0, broken: 0, undecided: 0 };
-    for (let seed = 1; seed <= draws(10_000); seed++) {
+    for (let seed = 1; seed <= draws(10_000, 333); seed++) {
       const ops = withRepeats(seed, on);
       const found = compareWithBruteForce(ops, on, { x: on === 'lists' ? [0] : 0 });
       expect(differenceIn(ops, found), `seed ${seed}`).toBeUndefined();
@@ -41,7 +41,7 @@ test(
   { tags: ['drawn'] },
   () => {
     const found = new Set<string>();
-    for (let seed = 1; seed <= draws(4000); seed++) {
+    for (let seed = 1; seed <= draws(4000, 133); seed++) {
       const ops = randomTransactions(seed, 'registers', 5).map((op): Op => {
         const steps = op.value as [string, string, Json][];
         return {

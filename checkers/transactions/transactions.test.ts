@@ -226,7 +226,7 @@ test('each isolation level implies the weaker ones', () => {
 });
 
 /** The number of small random histories, enough for each level to be both satisfied and violated. */
-const HISTORIES = draws(15_000);
+const HISTORIES = draws(15_000, 500);
 
 test(
   'the levels of random list histories equal those found by trying every order of transactions',

@@ -244,14 +244,14 @@ describe('run', () => {
     expect(readdirSync(join(folder, 'results', 'small'))).toHaveLength(2);
   });
 
-  test('an unwritable results folder gives a clear error and exit code 255', async () => {
+  test('an unwritable results folder gives a clear error and exit code 255', { tags: ['deep'] }, async () => {
     writeFileSync(join(folder, 'taken'), '');
     const run = await start('run', plan(), '--out', 'taken/results');
     expect(run.exitCode).toBe(255);
     expect(run.stderr).toMatch(/^faultline: cannot use a file or folder: .*--out for run folders\)$/);
   });
 
-  test('Ctrl-C cleans up, checks the partial history and exits with 130', async () => {
+  test('Ctrl-C cleans up, checks the partial history and exits with 130', { tags: ['deep'] }, async () => {
     const child = start('run', plan(), '--time', '10m');
     for await (const line of child) if (line.includes('▼ partition')) child.kill('SIGINT');
     const run = await child;

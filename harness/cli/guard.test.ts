@@ -188,7 +188,7 @@ test('an error while loading a command is printed on one line, with exit code 25
   expect(list.stderr).toContain('thrown here');
 });
 
-test('a deleted working directory is reported, with exit code 255', async () => {
+test('a deleted working directory is reported, with exit code 255', { tags: ['deep'] }, async () => {
   const gone = ['-c', 'mkdir gone; cd gone; rmdir ../gone; exec "$@"', 'sh', process.execPath, program];
   const run = await execa('sh', [...gone, 'run', join(folder, 'small.yaml')], { cwd: folder, reject: false });
   expect(run.exitCode).toBe(255);
@@ -206,6 +206,7 @@ test('a command that never finishes is reported, with exit code 255', async () =
 
 test.runIf(process.platform === 'linux')(
   'a write error on stdout is reported, with exit code 255',
+  { tags: ['deep'] },
   async () => {
     const full = ['-c', 'exec "$@" >/dev/full', 'sh', process.execPath, program, 'list', 'bugs'];
     const list = await execa('sh', full, { reject: false });

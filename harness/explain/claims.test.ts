@@ -345,7 +345,7 @@ function citationsHold(sentence: string, records: readonly Record[]): boolean {
   return true;
 }
 
-const HISTORIES = draws(1000);
+const HISTORIES = draws(1000, 33);
 
 describe.each(Object.keys(models))('%s', (model) => {
   test('no sentence of an explanation contradicts the history', { tags: ['drawn'] }, async () => {

@@ -82,19 +82,23 @@ describe('defaults', () => {
     );
   });
 
-  test('some seeds restart all nodes while one is cut off, but only with faults that the plan allows', () => {
-    const hasCatchUp = ({ nemesis: [cut, restart] }: Plan) => {
-      if (cut?.timing.kind !== 'clock' || restart?.timing.kind !== 'clock') return false;
-      const delay = restart.timing.after! - cut.timing.after!;
-      const isDuringCut = cut.fault === 'partition' && delay > 0 && delay < cut.timing.for.min;
-      return isDuringCut && 'target' in restart && restart.target === 'all';
-    };
-    expect(plansOf(swarm(''), 200).filter(hasCatchUp).length).toBeGreaterThanOrEqual(30);
-    expect(faultsOf(plansOf(swarm('explore: { faults: [partition, pause] }')))).toEqual([
-      'partition',
-      'pause',
-    ]);
-  });
+  test(
+    'some seeds restart all nodes while one is cut off, but only with faults that the plan allows',
+    { tags: ['deep'] },
+    () => {
+      const hasCatchUp = ({ nemesis: [cut, restart] }: Plan) => {
+        if (cut?.timing.kind !== 'clock' || restart?.timing.kind !== 'clock') return false;
+        const delay = restart.timing.after! - cut.timing.after!;
+        const isDuringCut = cut.fault === 'partition' && delay > 0 && delay < cut.timing.for.min;
+        return isDuringCut && 'target' in restart && restart.target === 'all';
+      };
+      expect(plansOf(swarm(''), 200).filter(hasCatchUp).length).toBeGreaterThanOrEqual(30);
+      expect(faultsOf(plansOf(swarm('explore: { faults: [partition, pause] }')))).toEqual([
+        'partition',
+        'pause',
+      ]);
+    },
+  );
 
   test('periodic faults keep their types, and a plan with an action keeps its faults', () => {
     expect(faultsOf(plansOf(swarm('nemesis: [{ fault: pause, every: 3s, for: 1s }]'), 5))).toEqual(['pause']);
@@ -243,7 +247,7 @@ test('a host that has run one seed is tried for every later seed', async () => {
   expect(outcomes.map((outcome) => 'fallback' in outcome)).toEqual([false, true, true, true, true, false]);
 });
 
-test('steering tries every pair of variants early', async () => {
+test('steering tries every pair of variants early', { tags: ['deep'] }, async () => {
   const space = swarm(`explore:
   faults: []
   variants:
@@ -255,13 +259,17 @@ test('steering tries every pair of variants early', async () => {
   expect(distinct(pairs)).toHaveLength(16);
 });
 
-test('steering gives each choice the same share, however many combinations it has', async () => {
-  const space = swarm(`explore:
+test(
+  'steering gives each choice the same share, however many combinations it has',
+  { tags: ['deep'] },
+  async () => {
+    const space = swarm(`explore:
   faults: []
   variants:
     a: { wide: { time: 1s }, narrow: { time: 2s, explore.variants.b: { only: { settle: 9s } } } }
     b: { b1: { settle: 1s }, b2: { settle: 2s }, b3: { settle: 3s }, b4: { settle: 4s } }`);
-  const settles: number[] = [];
-  await run(space, ({ settle }) => (settles.push(settle! / 1000), judged()), { seeds: 16 });
-  expect(settles.toSorted().join('')).toBe('1122334499999999');
-});
+    const settles: number[] = [];
+    await run(space, ({ settle }) => (settles.push(settle! / 1000), judged()), { seeds: 16 });
+    expect(settles.toSorted().join('')).toBe('1122334499999999');
+  },
+);

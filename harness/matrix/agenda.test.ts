@@ -83,7 +83,7 @@ test('the matrix rejects an invalid plan', () => {
   expect(() => agendaOf(folder, catalogue)).toThrow(BadPlan);
 });
 
-test('every built-in seeded bug has a plan that enables it, and a swarm', async () => {
+test('every built-in seeded bug has a plan that enables it, and a swarm', { tags: ['deep'] }, async () => {
   const all = await loadCatalogue();
   const { aims } = agendaOf(shippedPlans()!, all);
   expect(aims.length).toBeGreaterThanOrEqual(16);

@@ -61,7 +61,7 @@ test(
   },
 );
 
-test('shrinking is deterministic', async () => {
+test('shrinking is deterministic', { tags: ['deep'] }, async () => {
   const once = async () => {
     const shrunk = await shrinkRun(planOf('plans/bugs/raft-kv/ack-before-commit.yaml', 1), {
       catalogue,
@@ -78,7 +78,7 @@ test('a plan that does not fail is not shrunk', async () => {
   expect(await shrinkRun(correct, { catalogue, budget: HOUR })).toBeUndefined();
 });
 
-test('a plan that is already minimal is unchanged', async () => {
+test('a plan that is already minimal is unchanged', { tags: ['deep'] }, async () => {
   const first = await shrinkRun(planOf('plans/bugs/raft-kv/ack-before-commit.yaml', 1), {
     catalogue,
     budget: HOUR,

@@ -157,23 +157,27 @@ describe('each format is detected', () => {
     expect(torn.map(({ line }) => line)).toEqual([2]);
   });
 
-  test('truncated gzip data is treated like a truncated line, at any position', async () => {
-    const lines = Array.from({ length: 400 }, (_, index) =>
-      JSON.stringify({ index, time: index, process: index, type: 'invoke', f: 'put', value: index * 7919 }),
-    );
-    const whole = gzipSync(lines.map((line) => `${line}\n`).join(''));
-    const found: number[] = [];
-    for (let bytes = whole.length - 1; bytes > 120; bytes -= 97) {
-      const torn: TornLine[] = [];
-      const { ops } = await read(whole.subarray(0, bytes), { onTorn: (line) => torn.push(line) });
-      expect(ops.map(({ index }) => index)).toEqual(Array.from(ops.keys()));
-      expect(torn.map(({ line }) => line)).toEqual([ops.length + 1]);
-      found.push(ops.length);
-    }
-    expect(found).toEqual([...found].sort((a, b) => b - a));
-    expect(found[0]).toBe(400);
-    expect(found.at(-1)).toBeLessThan(40);
-  });
+  test(
+    'truncated gzip data is treated like a truncated line, at any position',
+    { tags: ['deep'] },
+    async () => {
+      const lines = Array.from({ length: 400 }, (_, index) =>
+        JSON.stringify({ index, time: index, process: index, type: 'invoke', f: 'put', value: index * 7919 }),
+      );
+      const whole = gzipSync(lines.map((line) => `${line}\n`).join(''));
+      const found: number[] = [];
+      for (let bytes = whole.length - 1; bytes > 120; bytes -= 97) {
+        const torn: TornLine[] = [];
+        const { ops } = await read(whole.subarray(0, bytes), { onTorn: (line) => torn.push(line) });
+        expect(ops.map(({ index }) => index)).toEqual(Array.from(ops.keys()));
+        expect(torn.map(({ line }) => line)).toEqual([ops.length + 1]);
+        found.push(ops.length);
+      }
+      expect(found).toEqual([...found].sort((a, b) => b - a));
+      expect(found[0]).toBe(400);
+      expect(found.at(-1)).toBeLessThan(40);
+    },
+  );
 });
 
 test('a CSV table is read despite leading comments, mixed line endings and spreadsheet number formats', async () => {
@@ -436,7 +440,7 @@ describe('printed histories round-trip', () => {
         // An indented line always goes to the full parser.
         expect((await read(textWith(''))).ops).toEqual((await read(textWith(' '))).ops);
       }),
-      { numRuns: draws(1000) },
+      { numRuns: draws(1000, 33) },
     );
   });
 
@@ -486,7 +490,7 @@ describe('printed histories round-trip', () => {
           if (op !== undefined) expect(op).toEqual(JSON.parse(text));
         },
       ),
-      { numRuns: draws(20_000) },
+      { numRuns: draws(20_000, 666) },
     );
   });
 });
@@ -508,18 +512,22 @@ test('arbitrary bytes are read or rejected without a crash', async () => {
         });
       },
     ),
-    { numRuns: draws(1000) },
+    { numRuns: draws(1000, 33) },
   );
 });
 
-test('the size limit applies to one op, not to the object that wraps the history', async () => {
-  const long = 'x'.repeat(1000);
-  const rows = Array.from({ length: 9000 }, (_, i) =>
-    ['invoke', 'ok'].map((type) => ({ process: 0, type, f: 'write', value: `${i} ${long}`, time: i })),
-  ).flat();
-  const { format, ops } = await read(JSON.stringify({ nodes: 3, history: rows }));
-  expect(format).toBe('json');
-  expect(ops).toHaveLength(18_000);
-  const one = { process: 0, type: 'invoke', f: 'write', value: long.repeat(17_000) };
-  await expect(read(JSON.stringify(one))).rejects.toThrow(/expected an op, but .* is longer than/);
-});
+test(
+  'the size limit applies to one op, not to the object that wraps the history',
+  { tags: ['deep'] },
+  async () => {
+    const long = 'x'.repeat(1000);
+    const rows = Array.from({ length: 9000 }, (_, i) =>
+      ['invoke', 'ok'].map((type) => ({ process: 0, type, f: 'write', value: `${i} ${long}`, time: i })),
+    ).flat();
+    const { format, ops } = await read(JSON.stringify({ nodes: 3, history: rows }));
+    expect(format).toBe('json');
+    expect(ops).toHaveLength(18_000);
+    const one = { process: 0, type: 'invoke', f: 'write', value: long.repeat(17_000) };
+    await expect(read(JSON.stringify(one))).rejects.toThrow(/expected an op, but .* is longer than/);
+  },
+);

@@ -66,7 +66,7 @@ test('a history that mixes list and register transactions cannot be checked', ()
   expect(summary).toContain('on registers, and this one is on lists');
 });
 
-const HISTORIES = draws(4000);
+const HISTORIES = draws(4000, 133);
 
 test(
   'the levels of random register histories equal those found by trying every schedule and write order',

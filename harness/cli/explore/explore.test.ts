@@ -70,7 +70,7 @@ describe('a correct system', () => {
     expect(existsSync(join(folder, 'results', 'small'))).toBe(true);
   });
 
-  test('the text output lists reached and unreached marks', async () => {
+  test('the text output lists reached and unreached marks', { tags: ['deep'] }, async () => {
     const run = await faultline('explore', plan(), '--seeds', '2', '--set', 'explore.lanes=0', '--verbose');
     expect(run.exitCode).toBe(0);
     expect(run.stdout).toMatch(/^2 seeds, 0 violations, 2 valid$/m);
@@ -162,7 +162,7 @@ test(
   },
 );
 
-test('Ctrl-C stops immediately and reports the partial result', async () => {
+test('Ctrl-C stops immediately and reports the partial result', { tags: ['deep'] }, async () => {
   const running = start('explore', plan(PLAN.replace('2s', '60s')), '--seeds', '100000', '--json');
   await new Promise((resolve) => running.stderr!.once('data', resolve));
   running.kill('SIGINT');

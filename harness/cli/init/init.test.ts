@@ -50,7 +50,7 @@ describe('init', () => {
 
   const hasGo = execaSync('which', ['go'], { reject: false }).exitCode === 0;
 
-  test('a Go lab project gets valid plans', async () => {
+  test('a Go lab project gets valid plans', { tags: ['deep'] }, async () => {
     await faultline('', 'init', 'lab', '--for', 'go-lab');
     const valid = await faultline('lab', 'validate', 'plan.yaml', 'bug.yaml');
     expect(valid.exitCode, valid.stderr).toBe(0);
@@ -108,14 +108,18 @@ describe('init', () => {
     },
   );
 
-  test('a run folder outside the project refers to its system by an absolute path', async () => {
-    await made();
-    const out = join(folder, 'out');
-    await faultline('demo', 'run', 'bug.yaml', '--host', 'sim', '--out', out);
-    const kept = readFileSync(join(out, 'latest', 'plan.yaml'), 'utf8');
-    expect(kept).toContain(`name: ${join(folder, 'demo', 'system')}\n`);
-    expect((await faultline('', 'replay', 'out/latest')).stdout).toContain('identical, byte for byte');
-  });
+  test(
+    'a run folder outside the project refers to its system by an absolute path',
+    { tags: ['deep'] },
+    async () => {
+      await made();
+      const out = join(folder, 'out');
+      await faultline('demo', 'run', 'bug.yaml', '--host', 'sim', '--out', out);
+      const kept = readFileSync(join(out, 'latest', 'plan.yaml'), 'utf8');
+      expect(kept).toContain(`name: ${join(folder, 'demo', 'system')}\n`);
+      expect((await faultline('', 'replay', 'out/latest')).stdout).toContain('identical, byte for byte');
+    },
+  );
 
   test.each([
     ['demo', 'already exists'],
@@ -277,16 +281,20 @@ describe('a module that exports no valid system', () => {
       expect(run.stderr).toContain(word);
   });
 
-  test('checking a foreign run does not execute the modules that its plan names', async () => {
-    await made();
-    await faultline('demo', 'run', 'plan.yaml', '--host', 'sim');
-    const code =
-      'import { writeFileSync } from "node:fs";\nwriteFileSync("was-run", "");\nexport const system = {};';
-    writeFileSync(join(folder, 'demo', 'system', 'index.js'), code);
-    const check = await faultline('demo', 'check', 'results/latest');
-    expect(check.exitCode, check.stderr).toBe(0);
-    expect(check.stdout).toContain('✓ non-vacuity');
-    expect((await faultline('demo', 'report')).exitCode).toBe(0);
-    expect(readdirSync(join(folder, 'demo'))).not.toContain('was-run');
-  });
+  test(
+    'checking a foreign run does not execute the modules that its plan names',
+    { tags: ['deep'] },
+    async () => {
+      await made();
+      await faultline('demo', 'run', 'plan.yaml', '--host', 'sim');
+      const code =
+        'import { writeFileSync } from "node:fs";\nwriteFileSync("was-run", "");\nexport const system = {};';
+      writeFileSync(join(folder, 'demo', 'system', 'index.js'), code);
+      const check = await faultline('demo', 'check', 'results/latest');
+      expect(check.exitCode, check.stderr).toBe(0);
+      expect(check.stdout).toContain('✓ non-vacuity');
+      expect((await faultline('demo', 'report')).exitCode).toBe(0);
+      expect(readdirSync(join(folder, 'demo'))).not.toContain('was-run');
+    },
+  );
 });

@@ -87,7 +87,7 @@ describe('a node that speaks the protocol', () => {
     expect(readFileSync(join(folder, 'results/latest/nodes/n0/node.log'), 'utf8')).toBe('started with "x"\n');
   });
 
-  test('a node that exits before it is ready is reported with its panic', async () => {
+  test('a node that exits before it is ready is reported with its panic', { tags: ['deep'] }, async () => {
     const run = await start(
       'maelstrom',
       'test',

@@ -49,32 +49,36 @@ expect: invalid
 `;
 
 describe('shrink', () => {
-  test('a failing run shrinks to a self-contained failing plan, and both replay exactly', async () => {
-    expect((await faultline('run', plan(DRAWN))).exitCode).toBe(0);
-    const first = readlinkSync(join(folder, 'results', 'latest'));
+  test(
+    'a failing run shrinks to a self-contained failing plan, and both replay exactly',
+    { tags: ['deep'] },
+    async () => {
+      expect((await faultline('run', plan(DRAWN))).exitCode).toBe(0);
+      const first = readlinkSync(join(folder, 'results', 'latest'));
 
-    const shrunk = await faultline('shrink', join('results', first), '--verbose');
-    expect(shrunk.stdout, shrunk.stderr).toContain('still linearizable (stale read)');
-    expect(shrunk.exitCode).toBe(0);
-    expect(readlinkSync(join(folder, 'results', 'latest'))).toMatch(/^drawn-shrunk\//);
-    const report = JSON.parse(readFileSync(latest('shrink.json'), 'utf8')) as {
-      from: { ops: number };
-      to: { ops: number };
-    };
-    expect(report.to.ops).toBeLessThan(report.from.ops);
-    expect(report.to.ops).toBeLessThanOrEqual(5);
+      const shrunk = await faultline('shrink', join('results', first), '--verbose');
+      expect(shrunk.stdout, shrunk.stderr).toContain('still linearizable (stale read)');
+      expect(shrunk.exitCode).toBe(0);
+      expect(readlinkSync(join(folder, 'results', 'latest'))).toMatch(/^drawn-shrunk\//);
+      const report = JSON.parse(readFileSync(latest('shrink.json'), 'utf8')) as {
+        from: { ops: number };
+        to: { ops: number };
+      };
+      expect(report.to.ops).toBeLessThan(report.from.ops);
+      expect(report.to.ops).toBeLessThanOrEqual(5);
 
-    for (const run of [join('results', first), 'results/latest']) {
-      const replayed = await faultline('replay', run);
-      expect(replayed.stdout, replayed.stderr).toContain('identical, byte for byte');
-      expect(replayed.exitCode).toBe(0);
-    }
-    const byItself = await faultline('run', latest('plan.yaml'));
-    expect(byItself.stdout).toContain('INVALID, as expected');
-    expect(byItself.exitCode).toBe(0);
-  });
+      for (const run of [join('results', first), 'results/latest']) {
+        const replayed = await faultline('replay', run);
+        expect(replayed.stdout, replayed.stderr).toContain('identical, byte for byte');
+        expect(replayed.exitCode).toBe(0);
+      }
+      const byItself = await faultline('run', latest('plan.yaml'));
+      expect(byItself.stdout).toContain('INVALID, as expected');
+      expect(byItself.exitCode).toBe(0);
+    },
+  );
 
-  test('shrink --json prints only the report and the verdict on stdout', async () => {
+  test('shrink --json prints only the report and the verdict on stdout', { tags: ['deep'] }, async () => {
     const shrunk = await faultline('shrink', plan(LISTED), '--json', '--out', 'elsewhere');
     const answer = JSON.parse(shrunk.stdout!) as { folder: string; report: { violation: string } };
     expect(answer.report.violation).toBe('linearizable (lost write)');

@@ -147,16 +147,20 @@ test(
   },
 );
 
-test('a fault on running servers is undone even if the harness is killed with SIGKILL', async () => {
-  const { site, system } = await store();
-  const running = site.run(
-    { ...system, faults: { pause: PAUSE } },
-    { nemesis: [once('pause', { for: '5m', every: '10m' })], time: '10m' },
-  );
-  const state = (): string | undefined => stateOf(Number(site.read('pid')));
-  await vi.waitUntil(() => state() === 'T', POLL_OPTIONS).finally(() => running.kill('SIGKILL'));
-  await expect.poll(state, POLL_OPTIONS).toMatch(/[SR]/);
-});
+test(
+  'a fault on running servers is undone even if the harness is killed with SIGKILL',
+  { tags: ['deep'] },
+  async () => {
+    const { site, system } = await store();
+    const running = site.run(
+      { ...system, faults: { pause: PAUSE } },
+      { nemesis: [once('pause', { for: '5m', every: '10m' })], time: '10m' },
+    );
+    const state = (): string | undefined => stateOf(Number(site.read('pid')));
+    await vi.waitUntil(() => state() === 'T', POLL_OPTIONS).finally(() => running.kill('SIGKILL'));
+    await expect.poll(state, POLL_OPTIONS).toMatch(/[SR]/);
+  },
+);
 
 /** A client program behind a wrapper. It answers `init` and one operation, and then blocks. */
 function stuckClient(site: Site) {

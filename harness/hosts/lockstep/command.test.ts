@@ -107,7 +107,11 @@ describe.runIf(available)('a command in lockstep', () => {
       { kind: 'unsupported', reason: 'the command (perl, thread 100) made the system call sysfs' },
     ],
     ['1 while 1', { kind: 'unsupported', reason: expect.stringContaining('(perl, thread 100) spins') }],
-  ] as const)('the program `%s` is ended with the reason why it cannot continue', async ([script, end]) => {
-    expect((await run(['perl', '-e', script], { timeout: 60_000, spinLimit: 0.3 })).end).toEqual(end);
-  });
+  ] as const)(
+    'the program `%s` is ended with the reason why it cannot continue',
+    { tags: ['deep'] },
+    async ([script, end]) => {
+      expect((await run(['perl', '-e', script], { timeout: 60_000, spinLimit: 0.3 })).end).toEqual(end);
+    },
+  );
 });

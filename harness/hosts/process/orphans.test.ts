@@ -57,16 +57,20 @@ describe.runIf(process.platform === 'linux')('cleanup', () => {
   test.each(ends.slice(0, 2))('no process remains after %s', leavesNothing);
   test.each(ends.slice(2))('no process remains after %s', { tags: ['deep'] }, leavesNothing);
 
-  test('no process remains after a SIGKILL, even if the supervisor was killed first', async () => {
-    const { pid, children, ports, ended } = await doomed('wait');
-    const nodes = children.filter((child) => withArgument(directory).includes(child));
-    const [supervisor] = children.filter((child) => !nodes.includes(child));
-    process.kill(supervisor!, 'SIGKILL');
-    await expect.poll(() => alive(childrenOf(pid)).filter((child) => child !== supervisor).length).toBe(6);
-    process.kill(pid, 'SIGKILL');
-    await ended;
-    await expect.poll(() => [alive(nodes), stillListening(ports)]).toEqual([[], []]);
-  });
+  test(
+    'no process remains after a SIGKILL, even if the supervisor was killed first',
+    { tags: ['deep'] },
+    async () => {
+      const { pid, children, ports, ended } = await doomed('wait');
+      const nodes = children.filter((child) => withArgument(directory).includes(child));
+      const [supervisor] = children.filter((child) => !nodes.includes(child));
+      process.kill(supervisor!, 'SIGKILL');
+      await expect.poll(() => alive(childrenOf(pid)).filter((child) => child !== supervisor).length).toBe(6);
+      process.kill(pid, 'SIGKILL');
+      await ended;
+      await expect.poll(() => [alive(nodes), stillListening(ports)]).toEqual([[], []]);
+    },
+  );
 
   test('no process remains after a SIGKILL during start-up', async () => {
     for (const delay of [50, 100, 150, 200, 250]) {

@@ -24,7 +24,7 @@ import { verifyWitness } from '../verify.ts';
 import { distinct } from './distinct.ts';
 import { draws } from '../testing/draws.ts';
 
-const RUNS = Number(process.env['RUNS'] ?? draws(50_000));
+const RUNS = Number(process.env['RUNS'] ?? draws(50_000, 1666));
 const SEED = Number(process.env['SEED'] ?? 1);
 const LONG = { timeout: 600_000 };
 

@@ -141,17 +141,21 @@ test('an operation of unknown outcome may take effect long after its call', () =
   expect(verdictOf(late('late', 'never'))).toBe('invalid');
 });
 
-test('unknown outcomes add little search cost if their operations took effect soon', () => {
-  const history = simulate({
-    seed: 3,
-    operations: 5000,
-    clients: 5,
-    keys: 1,
-    weights: { get: 2, put: 1, cas: 1, append: 1, delete: 0 },
-    unknown: 0.02,
-  });
-  expect(checkOperations(kv(), history, { algorithm: 'general', timeout: 300_000 }).verdict).toBe('valid');
-});
+test(
+  'unknown outcomes add little search cost if their operations took effect soon',
+  { tags: ['deep'] },
+  () => {
+    const history = simulate({
+      seed: 3,
+      operations: 5000,
+      clients: 5,
+      keys: 1,
+      weights: { get: 2, put: 1, cas: 1, append: 1, delete: 0 },
+      unknown: 0.02,
+    });
+    expect(checkOperations(kv(), history, { algorithm: 'general', timeout: 300_000 }).verdict).toBe('valid');
+  },
+);
 
 test('identical operations with unknown outcomes cost no more than one', () => {
   const lost = Array.from({ length: 30 }, (_, id) => {

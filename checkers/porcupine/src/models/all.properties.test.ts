@@ -18,7 +18,7 @@ import { models } from './models.ts';
 import { draws } from '../testing/draws.ts';
 
 const SEED = 20260;
-const HISTORIES = draws(3000);
+const HISTORIES = draws(3000, 100);
 /** Models in which the state after a step depends on the step's result. Each has its own test. */
 const ANSWER_DECIDES: ReadonlySet<string> = new Set([
   'unordered-queue',

@@ -164,7 +164,7 @@ describe('histories of a correct store', () => {
     { operations: 300, clients: 5, keys: 1, unknown: 0.05, values: 4 },
   ];
 
-  test('a history of a correct store stays valid after every completion', () => {
+  test('a history of a correct store stays valid after every completion', { tags: ['deep'] }, () => {
     for (const [seed, size] of sizes.entries()) {
       const history = simulate({ ...size, seed, weights: { get: 5, put: 3, cas: 2, append: 0, delete: 1 } });
       const checker = online(kv());

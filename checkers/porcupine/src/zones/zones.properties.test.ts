@@ -16,7 +16,7 @@ import { verifyWitness } from '../verify.ts';
 import { zones } from './zones.ts';
 import { draws } from '../testing/draws.ts';
 
-const RUNS = Number(process.env['ZONES_RUNS'] ?? draws(30_000));
+const RUNS = Number(process.env['ZONES_RUNS'] ?? draws(30_000, 1000));
 
 interface Tally {
   valid: number;
