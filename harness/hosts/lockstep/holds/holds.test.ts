@@ -20,6 +20,7 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
     ['threads', 'cc -O2 -s -pthread -o workers workers.c counter.c'],
     ['threads', 'cc -O2 -s -static -pthread -o workers workers.c counter.c 2>&1'],
     ['forks', 'cc -O2 -s -no-pie -pthread -o workers workers.c counter.c'],
+    ['clones', 'cc -O2 -pthread -o workers workers.c counter.c'],
     ['programs', 'cc -O0 -pthread -o workers workers.c counter.c'],
     [
       'dlopen',

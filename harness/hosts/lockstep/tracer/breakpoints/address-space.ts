@@ -26,14 +26,17 @@ export class AddressSpace {
   readonly program: object;
   /** Increases whenever the process maps code or shared memory. */
   version = 0;
-  readonly #process: Process;
+  readonly #memoryId: object;
+  /** Several after `clone` with CLONE_VM. Some may have ended or called `exec` since. */
+  #processes: readonly Process[];
   readonly #binaries: Binaries;
   /** By the inode and the address at which the file starts. */
   #mappings = new Map<string, Mapping>();
   #sharesMemory: boolean | undefined = false;
 
   constructor(process: Process, binaries: Binaries, parent?: AddressSpace) {
-    this.#process = process;
+    this.#processes = [process];
+    this.#memoryId = process.memoryId;
     this.#binaries = binaries;
     this.executable = parent?.executable ?? orEmpty(() => readlinkSync(`/proc/${process.pid}/exe`));
     this.program = parent?.program ?? {};
@@ -49,6 +52,13 @@ export class AddressSpace {
   /** Whether the process has memory that another process may have mapped too. */
   get sharesMemory(): boolean {
     return (this.#sharesMemory ??= SHARED_MAPPING.test(this.#readMaps()));
+  }
+
+  /** Call when another process has started to run in the same memory. */
+  addProcess(process: Process): void {
+    this.#processes = [...this.#processes.filter((each) => this.#isUsedBy(each)), process];
+    this.#sharesMemory = true;
+    this.version++;
   }
 
   /** Call after the process has mapped shared memory. */
@@ -95,6 +105,15 @@ export class AddressSpace {
       if (site !== undefined) return { file: file!, site };
     }
     return undefined;
+  }
+
+  /** A process through which the tracer can read the memory and its mappings. */
+  get #process(): Process {
+    return this.#processes.find((each) => this.#isUsedBy(each)) ?? this.#processes[0]!;
+  }
+
+  #isUsedBy({ memoryId, threads }: Process): boolean {
+    return memoryId === this.#memoryId && threads.size > 0;
   }
 
   #load(path: string, start: number, offset: number): LoadedFile | undefined {

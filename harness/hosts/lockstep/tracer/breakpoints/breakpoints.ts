@@ -44,14 +44,14 @@ export class Breakpoints {
       this.#probes[index]!.prepare(thread, space, 1 << index);
   }
 
-  /** Call when `parent` has created a process. After `vfork`, both use the same memory. */
+  /** Call when `parent` has created a process, which has either the same memory or a copy of it. */
   afterFork(parent: Process, child: Process): void {
     const space = this.#spaces.get(parent);
     if (space === undefined || child === parent) return;
-    this.#spaces.set(
-      child,
-      child.vforkParent === undefined ? new AddressSpace(child, this.#binaries, space) : space,
-    );
+    const isShared = child.memoryId === parent.memoryId;
+    // After `vfork` the parent waits, so the two cannot race.
+    if (isShared && child.vforkParent === undefined) space.addProcess(child);
+    this.#spaces.set(child, isShared ? space : new AddressSpace(child, this.#binaries, space));
   }
 
   afterExec(process: Process): void {
