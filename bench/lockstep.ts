@@ -42,13 +42,30 @@ const HIGH_RATE_OPTIONS = ['workload.rate=1000/s', 'workload.clients=32', 'nemes
 ]);
 const perSeed = (seeds: number) => (cpu: number) => `${((cpu / seeds) * 1000).toFixed(0)} ms`;
 const perSecond = (cpu: number): string => (countOperations() / cpu).toFixed(0);
-const CASES = [
+/** Turns off what searches do by default to find races and to steer. */
+const PLAIN_OPTIONS = ['--no-holds', '--no-coverage', '--cpus', '1'];
+
+interface Case {
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly shown: (cpu: number) => string;
+  /** Set if the case has options that a baseline may lack. */
+  readonly skipsBaseline?: boolean;
+}
+
+const CASES: readonly Case[] = [
   {
     name: 'a seed of exec on a C program',
     args: 'exec --seeds 200 -- ./program'.split(' '),
     shown: perSeed(200),
   },
   { name: 'a seed of three etcd members, 5 s at 40/s', args: explore('./etcd.yaml', 12), shown: perSeed(12) },
+  {
+    name: 'a seed of three etcd members, without holds or coverage, on one processor',
+    args: [...explore('./etcd.yaml', 12), ...PLAIN_OPTIONS],
+    shown: perSeed(12),
+    skipsBaseline: true,
+  },
   { name: 'a seed of the Redis swarm', args: explore('redis', 12), shown: perSeed(12) },
   {
     name: 'operations per CPU second, three etcd members at 40/s, with faults',
@@ -68,9 +85,9 @@ try {
   writeFileSync(join(cwd, 'etcd.yaml'), ETCD_PLAN);
   await execa('cc', ['-O2', '-pthread', '-x', 'c', '-', '-o', 'program'], { cwd, input: PROGRAM });
   console.log(`median of ${values.rounds} | this checkout${CLI_PATHS.length > 1 ? ' | baseline' : ''}`);
-  for (const { name, args, shown } of CASES.filter((each) => each.name.includes(values.only))) {
+  for (const { name, args, shown, skipsBaseline } of CASES.filter((each) => each.name.includes(values.only))) {
     const cells: string[] = [];
-    for (const main of CLI_PATHS) cells.push(shown(await medianCpu(main, args)));
+    for (const main of skipsBaseline ? CLI_PATHS.slice(0, 1) : CLI_PATHS) cells.push(shown(await medianCpu(main, args)));
     console.log([name, ...cells].join(' | '));
   }
 } finally {
