@@ -71,6 +71,12 @@ test.each<[string, TracerEnd | number, string, string[]]>([
     'FAILED a.py::test_x - assert 1 == 2\nFAILED a.py::test_y\n2 failed in 0.03s\n',
     ['test: a.py::test_x: assert # == #', 'test: a.py::test_y'],
   ],
+  [
+    'CTest',
+    8,
+    'The following tests did not run:\n\t  2 - b (Skipped)\n\nThe following tests FAILED:\n\t  1 - a (Failed)\n\t 13 - c (d) (SEGFAULT)    slow\nErrors while running CTest\n',
+    ['test: a: Failed', 'test: c (d): SEGFAULT'],
+  ],
   ['TAP', 1, "ok 1 - a\nnot ok 2 - b # TODO\nnot ok 3 - c\n  error: 'lost'\n", ["test: c: 'lost'"]],
   [
     'a silent exit after a failed test',

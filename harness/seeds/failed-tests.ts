@@ -56,6 +56,8 @@ const RUNNERS: readonly Runner[] = [
     end: /^ *\d+ FAILED TESTS?$/,
   },
   { failure: /^\d+\) (\w+(?:\[.*\])?\([\w.$]+\))$/, after: EXCEPTION_LINE, end: /^Tests run: / },
+  // CTest lists the failures after its last test, each with how it ended and then its labels.
+  { failure: /^\t *\d+ - (.+?) \((?!Disabled\)|Skipped\))([A-Za-z_ ]+)\)(?: [^(]*)?$/, end: /^/ },
 ];
 
 const ANY_FAILURE = new RegExp(RUNNERS.map(({ failure }) => failure.source).join('|'));

@@ -38,8 +38,12 @@ const GO_RUNNER: Runner = {
     return [go!, verb!, ...rest.toSpliced(first, 0, '-exec', `sh '${recorder}'`)];
   },
   variables: /^(?:PATH|GODEBUG)$/,
-  // Only a test program gets `-test.` flags. A later `-test.v` of the user's has priority.
-  reportingSkips: (args) => (args[0]?.startsWith('-test.') === true ? ['-test.v=true', ...args] : args),
+  // Only a test program gets `-test.` flags. A later `-test.v` of the user's has priority, except the one for `-json`,
+  // whose control characters are meant for the tool.
+  reportingSkips: (args) =>
+    args[0]?.startsWith('-test.') === true
+      ? ['-test.v=true', ...args.filter((arg) => arg !== '-test.v=test2json')]
+      : args,
 };
 const CARGO_RUNNER: Runner = {
   withRecorder(argv, recorder) {
