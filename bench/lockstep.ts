@@ -85,9 +85,12 @@ try {
   writeFileSync(join(cwd, 'etcd.yaml'), ETCD_PLAN);
   await execa('cc', ['-O2', '-pthread', '-x', 'c', '-', '-o', 'program'], { cwd, input: PROGRAM });
   console.log(`median of ${values.rounds} | this checkout${CLI_PATHS.length > 1 ? ' | baseline' : ''}`);
-  for (const { name, args, shown, skipsBaseline } of CASES.filter((each) => each.name.includes(values.only))) {
+  for (const { name, args, shown, skipsBaseline } of CASES.filter((each) =>
+    each.name.includes(values.only),
+  )) {
     const cells: string[] = [];
-    for (const main of skipsBaseline ? CLI_PATHS.slice(0, 1) : CLI_PATHS) cells.push(shown(await medianCpu(main, args)));
+    for (const main of skipsBaseline ? CLI_PATHS.slice(0, 1) : CLI_PATHS)
+      cells.push(shown(await medianCpu(main, args)));
     console.log([name, ...cells].join(' | '));
   }
 } finally {

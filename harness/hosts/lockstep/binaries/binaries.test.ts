@@ -15,6 +15,7 @@ import { Decoder } from './decoder.ts';
 import { functionMatcher, plainName } from './function-names.ts';
 import { goOrigins } from './go-names.ts';
 import { locate } from './locate.ts';
+import { isSupportCode, isSyncFunction } from './native-names.ts';
 import { compareWithObjdump } from './testing/objdump.ts';
 
 const canCompile = process.platform === 'linux' && process.arch === 'x64' && isInstalled('cc');
@@ -78,6 +79,19 @@ test("a package of Go's standard library counts as own code only in its own test
   const names = ['main.main', 'cache.Get[go.shape.int]', 'database/sql.Open', 'runtime.chansend', 'gogo'];
   expect(names.map(goOrigins(names))).toEqual(['own', 'own', 'standard', 'runtime', 'runtime']);
   expect(goOrigins(['database/sql_test.TestOpen'])('database/sql.Open')).toBe('own');
+});
+
+test.each([
+  ['_ZN4core4sync6atomic9AtomicU324load17h0123456789abcdefE', true, true],
+  ['_ZN4test8run_test17h0123456789abcdefE', true, false],
+  ['_ZN3std3sys9backtrace28__rust_begin_short_backtrace17h0123456789abcdefE', false, false],
+  ['_ZN3ids4sync7next_id17h0123456789abcdefE', false, false],
+  ['_ZNSt10lock_guardISt5mutexEC1ERS0_', true, true],
+  ['_ZNSt6vectorIiSaIiEE9push_backERKi', true, false],
+  ['_ZSt8for_eachIPiZ4mainEUliE_ET0_T_S3_S2_', false, false],
+  ['main', false, false],
+])('the symbol %s is support code: %s, and synchronizes: %s', (symbol, isSupport, isSync) => {
+  expect([isSupportCode(symbol), isSyncFunction(symbol)]).toEqual([isSupport, isSync]);
 });
 
 describe.runIf(canCompile)('the sites of a binary', () => {

@@ -6,12 +6,13 @@ import { functionsOf, isGoFunction } from './functions.ts';
 import { goOrigins, isClosure, synchronizes } from './go-names.ts';
 import { GoTable } from './go-table.ts';
 import { instructionsOf, type Instruction } from './instructions.ts';
+import { isSupportCode, isSyncFunction } from './native-names.ts';
 
 /** The bits of a site's flags. */
 export const SITE_FLAGS = {
   /** Passed once in each call of a function. */
   entry: 1,
-  /** Before or after an atomic instruction, a call into a library, or an operation of Go's channels and locks. */
+  /** Before or after an atomic instruction, a call into a library, or an operation on a channel or a lock. */
   sync: 2,
   /** Before an access to memory that other threads can see. */
   memory: 4,
@@ -21,6 +22,8 @@ export const SITE_FLAGS = {
   block: 16,
   /** The `block` site of a function's first block. */
   firstBlock: 32,
+  /** In the standard library or the test framework of a C++ or Rust program that has symbols. */
+  support: 64,
 } as const;
 
 /** Three arrays with one element for each site, in order of address. */
@@ -41,7 +44,8 @@ export function findSites(file: ElfFile): Sites {
   const go = GoTable.of(file);
   const functions = functionsOf(file, go);
   const originOf = goOrigins(go?.functions.map(({ name }) => name) ?? []);
-  const isSyncCall = syncCallTest(file, functions);
+  const isSyncCall = syncCallTest(file, functions, isSyncFunction);
+  const isSyncCallInSupport = syncCallTest(file, functions, () => false);
   const containsData = new Set<number>();
   const found = functions.map((func): readonly (readonly [address: number, flags: number])[] => {
     const origin = isGoFunction(func) ? originOf(func.name) : 'own';
@@ -53,11 +57,12 @@ export function findSites(file: ElfFile): Sites {
       // The address of a function's start is an ordinary function pointer.
       if (index >= 0 && (base !== BASE.none || operand !== functions[index]!.start)) containsData.add(index);
     }
-    const flags = flagsOf(file, func, instructions, isSyncCall);
+    const isSupport = !isGoFunction(func) && func.name !== undefined && isSupportCode(func.name);
+    const flags = flagsOf(file, func, instructions, isSupport ? isSyncCallInSupport : isSyncCall);
     if (origin === 'own' && !(isGoFunction(func) && func.name.startsWith('sync.')))
       for (const { first, site } of blocksOf(instructions, entryOf(func, instructions)))
         flags[site]! |= SITE_FLAGS.block | (first === 0 ? SITE_FLAGS.firstBlock : 0);
-    const extra = origin === 'standard' ? SITE_FLAGS.standard : 0;
+    const extra = origin === 'standard' ? SITE_FLAGS.standard : isSupport ? SITE_FLAGS.support : 0;
     return instructions.flatMap(({ address, isReached, isSteppable }, index) =>
       flags[index] !== 0 && isReached && isSteppable ? [[address, flags[index]! | extra] as const] : [],
     );
@@ -112,13 +117,21 @@ export function entryOf(func: FunctionRange, instructions: readonly Instruction[
   return instructions[check + 1]?.flow === 'branch' && check >= 0 ? check + 2 : 0;
 }
 
-/** Returns a test for calls that leave the binary, or that enter Go's channels, locks, contexts and timers. */
-function syncCallTest(file: ElfFile, functions: readonly FunctionRange[]): (call: Instruction) => boolean {
+/**
+ * Returns a test for calls that leave the binary, that enter Go's channels, locks, contexts and timers, or that enter
+ * another function whose symbol `isSyncSymbol` accepts.
+ */
+function syncCallTest(
+  file: ElfFile,
+  functions: readonly FunctionRange[],
+  isSyncSymbol: (symbol: string) => boolean,
+): (call: Instruction) => boolean {
   const known = new Map<number, boolean>();
   const isSyncTarget = (target: number): boolean => {
     const callee = functions[indexAt(functions, target)];
     if (callee !== undefined && isGoFunction(callee))
       return callee.start === target && synchronizes(callee.name);
+    if (callee?.start === target && callee.name !== undefined && isSyncSymbol(callee.name)) return true;
     return LIBRARY_STUB.test(file.bytesAt(target).toString('hex', 0, 7));
   };
   return ({ target, base }) => {

@@ -53,19 +53,17 @@ export class DrawnHolds implements HoldSource {
     return this.#scope.includes(path);
   }
 
-  spares(thread: Thread): boolean {
+  spares(thread: Thread, file: LoadedFile): boolean {
     const { spared } = this.#policy;
-    if (spared !== 'half') return spared === 'main' && thread.number === 1 && thread.process.threads.size > 1;
+    // Any thread of Go's runtime may create the next one, so only the first counts.
+    const isCreator = file.binary.isGo ? thread.number === 1 : thread.isCreator;
+    if (spared !== 'half') return spared === 'creators' && isCreator && thread.process.threads.size > 1;
     if (!this.#sparedThreads.has(thread)) this.#sparedThreads.set(thread, this.#random.int(2) === 0);
     return this.#sparedThreads.get(thread)!;
   }
 
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
-    const sites = withinReach(
-      this.#policy,
-      this.#scope.candidates(file, this.#policy.kind),
-      file.binary.isGo,
-    );
+    const sites = withinReach(this.#policy, this.#scope.candidates(file, this.#policy), file.binary.isGo);
     if (this.#policy.name === 'frequent') return new FrequentSites(sites, this.#policy, this.#random, now);
     return new DrawnSites(sites, this.#policy, this.#random, now, this.#branches);
   }

@@ -28,8 +28,11 @@ export interface HoldPolicy {
   readonly longest: number;
   /** Whether all holds at one site have the same duration, which orders the sites among each other. */
   readonly hasSiteDurations: boolean;
-  /** The threads that are never held. They then run on at full speed, instead of being delayed as much as the others. */
-  readonly spared: 'none' | 'main' | 'half';
+  /**
+   * The threads that are never held. They then run on at full speed, instead of being delayed as much as the others.
+   * A hold in a thread that creates workers lets each of them finish before the next one starts.
+   */
+  readonly spared: 'none' | 'creators' | 'half';
   /** Whether new threads and the exit of the process are delayed too. */
   readonly delaysThreads: boolean;
   /** The least time for which drawn sites stay, in ns. */
@@ -82,7 +85,7 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
     sparseness: fraction(random),
     reach: name === 'periodic' || name === 'frequent' ? 1 : Math.min(1, 2 * fraction(random)),
     hasSiteDurations: false,
-    spared: pick(['none', 'main', 'main', 'half'] as const),
+    spared: pick(['none', 'creators', 'creators', 'half'] as const),
     delaysThreads: false,
     awaitsWork: isForNodes,
     patchedPages: isForNodes ? 64 : 512,

@@ -35,7 +35,7 @@ export interface HoldSource {
   readonly pause: number | undefined;
   wants(path: string): boolean;
   /** Returns whether a thread is never held at a site. */
-  spares?(thread: Thread): boolean;
+  spares?(thread: Thread, file: LoadedFile): boolean;
   sitesOf(file: LoadedFile, group: Group, now: number): ArmedSites;
   /** Returns how long the `pass`th start of a thread or exit of a process is delayed, if at all. */
   delay(at: 'start' | 'exit', executable: LoadedFile, group: Group, pass: number): number | undefined;

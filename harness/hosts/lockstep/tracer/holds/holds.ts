@@ -207,7 +207,7 @@ export class Holds implements Probe, Observer {
     const { group } = thread.process;
     const state = this.#groupOf(group);
     if (this.#isDry || thread.wait !== undefined || now < state.pausedUntil) return false;
-    if (typeof at === 'number' && this.#source!.spares?.(thread) === true) return false;
+    if (typeof at === 'number' && this.#source!.spares?.(thread, file) === true) return false;
     if (!isFixed && !this.#canAnotherRun(thread, now + request.duration)) return false;
     const hold: Hold = {
       ...(this.#isForNodes && { node: group.name }),

@@ -48,9 +48,11 @@ export class Scope {
   }
 
   /** Returns the sites of a file from which to draw. */
-  candidates({ binary, path, source }: LoadedFile, kind: HoldPolicy['kind']): Uint32Array {
+  candidates({ binary, path, source }: LoadedFile, { kind, reach }: HoldPolicy): Uint32Array {
     const { flags } = binary.sites;
     const wanted = kind === 'sync' ? SITE_FLAGS.sync : SITE_FLAGS.sync | SITE_FLAGS.memory;
+    // Support code can have a hundred times as many sites as a test, so only the seeds with the full reach include it.
+    const omitted = SITE_FLAGS.standard | (reach < 1 ? SITE_FLAGS.support : 0);
     const names = this.#namesOf(path);
     const isWhole = this.#patterns === undefined || names.length > 0;
     const isNamed = new Uint8Array(flags.length);
@@ -67,7 +69,7 @@ export class Scope {
     const sites = new Uint32Array(flags.length);
     let count = 0;
     for (let site = 0; site < flags.length; site++) {
-      const isIncluded = isNamed[site] === 1 || (isWhole && (flags[site]! & SITE_FLAGS.standard) === 0);
+      const isIncluded = isNamed[site] === 1 || (isWhole && (flags[site]! & omitted) === 0);
       if (isIncluded && (flags[site]! & wanted) !== 0) sites[count++] = site;
     }
     return sites.subarray(0, count);

@@ -174,6 +174,8 @@ export class Thread extends Tracee {
   heldSinceClockRead: number | undefined;
   /** How many turns the thread has begun. */
   turns = 0;
+  /** Whether the thread has created another thread of its process. */
+  isCreator = false;
   /** The latest series of polls that did not wait, and the turn of its last poll. */
   polls = { length: 0, turn: 0 };
   /** The processors that the thread has been restricted to. */
