@@ -37,6 +37,8 @@ export function locate(
       return [address, ...((stacks[index] && callersOf!(address, stacks[index])) ?? [])];
     });
     const lines = debugPositions(path, [...new Set(native.flat())]);
+    const positionsAt = (address: number): readonly SourcePosition[] =>
+      withLambdaName(lines.get(address) ?? [], functions[indexAt(functions, address)]?.name);
     return addresses.map((address, index): Location => {
       const func = owners[index];
       // Of the functions that were inlined into each other, the innermost of the program's own tells the most.
@@ -45,8 +47,8 @@ export function locate(
         const own = positions.find((position) => !isStandard(packageOf(position.function)));
         return own ?? positions.at(-1) ?? { function: func.name };
       }
-      const positions = lines.get(address) ?? [];
-      const chain = positions.length === 0 ? [] : native[index]!.flatMap((each) => lines.get(each) ?? []);
+      const positions = positionsAt(address);
+      const chain = positions.length === 0 ? [] : native[index]!.flatMap(positionsAt);
       const position = chain.find(({ file }) => !LIBRARY_SOURCE.test(file)) ?? positions.at(-1);
       return position ?? (func?.name === undefined ? {} : { function: plainName(func.name) });
     });
@@ -75,7 +77,7 @@ function debugPositions(
       positions.set(
         parseInt(block, 16),
         frames.map(([, name, file, line]) => ({
-          function: nameAt(name!, file!),
+          function: plainName(name!),
           file: file!,
           line: Number(line),
         })),
@@ -86,8 +88,16 @@ function debugPositions(
   return positions;
 }
 
-/** For an inlined lambda, which has no symbol, `addr2line` gives that of the template around it, such as `std::thread`'s. */
-function nameAt(symbol: string, file: string): string {
-  const name = plainName(symbol);
-  return (isStandardName(name) && !LIBRARY_SOURCE.test(file) ? lambdaIn(symbol) : undefined) ?? name;
+/**
+ * Debug information has no qualified name for a lambda, so `addr2line` gives `operator()`, or the symbol of the template
+ * into which it was inlined, such as `std::thread`'s. `symbol` names it, if it is the outermost of the program's own frames.
+ */
+function withLambdaName(positions: readonly SourcePosition[], symbol = ''): readonly SourcePosition[] {
+  const index = positions.findLastIndex(({ file }) => !LIBRARY_SOURCE.test(file));
+  const outermost = positions[index];
+  if (outermost === undefined || (outermost.function !== 'operator()' && !isStandardName(outermost.function)))
+    return positions;
+  const owner = plainName(symbol);
+  const name = isStandardName(owner) ? lambdaIn(symbol) : owner.endsWith('{lambda}') ? owner : undefined;
+  return name === undefined ? positions : positions.with(index, { ...outermost, function: name });
 }
