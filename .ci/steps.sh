@@ -57,7 +57,8 @@ explored() {
   for plan in $(rotate plans/explore/*.yaml); do
     # A seed of a real program takes seconds.
     if grep -qE '^host: (netns|proxies)$' <<<"$(faultline validate --resolved "$plan")"; then continue; fi
-    faultline explore "$plan" --seed "$seed" --seeds 60 --keep-going --out "$scratch/explored" || status=1
+    # At its low priority, this step can wait for the CPU for longer than the default limit of a seed.
+    faultline explore "$plan" --seed "$seed" --seeds 60 --limit 10m --keep-going --out "$scratch/explored" || status=1
   done
   return "$status"
 }
