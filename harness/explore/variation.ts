@@ -42,7 +42,7 @@ export const MAX_LANES = 10;
 /** The share of the operations that is expected to succeed under dense faults. */
 const DENSE_AVAILABILITY = 0.25;
 /** Functions that give an empty key a value. */
-const WRITES = ['put', 'write', 'append'];
+const WRITES = ['put', 'write', 'append', 'batch'];
 
 /** Returns the variation that `seed` alone determines. */
 export function drawVariation(space: Space, seed: number): Variation {
@@ -142,9 +142,12 @@ function drawOps({ ops }: Space, seed: number): Variation['ops'] {
   return Object.fromEntries([...only, [f, maxOfChoice(ops[f]!)]]);
 }
 
-/** A compare-and-set expects a written value, so without a function that writes it could never succeed. */
-function withWrites({ ops }: Space, drawn: Variation['ops']): Variation['ops'] {
-  if (!('cas' in drawn) || WRITES.some((f) => f in drawn)) return drawn;
+/**
+ * A compare-and-set expects a written value, so without a function that writes it could never succeed. Any other mix
+ * without one only reads and deletes empty keys, which wastes seconds of a program's campaign.
+ */
+function withWrites({ ops, isProgram }: Space, drawn: Variation['ops']): Variation['ops'] {
+  if (!(isProgram || 'cas' in drawn) || WRITES.some((f) => f in drawn)) return drawn;
   const write = WRITES.find((f) => ops[f] !== undefined && maxOfChoice(ops[f]) > 0);
   return write === undefined ? drawn : { ...drawn, [write]: maxOfChoice(ops[write]!) };
 }

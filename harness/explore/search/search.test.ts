@@ -225,3 +225,13 @@ test.each([
   expect(steered).toBeLessThan(late(() => ({})) / 2);
   expect(steered).toBeGreaterThan(0);
 });
+
+test('every seed of a program writes, whichever operations it omits', () => {
+  const space = {
+    ...spaceWith(),
+    ops: { get: [1], put: [0, 0, 3], delete: [0, 1] },
+  };
+  const mixes = Array.from({ length: 40 }, (_, seed) => freshCandidate(space, seed).plan.workload.ops);
+  expect(mixes.filter((ops) => !('put' in ops))).toEqual([]);
+  expect(mixes.some((ops) => 'delete' in ops)).toBe(true);
+});
