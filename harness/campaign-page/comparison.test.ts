@@ -52,5 +52,6 @@ test('if 60 traits are unrelated to the failure, at most 1% of campaigns show a 
     };
   };
   const campaigns = Array.from({ length: 300 }, () => significant(sample(8), sample(40)));
-  expect(campaigns.filter(({ length }) => length > 0).length).toBeLessThanOrEqual(3);
+  // At a rate of 1%, more than 8 in 300 has a probability of 0.4%.
+  expect(campaigns.filter(({ length }) => length > 0).length).toBeLessThanOrEqual(8);
 });

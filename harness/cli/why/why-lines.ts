@@ -12,6 +12,7 @@ import {
   type WhyTimeline,
 } from '../../store/why.ts';
 import { printableLine } from '../../words/printable.ts';
+import { shellWord } from '../../words/shell-words.ts';
 import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
 
 const MAX_FUNCTIONS = { earlier: 12, later: 3 } as const;
@@ -26,7 +27,8 @@ export function whyLines(why: Why): readonly string[] {
     ? []
     : ['Times and functions need a run that repeats exactly, on host sim or lockstep.'];
   return [
-    `${chalk.bold(safeText(finding.signature))}: ${printableLine(elidedSummary(finding.summary))}`,
+    chalk.bold(printableLine(elidedSummary(finding.summary))),
+    chalk.dim(`signature: ${printableLine(shellWord(finding.signature))}`),
     ...(timeline === undefined ? [] : sectionLines('When', timelineLines(timeline))),
     ...sectionLines('What it needs', factorLines(factors)),
     ...(timeline === undefined ? [] : sectionLines('Functions', functionLines(why))),
@@ -41,7 +43,7 @@ export function whyLines(why: Why): readonly string[] {
 }
 
 function sectionLines(title: string, lines: readonly string[]): readonly string[] {
-  return ['', chalk.bold(title), ...lines.map((line) => `  ${line}`)];
+  return ['', chalk.bold(title), ...lines.map((line) => line && `  ${line}`)];
 }
 
 function timelineLines(timeline: WhyTimeline): readonly string[] {
@@ -98,6 +100,9 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
   const line = (label: string, factor: WhyFactor): string =>
     `${label}  ${safeText(factor.name)}  ${chalk.dim(`(${counts(factor)})`)}`;
   const [unnecessary, undecided] = [having('unnecessary'), having('undecided')];
+  const isPartOfRun = ({ kind }: WhyFactor): boolean => kind !== 'setting';
+  const isReduced =
+    unnecessary.some(isPartOfRun) && factors.some((factor) => isPartOfRun(factor) && factor.with.runs > 0 && factor.without.failed === 0);
   const untested = undecided.filter((factor) => factor.with.runs === 0);
   return [
     ...having('necessary').map((factor) => line(chalk.bold('necessary  '), factor)),
@@ -112,6 +117,7 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
     ...(unnecessary.length <= MAX_LISTED
       ? []
       : groupLines(unnecessary.filter(({ kind }) => kind !== 'setting'))),
+    ...(isReduced ? [chalk.dim('The unnecessary ones were removed before the others were tested.')] : []),
   ];
 }
 
