@@ -1,16 +1,19 @@
 /**
  * Measures how often the interval of `faultline why` contains the known cause of a seeded bug's failure.
  *
- *     node dist/bench/why.js [BUDGET] [BUG...]
+ *     node dist/bench/why.js [BUG...]
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { openPlanRun } from '../harness/cli/shared/recording.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
 import type { Why } from '../harness/store/why.ts';
+import { analyze } from '../harness/why/analysis.ts';
 import { startedFaults } from '../harness/why/fault-factors.ts';
+import { planSubject } from '../harness/why/plan-subject.ts';
 import { readHistory } from '../history/reader.ts';
 
 /** For each plan, the fault that its comment names as the trigger. The cause is the last such fault before the failure. */
@@ -29,8 +32,7 @@ const EXPECTED_CAUSES: Readonly<Record<string, string>> = {
 
 const MAX_SEEDS = 20;
 const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
-// By default, `why` ends by itself, so the result does not depend on the machine.
-const [budget = '1h', ...asked] = process.argv.slice(2);
+const asked = process.argv.slice(2);
 const resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-bench-why-'));
 
 /** Records the first seed that fails after `fault`. `cause` is the time of the last such fault. */
@@ -46,25 +48,27 @@ function firstFailure(bug: string, fault: string): { run: RunFolder; seed: numbe
   throw new Error(`none of ${MAX_SEEDS} seeds of ${bug} fails after a ${fault}`);
 }
 
+/** Runs only the search for the interval, to its end, so that the result does not depend on the machine. */
+async function timelineOf(run: RunFolder): Promise<Why> {
+  const opened = (await openPlanRun(run.path, {}))!;
+  const subject = await planSubject({ ...opened, verdict: opened.verdict!, finding: opened.findings[0]! });
+  const options = { budget: 1e9, signal: new AbortController().signal };
+  return (await analyze({ ...subject, reducers: [], settings: [] }, options).finally(subject.close))!;
+}
+
 try {
   for (const [bug, fault] of Object.entries(EXPECTED_CAUSES)) {
     if (asked.length > 0 && !asked.includes(bug)) continue;
     const { run, seed, cause } = firstFailure(bug, fault);
-    const { stdout } = spawnSync(
-      process.execPath,
-      [CLI_PATH, 'why', run.path, '--budget', budget, '--json'],
-      {
-        encoding: 'utf8',
-      },
-    );
-    const { timeline, factors, runs } = JSON.parse(stdout) as Why;
-    const spans = [timeline?.interval ?? [], timeline?.rises ?? []]
-      .flat()
-      .map(({ from, to }) => [from.at, to.at] as const);
+    const before = process.cpuUsage();
+    const { timeline, runs } = await timelineOf(run);
+    const { user, system } = process.cpuUsage(before);
+    const { interval, rises = [], end } = timeline!;
+    const spans = [interval ?? [], rises].flat().map(({ from, to }) => [from.at, to.at] as const);
     const found = spans.findIndex(([from, to]) => from <= cause && cause <= to);
-    const necessary = factors.filter(({ conclusion }) => conclusion === 'necessary').map(({ name }) => name);
     const isIn = found < 0 ? 'none' : found === 0 ? 'the interval' : 'a rise';
-    console.log(JSON.stringify({ bug, seed, cause, isIn, spans, necessary, runs }));
+    const cpuSeconds = Math.round((user + system) / 1e6);
+    console.log(JSON.stringify({ bug, seed, cause, isIn, spans, end, runs, cpuSeconds }));
   }
 } finally {
   rmSync(resultsFolder, { recursive: true });

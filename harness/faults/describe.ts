@@ -20,7 +20,7 @@ function describeTiming(timing: Timing): string {
     case 'always':
       return 'all the time';
     case 'clock':
-      return `every ${formatSpan(timing.every)} for ${formatSpan(timing.for)}`;
+      return `every ${formatSpan(timing.every)}${timing.for.max === 0 ? '' : ` for ${formatSpan(timing.for)}`}`;
     case 'moment':
       return `${timing.after ? `${milliseconds(timing.after)} past` : 'at'} the moment “${momentText(timing.moment)}”, for ${formatSpan(timing.for)}`;
     case 'mark':

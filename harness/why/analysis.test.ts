@@ -1,5 +1,5 @@
 /** The analysis of made-up failures whose causes are known. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { randomOf, subSeed } from '../../nemesis/random.ts';
 import type { Why } from '../store/why.ts';
 import { analyze } from './analysis.ts';
@@ -20,6 +20,9 @@ interface Model {
   readonly disturbs?: number;
   readonly keepsPrefix?: boolean;
   readonly isCheap?: boolean;
+  readonly faultTimes?: readonly number[];
+  /** The budget, as a number of runs. */
+  readonly runs?: number;
 }
 
 const END = 1000;
@@ -27,6 +30,9 @@ const END = 1000;
 async function analyzed(model: Model): Promise<Why> {
   const { chance, parts = [], partsAt = 0, disturbs = partsAt, keepsPrefix = true, isCheap = true } = model;
   const recorded: Case = { parts };
+  let now = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
+  onTestFinished(() => clock.mockRestore());
   const observe = (run: Case): Observation => {
     const changedAt = run.parts.length === parts.length ? END : disturbs;
     const keptUntil = Math.min(run.branches?.[0]?.at ?? END, changedAt);
@@ -50,17 +56,20 @@ async function analyzed(model: Model): Promise<Why> {
     recorded,
     end: END,
     hasStopped: false,
-    faultTimes: [],
+    faultTimes: model.faultTimes ?? [],
     reducers: [(from, attempt) => fewestFactors(from, factors, attempt)],
     settings: [],
     replay: async () => ({ case: recorded, observation: observe(recorded) }),
     withoutLaterHolds: (failure) => failure.case,
-    run: async (run) => observe(run),
+    run: async (run) => {
+      now++;
+      return observe(run);
+    },
     events: async () => [],
     useOwnVariables: async () => undefined,
     close: async () => undefined,
   };
-  return (await analyze(subject, { budget: 1e9, signal: new AbortController().signal }))!;
+  return (await analyze(subject, { budget: model.runs ?? 1e9, signal: new AbortController().signal }))!;
 }
 
 const conclusions = ({ factors }: Why): object =>
@@ -81,6 +90,16 @@ test.each([true, false])(
     expect(to.failed).toBe(to.runs);
   },
 );
+
+test.each([
+  ['at a fault', [400], 20, 1],
+  ['between faults', [], 36, 130],
+])('with few runs, the interval around a step %s is still narrow', async (_, faultTimes, runs, width) => {
+  const chance = (_: unknown, kept: number): number => (kept > 400 ? 1 : 0);
+  const { from, to } = (await analyzed({ isCheap: false, faultTimes, runs, chance })).timeline!.interval!;
+  expect([from.at <= 400, to.at > 400]).toEqual([true, true]);
+  expect(to.at - from.at).toBeLessThanOrEqual(width);
+});
 
 test('an earlier step that does not make the failure certain is reported as a rise', async () => {
   const { timeline } = await analyzed({ chance: (_, kept) => (kept > 700 ? 1 : kept > 200 ? 0.6 : 0) });

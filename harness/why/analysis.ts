@@ -35,16 +35,27 @@ export async function analyze<Case extends Branchable>(
     }
   };
   await whileExact('finding when the failure became inevitable', 0.5, () => search.findInterval());
-  if (isExact && search.isUnfinished) experiments.notes.add('A larger --budget may narrow the interval.');
   let functions: Why['functions'];
-  await whileExact('comparing the functions that ran', 0.25, async () => {
-    functions = await failingFunctions(experiments, original, search.interval?.from.at ?? 0);
-  });
+  const compareFunctions = (share: number): Promise<void> =>
+    whileExact('comparing the functions that ran', share, async () => {
+      functions = await failingFunctions(experiments, original, search.interval?.from.at ?? 0);
+    });
+  // The neighbours of the failing run branch at the start of the interval, so they wait for it.
+  const isPostponed = search.isUnfinished;
+  if (!isPostponed) await compareFunctions(0.25);
   if (isExact && search.interval !== undefined && subject.isCheap)
     await whileExact('finding when the failure became likely', 0.35, async () => {
       rises = await search.findRises(search.interval!.from.at);
     });
-  const factors = await necessaryFactors(experiments, original);
+  const factors = await experiments.within(isPostponed ? 0.6 : 1, () =>
+    necessaryFactors(experiments, original),
+  );
+  if (isPostponed) {
+    await whileExact('narrowing the interval', 0.7, () => search.findInterval());
+    await compareFunctions(1);
+  }
+  if (isExact && search.isUnfinished && search.interval !== undefined)
+    experiments.notes.add('A larger --budget may narrow the interval.');
 
   const spanIn = async ({ from, to }: Interval): Promise<WhySpan> =>
     spanOf(await subject.events(from.at, to.at), from.at);

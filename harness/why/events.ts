@@ -10,7 +10,7 @@ import type { WhyEvent, WhySpan } from '../store/why.ts';
 import { startedFaults } from './fault-factors.ts';
 
 /** Of a crowded span, the last events of each kind are kept. */
-const MAX_EVENTS = { fault: 10, node: 10, log: 20, hold: 5, operation: 8 } as const;
+const MAX_EVENTS = { fault: 10, node: 10, log: 12, hold: 5, operation: 8 } as const;
 const MAX_PRECEDING_EVENTS = { fault: 2, node: 2, log: 3, hold: 1, operation: 3 } as const;
 
 export function historyEvents(history: readonly Op[], from: number, to: number): readonly WhyEvent[] {

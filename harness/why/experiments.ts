@@ -22,13 +22,15 @@ export class Experiments<Case extends Branchable> {
   undecided = 0;
   readonly #options: ExperimentOptions;
   readonly #start = performance.now();
+  /** The end of the current group of phases, and of the current phase. */
+  #limit: number;
   #deadline: number;
   #phase = '';
   #seed = 0;
 
   constructor(subject: Subject<Case>, options: ExperimentOptions) {
     [this.subject, this.signal, this.#options] = [subject, options.signal, options];
-    this.#deadline = options.budget;
+    this.#deadline = this.#limit = options.budget;
   }
 
   get elapsed(): number {
@@ -47,8 +49,15 @@ export class Experiments<Case extends Branchable> {
   /** Starts a phase that may use `share` of the remaining time. */
   begin(phase: string, share: number): void {
     this.#phase = phase;
-    this.#deadline = this.elapsed + (this.#options.budget - this.elapsed) * share;
+    this.#deadline = this.elapsed + (this.#limit - this.elapsed) * share;
     this.#options.onProgress?.({ phase, runs: this.runs });
+  }
+
+  /** Runs several phases that together may use `share` of the remaining time. */
+  async within<Result>(share: number, phases: () => Promise<Result>): Promise<Result> {
+    const limit = this.#limit;
+    this.#limit = this.elapsed + (limit - this.elapsed) * share;
+    return phases().finally(() => (this.#limit = limit));
   }
 
   /** Returns a seed that no earlier experiment had, and that the branches of a recording are unlikely to have. */
@@ -67,7 +76,8 @@ export class Experiments<Case extends Branchable> {
         if (!signal.aborted) throw error;
       });
     if (signal.aborted || !observation) return undefined;
-    this.#options.onProgress?.({ phase: this.#phase, runs: ++this.runs });
+    this.runs++;
+    this.#options.onProgress?.({ phase: this.#phase, runs: this.runs });
     if (observation.outcome !== 'undecided') return observation;
     this.undecided++;
     return undefined;

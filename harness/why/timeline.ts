@@ -29,6 +29,7 @@ export class TimelineSearch<Case extends Branchable> {
   readonly #resolution: number;
   /** The times just before and after the start of each fault, where the curve is most likely to step. */
   readonly #landmarks: readonly number[];
+  #isCutShort = false;
 
   constructor(experiments: Experiments<Case>, curve: Curve<Case>) {
     const { isCheap, end, faultTimes } = experiments.subject;
@@ -51,22 +52,33 @@ export class TimelineSearch<Case extends Branchable> {
     return from && { from, to };
   }
 
-  /** Whether more time could have narrowed the interval. */
+  /** Whether more time could find or narrow the interval. */
   get isUnfinished(): boolean {
     const { interval } = this;
     const low = this.#curve.points.findLast(hasPassed);
-    return interval !== undefined && this.#splitPoint(low!.at, interval.to.at) !== undefined;
+    return interval === undefined
+      ? this.#isCutShort
+      : this.#splitPoint(low!.at, interval.to.at) !== undefined;
   }
 
+  /** A later call continues from the runs so far. */
   async findInterval(): Promise<void> {
+    if (this.#curve.points.length === 0) await this.#measureStart();
+    await this.#bisect();
+    this.#isCutShort = this.#experiments.isOver;
+  }
+
+  async #bisect(): Promise<void> {
     const [experiments, curve] = [this.#experiments, this.#curve];
-    await this.#measureStart();
     while (!experiments.isOver) {
       const low = curve.points.findLast(hasPassed);
       if (low === undefined) return;
       const high = curve.points.find(({ at }) => at > low.at && !curve.isGivenUp(at))?.at ?? this.#end;
-      // The last runs of the phase must confirm the interval, however wide it is.
-      const middle = experiments.runsLeft > 3 * MIN_RUNS ? this.#splitPoint(low.at, high) : undefined;
+      // The last runs of the phase must confirm the interval. But that a run fails when it is kept to its end says
+      // nothing, and the few splits at faults narrow the interval most.
+      const isCoarse = high === this.#end || this.#landmarks.some((at) => at > low.at && at < high);
+      const middle =
+        isCoarse || experiments.runsLeft > 2 * MIN_RUNS ? this.#splitPoint(low.at, high) : undefined;
       if (middle !== undefined) await curve.sample(middle, this.#searchRuns(), hasPassed);
       else if (high <= low.at || !hasPassed(await curve.sample(high, this.#affordable(), hasPassed)))
         return this.#confirmStart(curve.at(high));

@@ -52,7 +52,7 @@ function timelineLines(timeline: WhyTimeline): readonly string[] {
   const kept = (point: WhyPoint): string =>
     `kept until ${time(point.at)}, ${formatFailureRatio(point)} runs failed`;
   const eventLine = ({ at, node, text }: WhyEvent): string =>
-    `  ${time(at)}  ${printableLine(elidedSummary(node === undefined ? text : `${node}  ${text}`))}`;
+    `  ${time(at)}  ${safeText(node === undefined ? text : `${node}  ${text}`)}`;
   const eventLines = ({ events, omitted, preceding = [] }: WhySpan): readonly string[] => [
     ...(preceding.length === 0
       ? []
@@ -102,7 +102,8 @@ function factorLines(factors: readonly WhyFactor[]): readonly string[] {
   const [unnecessary, undecided] = [having('unnecessary'), having('undecided')];
   const isPartOfRun = ({ kind }: WhyFactor): boolean => kind !== 'setting';
   const isReduced =
-    unnecessary.some(isPartOfRun) && factors.some((factor) => isPartOfRun(factor) && factor.with.runs > 0 && factor.without.failed === 0);
+    unnecessary.some(isPartOfRun) &&
+    factors.some((factor) => isPartOfRun(factor) && factor.with.runs > 0 && factor.without.failed === 0);
   const untested = undecided.filter((factor) => factor.with.runs === 0);
   return [
     ...having('necessary').map((factor) => line(chalk.bold('necessary  '), factor)),
