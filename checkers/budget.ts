@@ -45,7 +45,7 @@ export class Budget {
   }
 
   /** The work that remains. */
-  get left(): number {
+  get remaining(): number {
     return this.#remainingWork;
   }
 
@@ -53,7 +53,7 @@ export class Budget {
    * Returns a sub-budget of at most `work` units, with `reserved` fewer bytes of memory. Its work is also charged to
    * this budget.
    */
-  part(work: number, reserved = 0): Budget {
+  subBudget(work: number, reserved = 0): Budget {
     return new Budget({ work: Math.min(work, this.#remainingWork), memory: this.#memory - reserved }, this);
   }
 
@@ -69,7 +69,7 @@ export class Budget {
   }
 
   /** Throws `OutOfBudget` if `bytes` exceeds the memory limit. Call before allocating, with the caller's new total. */
-  hold(bytes: number): void {
+  checkMemory(bytes: number): void {
     if (bytes > this.#memory) throw new OutOfBudget('memory');
   }
 }

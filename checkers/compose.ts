@@ -51,7 +51,7 @@ export class CheckerSet {
   }
 
   /** The names of the checkers that have no result yet, and the results of the others. */
-  get partial(): { readonly pending: readonly string[]; readonly checks: readonly CheckResult[] } {
+  get partialResults(): { readonly pending: readonly string[]; readonly checks: readonly CheckResult[] } {
     const names = this.#checkers.map(([name]) => name);
     return {
       pending: names.filter((name) => !this.#results.has(name)),
@@ -60,7 +60,7 @@ export class CheckerSet {
   }
 
   /** Records a provisional result, which is reported until the checker `name` finishes. */
-  anticipate(name: string, result: CheckResult): void {
+  setProvisional(name: string, result: CheckResult): void {
     this.#results.set(name, withPlainSummary(result));
   }
 
@@ -71,7 +71,7 @@ export class CheckerSet {
       this.#results.set(name, result);
       onResult?.(result);
     }
-    return this.partial.checks;
+    return this.partialResults.checks;
   }
 
   async #resultOf(name: string, checker: Checker): Promise<CheckResult> {

@@ -16,7 +16,7 @@ export class Files {
   }
 
   /** Calls `use` with the path of the history. */
-  async with<T>(file: HistorySpec, use: (path: string) => Promise<T>): Promise<T> {
+  async withHistoryFile<T>(file: HistorySpec, use: (path: string) => Promise<T>): Promise<T> {
     const path = join(this.#folder, `${slugOf(file)}.jsonl`);
     let spoilt = false;
     const history = simulate(file.traffic);

@@ -82,11 +82,11 @@ const OUR_CHECKER_PATH = fileURLToPath(new URL('./ours.js', import.meta.url));
 export async function measure(one: Case, means: MeasureOptions): Promise<CaseMeasurement> {
   switch (one.kind) {
     case 'check':
-      return means.files.with(one.file, (path) => measureCheck(one, path, means));
+      return means.files.withHistoryFile(one.file, (path) => measureCheck(one, path, means));
     case 'share':
       return measureShare(one, means);
     case 'command':
-      return means.files.with(one.file, (path) => measureCommand(one, path, means));
+      return means.files.withHistoryFile(one.file, (path) => measureCommand(one, path, means));
   }
 }
 
@@ -176,7 +176,7 @@ async function measureShare(
   for (const file of files) {
     const once = { ...means, limits, times: 1 };
     const command = (path: string): Command => ourCommandFor({ file }, path, 0, seconds);
-    ours = await means.files.with(file, (path) => measureContestant(() => command(path), once));
+    ours = await means.files.withHistoryFile(file, (path) => measureContestant(() => command(path), once));
     if (ours.verdict !== undefined) count++;
     if (ours.verdict === 'invalid') return { name, goals, ours, ...findWrongVerdict(file, [ours]) };
   }

@@ -65,7 +65,7 @@ export function* simulate(
   const names = objects.map((_, key) => (keys === 1 ? undefined : `k${key + 1}`));
   let processes = 0;
   for (; processes < clients; processes++) {
-    agenda.add(draw.real() * 5, { kind: 'invoke', client: { process: processes, seen: new Map() } });
+    agenda.add(draw.fraction() * 5, { kind: 'invoke', client: { process: processes, seen: new Map() } });
   }
   let index = 0;
   let invoked = 0;
@@ -81,14 +81,14 @@ export function* simulate(
       const { process } = client;
       yield opOf(index++, time, process, 'invoke', f, names[key], value, undefined, undefined);
       const latency = draw.latency();
-      if (draw.real() >= unknown) {
-        agenda.add(at + draw.real() * latency, { kind: 'apply', open });
+      if (draw.fraction() >= unknown) {
+        agenda.add(at + draw.fraction() * latency, { kind: 'apply', open });
         agenda.add(at + latency, { kind: 'complete', open });
       } else {
         agenda.add(at + CLIENT_TIMEOUT, { kind: 'give-up', open });
-        if (draw.real() < 0.5) continue;
-        const late = draw.real() < LATE_OPERATIONS.share ? LATE_OPERATIONS.factor : 1;
-        agenda.add(at + draw.real() * latency * 3 * late, { kind: 'apply', open });
+        if (draw.fraction() < 0.5) continue;
+        const late = draw.fraction() < LATE_OPERATIONS.share ? LATE_OPERATIONS.factor : 1;
+        agenda.add(at + draw.fraction() * latency * 3 * late, { kind: 'apply', open });
       }
       continue;
     }
@@ -111,7 +111,7 @@ export function* simulate(
         yield opOf(index++, time, process, 'info', f, names[key], undefined, undefined, 'timeout');
         client.process = processes++;
     }
-    agenda.add(at + draw.real() * CLIENT_PAUSE, { kind: 'invoke', client });
+    agenda.add(at + draw.fraction() * CLIENT_PAUSE, { kind: 'invoke', client });
   }
 }
 
@@ -140,24 +140,24 @@ class RandomChoices {
     this.#isText = 'get' in traffic.weights;
   }
 
-  real(): number {
+  fraction(): number {
     return (this.#generator.next() >>> 0) / 2 ** 32;
   }
 
   int(bound: number): number {
-    return bound === 1 ? 0 : Math.floor(this.real() * bound);
+    return bound === 1 ? 0 : Math.floor(this.fraction() * bound);
   }
 
   latency(): number {
-    const usual = 1 + 9 * this.real();
-    return this.real() < SLOW_OPERATIONS.share ? usual * SLOW_OPERATIONS.factor : usual;
+    const usual = 1 + 9 * this.fraction();
+    return this.fraction() < SLOW_OPERATIONS.share ? usual * SLOW_OPERATIONS.factor : usual;
   }
 
   /**
    * With few values, a cas guesses the expected value. With unique values a guess would never match, so it uses `seen`.
    */
   invocation(seen: Json): { readonly f: string; readonly value?: Json } {
-    const at = this.real() * this.#limits.at(-1)!;
+    const at = this.fraction() * this.#limits.at(-1)!;
     const f = this.#functions[this.#limits.findIndex((limit) => at < limit)]!;
     switch (f) {
       case 'get':

@@ -41,7 +41,7 @@ export class Breaches {
   }
 
   /** The number of status responses per node; 0 for a node that was queried but never responded. */
-  get answers(): ReadonlyMap<string, number> {
+  get responseCounts(): ReadonlyMap<string, number> {
     return this.#answers;
   }
 

@@ -71,7 +71,7 @@ export class Invariants implements Checker {
 
   finish(): CheckResult {
     if (this.#malformedReason !== undefined) return this.#buildResult('unknown', this.#malformedReason, null);
-    const { all, answers } = this.#breaches;
+    const { all, responseCounts: answers } = this.#breaches;
     const details: InvariantsDetails = {
       system: this.#systemInvariants?.system ?? null,
       answers: Object.fromEntries(answers),
@@ -87,8 +87,8 @@ export class Invariants implements Checker {
     const anomalies = breaches.map((breach) => ({ kind: breach.invariant, summary: brokenText([breach]) }));
     if (breaches.length > 0)
       return { ...this.#buildResult('invalid', brokenText(breaches), details), anomalies };
-    const lack = this.#whyInconclusive();
-    if (lack !== undefined) return this.#buildResult('unknown', lack, details);
+    const reason = this.#whyInconclusive();
+    if (reason !== undefined) return this.#buildResult('unknown', reason, details);
     const samples = [...answers.values()].reduce((sum, n) => sum + n, 0);
     const untested = this.#untestedInvariants();
     const held = all.map(({ invariant: { name } }) => name).filter((name) => !untested.has(name));
@@ -109,7 +109,7 @@ export class Invariants implements Checker {
     return new Map(
       this.#breaches.all.flatMap(({ invariant }) => {
         if (!(invariant instanceof InGroups)) return [];
-        const why = invariant.lack();
+        const why = invariant.missingEvidence();
         return why === undefined ? [] : [[invariant.name, { why, isDefault: invariant.isDefault }] as const];
       }),
     );
@@ -117,7 +117,7 @@ export class Invariants implements Checker {
 
   /** Returns the reason why the check is inconclusive, if any. */
   #whyInconclusive(): string | undefined {
-    const { all, answers } = this.#breaches;
+    const { all, responseCounts: answers } = this.#breaches;
     const faulty = all.find(({ bug }) => bug !== undefined);
     if (faulty !== undefined) return `the invariant ${faulty.invariant.name} has a bug: ${faulty.bug}`;
     if (this.#systemInvariants?.missing !== undefined) return this.#systemInvariants.missing;

@@ -34,7 +34,7 @@ export class LeaseChecker implements Checker {
     const paired = this.#pairing.push(op);
     if (paired === undefined || this.#problem !== undefined) return;
     try {
-      this.#log.take(paired.invocation, op);
+      this.#log.recordOp(paired.invocation, op);
     } catch (error) {
       if (!(error instanceof MalformedOpError)) throw error;
       this.#problem = error.message;

@@ -46,7 +46,7 @@ export class LeaseLog {
   readonly #holders = new Map<string, LeaseHolder>();
 
   /** `op` is either `invocation` itself or its completion. Throws `MalformedOpError`. */
-  take(invocation: Op, op: Op): void {
+  recordOp(invocation: Op, op: Op): void {
     const { f, key = '', value } = invocation;
     const [holder, ttl] = [memberOf(value, 'holder'), memberOf(value, 'ttl')];
     if (!LEASE_FUNCTIONS.includes(f))

@@ -81,7 +81,7 @@ class Chunk {
   }
 
   /** Grows the chunk to hold an operation at position `at`. */
-  reach(at: number): void {
+  growTo(at: number): void {
     if (INTS_PER_ROW * at < this.#intColumns.length) return;
     const [floats, ints] = [this.#floats, this.#intColumns];
     this.#floats = new Float64Array(2 * floats.length);
@@ -144,7 +144,7 @@ export class RecordedOperations {
       this.#chunks.push(this.#lastChunk);
     }
     const chunk = this.#lastChunk;
-    chunk.reach(at);
+    chunk.growTo(at);
     const { floats, ints, values, results } = chunk;
     const { index: id, f, key, value } = invocation;
     const process = invocation.process as number; // clients have numeric processes

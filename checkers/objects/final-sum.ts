@@ -41,7 +41,7 @@ export class FinalSum implements Checker {
   finish(): CheckResult {
     // An addition that never completed may have taken effect.
     for (const delta of this.#pendingAdds.values()) this.#possibleSums.add(delta, 'info');
-    const { sure: sum, least, greatest } = this.#possibleSums;
+    const { acknowledgedSum: sum, least, greatest } = this.#possibleSums;
     const { reads, isSettled, isComplete, note } = this.#finalReads.finish();
     const last = new Map<string, FinalSumDetails['nodes'][string]>();
     for (const { reader, completion } of reads) {

@@ -36,7 +36,7 @@ export class KnownLog {
   }
 
   /** Records that `message` was seen at `offset`, and returns the first message that was seen there. */
-  place(message: LogMessage, offset: bigint): LogMessage {
+  recordAt(message: LogMessage, offset: bigint): LogMessage {
     message.offset ??= offset;
     const held = this.#byOffset.get(offset);
     if (held !== undefined) return held;

@@ -176,7 +176,7 @@ export class Logs implements Checker {
   }
 
   #recordOffset(key: string, message: LogMessage, offset: bigint, { index }: Op): void {
-    const held = this.#log(key).place(message, offset);
+    const held = this.#log(key).recordAt(message, offset);
     const what = (): string => jsonText(message.value);
     if (held !== message)
       this.#anomalies.moved.push(

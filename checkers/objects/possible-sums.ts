@@ -30,7 +30,7 @@ export class PossibleSums {
   }
 
   /** The sum of the acknowledged adds. */
-  get sure(): number {
+  get acknowledgedSum(): number {
     return this.#certainSum;
   }
 

@@ -131,7 +131,7 @@ export class Availability implements Checker {
 
   /** Returns the elapsed ns, excluding workload pauses. */
   #activeTimeBetween(from: number, until: number): number {
-    return until - from - this.#pauses.within(from, until);
+    return until - from - this.#pauses.pausedBetween(from, until);
   }
 
   #startSegment(time: number): Segment {
@@ -167,7 +167,7 @@ function sum(segments: readonly Segment[], pauses: WorkloadPauses): PeriodOutcom
   const functions = new Map<string, Counts>();
   for (const segment of segments) {
     const { from, until, functions: ended } = segment;
-    total.seconds += (until - from - pauses.within(from, until)) / 1e9;
+    total.seconds += (until - from - pauses.pausedBetween(from, until)) / 1e9;
     for (const [f, outcomes] of ended.entries) {
       const sums = functions.get(f) ?? noCounts();
       functions.set(f, sums);

@@ -208,7 +208,7 @@ export class NonVacuity implements Checker {
 
   /** Pauses, an early end and foreign connections, as a suffix for the summary. */
   #interventionsText(): string {
-    const paused = this.#pauses.within(0, this.#lastOpTime);
+    const paused = this.#pauses.pausedBetween(0, this.#lastOpTime);
     const seconds = (ns: number): string => `${(ns / 1e9).toFixed(1)} s`;
     return [
       paused > 0 ? `; the workload was paused for ${seconds(paused)}` : '',
@@ -272,7 +272,7 @@ export class NonVacuity implements Checker {
 
   /** Whether the workload was paused for the whole duration of the fault. */
   #wasPaused({ from, until }: Fault): boolean {
-    return until !== undefined && until > from && this.#pauses.within(from, until) >= until - from;
+    return until !== undefined && until > from && this.#pauses.pausedBetween(from, until) >= until - from;
   }
 }
 

@@ -87,7 +87,7 @@ export class Stats implements Checker {
 
   #secondsUntil(time: number): number {
     if (this.#firstOpTime === undefined || time <= this.#firstOpTime) return 0;
-    return (time - this.#firstOpTime - this.#pauses.within(this.#firstOpTime, time)) / NS_PER_SECOND;
+    return (time - this.#firstOpTime - this.#pauses.pausedBetween(this.#firstOpTime, time)) / NS_PER_SECOND;
   }
 }
 

@@ -18,7 +18,7 @@ export class WorkloadPauses {
   }
 
   /** Returns the paused time between `from` and `until`. All values are in ns. */
-  within(from: number, until: number): number {
+  pausedBetween(from: number, until: number): number {
     return this.#pauses.reduce(
       (sum, pause) => sum + Math.max(0, Math.min(pause.until, until) - Math.max(pause.from, from)),
       0,

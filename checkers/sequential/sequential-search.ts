@@ -149,7 +149,8 @@ class Search {
 
   #impossibleOperation(): ObjectOperation | undefined {
     const steps = this.#processes.flat().filter(({ isKnown, needs }) => isKnown && needs !== this.#initial);
-    return steps.find(({ operation, needs }) => this.#objects[operation.object]!.misses(needs))?.operation;
+    return steps.find(({ operation, needs }) => this.#objects[operation.object]!.isUnsatisfiable(needs))
+      ?.operation;
   }
 
   #tryStep(from: Configuration, step: SearchOperation): Configuration | undefined {
@@ -158,7 +159,7 @@ class Search {
     const after = this.#stateAfter(before, step);
     if (after === NO_INDEX || (after === before && !step.isKnown)) return undefined;
     this.#applyStep(step);
-    if (after !== before && this.#objects[object]!.misses(before)) return undefined;
+    if (after !== before && this.#objects[object]!.isUnsatisfiable(before)) return undefined;
     const positions = from.positions.with(step.process, from.positions[step.process]! + 1);
     return this.#takeForcedSteps(positions, from.states.with(object, after));
   }
@@ -285,7 +286,7 @@ class StateDemand {
   }
 
   /** Whether an operation still needs this state although no remaining operation produces it. */
-  misses(state: number): boolean {
+  isUnsatisfiable(state: number): boolean {
     const makers = (this.#producerCounts.get(state) ?? 0) + (this.#producerCounts.get(ANY_STATE) ?? 0);
     return (this.#neededCounts.get(state) ?? 0) > 0 && makers === 0;
   }

@@ -48,7 +48,7 @@ export class Stream {
   /**
    * Checks one item that a poll returned. `poll` and `end` are the op indices of the poll's invocation and completion.
    */
-  take(item: StreamItem, poll: number, end: number): void {
+  checkItem(item: StreamItem, poll: number, end: number): void {
     if ('ended' in item) return this.#closeStream(item.oldest, poll, end);
     if ('progress' in item)
       return this.#advancePast(item, item.progress + 1, `progress ${item.progress}`, poll);

@@ -173,7 +173,7 @@ export class Watch implements Checker {
       } else if (step.f === 'close') open.delete(step.stream);
       else if (step.items === undefined) stream?.pollLost();
       else if (stream !== undefined) {
-        for (const item of step.items) stream.take(item, step.op, step.end);
+        for (const item of step.items) stream.checkItem(item, step.op, step.end);
         spans.set(stream, [spans.get(stream)![0], step.end]);
         if (step.op > this.#finalReads) final.set(step.stream, stream);
       }

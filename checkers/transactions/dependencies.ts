@@ -26,7 +26,7 @@ export function dependenciesOf(recording: Recording): Dependencies {
   const places = new Int32Array(recording.values.length).fill(-1);
   for (const { elements } of lines) elements.forEach((element, place) => (places[element] = place));
   const graph = new Graph(recording.length, edgesOf(recording));
-  const { outside } = new ReadAnalyzer(recording, lines, places, live, graph, misreads);
+  const { externalReads: outside } = new ReadAnalyzer(recording, lines, places, live, graph, misreads);
   addLines(recording, lines, graph);
   addMisses(recording, lines, outside, graph, misreads);
   addTime(recording, live, graph);
@@ -35,7 +35,7 @@ export function dependenciesOf(recording: Recording): Dependencies {
 
 /** Marks committed transactions, and those of unknown outcome with an append that a committed read returned. */
 function effectiveTransactions(recording: Recording): Uint8Array {
-  const { writers, keys, odd, outcomes } = recording;
+  const { writers, keys, irregularLists: odd, outcomes } = recording;
   const live = new Uint8Array(recording.length);
   for (let one = 0; one < live.length; one++) if (outcomes.at(one) === OK) live[one] = 1;
   const see = (elements: readonly number[]): void => {
@@ -59,7 +59,7 @@ function versionOrdersOf(recording: Recording, live: Uint8Array, misreads: ReadA
   }));
   // Once the elements of failed transactions are removed, another read may extend the key's longest read. That read
   // then defines the order.
-  for (const elements of recording.odd) {
+  for (const elements of recording.irregularLists) {
     const key = elementKeys.at(elements[0]!);
     const kept = elements.filter((element) => !hasFailed(element));
     const line = lines[key]!;
@@ -91,7 +91,7 @@ const MAX_PAIRWISE_STEPS = 8;
 
 /** Examines the reads of committed transactions: adds write-read edges and records impossible reads. */
 class ReadAnalyzer {
-  readonly outside: OutsideRead[] = [];
+  readonly externalReads: OutsideRead[] = [];
   readonly #recording: Recording;
   readonly #lines: readonly VersionOrder[];
   readonly #graph: Graph;
@@ -120,7 +120,7 @@ class ReadAnalyzer {
 
   /** Checks that a transaction's appends to a key keep their order, and marks all but the last as intermediate. */
   #ownOrder(places: Int32Array, live: Uint8Array): void {
-    const { firsts, stepKeys, stepValues, length } = this.#recording;
+    const { firstSteps: firsts, stepKeys, stepValues, length } = this.#recording;
     for (let one = 0; one < length; one++) {
       if (live[one] !== 1 || !this.#mayRevisitKey(one)) continue;
       const last = new Map<number, number>();
@@ -142,7 +142,7 @@ class ReadAnalyzer {
 
   /** Whether a transaction may access a key twice. Always true for more than `MAX_PAIRWISE_STEPS` steps after the first. */
   #mayRevisitKey(one: number): boolean {
-    const { firsts, stepKeys } = this.#recording;
+    const { firstSteps: firsts, stepKeys } = this.#recording;
     const first = firsts.at(one);
     for (let step = first + 1; stepKeys.at(step) >= 0; step++) {
       if (step - first > MAX_PAIRWISE_STEPS) return true;
@@ -155,7 +155,7 @@ class ReadAnalyzer {
 
   /** The common case: one step per key, and every list read is a prefix of the key's append order. */
   #isSimple(one: number): boolean {
-    const { firsts, stepKeys, stepValues, reads, keys } = this.#recording;
+    const { firstSteps: firsts, stepKeys, stepValues, reads, keys } = this.#recording;
     for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
       const key = stepKeys.at(step);
       const value = stepValues.at(step);
@@ -166,14 +166,14 @@ class ReadAnalyzer {
   }
 
   #analyzeTransaction(one: number): void {
-    const { firsts, stepKeys, stepValues, reads } = this.#recording;
+    const { firstSteps: firsts, stepKeys, stepValues, reads } = this.#recording;
     if (this.#isSimple(one)) {
       for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
         if (stepValues.at(step) >= 0) continue;
         const key = stepKeys.at(step);
         const length = reads.at(-1 - stepValues.at(step));
         this.#addReadDependency(one, key, length);
-        this.outside.push({ reader: one, key, length });
+        this.externalReads.push({ reader: one, key, length });
       }
       return;
     }
@@ -205,12 +205,12 @@ class ReadAnalyzer {
       if (kept === undefined) continue;
       const base = kept - tail.length;
       this.#addReadDependency(one, key, base);
-      if (before === undefined) this.outside.push({ reader: one, key, length: base });
+      if (before === undefined) this.externalReads.push({ reader: one, key, length: base });
     }
   }
 
   #elementsRead(key: number, read: number): readonly number[] {
-    const { reads, odd, keys } = this.#recording;
+    const { reads, irregularLists: odd, keys } = this.#recording;
     const length = reads.at(read);
     return length < 0 ? odd[-1 - length]! : keys[key]!.spine.slice(0, length);
   }

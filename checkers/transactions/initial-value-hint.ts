@@ -27,7 +27,7 @@ export function initialValueHint(recording: Recording): string | undefined {
 
 /** By key: the one value that was read but never written. Undefined if a key has several. */
 function unwrittenValues(recording: Recording): ReadonlyMap<number, Json> | undefined {
-  const { stepKeys, stepValues, reads, writers, values, finished, firsts } = recording;
+  const { stepKeys, stepValues, reads, writers, values, finished, firstSteps: firsts } = recording;
   const elements = new Map<number, number>();
   for (const one of finished.toArray()) {
     for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
@@ -43,7 +43,7 @@ function unwrittenValues(recording: Recording): ReadonlyMap<number, Json> | unde
 
 /** By key: the list prefix that no transaction appended. Undefined if the reads do not agree on such a prefix. */
 function unwrittenPrefixes(recording: Recording): ReadonlyMap<number, Json> | undefined {
-  const { stepKeys, stepValues, reads, writers, values, finished, firsts, keys } = recording;
+  const { stepKeys, stepValues, reads, writers, values, finished, firstSteps: firsts, keys } = recording;
   const prefixes = new Map<number, Json>();
   for (const one of finished.toArray()) {
     for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {

@@ -251,7 +251,7 @@ function fracturedRead(
   recording: Recording,
   { lines, outside, places }: Dependencies,
 ): ReadAnomaly | undefined {
-  const { writers, firsts, stepKeys, stepValues } = recording;
+  const { writers, firstSteps: firsts, stepKeys, stepValues } = recording;
   for (let from = 0, to = 0; from < outside.length; from = to) {
     const { reader } = outside[from]!;
     const lengths = new Map<number, number>();

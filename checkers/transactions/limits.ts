@@ -83,7 +83,7 @@ export function checkLevels(
     const broken = new Map(LEVELS.map((level) => [level, proof]));
     return { judged: { broken, undecided: new Set() }, recording, notes: [] };
   }
-  budget.hold(60 * recording.stepKeys.length);
+  budget.checkMemory(60 * recording.stepKeys.length);
   if (recording.repeats.size === 0) {
     const judged = judgeLists(recording);
     return { judged, recording, dependencies: judged.dependencies, notes: [...notes, ...hints(judged)] };
@@ -91,7 +91,7 @@ export function checkLevels(
   const lists = judgeRepeatedElements(
     recording,
     budget,
-    budget.part(deadline === undefined ? ASSIGNMENT_WORK : Infinity),
+    budget.subBudget(deadline === undefined ? ASSIGNMENT_WORK : Infinity),
   );
   if (lists.omitsElements) notes.push('Values that were appended to a list more than once are not shown.');
   return { ...lists, notes: [...notes, ...hints(lists.judged)] };

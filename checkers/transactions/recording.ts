@@ -38,18 +38,18 @@ export class Recording {
   readonly begins = new Integers();
   readonly ends = new Integers();
   readonly outcomes = new Integers();
-  readonly firsts = new Integers();
+  readonly firstSteps = new Integers();
   /** Committed transactions, in the order of completion. */
   readonly finished = new Integers();
   /** By step: its key, and a code that is the written element's number, or `-1 - n` for read number n. */
   readonly stepKeys = new Integers();
   readonly stepValues = new Integers();
   /**
-   * By read. For a list: the length of the prefix that was read, or `-1 - n` if the result is entry n of `odd`. For a
+   * By read. For a list: the length of the prefix that was read, or `-1 - n` if the result is entry n of `irregularLists`. For a
    * register: 0 for null, or 1 + the element.
    */
   readonly reads = new Integers();
-  readonly odd: (readonly number[])[] = [];
+  readonly irregularLists: (readonly number[])[] = [];
   /** By element: its key, its writer (-1 if none), and its value. */
   readonly elementKeys = new Integers();
   readonly writers = new Integers();
@@ -96,7 +96,7 @@ export class Recording {
     this.begins.push(op);
     this.ends.push(-1);
     this.outcomes.push(UNKNOWN);
-    this.firsts.push(this.stepKeys.length);
+    this.firstSteps.push(this.stepKeys.length);
     this.#invocationSteps.push(this.stepKeys.length);
     for (const step of stepsOf(op, value)) {
       const f = functionOf(op, step);
@@ -117,7 +117,7 @@ export class Recording {
       this.writers.set(element, transaction);
       this.stepValues.push(element);
     }
-    // Store an explicit end marker after the steps, because `miss` can append a transaction's steps again out of order.
+    // Store an explicit end marker after the steps, because `recordUncommitted` can append a transaction's steps again out of order.
     this.stepKeys.push(-1);
     this.stepValues.push(0);
     return transaction;
@@ -136,7 +136,7 @@ export class Recording {
       at++;
     }
     if (this.stepKeys.at(at) >= 0) this.#refuse(transaction, op);
-    this.firsts.set(transaction, first);
+    this.firstSteps.set(transaction, first);
     this.ends.set(transaction, op);
     this.outcomes.set(transaction, OK);
     this.finished.push(transaction);
@@ -146,7 +146,7 @@ export class Recording {
    * Records a failure or an unknown outcome, and drops the reads. `op` is -1 if the transaction has not completed; `succeed`
    * may then still follow.
    */
-  miss(transaction: number, op: number, outcome: typeof FAILED | typeof UNKNOWN): void {
+  recordUncommitted(transaction: number, op: number, outcome: typeof FAILED | typeof UNKNOWN): void {
     const { stepKeys, stepValues } = this;
     this.ends.set(transaction, op);
     this.outcomes.set(transaction, outcome);
@@ -159,7 +159,7 @@ export class Recording {
     }
     stepKeys.push(-1);
     stepValues.push(0);
-    this.firsts.set(transaction, first);
+    this.firstSteps.set(transaction, first);
   }
 
   /**
@@ -238,8 +238,8 @@ export class Recording {
     // Objects can be equal without being identical.
     while (same < common && this.#elementNumber(key, list[same]!) === spine[same]) same++;
     if (same < common) {
-      this.odd.push(list.map((element) => this.#elementNumber(key, element)));
-      return -this.odd.length;
+      this.irregularLists.push(list.map((element) => this.#elementNumber(key, element)));
+      return -this.irregularLists.length;
     }
     if (list.length > longest.length) {
       for (let at = same; at < list.length; at++) spine.push(this.#elementNumber(key, list[at]!));

@@ -102,7 +102,14 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
   return { judged: { ...judged, broken, undecided: open }, recording, omitsElements: ambiguous.length > 0 };
 }
 
-function repeatedIn({ repeats, keys, odd, writers, outcomes, ends }: Recording): readonly RepeatedElement[] {
+function repeatedIn({
+  repeats,
+  keys,
+  irregularLists: odd,
+  writers,
+  outcomes,
+  ends,
+}: Recording): readonly RepeatedElement[] {
   const occurrences = new Map<number, number>();
   for (const list of [...keys.map(({ spine }) => spine), ...odd]) {
     const counts = new Map<number, number>();
@@ -148,8 +155,19 @@ function exhaustedProof({ elementKeys, writers }: Recording, ambiguous: readonly
 
 /** Returns a copy with unique elements. Transactions and keys keep their numbers. */
 function withUniqueElements(original: Recording, assignment: AppendAssignment, budget: Budget): Recording {
-  const { length, keys, processes, begins, ends, outcomes, firsts, stepKeys, stepValues, reads, odd } =
-    original;
+  const {
+    length,
+    keys,
+    processes,
+    begins,
+    ends,
+    outcomes,
+    firstSteps: firsts,
+    stepKeys,
+    stepValues,
+    reads,
+    irregularLists: odd,
+  } = original;
   budget.spend(10_000 + 100 * stepKeys.length);
   const listOf = (key: number, read: number): readonly number[] => {
     const list = read < 0 ? odd[-1 - read]! : keys[key]!.spine.slice(0, read);
@@ -182,7 +200,8 @@ function withUniqueElements(original: Recording, assignment: AppendAssignment, b
   for (const { name } of keys) copy.key(name);
   for (let one = 0; one < length; one++) {
     copy.begin(processes.at(one), begins.at(one), stepsOf(one, false));
-    if (outcomes.at(one) !== OK) copy.miss(one, ends.at(one), outcomes.at(one) === FAILED ? FAILED : UNKNOWN);
+    if (outcomes.at(one) !== OK)
+      copy.recordUncommitted(one, ends.at(one), outcomes.at(one) === FAILED ? FAILED : UNKNOWN);
   }
   for (const one of original.finished.toArray()) copy.succeed(one, ends.at(one), stepsOf(one, true));
   for (const [at, element] of copy.values.entries()) copy.values[at] = original.values[element as number]!;

@@ -20,7 +20,7 @@ const APPEND_TO_READ = 3;
  * undefined if there is no order or a read is irregular, in which case the full check is needed.
  */
 export function levelByReplay(recording: Recording): 'strict-serializable' | 'serializable' | undefined {
-  if (recording.odd.length > 0) return undefined;
+  if (recording.irregularLists.length > 0) return undefined;
   const replay = new Replay(recording);
   if (!replay.isRead || !replay.run()) return undefined;
   if (replay.isOver) return 'strict-serializable';
@@ -149,7 +149,7 @@ class Replay {
 
   /** Records a transaction's requirements. `read` and `appended` hold the last such transaction for each list. */
   #recordRequirements(one: number, read: Int32Array, appended: Int32Array): boolean {
-    const { firsts, stepKeys, stepValues, reads, keys } = this.#recording;
+    const { firstSteps: firsts, stepKeys, stepValues, reads, keys } = this.#recording;
     this.#steps[one] = firsts.at(one);
     for (let step = firsts.at(one); ; step++) {
       const key = stepKeys.at(step);
@@ -219,7 +219,7 @@ class Replay {
   }
 
   #runTransaction(one: number): boolean {
-    const { firsts, stepKeys, stepValues, finished } = this.#recording;
+    const { firstSteps: firsts, stepKeys, stepValues, finished } = this.#recording;
     for (let step = firsts.at(one); ; step++) {
       const key = stepKeys.at(step);
       if (key < 0) break;

@@ -84,7 +84,7 @@ export class Transactions implements Checker {
     if (this.#predicates !== undefined) this.#expandPredicates(this.#predicates);
     const problem = this.#malformedError ?? this.#whyUnsupported;
     for (const one of problem === undefined ? this.#open.values() : [])
-      this.#recording.miss(one, -1, UNKNOWN);
+      this.#recording.recordUncommitted(one, -1, UNKNOWN);
     if (problem !== undefined) return this.#buildResult('unknown', problem, null);
     if (this.#recording.length === 0)
       return this.#buildResult('unknown', 'there is no transaction to check', null);
@@ -178,7 +178,12 @@ export class Transactions implements Checker {
     const transaction = this.#open.get(process)!;
     this.#open.delete(process);
     if (completion.type === 'ok') this.#recording.succeed(transaction, completion.index, completion.value);
-    else this.#recording.miss(transaction, completion.index, completion.type === 'fail' ? FAILED : UNKNOWN);
+    else
+      this.#recording.recordUncommitted(
+        transaction,
+        completion.index,
+        completion.type === 'fail' ? FAILED : UNKNOWN,
+      );
   }
 
   #buildDetails({ judged, notes }: LevelCheckResult, anomalies: RequestedLevelResult): TransactionsDetails {

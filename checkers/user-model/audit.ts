@@ -90,7 +90,7 @@ class Audit implements Checker {
         `${subject} never rejects a result: it returned ${substitute}; return ILLEGAL (import { ILLEGAL } from 'faultline') to reject one`,
       );
     }
-    const missing = this.#missingRejections?.found;
+    const missing = this.#missingRejections?.description;
     if (missing !== undefined)
       return this.#unknownResult(
         `${subject} returned ${missing}; return the next state, or ILLEGAL (import { ILLEGAL } from 'faultline') to reject a result`,

@@ -31,7 +31,7 @@ export class MissingRejections {
   };
 
   /** Describes a result of `step` that should have been `ILLEGAL`. */
-  get found(): string | undefined {
+  get description(): string | undefined {
     return (
       this.#withoutState ?? [...this.#doubtfulResults].find(([f]) => !this.#rejectingFunctions.has(f))?.[1]
     );

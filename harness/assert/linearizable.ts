@@ -162,7 +162,7 @@ async function checkOps(
     for (const op of meant) judgement.push(op);
     const { verdict, checks, ops: operations } = await judgement.finish();
     const results = checks as readonly CheckResult[];
-    const explainer = Explainer.of(results);
+    const explainer = Explainer.forChecks(results);
     for (const op of explainer === undefined ? [] : meant) explainer?.push(op);
     const explanation = explainer?.finish();
     return {

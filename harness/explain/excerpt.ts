@@ -50,7 +50,7 @@ export class Excerpt {
   }
 
   /** Returns undefined unless a segmented check found a counterexample. */
-  static of(checks: readonly CheckResult[], around = NEARBY_OPERATIONS): Excerpt | undefined {
+  static forChecks(checks: readonly CheckResult[], around = NEARBY_OPERATIONS): Excerpt | undefined {
     const found = checks.find(({ checker }) => checker === 'linearizable');
     const details = found?.details as unknown as LinearizableDetails | null | undefined;
     const first = details?.segmented && details.keys[0];

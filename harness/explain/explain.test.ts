@@ -73,7 +73,7 @@ async function explanationOf(ops: readonly Op[]): Promise<Explanation | undefine
   });
   for (const op of ops) judgement.push(op);
   const { checks } = await judgement.finish();
-  const explainer = Explainer.of(checks as never, { leaderRole: 'leader' });
+  const explainer = Explainer.forChecks(checks as never, { leaderRole: 'leader' });
   for (const op of ops) explainer?.push(op);
   return explainer?.finish();
 }

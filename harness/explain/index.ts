@@ -61,7 +61,7 @@ export class Explainer {
   }
 
   /** Returns undefined if there is no linearizability counterexample. */
-  static of(checks: readonly CheckResult[], options: ExplainOptions = {}): Explainer | undefined {
+  static forChecks(checks: readonly CheckResult[], options: ExplainOptions = {}): Explainer | undefined {
     const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
     // The cast is safe: `details` has the type that the checker documents for its result.
     return Explainer.ofKey(found?.details as unknown as LinearizableDetails | undefined, options);
@@ -88,7 +88,7 @@ export class Explainer {
     const { blocked, operations } = this.#key.counterexample!;
     const scene = this.#violationContext;
     const proof = new Set(operations.map(({ invoke }) => invoke));
-    const acts = scene.happenings
+    const acts = scene.operations
       .map(observedOperationOf)
       .map((act) => ({ ...act, isInProof: proof.has(act.op) }));
     const last = acts.find(({ op }) => op === blocked)!;
@@ -102,7 +102,7 @@ export class Explainer {
       finalReads: scene.finalReads,
       crashBetween: (write: ObservedOperation, read: ObservedOperation) =>
         stopBetween(scene.faults, write.node, write.end, read.end)?.index,
-      elsewhere: (value: Json) => scene.elsewhere(value),
+      elsewhere: (value: Json) => scene.otherKeyWith(value),
     };
     const { pattern, sentences } = family?.find({ last, acts, about }) ?? GENERAL_EXPLANATION;
     const key = objectOf(this.#key, this.#details) ?? '';
@@ -162,9 +162,9 @@ async function explainViolation(
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   const check = invalid.find(({ checker }) => checker === 'durability') ?? invalid[0];
   if (check === undefined) return undefined;
-  const explainer = Explainer.of(checks, options) ?? LostExplainer.of(checks);
+  const explainer = Explainer.forChecks(checks, options) ?? LostExplainer.forChecks(checks);
   if (explainer === undefined) return explainCheck(file, check, reading);
-  const excerpt = Excerpt.of(checks);
+  const excerpt = Excerpt.forChecks(checks);
   await readTranslatedOps(file, (op) => (excerpt ?? explainer).push(op), reading);
   for (const op of excerpt?.ops() ?? []) explainer.push(op);
   if (explainer instanceof LostExplainer) return explainer.finish(file);
@@ -180,7 +180,7 @@ async function explainCheck(
     const anomaly = (check.details as TransactionsDetails).broken[0]!;
     return { ...explanationOf(anomaly), period: periodOf(anomaly.transactions) };
   }
-  const specific = explainFailedRestart([check]) ?? (await LostUpdates.of([check])?.finish(file));
+  const specific = explainFailedRestart([check]) ?? (await LostUpdates.forChecks([check])?.finish(file));
   if (specific !== undefined) return specific;
   const explainer = new CheckExplainer(check);
   await readTranslatedOps(file, (op) => explainer.push(op), reading);

@@ -15,7 +15,7 @@ test.each([1, 2])(
     const scene = new ViolationContext('');
     for (const op of historyOf(HISTORY.split('; '))) scene.push(op);
     const proof = [0, read, 3, 6, 9];
-    const acts = scene.happenings
+    const acts = scene.operations
       .map(observedOperationOf)
       .map((act) => ({ ...act, isInProof: proof.includes(act.op) }));
     const { sentences } = explainOverlappingValues({ act: acts.at(-1)!, saw: 60 }, versionsOf(acts, null))!;

@@ -21,7 +21,7 @@ export interface ReportedRole {
 }
 
 export class ViolationContext {
-  readonly happenings: KeyOperation[] = [];
+  readonly operations: KeyOperation[] = [];
   /** Index of the `final-reads` entry, after which the runner reads the final state. */
   finalReads: number | undefined;
   /** Whether Faultline recorded the history. */
@@ -61,7 +61,7 @@ export class ViolationContext {
   }
 
   /** Returns another key to which `value` was written, if any. */
-  elsewhere(value: Json): string | undefined {
+  otherKeyWith(value: Json): string | undefined {
     return this.#otherKeyByValue.get(textOf(value));
   }
 
@@ -70,7 +70,7 @@ export class ViolationContext {
     if (op.type === 'invoke') {
       if (!isOfKey) return this.#recordWrite(op);
       const happening = { invocation: op, completion: undefined };
-      this.happenings.push(happening);
+      this.operations.push(happening);
       this.#open.set(op.process, happening);
       return;
     }

@@ -28,7 +28,7 @@ export class KeptFailures {
     return `${this.#basePath(testCase)}.log`;
   }
 
-  keep(run: TestRun): void {
+  save(run: TestRun): void {
     const stem = this.#basePath(run);
     makeFolder(join(this.#folder, run.test));
     writeFileSync(this.outputFile(run), run.output);

@@ -76,7 +76,7 @@ export class NodeLifecycle<P extends Incarnation> {
     return this.#state === 'paused';
   }
 
-  get starts(): number {
+  get startCount(): number {
     return this.#starts;
   }
 

@@ -186,7 +186,7 @@ export class Judgement {
   constructor(judgeOptions: Omit<JudgeOptions, 'reading'>, long?: LongOptions) {
     this.#endedEarly = judgeOptions.require !== undefined;
     const onDecided = (result: CheckResult): void => {
-      this.#checkers.anticipate(result.checker, result);
+      this.#checkers.setProvisional(result.checker, result);
       this.#reportPartial();
     };
     const checkers = checkersFor(judgeOptions, long, judgeOptions.supervisor && onDecided);
@@ -208,14 +208,14 @@ export class Judgement {
   async finish(onPartial?: OnPartial): Promise<Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>> {
     this.#onPartial = onPartial;
     const results = await this.#checkers.finish(({ verdict }) => {
-      if (verdict === 'invalid' && this.#checkers.partial.pending.length > 0) this.#reportPartial();
+      if (verdict === 'invalid' && this.#checkers.partialResults.pending.length > 0) this.#reportPartial();
     });
     const checks = this.#visibleChecks(results);
     return { verdict: composeVerdicts(checks.map((check) => check.verdict)), ops: this.#ops, checks };
   }
 
   #reportPartial(): void {
-    const { pending, checks } = this.#checkers.partial;
+    const { pending, checks } = this.#checkers.partialResults;
     this.#onPartial?.({ ops: this.#ops, checks: this.#visibleChecks(checks), pending });
   }
 

@@ -48,9 +48,9 @@ test.each([
   const judgement = new Judgement(judgeOptions, { reread, timeLimit, size: 100 });
   for (const op of history) judgement.push(op);
   const checks = (await judgement.finish()).checks as CheckResult[];
-  const excerpt = Excerpt.of(checks, 20)!;
+  const excerpt = Excerpt.forChecks(checks, 20)!;
   for (const op of history) excerpt.push(op);
-  const explainer = Explainer.of(checks)!;
+  const explainer = Explainer.forChecks(checks)!;
   for (const op of excerpt.ops()) explainer.push(op);
   expect(excerpt.ops().length).toBeLessThan(history.length / 5);
   expect(explainer.finish()).toEqual(expected);

@@ -29,7 +29,7 @@ async function watched(
     (error) => {
       throw error;
     },
-    (bytes) => watch?.grown(bytes),
+    (bytes) => watch?.onAppended(bytes),
   );
   try {
     return await new Promise((resolve, reject) => {
@@ -123,7 +123,7 @@ test('the online checker reports its progress and explains a violation on reques
     (error) => {
       throw error;
     },
-    (bytes) => watch?.grown(bytes),
+    (bytes) => watch?.onAppended(bytes),
   );
   const explanation = await new Promise<Explanation>((resolve, reject) => {
     watch = new OnlineThread(

@@ -61,7 +61,7 @@ export class OnlineThread {
     });
   }
 
-  grown(appended: AppendedRange): void {
+  onAppended(appended: AppendedRange): void {
     void this.#peer.emit('grown', appended);
   }
 

@@ -20,15 +20,15 @@ export class PayloadMatcher {
     this.#elements = elements;
   }
 
-  /** Learns which fields hold non-elements. Call this for every message before calling `in`. */
-  learn(body: Json): void {
+  /** Learns which fields hold non-elements. Call this for every message before calling `elementsIn`. */
+  learnFields(body: Json): void {
     for (const [member, value] of leafValues(body, '')) {
       if (typeof value === 'number' && !this.#elements.has(value)) this.#nonElementFields.add(member);
     }
   }
 
   /** Returns the elements that `body` carries. */
-  in(body: Json): ReadonlySet<MessageId> {
+  elementsIn(body: Json): ReadonlySet<MessageId> {
     const found = new Set<MessageId>();
     for (const [member, value] of leafValues(body, '')) {
       if (!this.#nonElementFields.has(member) && this.#elements.has(identity(value)))

@@ -161,12 +161,12 @@ async function propagationOf(
       if (element === id && one.sent !== request.sent) return undefined;
       elements.add(element);
     } else if (!isClient(dest)) {
-      carried.learn(said);
-      if (one.sent >= request.sent && found.length < MAX_MESSAGES && carried.in(said).has(id))
+      carried.learnFields(said);
+      if (one.sent >= request.sent && found.length < MAX_MESSAGES && carried.elementsIn(said).has(id))
         found.push(one);
     }
   }
-  const messages = found.filter(({ message }) => carried.in(message.body).has(id));
+  const messages = found.filter(({ message }) => carried.elementsIn(message.body).has(id));
   return messages.length === 0 ? undefined : { messages, nodes: [...nodes].sort() };
 }
 

@@ -13,7 +13,7 @@ export function withRedactedResults(system: ProgramSystem, fields: PlanProgramFi
       const client = system.createClient(env, config);
       return {
         invoke(invocation, timeout, done) {
-          redactor.sending(invocation);
+          redactor.onInvocation(invocation);
           client.invoke(invocation, timeout, (completion) => done(redactor.hideIn(completion)));
         },
         ...(client.waited && { waited: () => client.waited!() }),

@@ -20,7 +20,7 @@ export class Heartbeat {
     let isPending = false;
     this.#timer = setInterval(() => {
       if (isPending || this.#silentTicks > 0) this.#silentTicks++;
-      if (this.silence >= timeout()) {
+      if (this.silenceMs >= timeout()) {
         this.stop();
         return onTimeout();
       }
@@ -37,7 +37,7 @@ export class Heartbeat {
   }
 
   /** How long the server has not responded, ms. */
-  get silence(): number {
+  get silenceMs(): number {
     return this.#silentTicks * TICK_MS;
   }
 

@@ -86,7 +86,7 @@ export class QueueClient implements SeedRunner {
     this.#workerRegistry = new WorkerRegistry(server.client, 'workers');
     const notices = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
     this.#loops = [
-      notices.keep(campaign.id, () => campaign, this.#endController.signal),
+      notices.keepRenewing(campaign.id, () => campaign, this.#endController.signal),
       this.#fetchAnswers(),
       this.#lookForWorkers(),
     ];

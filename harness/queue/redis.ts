@@ -96,7 +96,7 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
     () => client.ping().then(() => (lastError = undefined)),
     () => (signal.aborted ? Math.min(timeout, GRACE_MS) : timeout),
     () => {
-      const seconds = Math.round(heartbeat.silence / 1000);
+      const seconds = Math.round(heartbeat.silenceMs / 1000);
       const how =
         lastError === undefined
           ? `did not respond for ${seconds} s`
@@ -111,7 +111,7 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
     shown,
     remark: settingsWarning(info),
     lost: lost.signal,
-    silence: () => heartbeat.silence,
+    silence: () => heartbeat.silenceMs,
     close,
   };
 }

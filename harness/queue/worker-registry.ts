@@ -32,10 +32,10 @@ export class WorkerRegistry<Notice> {
   }
 
   /** Renews `notice()` until the signal aborts, then deletes the notice. */
-  async keep(id: string, notice: () => Notice, signal: AbortSignal): Promise<void> {
+  async keepRenewing(id: string, notice: () => Notice, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
-        await this.post(id, notice());
+        await this.publish(id, notice());
       } catch {
         // The server is unreachable or full. The next queue command reports the error.
       }
@@ -44,7 +44,7 @@ export class WorkerRegistry<Notice> {
     await this.#client.hdel(this.#key, id).catch(() => undefined);
   }
 
-  async post(id: string, notice: Notice): Promise<void> {
+  async publish(id: string, notice: Notice): Promise<void> {
     await this.#client.hset(this.#key, id, JSON.stringify({ seen: await this.#serverTime(), notice }));
   }
 

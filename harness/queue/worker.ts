@@ -82,7 +82,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const refuses: Record<string, string> = {};
   const here = new AbortController();
   const notice = (): WorkerNotice => ({ name, cores: threads, serves: [...served.keys()], refuses });
-  const posted = notices.keep(name, notice, here.signal);
+  const posted = notices.keepRenewing(name, notice, here.signal);
   let busy = 0;
   let last = performance.now();
   /** Holds the folders of runs until they are packed. The first run creates it. */
@@ -96,7 +96,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       if (why === undefined) served.set(id, serve(campaign));
       else refuses[id] = why;
       onEvent(why === undefined ? { kind: 'joined', campaign } : { kind: 'refused', campaign, why });
-      await unlessAborted(notices.post(name, notice()), signal).catch(() => undefined);
+      await unlessAborted(notices.publish(name, notice()), signal).catch(() => undefined);
     }
     for (const [id, one] of served) {
       if (there === undefined || there.has(id)) continue;

@@ -66,7 +66,7 @@ export async function realRun(
     folder.history,
     () => Math.round(timeline.now() * 1e6),
     fail,
-    (appended) => watch?.grown(appended),
+    (appended) => watch?.onAppended(appended),
   );
   // Flush the history to the run folder even if the harness exits unexpectedly.
   const keep = (): void => file.flush();

@@ -89,7 +89,7 @@ export async function simulation(plan: Plan, options: SimulationOptions): Promis
   );
   options.onOver?.(host);
   await host.stop();
-  return { ...ending, marks: host.marks, markTimes: host.markTimes, events: host.queue.happened };
+  return { ...ending, marks: host.marks, markTimes: host.markTimes, events: host.queue.executedCount };
 }
 
 /** State of online checking. `signal` also aborts at the first violation if the plan says to stop. */

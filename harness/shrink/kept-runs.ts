@@ -23,7 +23,7 @@ export class KeptRuns {
       : {};
   }
 
-  hold(failing: FailingRun): void {
+  keepRun(failing: FailingRun): void {
     this.#keptRun = failing;
   }
 

@@ -72,7 +72,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     // In real time, the operation that first observes a wrong order varies from run to run.
     const shown = (tried: TrialRun): Finding | undefined =>
       trial.isDeterministic ? findingNamed(tried, signatureOf(finding)) : findingLike(tried, finding);
-    kept.hold(start);
+    kept.keepRun(start);
     const found = await search(start, (tried) => shown(tried) !== undefined, {
       run: async (candidate) =>
         trial.cost === 'thread' || isRunnable(candidate, catalogue) ? run(candidate) : undefined,
@@ -82,7 +82,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       goOn: () => elapsed() < budget,
       signal,
       onProgress,
-      onFailing: (smaller) => kept.hold(smaller),
+      onFailing: (smaller) => kept.keepRun(smaller),
     });
     // A plan that lists thousands of operations may exceed the size limit for plan files. Fall back to the plan with
     // generated operations then.

@@ -20,7 +20,7 @@ export class Clients {
   #hasGoneOn = false;
 
   /** Returns whether the op can keep its process, and if so records the op. */
-  keeps({ process, type }: Pick<Op, 'process' | 'type'>): boolean {
+  tryKeepProcess({ process, type }: Pick<Op, 'process' | 'type'>): boolean {
     if (typeof process === 'string') return type !== 'invoke' || NON_CLIENT_PROCESS.test(process);
     if (type === 'invoke' && this.#ended.size > 0 && this.#ended.has(process)) return false;
     if (type === 'info') this.#ended.add(process);

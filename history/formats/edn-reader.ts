@@ -160,7 +160,7 @@ export class EdnReader implements FormReader<Edn> {
       return known;
     }
     const value = first === QUOTE ? this.#readString() : this.#parseAtom(this.#readToken());
-    wordCache.keep(text.slice(start, at), hash, value);
+    wordCache.store(text.slice(start, at), hash, value);
     return value;
   }
 

@@ -22,7 +22,7 @@ export class WordCache {
     return same < 0 ? undefined : this.#values[slot];
   }
 
-  keep(token: string, hash: number, value: Edn): void {
+  store(token: string, hash: number, value: Edn): void {
     if (token.length > MAX_WORD_LENGTH) return;
     const slot = slotOf(hash);
     this.#tokens[slot] = token;

@@ -17,7 +17,7 @@ import { indexOf } from './records.ts';
 const OP_TAG = /(^|[./])Op$/;
 
 export class EdnParser extends FormsParser<Edn> {
-  protected readonly lists = { '[': ']', '(': ')' };
+  protected readonly listBrackets = { '[': ']', '(': ')' };
   readonly #opMaker: OpMaker;
   readonly #order: Order;
 

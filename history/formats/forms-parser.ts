@@ -31,7 +31,7 @@ export abstract class FormsParser<Form> implements Parser {
   }
 
   /** Maps each opening bracket of an enclosing list to its closing bracket. */
-  protected abstract readonly lists: { readonly [opener: string]: string };
+  protected abstract readonly listBrackets: { readonly [opener: string]: string };
   protected abstract readerOf(text: string, final: boolean): FormReader<Form>;
   /** Throws `FieldError` if the form is not an op. */
   protected abstract take(form: Form, line: number): void;
@@ -82,8 +82,8 @@ export abstract class FormsParser<Form> implements Parser {
           // Skip the list's EDN metadata.
           reader.at++;
           reader.form();
-        } else if (this.#closer === undefined && char in this.lists) {
-          this.#closer = this.lists[char]!;
+        } else if (this.#closer === undefined && char in this.listBrackets) {
+          this.#closer = this.listBrackets[char]!;
           reader.at++;
         } else if (char === this.#closer) {
           this.#closed = true;

@@ -11,7 +11,7 @@ const MAX_WRAPPER_BYTES = 2 ** 28;
 export const WRAPPER_START = /^\s*\{[^{}]{0,4096}:\s*\[\s*\{/;
 
 export class JsonParser extends FormsParser<Json> {
-  protected readonly lists = { '[': ']' };
+  protected readonly listBrackets = { '[': ']' };
   readonly #records: Records;
 
   constructor(options: ParserOptions) {

@@ -88,7 +88,7 @@ export class JsonLinesParser implements Parser {
     const records = this.#records;
     for (let op = fast.read(from); op !== undefined; op = fast.read((from = fast.end))) {
       if (records !== undefined) {
-        if (!records.takes(op, this.#line + 1)) break;
+        if (!records.tryAccept(op, this.#line + 1)) break;
         this.#line++;
       } else {
         if (op.index !== this.#index || op.time < this.#time) break;

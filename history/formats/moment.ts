@@ -110,7 +110,7 @@ export class Clock {
     return this.#start === 0 && this.#scale === 1;
   }
 
-  since(moment: Moment): number {
+  sinceStart(moment: Moment): number {
     const isExact = typeof moment === 'bigint' || typeof this.#start === 'bigint';
     if (!isExact) return (moment - (this.#start as number)) * this.#scale;
     return Number(toBigInt(moment) - toBigInt(this.#start)) * this.#scale;

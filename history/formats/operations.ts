@@ -122,7 +122,10 @@ export class Operations {
       const process = numbers.of(op, operation);
       const { f, type, process: _, ...rest } = op;
       const nothing = type !== 'invoke' && op.value === '' && !hasEmpty && { value: null };
-      this.#options.emit({ index, time: clock.since(time), process, type, f, ...rest, ...nothing }, line);
+      this.#options.emit(
+        { index, time: clock.sinceStart(time), process, type, f, ...rest, ...nothing },
+        line,
+      );
     }
   }
 

@@ -43,11 +43,11 @@ export class Order {
   }
 
   /** Emits an op in Faultline's own format if it is next in order. Returns whether the op was emitted. */
-  takes(op: Op, line: number): boolean {
+  tryEmit(op: Op, line: number): boolean {
     if (op.index !== this.#nextIndex || op.time < this.#time || this.#remainingRows.length > 0) return false;
     if (this.#unorderedLine !== undefined) return false;
     this.#clock ??= new Clock(op.time);
-    if (!this.#clock.isPlain || !this.#clients.keeps(op)) return false;
+    if (!this.#clock.isPlain || !this.#clients.tryKeepProcess(op)) return false;
     this.#nextIndex++;
     this.#time = op.time;
     this.#emit(op, line);
@@ -58,7 +58,7 @@ export class Order {
     const isUnordered = index === undefined && time === undefined;
     if (isUnordered && !this.hasBegun && this.#remainingRows.length === 0) this.#unorderedLine = line;
     const isNext = this.#unorderedLine === undefined ? index === this.#nextIndex : isUnordered;
-    if (!isNext || this.#remainingRows.length > 0 || !this.#clients.keeps(op))
+    if (!isNext || this.#remainingRows.length > 0 || !this.#clients.tryKeepProcess(op))
       this.#remainingRows.push({ op, index, time, line });
     else this.#emitOp(op, index, time, line);
   }
@@ -128,7 +128,7 @@ export class Order {
   #emitOp(op: UnindexedOp, index = this.#nextIndex, time: Moment | undefined, line: number): void {
     if (time !== undefined) {
       this.#clock ??= new Clock(time, this.#averageGap());
-      this.#time = Math.max(this.#time, this.#clock.since(time));
+      this.#time = Math.max(this.#time, this.#clock.sinceStart(time));
     }
     this.#nextIndex = index + 1;
     const known: Partial<Op> = op;

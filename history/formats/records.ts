@@ -46,12 +46,12 @@ export class Records {
   }
 
   /** Accepts an op from `FastLine`. Returns false if the line must go through `push` instead. */
-  takes(op: Op, line: number): boolean {
+  tryAccept(op: Op, line: number): boolean {
     const isKeyDropped = this.#ignoresKeys || (typeof op.process !== 'number' && op.type !== 'invoke');
     if ((isKeyDropped && op.key !== undefined) || this.#calls.hasBegun || this.#undecidedRecords.length > 0)
       return false;
     this.#hasEvents = true;
-    if (this.order.takes(op, line)) return true;
+    if (this.order.tryEmit(op, line)) return true;
     const { index, time } = op;
     this.order.push(
       op,

@@ -130,29 +130,29 @@ export class GfsClient implements Client {
     const seq = ++this.#seq;
     const attempt = (count: number): void => {
       const body = extendObject(change, { client: this.#id, seq, attempt: count });
-      operation.ask(MASTER, body, { matters: true }, (response) => {
+      operation.request(MASTER, body, { matters: true }, (response) => {
         const refused = response !== undefined && 'refused' in response ? response.refused : undefined;
         if (response !== undefined && 'ok' in response) operation.finish({ type: 'ok', node: MASTER });
         else if (refused === 'exists' || refused === 'no-such-file') {
           // This is a definite failure: the master remembers the rejection, so no earlier attempt can still succeed.
           operation.finish({ type: 'fail', error: refused, node: MASTER });
         } else if (refused === 'bad-request') operation.refuse(refused, MASTER);
-        else operation.again(() => attempt(count + 1));
+        else operation.retry(() => attempt(count + 1));
       });
     };
     attempt(1);
   }
 
   #listFiles(operation: Operation): void {
-    operation.ask(MASTER, { f: 'list' }, { matters: true }, (response) => {
+    operation.request(MASTER, { f: 'list' }, { matters: true }, (response) => {
       if (response !== undefined && 'ok' in response) {
         operation.finish({ type: 'ok', value: response.ok, node: MASTER });
-      } else operation.again(() => this.#listFiles(operation));
+      } else operation.retry(() => this.#listFiles(operation));
     });
   }
 
   #stat(operation: Operation, path: string): void {
-    const again = (): void => operation.again(() => this.#stat(operation, path));
+    const again = (): void => operation.retry(() => this.#stat(operation, path));
     const none = (): void => operation.finish({ type: 'ok', value: null, node: MASTER });
     const last = { path, index: -1, isForWriting: false, create: false };
     const find = (then: (last: Location) => void): void => this.#locator.locate(operation, last, then, none);
@@ -195,7 +195,7 @@ export class GfsClient implements Client {
       const index = Math.floor(at / chunkSize);
       const within = at % chunkSize;
       const wanted = Math.min(to - at, chunkSize - within, MAX_PIECE_BYTES);
-      const again = (): void => operation.again(() => next(at));
+      const again = (): void => operation.retry(() => next(at));
       const keep = (data: Uint8Array): void => void content.push(data);
       const short = (data: Uint8Array, count: number): void => {
         keep(data);
@@ -281,7 +281,7 @@ export class GfsClient implements Client {
   ): void {
     const { chunkSize } = this.#settings;
     const again = (): void =>
-      operation.again(() => this.#readChunk(operation, path, create, index, known, then));
+      operation.retry(() => this.#readChunk(operation, path, create, index, known, then));
     const which = { path, index, isForWriting: false, create };
     this.#locator.locate(operation, which, ({ count, handle, ...place }) => {
       if (handle === null) return then(index < count ? EMPTY_BYTES : undefined, MASTER);
@@ -309,7 +309,7 @@ export class GfsClient implements Client {
     const any = replicas[Math.floor(this.#env.random('replica') * replicas.length)];
     const node = this.#settings.strong ? primary : any;
     if (node === null || node === undefined) return again();
-    operation.ask(node, { f: 'read', handle, version, offset, length }, { matters: true }, (response) => {
+    operation.request(node, { f: 'read', handle, version, offset, length }, { matters: true }, (response) => {
       const piece = pieceIn(response);
       if (piece !== undefined) return then(piece, node);
       this.#locator.forget(path, index);

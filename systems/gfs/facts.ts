@@ -32,13 +32,13 @@ export interface ChunkFacts {
 
 export function factsOfChunks(holdings: Holdings, served: ReadonlyMap<Handle, readonly Version[]>): Json {
   const chunks = [...holdings.chunks.values()].slice(-MAX_CHUNKS).map((chunk): [string, Json] => {
-    const { handle, version, begun, learning, damaged, commit, hash, length, last } = chunk;
+    const { handle, version, begun, isLearning: learning, damaged, commit, hash, length, last } = chunk;
     const { strong } = holdings.settings;
     const facts: ChunkFacts & { readonly [name: string]: Json } = {
       version,
       begun,
       whole: !learning && !damaged,
-      leads: holdings.leads.get(handle)?.holds ?? false,
+      leads: holdings.primaries.get(handle)?.hasValidLease ?? false,
       served: served.get(handle) ?? [],
       commit,
       hash: strong ? hash : 0,

@@ -34,9 +34,9 @@ export class Locator {
     const { path, index, isForWriting, create } = wanted;
     const known = index < 0 ? undefined : this.#locations.get(path, index, isForWriting);
     if (known !== undefined) return then(known);
-    const again = (): void => operation.again(() => this.locate(operation, wanted, then, missing));
+    const again = (): void => operation.retry(() => this.locate(operation, wanted, then, missing));
     const body = { f: 'locate', path, index, for: isForWriting ? 'mutate' : 'read', create };
-    operation.ask(MASTER, body, { matters: !isForWriting || create }, (response) => {
+    operation.request(MASTER, body, { matters: !isForWriting || create }, (response) => {
       if (response !== undefined && 'refused' in response && response.refused === 'no-such-file')
         return missing();
       if (response !== undefined && 'refused' in response && response.refused === 'bad-request')

@@ -84,7 +84,7 @@ export class Mutator {
         { f: 'write', index, parts, behind, isTight: false, attempt: 0 },
         () => {
           // The write has partly taken effect, so a later failure leaves its outcome unknown.
-          if (after < all.length) operation.doubt = true;
+          if (after < all.length) operation.isInDoubt = true;
           next(after);
         },
       );
@@ -135,7 +135,7 @@ export class Mutator {
     const { f, parts, behind } = order;
     const { seq } = parts.at(-1) ?? parts[0];
     const again = (): void =>
-      operation.again(() => this.#pushAndOrder(operation, limiter, file, order, then));
+      operation.retry(() => this.#pushAndOrder(operation, limiter, file, order, then));
     const wanted = extendObject(file, { index: order.index, isForWriting: true });
     this.#locator.locate(operation, wanted, ({ index, handle, version, primary, replicas }) => {
       if (handle === null || primary === null) return again();
@@ -153,11 +153,11 @@ export class Mutator {
         const { offset } = parts[0];
         const sizes = parts.map(({ data }) => data.length);
         const body = { f, handle, version, offset, sizes, client: this.#id, seq, attempt };
-        operation.ask(primary, body, { matters: true }, (response) => {
+        operation.request(primary, body, { matters: true }, (response) => {
           if (response !== undefined && 'ok' in response) {
             const [first, ...rest] = skippedParts(order, Number(response.ok));
             if (first === undefined) return then(Number(response.ok), primary);
-            operation.doubt = true;
+            operation.isInDoubt = true;
             order.parts = [first, ...rest];
             return this.#pushAndOrder(operation, limiter, file, order, then);
           }

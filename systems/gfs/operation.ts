@@ -1,8 +1,8 @@
 /**
  * Tracks the deadline, retries and outcome of one client operation.
  *
- * `doubt` records whether any attempt may have taken effect or may still do so. A refusal completes the operation as
- * `fail` only if `doubt` is false, and as `info` otherwise.
+ * `isInDoubt` records whether any attempt may have taken effect or may still do so. A refusal completes the operation as
+ * `fail` only if `isInDoubt` is false, and as `info` otherwise.
  */
 import type { ClientEnv, Completion, Message, NodeId } from '../contract.ts';
 import { parseResponse, type Response } from './requests.ts';
@@ -12,9 +12,9 @@ const BACKOFF_MS = 10;
 
 export class Operation {
   readonly deadline: number;
-  doubt = false;
+  isInDoubt = false;
   /** The latest error, reported if the operation times out and is known to have had no effect. */
-  trouble = 'unavailable';
+  lastError = 'unavailable';
   readonly #env: ClientEnv;
   readonly #attemptTimeout: number;
   readonly #onDone: (completion: Completion) => void;
@@ -35,9 +35,9 @@ export class Operation {
 
   /**
    * Sends a request and calls `then` with the response, or with undefined if none arrives. If `matters` is true, a sent
-   * request without a response sets `doubt`. `requestTimeout` is the request timeout in ms.
+   * request without a response sets `isInDoubt`. `requestTimeout` is the request timeout in ms.
    */
-  ask(
+  request(
     node: NodeId,
     body: Message,
     {
@@ -55,18 +55,18 @@ export class Operation {
       if (this.#isOver) return;
       const response = answer.kind === 'reply' ? parseResponse(answer.body) : undefined;
       if (response === undefined) {
-        if (matters && answer.kind !== 'not-sent') this.doubt = true;
-        this.trouble = answer.kind === 'not-sent' ? 'unreachable' : 'timeout';
+        if (matters && answer.kind !== 'not-sent') this.isInDoubt = true;
+        this.lastError = answer.kind === 'not-sent' ? 'unreachable' : 'timeout';
       } else if ('unknown' in response) {
-        this.doubt = true;
-        this.trouble = response.unknown;
-      } else if ('refused' in response) this.trouble = response.refused;
+        this.isInDoubt = true;
+        this.lastError = response.unknown;
+      } else if ('refused' in response) this.lastError = response.refused;
       then(response);
     });
   }
 
   /** Retries `step` after a backoff delay, or gives up if the deadline has passed. */
-  again(step: () => void): void {
+  retry(step: () => void): void {
     const left = this.deadline - this.#env.now();
     if (left <= 0) {
       this.giveUp();
@@ -80,11 +80,13 @@ export class Operation {
 
   /** Completes the operation with a non-retryable error. */
   refuse(error: string, node?: NodeId): void {
-    this.finish({ type: this.doubt ? 'info' : 'fail', error, ...(node !== undefined && { node }) });
+    this.finish({ type: this.isInDoubt ? 'info' : 'fail', error, ...(node !== undefined && { node }) });
   }
 
   giveUp(): void {
-    this.finish(this.doubt ? { type: 'info', error: 'timeout' } : { type: 'fail', error: this.trouble });
+    this.finish(
+      this.isInDoubt ? { type: 'info', error: 'timeout' } : { type: 'fail', error: this.lastError },
+    );
   }
 
   finish(completion: Completion): void {

@@ -63,7 +63,7 @@ export class DataPush {
       const bytes = data.subarray(offset, offset + PIECE_BYTES);
       const body = { f: 'push', id, offset, size: data.length, chain, bytes };
       limiter.enter(() =>
-        operation.ask(primary, body, { matters: false, requestTimeout }, () => {
+        operation.request(primary, body, { matters: false, requestTimeout }, () => {
           limiter.leave();
           // Ignore failures here. The primary detects unresponsive replicas.
           if (--this.#missingPieces === 0) this.#onDone?.();

@@ -26,7 +26,7 @@ const write = (data: string): Json => ({ offset: 0, data, create: true });
 const THREE: Json = { offset: 0, length: 3 };
 
 function isolate(cluster: Cluster, ...ids: readonly NodeId[]): void {
-  for (const id of ids) cluster.part([id], cluster.nodes);
+  for (const id of ids) cluster.partition([id], cluster.nodes);
 }
 
 function seen({ type, value }: Completion): string {
@@ -102,7 +102,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       );
       // Reorder two mutations on their way to one secondary.
       const waiting: ArrivingMessage[] = [];
-      cluster.holding = true;
+      cluster.isHoldingMessages = true;
       while (writes.some(({ completion }) => completion === undefined)) {
         cluster.queue.step();
         for (const arriving of cluster.held.splice(0)) {
@@ -114,7 +114,7 @@ const stories: { readonly [bug in Bug]: Story } = {
         }
         if (waiting.length === 2) for (const arriving of waiting.splice(0).reverse()) cluster.letIn(arriving);
       }
-      cluster.holding = false;
+      cluster.isHoldingMessages = false;
       cluster.queue.run(100);
       const before = runOperation(cluster, 'read', '/a', THREE);
       isolate(cluster, primary, other);

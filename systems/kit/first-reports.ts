@@ -22,7 +22,7 @@ export class FirstReports<Key, T> {
   }
 
   /** Returns the first report for `key` from any node. If there is none, records this one and returns undefined. */
-  say(key: Key, node: string, value: T): NodeReport<T> | undefined {
+  earlierReport(key: Key, node: string, value: T): NodeReport<T> | undefined {
     const first = this.#firstReports.get(key);
     if (first !== undefined) {
       if (first.node !== node) this.#comparedCount++;

@@ -51,7 +51,7 @@ export class ClientRequests {
   }
 
   #run(id: RequestId, { key, spec }: Extract<Request, { f: 'run' }>): void {
-    const known = this.#registry.named(key);
+    const known = this.#registry.byId(key);
     if (known !== undefined) {
       this.#env.reached('job-known');
       if (JSON.stringify(known.spec.json) === JSON.stringify(spec.json))
@@ -66,11 +66,11 @@ export class ClientRequests {
     const number = this.#registry.nextNumber();
     this.#ledger.append({ type: 'accepted', job: number, id: key, spec: spec.json });
     this.#env.reached('job-accepted');
-    this.#replyWhenDone(id, this.#registry.numbered(number)!, false);
+    this.#replyWhenDone(id, this.#registry.byNumber(number)!, false);
   }
 
   #replyWithOutput(id: RequestId, key: string): void {
-    const job = this.#registry.named(key);
+    const job = this.#registry.byId(key);
     if (job === undefined) this.#reply(id, { ok: null });
     else this.#replyWhenDone(id, job, true);
   }

@@ -119,7 +119,7 @@ describe('a worker', () => {
     const cluster = startJobs();
     const job = beginOperation(cluster, 'run', 'j', JOB);
     runUntilMark(cluster, 'map-done', 6);
-    cluster.part(['n2'], ['n3', 'n4']);
+    cluster.partition(['n2'], ['n3', 'n4']);
     runUntilMark(cluster, 'map-lost', 3);
     cluster.healAll();
     expect(runUntilComplete(cluster, job).type).toBe('ok');

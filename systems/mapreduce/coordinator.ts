@@ -167,8 +167,8 @@ export class Coordinator implements Node {
   #onBeat(worker: NodeId, { life, running, keeps }: HeartbeatMessage): void {
     const scheduler = this.#scheduler;
     const registry = this.#registry;
-    if (scheduler.heard(worker, life)) this.#env.reached('worker-restarted');
-    const over = keeps.filter((job) => registry.numbered(job)?.isOver ?? true);
+    if (scheduler.recordHeartbeat(worker, life)) this.#env.reached('worker-restarted');
+    const over = keeps.filter((job) => registry.byNumber(job)?.isOver ?? true);
     if (over.length > 0) this.#send(worker, { type: 'forget', jobs: over });
     const assigned = scheduler.attemptOf(worker);
     if (assigned !== undefined) {
@@ -181,7 +181,7 @@ export class Coordinator implements Node {
 
   /** Adopts a running attempt that the scheduler does not know, such as one assigned before a coordinator restart. */
   #adoptAttempt(worker: NodeId, { attempt, ...task }: NonNullable<HeartbeatMessage['running']>): void {
-    const job = this.#registry.numbered(task.job);
+    const job = this.#registry.byNumber(task.job);
     if (job === undefined || !isTaskOf(job, task) || job.isDone(task.phase, task.task)) {
       this.#sendAttemptOver(worker, attempt);
       return;
@@ -251,7 +251,7 @@ export class Coordinator implements Node {
     const { attempt } = message;
     this.#scheduler.end(attempt);
     if (message.type === 'gave-up') return;
-    const job = this.#registry.numbered(message.job);
+    const job = this.#registry.byNumber(message.job);
     if (job !== undefined && !job.isOver) {
       if (message.type === 'failed') {
         this.#ledger.append({ type: 'failed', job: job.number, why: message.why });
@@ -314,7 +314,7 @@ export class Coordinator implements Node {
   }
 
   #jobOf(task: TaskName): JobState | undefined {
-    const job = this.#registry.numbered(task.job);
+    const job = this.#registry.byNumber(task.job);
     return job !== undefined && isTaskOf(job, task) ? job : undefined;
   }
 

@@ -1,5 +1,5 @@
 /**
- * The coordinator's state for one job. It keeps running totals instead of scanning tasks, so `mapped` must be called
+ * The coordinator's state for one job. It keeps running totals instead of scanning tasks, so `recordMap` must be called
  * only for maps that are not done. `completion.ts` enforces this.
  *
  * A map whose output is lost stays in the counters until it runs again, because reduces that already fetched the output
@@ -84,7 +84,7 @@ export class JobState {
     return this.#completedMaps.flatMap((done) => (done.worker === worker ? [done.map] : []));
   }
 
-  mapped(record: MapRecord): void {
+  recordMap(record: MapRecord): void {
     const before = this.#mapCompletions[record.map];
     this.#mapsDone++;
     if (before?.isThere === false) this.#adjustCounters(before.record, -1);

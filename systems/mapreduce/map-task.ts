@@ -47,7 +47,7 @@ export class MapTask implements RunningTask {
   }
 
   retry(): void {
-    this.#report.again();
+    this.#report.resendIfDue();
   }
 
   onMessage(): boolean {

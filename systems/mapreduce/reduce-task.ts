@@ -69,7 +69,7 @@ export class ReduceTask implements RunningTask {
     if (this.#stage.at === 'fetching' && this.#unansweredRetries++ * retry >= fetchTimeout) {
       this.#context.env.reached('fetch-timed-out');
       this.#giveUp();
-    } else this.#fetchRequest.again();
+    } else this.#fetchRequest.resendIfDue();
   }
 
   onMessage(from: NodeId, message: Message): boolean {
@@ -175,7 +175,7 @@ export class ReduceTask implements RunningTask {
       const { text } = pieceAt(bytes, size, place.settings.chunk);
       this.#fetchRequest.send(place.coordinator, { type: 'write', attempt, task, offset: size, text });
     } else {
-      const { keys, out } = run;
+      const { keys, outputLines: out } = run;
       this.#fetchRequest.send(place.coordinator, {
         type: 'reduced',
         attempt,

@@ -27,11 +27,11 @@ export class Registry {
     return [...this.#openJobs.values()];
   }
 
-  named(id: string): JobState | undefined {
+  byId(id: string): JobState | undefined {
     return this.#byId.get(id);
   }
 
-  numbered(job: number): JobState | undefined {
+  byNumber(job: number): JobState | undefined {
     return this.#byNumber.get(job);
   }
 
@@ -52,7 +52,7 @@ export class Registry {
     if (job === undefined) return `no job ${record.job}`;
     switch (record.type) {
       case 'mapped':
-        job.mapped(record);
+        job.recordMap(record);
         break;
       case 'lost':
         job.lost(record.map);

@@ -30,7 +30,7 @@ export interface TaskContext {
 }
 
 /**
- * Resends a message until it is replaced. The first call to `again` after a send is skipped, because it may come too
+ * Resends a message until it is replaced. The first call to `resendIfDue` after a send is skipped, because it may come too
  * soon.
  */
 export class RepeatingMessage {
@@ -50,7 +50,7 @@ export class RepeatingMessage {
     this.#env.send(to, message);
   }
 
-  again(): void {
+  resendIfDue(): void {
     if (!this.#isFresh && this.#message !== undefined) this.#env.send(this.#recipient, this.#message);
     this.#isFresh = false;
   }

@@ -62,7 +62,7 @@ export class Scheduler {
   }
 
   /** Records a heartbeat. If the worker has restarted, drops its attempt and returns true. */
-  heard(id: NodeId, life: number): boolean {
+  recordHeartbeat(id: NodeId, life: number): boolean {
     const worker = this.#workers.get(id);
     if (worker === undefined) return false;
     const isAnother = worker.life !== undefined && worker.life !== life;

@@ -20,11 +20,11 @@ export class ArbiterRequest {
   }
 
   /** The outstanding request, if any. */
-  get plea(): ArbiterCommand | undefined {
+  get outstanding(): ArbiterCommand | undefined {
     return this.#open?.plea;
   }
 
-  ask(plea: ArbiterCommand): void {
+  request(plea: ArbiterCommand): void {
     // A random ID from a wide range avoids collisions with requests from before a restart.
     this.#open = { plea, ask: Math.floor(this.#env.random('question') * 2 ** 48) };
     this.#send();

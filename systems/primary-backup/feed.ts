@@ -79,19 +79,19 @@ export class BackupFeed implements GuardingBackup {
   }
 
   /** The first log position that the follower may still need. */
-  get needed(): number {
+  get firstNeededPosition(): number {
     return (this.streaming ? this.#durable : this.#position) + 1;
   }
 
   /** Flow control: whether the follower is so far behind that the primary must wait. */
-  get lags(): boolean {
+  get isLagging(): boolean {
     const { lagBound } = this.#settings;
-    const behind = this.#store.log.lastIndex + 1 - this.needed;
+    const behind = this.#store.log.lastIndex + 1 - this.firstNeededPosition;
     return behind >= (this.streaming ? lagBound : lagBound * TRANSFER_SLACK);
   }
 
   /** Time in ms since the follower's last message, measured in heartbeats. */
-  get quiet(): number {
+  get silenceMs(): number {
     return this.#quietTicks * this.#settings.heartbeat;
   }
 

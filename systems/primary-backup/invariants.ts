@@ -43,7 +43,7 @@ class StatesAgree implements Invariant {
 
   observe({ node, status }: NodeSample): Broken | undefined {
     for (const [epoch, position, value] of factsIn(status?.facts).digests) {
-      const first = this.#digests.say(`${epoch} ${position}`, node, value);
+      const first = this.#digests.earlierReport(`${epoch} ${position}`, node, value);
       if (first === undefined || first.value === value) continue;
       const isOne = first.node === node;
       return {

@@ -1,7 +1,7 @@
 /**
  * The output rule (VM-FT, §2.2): the primary sends no output until the backup has acknowledged the log up to the
  * operation that produced it. Every result that a client has seen is therefore on the backup's disk and survives a
- * failover. `cleared` implements the rule, and no other code releases outputs.
+ * failover. `releasablePosition` implements the rule, and no other code releases outputs.
  *
  * The entry must also be on the primary's disk, because the primary may be the only node to recover after both crash.
  * If no backup can take over, only the primary's disk is required.
@@ -44,7 +44,7 @@ export class Output {
   }
 
   /** The last log position whose output may be released. */
-  get cleared(): number {
+  get releasablePosition(): number {
     const onOwnDisk = this.#store.log.durable;
     if (this.guard === undefined || this.#bugs.has('no-output-rule')) return onOwnDisk;
     return Math.min(onOwnDisk, this.guard.acknowledged);
@@ -65,7 +65,7 @@ export class Output {
 
   /** Sends the outputs that the output rule allows. */
   release(): void {
-    const { cleared } = this;
+    const { releasablePosition: cleared } = this;
     this.#lastReleased = Math.max(this.#lastReleased, cleared);
     while (this.#first < this.#heldOutputs.length && this.#heldOutputs[this.#first]!.position <= cleared) {
       const { request, outcome } = this.#heldOutputs[this.#first++]!;

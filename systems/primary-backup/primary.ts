@@ -78,7 +78,7 @@ export class Primary {
     if (this.output.waiting + this.#queue.length >= settings.maxPending) {
       env.reached('overloaded');
       env.reply(request, { refused: 'overloaded' });
-    } else if (this.#queue.length > 0 || this.#feed?.lags === true) {
+    } else if (this.#queue.length > 0 || this.#feed?.isLagging === true) {
       env.reached('throttled');
       this.#queue.push({ request, input });
     } else {
@@ -128,14 +128,14 @@ export class Primary {
   }
 
   /** The first position of the log that another node may still need. */
-  get needed(): number {
-    return this.#feed?.needed ?? Infinity;
+  get firstNeededPosition(): number {
+    return this.#feed?.firstNeededPosition ?? Infinity;
   }
 
   #logRequest(request: RequestId, input: Input): void {
     const { env, store, bugs } = this.#parts;
     const chance = bugs.has('nondeterminism-not-logged') ? null : drawNondeterministicValue(input, env);
-    const outcome = store.number([this.#epoch, input, chance]);
+    const outcome = store.appendAndExecute([this.#epoch, input, chance]);
     this.output.add(store.log.lastIndex, request, outcome);
   }
 
@@ -147,9 +147,9 @@ export class Primary {
     output.release();
     if (feed?.stage === 'syncing' && this.#isInSync(feed)) {
       feed.stage = 'asked';
-      this.#parts.question.ask({ type: 'arm', epoch: this.#epoch, backup: feed.to });
+      this.#parts.question.request({ type: 'arm', epoch: this.#epoch, backup: feed.to });
     }
-    while (this.#queue.length > 0 && this.#feed?.lags !== true) {
+    while (this.#queue.length > 0 && this.#feed?.isLagging !== true) {
       const { request, input } = this.#queue.shift()!;
       this.#logRequest(request, input);
     }
@@ -165,7 +165,7 @@ export class Primary {
     const { env, settings, replicas } = this.#parts;
     this.#timer = env.setTimer(settings.heartbeat);
     const feed = this.#feed;
-    if (feed !== undefined && feed.quiet > settings.failureTimeout) {
+    if (feed !== undefined && feed.silenceMs > settings.failureTimeout) {
       if (feed.stage === 'syncing') this.#dropFollower();
       else {
         this.#lostBackup();

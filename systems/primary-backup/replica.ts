@@ -73,13 +73,13 @@ export class Replica implements Node {
       return;
     }
     this.#latest = store.epoch;
-    env.log('started', { epoch: store.epoch, led: store.led, logEnd: store.log.lastIndex });
-    if (store.led && parts.bugs.has('old-primary-resumes')) {
+    env.log('started', { epoch: store.epoch, led: store.wasPrimary, logEnd: store.log.lastIndex });
+    if (store.wasPrimary && parts.bugs.has('old-primary-resumes')) {
       this.#startServing(store.epoch);
       return;
     }
     const { failureTimeout } = parts.settings;
-    this.#silence.listen(failureTimeout * (store.led ? FORMER_PRIMARY_TIMEOUT_FACTOR : 1));
+    this.#silence.listen(failureTimeout * (store.wasPrimary ? FORMER_PRIMARY_TIMEOUT_FACTOR : 1));
   }
 
   onMessage(from: NodeId, json: Json): void {
@@ -120,7 +120,9 @@ export class Replica implements Node {
       else if (this.#role !== 'waiting') this.#follower.onDurable();
     }
     if (done === 'other' || done === 'installed') this.#follower.installIncoming();
-    this.store.compact(this.#role === 'primary' || this.#isSuspended ? this.#primary.needed : Infinity);
+    this.store.compact(
+      this.#role === 'primary' || this.#isSuspended ? this.#primary.firstNeededPosition : Infinity,
+    );
   }
 
   status(): NodeStatus {
@@ -132,7 +134,7 @@ export class Replica implements Node {
       term: role === 'primary' ? store.epoch : this.#latest,
       leader,
       logEnd: store.log.lastIndex,
-      commit: role === 'primary' ? this.#primary.output.cleared : store.log.durable,
+      commit: role === 'primary' ? this.#primary.output.releasablePosition : store.log.durable,
       applied: store.applied,
       facts: { served: this.#servedEpochs, digests: store.digests.recent } satisfies StatusFacts,
     };
@@ -184,7 +186,7 @@ export class Replica implements Node {
     if (this.#role !== 'spare' && isLater) this.#becomeSpare();
     if (this.#leader !== from) this.#env.log('found a primary', { primary: from, epoch });
     this.#leader = from;
-    this.#silence.heard();
+    this.#silence.reset();
     return true;
   }
 
@@ -209,7 +211,7 @@ export class Replica implements Node {
     }
     env.log('asking the arbiter to serve alone', { epoch });
     env.reached('asked-arbiter');
-    parts.question.ask({ type: 'go-live', epoch });
+    parts.question.request({ type: 'go-live', epoch });
   }
 
   #onVerdict(verdict: Verdict): void {
@@ -218,7 +220,7 @@ export class Replica implements Node {
     const { granted, record } = verdict;
     if (plea.type === 'arm') {
       if (this.#role === 'primary') this.#primary.onArmed(granted, record);
-    } else if (granted) this.#goLive(record.epoch, this.store.epoch > 0 && !this.store.led);
+    } else if (granted) this.#goLive(record.epoch, this.store.epoch > 0 && !this.store.wasPrimary);
     else if (record.primary === this.#env.id && record.epoch > plea.epoch) {
       // An earlier request was granted but its reply was lost. No other node has gone live since.
       this.#askToGoLive(record.epoch);
@@ -252,7 +254,7 @@ export class Replica implements Node {
   #goLive(epoch: number, wasBackup: boolean): void {
     this.#env.reached(wasBackup ? 'took-over' : 'resumed-alone');
     if (wasBackup && this.#parts.bugs.has('no-dedup-after-failover')) this.store.machine.forgetOutcomes();
-    this.store.lead(epoch, () => {
+    this.store.recordAsPrimary(epoch, () => {
       if (this.#role === 'waiting' && this.store.epoch === epoch) this.#startServing(epoch);
     });
   }

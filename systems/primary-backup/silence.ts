@@ -32,7 +32,7 @@ export class SilenceDetector {
     this.#timer = undefined;
   }
 
-  heard(): void {
+  reset(): void {
     this.#slicesLeft = TIMEOUT_SLICES + 1;
   }
 

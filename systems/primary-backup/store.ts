@@ -55,7 +55,7 @@ export class Store {
   }
 
   /** Whether this node was the primary of the store's epoch. */
-  get led(): boolean {
+  get wasPrimary(): boolean {
     const { epoch, led } = this.#lineage.value;
     return led && epoch === this.#currentEpoch;
   }
@@ -87,7 +87,7 @@ export class Store {
   }
 
   /** Appends and executes the primary's next entry, and returns its outcome. */
-  number(entry: Entry): Outcome {
+  appendAndExecute(entry: Entry): Outcome {
     const position = this.log.lastIndex + 1;
     this.log.write(position, [entry]);
     return this.#execute(position);
@@ -109,7 +109,7 @@ export class Store {
   }
 
   /** Records this node as the primary of `epoch`. Calls `then` once the record is durable. */
-  lead(epoch: number, then: () => void): void {
+  recordAsPrimary(epoch: number, then: () => void): void {
     this.#currentEpoch = epoch;
     this.#lineage.set({ epoch, led: true });
     this.#lineage.whenSaved(then);

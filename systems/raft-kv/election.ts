@@ -41,7 +41,7 @@ export class Election {
   }
 
   /** Whether vote requests are currently ignored. */
-  get sticky(): boolean {
+  get ignoresVoteRequests(): boolean {
     return this.#stickToLeader || this.#member.role === 'leader';
   }
 
@@ -97,10 +97,10 @@ export class Election {
       const granted = ask.term > member.term && this.#upToDate(ask);
       // A granted pre-vote echoes the requested term, which the candidate does not treat as a new term.
       const term = granted ? ask.term : member.term;
-      member.hard.whenSaved(() => member.send(from, { type: 'vote', pre: true, term, granted }));
+      member.hardState.whenSaved(() => member.send(from, { type: 'vote', pre: true, term, granted }));
       return;
     }
-    const { term, hard } = member;
+    const { term, hardState: hard } = member;
     if (ask.term === term && member.role === 'candidate') member.env.reached('two-candidates');
     const free = hard.vote === null || hard.vote === from || member.bugs.has('two-leaders-one-term');
     const granted = ask.term === term && member.role === 'follower' && free && this.#upToDate(ask);
@@ -153,7 +153,7 @@ export class Election {
   }
 
   #startElection(): void {
-    const { hard, env } = this.#member;
+    const { hardState: hard, env } = this.#member;
     const term = hard.term + 1;
     this.wait();
     hard.set(term, env.id);

@@ -62,7 +62,7 @@ export class Follower {
     member.snapshots.writeReceived();
     const { term, index } = chunk;
     const round = this.#round;
-    member.hard.whenSaved(() => {
+    member.hardState.whenSaved(() => {
       if (member.term === term) member.send(leader, { type: 'snapshot-ack', term, index, received, round });
     });
   }
@@ -121,7 +121,7 @@ export class Follower {
     if (leader === null || leader === member.env.id) return;
     const match = Math.min(this.#verifiedIndex, member.log.durable);
     const ack: AckMessage = { type: 'ack', term, match, round: this.#round };
-    if (member.hard.isSaved) member.send(leader, ack);
+    if (member.hardState.isSaved) member.send(leader, ack);
     else this.#acknowledgeLater(leader, ack);
   }
 
@@ -131,7 +131,7 @@ export class Follower {
    */
   #acknowledgeLater(leader: NodeId, ack: AckMessage): void {
     const member = this.#member;
-    member.hard.whenSaved(() => {
+    member.hardState.whenSaved(() => {
       if (member.term === ack.term) member.send(leader, ack);
     });
   }
@@ -142,7 +142,7 @@ export class Follower {
     const { term, log } = member;
     const conflictTerm = prevIndex <= log.lastIndex ? (log.termAt(prevIndex) ?? null) : null;
     const conflictIndex = conflictTerm === null ? log.lastIndex + 1 : log.firstOfTerm(conflictTerm);
-    member.hard.whenSaved(() => {
+    member.hardState.whenSaved(() => {
       if (member.term !== term) return;
       member.send(leader, { type: 'nack', term, prevIndex, conflictTerm, conflictIndex, round });
     });

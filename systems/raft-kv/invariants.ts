@@ -48,7 +48,7 @@ class LogsMatch implements Invariant {
 
   observe({ node, status }: NodeSample): Broken | undefined {
     for (const [index, term, hash] of claimsIn(status?.facts)) {
-      const first = this.#hashes.say(`${index} ${term}`, node, hash);
+      const first = this.#hashes.earlierReport(`${index} ${term}`, node, hash);
       if (first === undefined || first.value === hash) continue;
       return {
         what: `${nameNodes(first.node, node)} have entry ${index} of term ${term}, and differ before it`,
@@ -72,7 +72,7 @@ class CommittedEntriesSurvive implements Invariant {
   observe({ node, status }: NodeSample): Broken | undefined {
     for (const claim of claimsIn(status?.facts)) {
       const [index, term, hash] = claim;
-      const first = this.#claims.say(index, node, claim);
+      const first = this.#claims.earlierReport(index, node, claim);
       if (first === undefined || (first.value[1] === term && first.value[2] === hash)) continue;
       const what =
         first.value[1] === term

@@ -47,7 +47,7 @@ export class Lease {
       this.#leaseStart = this.#roundStarts.shift()!.at;
   }
 
-  get holds(): boolean {
+  get isValid(): boolean {
     const { env, bugs, settings } = this.#member;
     if (this.#leaseStart === undefined) return false;
     // The seeded bug ignores the clock. The lease then ends only at the next quorum check, up to one election timeout

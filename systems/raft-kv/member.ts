@@ -26,7 +26,7 @@ export class Member<M extends Machine = Machine> {
   readonly env: MarkingEnv;
   readonly settings: Settings;
   readonly bugs: Bugs;
-  readonly hard: HardState;
+  readonly hardState: HardState;
   readonly log: Log<Entry>;
   readonly snapshots: Snapshots<SnapshotContent>;
   readonly machine: M;
@@ -53,7 +53,7 @@ export class Member<M extends Machine = Machine> {
     this.settings = settings;
     this.bugs = bugs;
     this.#onApplied = onApplied;
-    this.hard = new HardState(env.disk, !bugs.has('vote-not-persisted'));
+    this.hardState = new HardState(env.disk, !bugs.has('vote-not-persisted'));
     this.log = new Log(env.disk, entries, !bugs.has('log-not-fsynced'));
     this.snapshots = new Snapshots(
       env.disk,
@@ -82,7 +82,7 @@ export class Member<M extends Machine = Machine> {
   }
 
   get term(): number {
-    return this.hard.term;
+    return this.hardState.term;
   }
 
   get commit(): number {
@@ -104,7 +104,7 @@ export class Member<M extends Machine = Machine> {
   /** Replaces the log from index `from` onwards with `entries`. */
   write(from: number, entries: readonly Entry[]): void {
     this.log.write(from, entries);
-    this.membership.wrote(from, entries);
+    this.membership.onLogWritten(from, entries);
   }
 
   /** Reads snapshot, log, term and vote. Throws `CorruptFile`. */
@@ -122,8 +122,9 @@ export class Member<M extends Machine = Machine> {
       this.#resumeFrom(snapshot.position, snapshot.state);
     }
     const first = this.log.start.index + 1;
-    if (!this.membership.isFixed) this.membership.wrote(first, this.log.slice(first, Infinity, Infinity));
-    this.hard.recover(this.log.lastTerm);
+    if (!this.membership.isFixed)
+      this.membership.onLogWritten(first, this.log.slice(first, Infinity, Infinity));
+    this.hardState.recover(this.log.lastTerm);
     if (this.term > 0) this.env.reached('recovered');
   }
 

@@ -44,7 +44,7 @@ export class Membership {
   }
 
   /** Minimum number of members: the initial cluster size. */
-  get least(): number {
+  get minMembers(): number {
     return this.#initialMembers.length;
   }
 
@@ -63,7 +63,7 @@ export class Membership {
   }
 
   /** Updates the configurations after the log was replaced with `entries` from index `from` onwards. */
-  wrote(from: number, entries: readonly Entry[]): void {
+  onLogWritten(from: number, entries: readonly Entry[]): void {
     if (this.isFixed) return;
     const [base, ...changes] = this.#configurations as [Configuration, ...Configuration[]];
     this.#configurations = [base, ...changes.filter(({ index }) => index < from)];

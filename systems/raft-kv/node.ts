@@ -53,8 +53,8 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   }
 
   /** Whether the node ignores vote requests, because it is leader or recently heard from one. */
-  get sticky(): boolean {
-    return this.#election.sticky;
+  get ignoresVoteRequests(): boolean {
+    return this.#election.ignoresVoteRequests;
   }
 
   onStart(): void {
@@ -76,7 +76,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
       this.env.log('ignored an unknown message', { from });
       return;
     }
-    if (message.type === 'ask-vote' && this.#election.sticky) {
+    if (message.type === 'ask-vote' && this.#election.ignoresVoteRequests) {
       this.env.reached('candidate-ignored');
       return;
     }
@@ -104,7 +104,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   /** Adds or removes a server. Called only on the leader. A `later` refusal can be retried. */
   protected changeMember({ node, isMember }: MemberChange, answer: (response: Json) => void): void {
     const { membership, bugs, commit, log, term } = this.member;
-    const { members, least } = membership;
+    const { members, minMembers: least } = membership;
     const refuse = (why: string, refused = 'no-change'): void => answer({ refused, why });
     if (membership.isFixed)
       return refuse('members are fixed; the option `members` lets them change', 'bad-request');
@@ -132,7 +132,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
       this.env.halt(`the disk failed: ${error}`);
       return;
     }
-    if (this.member.hard.completed(token)) return;
+    if (this.member.hardState.completed(token)) return;
     const written = this.member.snapshots.completed(token);
     if (written?.install !== undefined) {
       if (this.member.install(written.snapshot, written.install))
@@ -187,7 +187,9 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   #rejectStaleLeader(from: NodeId): void {
     const { member } = this;
     this.env.reached('old-leader-rebuffed');
-    member.hard.whenSaved(() => member.send(from, { type: 'ack', term: member.term, match: 0, round: 0 }));
+    member.hardState.whenSaved(() =>
+      member.send(from, { type: 'ack', term: member.term, match: 0, round: 0 }),
+    );
   }
 
   /** Becomes or remains a follower in `term`. `leader` is null if no leader is known yet. */
@@ -195,7 +197,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     const { member } = this;
     const led = member.role === 'leader';
     member.role = 'follower';
-    if (term > member.term) member.hard.set(term, null);
+    if (term > member.term) member.hardState.set(term, null);
     if (leader !== null && leader !== member.leader) this.env.log('follows', { leader, term });
     member.leader = leader;
     if (led) this.#stepDown();

@@ -30,7 +30,7 @@ export class Reads {
 
   add(read: Read): void {
     const { env, settings } = this.#member;
-    if (settings.leaseReads && this.#replication.lease.holds && this.#hasCommittedInTerm) {
+    if (settings.leaseReads && this.#replication.lease.isValid && this.#hasCommittedInTerm) {
       env.reached('lease-read');
       read();
       return;

@@ -27,7 +27,7 @@ export interface ArrivingMessage {
 
 export class Cluster extends SimHost {
   /** If true, messages between nodes wait in `held` until the test delivers them. */
-  holding = false;
+  isHoldingMessages = false;
   readonly held: ArrivingMessage[] = [];
   /** Called for each message between nodes when the message arrives or a cut link drops it. */
   onArriving: ((arriving: ArrivingMessage) => void) | undefined;
@@ -59,7 +59,7 @@ export class Cluster extends SimHost {
     this.network.gate = (link, parcel) => {
       const isBetweenNodes = link.from !== CLIENTS && link.to !== CLIENTS;
       if (!isBetweenNodes) this.network.admit(link, parcel);
-      else if (this.holding) this.held.push({ link, parcel });
+      else if (this.isHoldingMessages) this.held.push({ link, parcel });
       else this.letIn({ link, parcel });
     };
   }
@@ -75,7 +75,7 @@ export class Cluster extends SimHost {
   }
 
   /** Drops all messages between the two groups of nodes, in both directions. */
-  part(these: readonly NodeId[], those: readonly NodeId[]): void {
+  partition(these: readonly NodeId[], those: readonly NodeId[]): void {
     for (const from of these) {
       for (const to of those) {
         if (from === to) continue;

@@ -64,7 +64,7 @@ export class RandomChoices {
     this.next = () => draw('fuzz');
   }
 
-  one<T>(choices: readonly T[]): T {
+  pick<T>(choices: readonly T[]): T {
     return choices[Math.floor(this.next() * choices.length)]!;
   }
 
@@ -97,7 +97,7 @@ export abstract class Fuzz {
     this.rules = rules;
     this.draws = new RandomChoices(rules.seed);
     this.cluster = make(this.draws, {
-      onLog: (node, event, data) => this.note(`${node} ${event} ${JSON.stringify(data)}`),
+      onLog: (node, event, data) => this.logLine(`${node} ${event} ${JSON.stringify(data)}`),
       onMark: (node, mark) => this.onMark(node, mark),
     });
     this.#monitor = watch(this.cluster);
@@ -108,7 +108,7 @@ export abstract class Fuzz {
     cluster.start();
     this.onStarted();
     for (let worker = 0; worker < rules.clients; worker++) this.#runClient(cluster.client());
-    this.later(rules.firstTrouble, () => this.#injectFault());
+    this.schedule(rules.firstTrouble, () => this.#injectFault());
     this.advance(FAULT_PHASE_MS);
     this.stopped = true;
     this.healEverything();
@@ -131,7 +131,7 @@ export abstract class Fuzz {
   }
 
   /** Injects the named system-specific fault. Returns false for a common fault, which this class then injects. */
-  protected abstract trouble(name: string, active: NodeId): boolean;
+  protected abstract injectFault(name: string, active: NodeId): boolean;
   /** The role of the node that serves clients, such as `leader`. Faults prefer that node. */
   protected abstract readonly activeRole: string;
   /** Runs the final reads and writes across several failovers. Returns whether all required operations succeeded. */
@@ -145,7 +145,7 @@ export abstract class Fuzz {
     this.#invoke(client, this.#drawInvocation(), 150 + this.draws.next() * 600, (completion) => {
       // A client is closed after an `info` outcome, so continue with a new client.
       const next = completion.type === 'info' ? this.cluster.client() : client;
-      this.later(this.draws.next() * this.rules.thinking, () => this.#runClient(next));
+      this.schedule(this.draws.next() * this.rules.thinking, () => this.#runClient(next));
     });
   }
 
@@ -166,14 +166,14 @@ export abstract class Fuzz {
       if (observed.completion !== undefined) throw new Error('a client called done twice');
       observed.completion = completion;
       observed.completed = this.#moment++;
-      this.note(`client ${JSON.stringify(invocation)} ${JSON.stringify(completion)}`);
+      this.logLine(`client ${JSON.stringify(invocation)} ${JSON.stringify(completion)}`);
       then(completion);
     });
   }
 
   #drawInvocation(): Invocation {
     const f = this.draws.weighted(this.rules.mix);
-    const key = this.draws.one(KEYS);
+    const key = this.draws.pick(KEYS);
     const fresh = `${++this.#values},`;
     switch (f) {
       case 'put':
@@ -195,17 +195,17 @@ export abstract class Fuzz {
       ({ invocation }) => invocation.f === 'put' && invocation.key === key,
     );
     const guesses = written.slice(-2).map(({ invocation }) => String(invocation.value));
-    return guesses.length > 0 ? this.draws.one(guesses) : 'none';
+    return guesses.length > 0 ? this.draws.pick(guesses) : 'none';
   }
 
   #injectFault(): void {
     const { cluster, draws, rules } = this;
     if (cluster.queue.now >= FAULT_PHASE_MS) return;
     const name = draws.weighted(rules.troubles);
-    this.note(`trouble: ${name}`);
+    this.logLine(`trouble: ${name}`);
     const active = this.inRole(this.activeRole);
-    if (!this.trouble(name, active)) this.#injectCommonFault(name, active);
-    this.later((0.1 + draws.next() * 0.9) * rules.pace, () => this.#injectFault());
+    if (!this.injectFault(name, active)) this.#injectCommonFault(name, active);
+    this.schedule((0.1 + draws.next() * 0.9) * rules.pace, () => this.#injectFault());
   }
 
   #injectCommonFault(name: string, active: NodeId): void {
@@ -222,15 +222,15 @@ export abstract class Fuzz {
         this.#cutRandomLinks(0.6, ({ to }) => to === CLIENTS);
         break;
       case 'crashOne':
-        this.crash(draws.one(cluster.nodes));
+        this.crash(draws.pick(cluster.nodes));
         break;
       case 'crashAll':
         for (const id of cluster.nodes) this.crash(id);
         break;
       case 'pause': {
-        const paused = draws.next() < 0.6 ? active : draws.one(cluster.nodes);
+        const paused = draws.next() < 0.6 ? active : draws.pick(cluster.nodes);
         this.pause(paused);
-        this.later(50 + draws.next() * 600, () => this.resume(paused));
+        this.schedule(50 + draws.next() * 600, () => this.resume(paused));
         break;
       }
       case 'heal':
@@ -249,13 +249,13 @@ export abstract class Fuzz {
     };
     return this.cluster.nodes.reduce(
       (latest, id) => (term(id) > term(latest) ? id : latest),
-      this.draws.one(this.cluster.nodes),
+      this.draws.pick(this.cluster.nodes),
     );
   }
 
   protected cutOff(some: readonly NodeId[]): void {
     const others = this.cluster.nodes.filter((id) => !some.includes(id));
-    this.cluster.part(some, others);
+    this.cluster.partition(some, others);
   }
 
   /**
@@ -263,7 +263,7 @@ export abstract class Fuzz {
    * and delivered late when the link is healed.
    */
   #cutRandomLinks(share: number, among: (link: Link) => boolean): void {
-    const mode = this.draws.one(['discard', 'stall'] as const);
+    const mode = this.draws.pick(['discard', 'stall'] as const);
     const { network } = this.cluster;
     network.cut(
       network.links.filter((link) => among(link) && this.draws.next() < share),
@@ -286,13 +286,13 @@ export abstract class Fuzz {
       operations: Math.floor(this.draws.next() * (pending + 1)),
       torn: Math.floor(this.draws.next() * nextAppend),
     }));
-    this.note(`${id} crashed`);
-    this.later(downFor, () => this.#restart(id));
+    this.logLine(`${id} crashed`);
+    this.schedule(downFor, () => this.#restart(id));
   }
 
   #restart(id: NodeId): void {
     if (this.cluster.state(id) !== 'down') return;
-    this.note(`${id} restarted`);
+    this.logLine(`${id} restarted`);
     this.cluster.at(id).start();
   }
 
@@ -304,7 +304,7 @@ export abstract class Fuzz {
       this.resume(id);
       this.#restart(id);
     }
-    this.note('all is healed');
+    this.logLine('all is healed');
   }
 
   /** Reads and writes each key. Returns whether all operations succeeded. */
@@ -332,11 +332,11 @@ export abstract class Fuzz {
     queue.run(end - queue.now);
   }
 
-  protected later(delay: number, happen: () => void): void {
+  protected schedule(delay: number, happen: () => void): void {
     this.cluster.queue.after(delay, 'fuzz', happen);
   }
 
-  protected note(line: string): void {
+  protected logLine(line: string): void {
     this.#log.push(`${this.cluster.queue.now.toFixed(1)} ${line}`);
   }
 }

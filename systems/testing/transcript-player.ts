@@ -55,7 +55,7 @@ export abstract class TranscriptPlayer implements Player {
         this.#isLoud = command === 'loud';
         return;
       case 'cut':
-        return this.cluster.part([id], rest.length > 0 ? rest : this.cluster.nodes);
+        return this.cluster.partition([id], rest.length > 0 ? rest : this.cluster.nodes);
       case 'heal':
         return this.cluster.healAll();
       case 'crash':

@@ -38,12 +38,12 @@ export class CommittedEntries implements GroupRule {
     );
   }
 
-  lack(): string | undefined {
+  missingEvidence(): string | undefined {
     return this.#isIdentified ? undefined : 'no status had a `commit` with a `commitTerm` or `commitHash`';
   }
 
   #checkHash(index: number, claim: CitedObservation): Broken | undefined {
-    const first = this.#hashes.say(index, claim.node, claim)?.value;
+    const first = this.#hashes.earlierReport(index, claim.node, claim)?.value;
     if (first === undefined || first.fields['commitHash'] === claim.fields['commitHash']) return undefined;
     const who = first.node === claim.node ? `${claim.node} has` : `${first.node} and ${claim.node} have`;
     return violationFrom(`${who} committed different entries at index ${index}`, first, claim);

@@ -30,12 +30,12 @@ class OneLeaderPerTerm implements GroupRule {
     if (term === undefined) return undefined;
     this.#hasLeader = true;
     const claim = citeObservation(observation, { role: observation.status.role, term });
-    const first = this.#leaders.say(term, claim.node, claim);
+    const first = this.#leaders.earlierReport(term, claim.node, claim);
     if (first === undefined || first.node === claim.node) return undefined;
     return violationFrom(`${first.node} and ${claim.node} both led term ${term}`, first.value, claim);
   }
 
-  lack(): string | undefined {
+  missingEvidence(): string | undefined {
     return this.#hasLeader ? undefined : 'no status showed a leader with its term';
   }
 }
@@ -68,7 +68,7 @@ class NeverDecreasesUntilRestart implements GroupRule {
     return violationFrom(what, shown(last), shown(observation));
   }
 
-  lack(): string | undefined {
+  missingEvidence(): string | undefined {
     return this.#lastByNode.size > 0 ? undefined : `no status had a number as its \`${this.#field}\``;
   }
 }

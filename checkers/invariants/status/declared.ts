@@ -72,10 +72,10 @@ abstract class FieldRule implements GroupRule {
     );
   }
 
-  lack(): string | undefined {
+  missingEvidence(): string | undefined {
     const { per, when } = this.#scope;
     const conditions = Object.entries(when).map(([name, value]) => `\`${name}: ${value}\``);
-    const needed = [this.wanted(), ...per.map((name) => `\`${name}\``), ...conditions];
+    const needed = [this.expectedFields(), ...per.map((name) => `\`${name}\``), ...conditions];
     return this.#hasSeen ? undefined : `no status had ${needed.join(' and ')}`;
   }
 
@@ -83,7 +83,7 @@ abstract class FieldRule implements GroupRule {
     return true;
   }
 
-  protected wanted(): string {
+  protected expectedFields(): string {
     return `\`${this.field}\``;
   }
 
@@ -122,7 +122,7 @@ export class NeverDecreases extends FieldRule {
     return numbersIn(value).length > 0;
   }
 
-  protected override wanted(): string {
+  protected override expectedFields(): string {
     return `a number in \`${this.field}\``;
   }
 
@@ -154,7 +154,7 @@ export class UniqueRule extends FieldRule {
 
   protected compare(value: Json, within: string, claim: CitedObservation): Broken | undefined {
     const reported = `${this.field} ${textOf(value)}${within}`;
-    const first = this.#owners.say(reported, claim.node, claim);
+    const first = this.#owners.earlierReport(reported, claim.node, claim);
     if (first === undefined || first.node === claim.node) return undefined;
     return violationFrom(`${first.node} and ${claim.node} both reported ${reported}`, first.value, claim);
   }
@@ -173,7 +173,7 @@ export class EqualRule extends FieldRule {
 
   protected compare(value: Json, within: string, claim: CitedObservation): Broken | undefined {
     const text = textOf(value);
-    const first = this.#values.say(within, claim.node, { text, claim });
+    const first = this.#values.earlierReport(within, claim.node, { text, claim });
     if (first === undefined || first.value.text === text) return undefined;
     const second = first.node === claim.node ? 'later' : claim.node;
     const what = `${first.node} reported ${this.field} ${first.value.text}${within}, and ${second} ${text}`;

@@ -34,10 +34,11 @@ export class InGroups implements Invariant {
   }
 
   /** Returns why the rule was tested in no group, or undefined if it was. */
-  lack(): string | undefined {
+  missingEvidence(): string | undefined {
     const lacks = [...this.#groups.values()].map(
       (rule) =>
-        rule.lack?.() ?? (rule.compared === 0 ? 'no two nodes reported comparable statuses' : undefined),
+        rule.missingEvidence?.() ??
+        (rule.compared === 0 ? 'no two nodes reported comparable statuses' : undefined),
     );
     return lacks.includes(undefined)
       ? undefined

@@ -15,7 +15,7 @@ export interface Observation extends NodeSample {
 export interface GroupRule extends Pick<Invariant, 'about' | 'compared'> {
   observe(observation: Observation): Broken | undefined;
   /** Returns what the statuses lacked, if the rule has had nothing to check. */
-  lack?(): string | undefined;
+  missingEvidence?(): string | undefined;
 }
 
 /** An observation as the evidence of a violation cites it. */

@@ -40,18 +40,18 @@ export class Budget {
   }
 
   /** Returns a sub-budget limited to `ticks` units of work, for a task that may fail without harm. */
-  part(ticks: number): Budget {
+  subBudgetByWork(ticks: number): Budget {
     return new Budget(this.#options, this.#deadline, ticks, this.#onLook);
   }
 
   /** Returns a sub-budget limited to `ms` milliseconds. */
-  within(ms: number): Budget {
+  subBudgetByTime(ms: number): Budget {
     const deadline = Math.min(performance.now() + ms, this.#deadline);
     return new Budget(this.#options, deadline, Infinity, this.#onLook);
   }
 
   /** Remaining time in ms. */
-  get left(): number {
+  get remainingMs(): number {
     return Math.max(0, this.#deadline - performance.now());
   }
 
@@ -64,7 +64,7 @@ export class Budget {
     if (++this.#ticks < TICKS_PER_CLOCK_READ) return;
     this.#ticks = 0;
     this.#ticksLeft -= TICKS_PER_CLOCK_READ;
-    this.look();
+    this.checkLimits();
   }
 
   /** Counts several units at once, for work that is too cheap to count individually. */
@@ -73,15 +73,15 @@ export class Budget {
     if (this.#ticks < TICKS_PER_CLOCK_READ) return;
     this.#ticksLeft -= this.#ticks;
     this.#ticks = 0;
-    this.look();
+    this.checkLimits();
   }
 
   /** Disables the time, work and abort checks. Used after the search, for the bounded work of reporting. */
-  lift(): void {
+  disableLimits(): void {
     this.#isLifted = true;
   }
 
-  look(): void {
+  checkLimits(): void {
     if (this.#isLifted) return;
     if (this.#options.signal?.aborted) throw new OutOfBudget('aborted', 'the check was aborted');
     const now = performance.now();
@@ -92,7 +92,7 @@ export class Budget {
   }
 
   /** Throws `OutOfBudget` if `bytes`, the current or upcoming memory use of a partition's search, exceeds the limit. */
-  hold(bytes: number): void {
+  checkMemory(bytes: number): void {
     const most = this.#options.memory ?? DEFAULT_MEMORY;
     if (bytes > most) {
       throw new OutOfBudget('memory', `the search needs more than ${Math.round(most / 2 ** 20)} MiB`);

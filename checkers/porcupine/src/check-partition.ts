@@ -38,9 +38,9 @@ export function checkPartition<S, I, O>(
     return Object.assign(about, more);
   };
   try {
-    budget.look();
-    if (rows?.unfit === CONTRADICTORY)
-      return result(internalErrorResult(model, part, wrongHintReason(rows.culprit!)));
+    budget.checkLimits();
+    if (rows?.unsupportedKind === CONTRADICTORY)
+      return result(internalErrorResult(model, part, wrongHintReason(rows.unsupportedOperation!)));
     const answer = decision.run();
     switch (answer.kind) {
       case 'valid': {
@@ -60,7 +60,7 @@ export function checkPartition<S, I, O>(
     }
   } catch (error) {
     if (error instanceof OutOfBudget) {
-      budget.lift();
+      budget.disableLimits();
       const progress = decision.progress();
       const reason = reasonOf(error.kind, error.message, model, part, progress);
       return result({ verdict: 'unknown', reason, longest: progress.longest });

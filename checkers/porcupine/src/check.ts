@@ -83,7 +83,7 @@ function check<S, I, O>(
   return withScratch(bytes, (scratch) => {
     const read: ReadRows<S, I, O> = (isAsked, budget) => {
       const rows = firstPass(model, history, isAsked, budget, scratch);
-      scratch.keep();
+      scratch.retainAll();
       return rows;
     };
     return checkWithScratch(scratch, model, partitions, read, options, start);
@@ -124,12 +124,12 @@ function checkWithScratch<S, I, O>(
   const rowsOfPart = (i: number): Rows<S, I, O> | undefined => {
     if (rows === undefined || rows[i] !== undefined) return rows?.[i];
     late.begin();
-    return rowsOf(model, partitions[i]!.once(), late);
+    return rowsOf(model, partitions[i]!.readUncached(), late);
   };
   const results = new Array<CheckedPartition | undefined>(partitions.length);
   const open: number[] = [];
   partitions.forEach(({ label, length }, i) => {
-    if (!replay?.holds(i)) open.push(i);
+    if (!replay?.isLinearized(i)) open.push(i);
     else
       results[i] = { label, operations: length, algorithm: REPLAY_ALGORITHM, elapsed: 0, verdict: 'valid' };
   });
@@ -145,7 +145,7 @@ function checkWithScratch<S, I, O>(
     progress.decided++;
     return options.exhaustive === false && result.verdict === 'invalid' ? 'enough' : 'decided';
   });
-  progress.tell();
+  progress.report();
   // Omit partitions that were skipped after an early stop.
   const checked = results.filter((result) => result !== undefined);
   return {
@@ -179,7 +179,7 @@ function firstPass<S, I, O>(
     : undefined;
   if (!rows && !validators) return undefined;
   inMemoryOrder(history, (operation, partition) => {
-    validators?.look(operation, partition);
+    validators?.validate(operation, partition);
     if (!rows || partition >= rows.length) return;
     try {
       budget.tick();

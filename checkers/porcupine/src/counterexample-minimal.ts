@@ -112,7 +112,7 @@ class MinimalSearch<S, I, O> {
   #findExplainingOperations(some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | null | undefined {
     const kept = new Set(some.map(({ id }) => id));
     const { operations } = this.#violation;
-    const budget = this.#budget.part(BASE_TICKS + TICKS_PER_OPERATION * operations.length);
+    const budget = this.#budget.subBudgetByWork(BASE_TICKS + TICKS_PER_OPERATION * operations.length);
     try {
       this.#remainingWork -= operations.length;
       if (this.#remainingWork < 0) throw new OutOfBudget('timeout', 'too many checks');
@@ -129,7 +129,7 @@ class MinimalSearch<S, I, O> {
       return quick ?? explainedBy(changes);
     } catch (error) {
       if (!(error instanceof OutOfBudget)) throw error;
-      this.#budget.look();
+      this.#budget.checkLimits();
       this.#complete = false;
       return null;
     }

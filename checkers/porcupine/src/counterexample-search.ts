@@ -45,7 +45,7 @@ export function explainedWith<S, I, O>(
     else search.call(position);
     if (search.isStuck) return undefined;
   }
-  return search.fewest();
+  return search.fewestOperations();
 }
 
 /** Returns whether the operation is read-only. A read-only operation cannot make another operation legal. */
@@ -145,7 +145,7 @@ class Search<S, I, O> {
     }
   }
 
-  fewest(): readonly Operation<I, O>[] {
+  fewestOperations(): readonly Operation<I, O>[] {
     let best: Configuration<I, O> | undefined;
     for (const one of this.#configurations.values())
       if (best === undefined || one.others < best.others) best = one;

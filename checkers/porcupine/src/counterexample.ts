@@ -196,13 +196,13 @@ class CounterexampleShrinker<S, I, O> {
 
   /** Returns the compiled operations if they are invalid, or undefined if they are valid or the budget runs out. */
   #compileIfInvalid(operations: readonly Operation<I, O>[]): CompiledProblem<S, I, O> | undefined {
-    const budget = this.#budget.part(BASE_TICKS + TICKS_PER_OPERATION * operations.length);
+    const budget = this.#budget.subBudgetByWork(BASE_TICKS + TICKS_PER_OPERATION * operations.length);
     try {
       const compiled = compile(this.#model, operations, budget);
       return new Search(compiled, budget).run() ? undefined : compiled;
     } catch (error) {
       if (!(error instanceof OutOfBudget)) throw error;
-      this.#budget.look();
+      this.#budget.checkLimits();
       this.#complete = false;
       return undefined;
     }
@@ -237,7 +237,7 @@ function searchAgain<S, I, O>(
   whole: Budget,
   hints: boolean,
 ): Attempt<S, I, O> | undefined {
-  const budget = whole.part(hints ? BASE_TICKS : TICKS_TO_CONFIRM);
+  const budget = whole.subBudgetByWork(hints ? BASE_TICKS : TICKS_TO_CONFIRM);
   try {
     const compiled = compile(model, operations, budget, hints);
     const search = new Search(compiled, budget, true);

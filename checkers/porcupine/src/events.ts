@@ -30,7 +30,7 @@ export function validateOperations<I, O>(
   const validator = new OperationValidator(operations);
   for (let i = 0; i < operations.length; i++) {
     const operation = operations.at(i)!;
-    validator.look(operation);
+    validator.validate(operation);
     visit(operation, i);
   }
   validator.finish();
@@ -49,7 +49,7 @@ export class OperationValidator {
   }
 
   /** Validates one operation. Call once per operation, in order. */
-  look(operation: Operation): void {
+  validate(operation: Operation): void {
     const { id } = operation;
     if (!(id > this.#lastTime)) this.#ids ??= this.#idsBefore();
     if (this.#ids) this.#recordId(id);
@@ -73,7 +73,7 @@ export class OperationValidator {
     return ids;
   }
 
-  /** Checks for duplicate ids. Call after the last `look`. */
+  /** Checks for duplicate ids. Call after the last `validate`. */
   finish(): void {
     const repeated = this.#ids && repeatedId(this.#ids.subarray(0, this.#count));
     if (repeated !== undefined)

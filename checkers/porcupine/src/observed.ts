@@ -43,7 +43,7 @@ export function reducedHistory<S, I, O>(
     grows ||= effect.kind === 'update';
     if (isKept) {
       left.add(weak);
-      observed.by(effect);
+      observed.addObservedBy(effect);
     } else if (effect.kind === 'update') updates.push({ operation: weak, effect });
     else if ('to' in effect || effect.kind === 'write') {
       const state = byState.intern('to' in effect ? effect.to : effect.state);
@@ -56,7 +56,7 @@ export function reducedHistory<S, I, O>(
       for (const { operation, effect } of makers[byState.find(before)] ?? []) {
         if (left.has(operation)) continue;
         left.add(operation);
-        observed.by(effect);
+        observed.addObservedBy(effect);
       }
     }
     for (const { operation, effect } of updates) {
@@ -77,7 +77,7 @@ class ObservedStates<S> {
     this.#table = new StateTable<S>(model);
   }
 
-  by(effect: Effect<S>): void {
+  addObservedBy(effect: Effect<S>): void {
     if (effect.kind === 'read') this.#table.intern(effect.state);
     else if ('from' in effect) this.#table.intern(effect.from);
   }

@@ -55,7 +55,7 @@ export function firstViolation<S, I, O>(
   let { longest } = progress;
   let shownBy = suspects;
   const isExplained = (last: number): boolean => {
-    budget.look();
+    budget.checkLimits();
     const answer = decide(prefix(model, operations, completed[last]!));
     if (answer.kind === 'undecided') throw new Error(`a prefix was not decided: ${answer.why}`);
     if (answer.kind === 'invalid') shownBy = answer.suspects ?? [];

@@ -19,10 +19,10 @@ export class ProgressReporter {
   readonly at = (now: number): void => {
     if (now - this.#last < PULSE_MS) return;
     this.#last = now;
-    this.tell();
+    this.report();
   };
 
-  tell(): void {
+  report(): void {
     this.#onProgress?.({ decided: this.decided, partitions: this.#partitions, label: this.label });
   }
 }

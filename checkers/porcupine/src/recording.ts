@@ -107,7 +107,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
 
   /** Like `add`, for a caller that stores the numbers of partitions instead of their labels. */
   addTo(partition: number, operation: Operation<I, O>): void {
-    this.#validator.look(operation);
+    this.#validator.validate(operation);
     this.#ownOperations?.push(operation);
     if (this.#length === this.#partitionOf.length) {
       this.#partitionOf = withDoubleCapacity(this.#partitionOf);

@@ -50,7 +50,7 @@ export class Replay<S, I, O> {
   }
 
   /** Whether the partition's operations so far have a linearization. */
-  holds(partition: number): boolean {
+  isLinearized(partition: number): boolean {
     const tail = this.#tails[partition];
     return tail !== undefined && tail.waiting === undefined;
   }

@@ -119,9 +119,9 @@ export class Rows<S, I, O> {
   readonly initial: number;
   /** True if no operation in the rows precedes an operation that returned before its call. */
   inOrder = true;
-  /** Kind of the operation that `zones` cannot handle, or `NONE`. That operation is `culprit` and has the last row. */
-  unfit: number = NONE;
-  culprit: Operation<I, O> | undefined;
+  /** Kind of the operation that `zones` cannot handle, or `NONE`. That operation is `unsupportedOperation` and has the last row. */
+  unsupportedKind: number = NONE;
+  unsupportedOperation: Operation<I, O> | undefined;
   readonly #model: Model<S, I, O>;
   readonly #equal: (a: S, b: S) => boolean;
   readonly #hashState: (state: S) => number;
@@ -156,7 +156,7 @@ export class Rows<S, I, O> {
       initial = this.states.intern(model.init());
     } catch {
       // Ignore the model's error here. The next algorithm calls the model again and reports the error.
-      this.unfit = FAILED;
+      this.unsupportedKind = FAILED;
     }
     this.initial = initial;
     this.#sampleState = this.states.get(initial);
@@ -178,7 +178,7 @@ export class Rows<S, I, O> {
    * Returns false if `zones` cannot decide a history with this operation, so no more rows are needed.
    */
   write(operation: Operation<I, O>): boolean {
-    if (this.unfit !== NONE) return false;
+    if (this.unsupportedKind !== NONE) return false;
     if (FLOATS_PER_ROW * this.#written === this.#floats.length)
       this.#open(Math.min(2 * this.#size, LARGEST_CHUNK));
     const { call, return: end } = operation;
@@ -192,8 +192,8 @@ export class Rows<S, I, O> {
     this.#written++;
     this.#length++;
     if (kind < OTHER) return true;
-    this.unfit = kind;
-    this.culprit = operation;
+    this.unsupportedKind = kind;
+    this.unsupportedOperation = operation;
     return false;
   }
 

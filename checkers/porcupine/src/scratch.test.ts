@@ -15,17 +15,17 @@ test('scratch arrays are zeroed and do not overlap, even beyond the reserved siz
 test('leaving a nested scope frees its scratch arrays and leaves earlier ones untouched', () => {
   const scratch = new Scratch(0);
   const before = scratch.int32(10, 7);
-  for (let length = 1; length < 10_000; length *= 3) scratch.within(() => scratch.int32(length, 9));
+  for (let length = 1; length < 10_000; length *= 3) scratch.withScope(() => scratch.int32(length, 9));
   expect([...new Set(before)]).toEqual([7]);
-  const { lease } = scratch;
+  const { generation: lease } = scratch;
   scratch.begin();
-  expect(scratch.lease).not.toBe(lease);
+  expect(scratch.generation).not.toBe(lease);
 });
 
 test('retained scratch arrays survive later checks and allocations', () => {
   const scratch = new Scratch(64);
   const kept = scratch.int32(8, 3);
-  scratch.keep();
+  scratch.retainAll();
   for (let length = 1; length < 5000; length *= 7) {
     scratch.begin();
     scratch.int32(length, 5);

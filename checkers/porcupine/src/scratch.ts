@@ -21,11 +21,11 @@ export class Scratch {
   }
 
   /** Protects all allocations so far from being freed by `begin`. */
-  keep(): void {
+  retainAll(): void {
     this.#retainedBytes = this.#usedBytes;
   }
 
-  /** Frees all allocations not protected by `keep`. The freed arrays must not be used afterwards. */
+  /** Frees all allocations not protected by `retainAll`. The freed arrays must not be used afterwards. */
   begin(): void {
     this.#usedBytes = this.#retainedBytes;
     this.#lease++;
@@ -38,12 +38,12 @@ export class Scratch {
   }
 
   /** A counter that `begin` increments. Allocated arrays remain valid while the counter is unchanged. */
-  get lease(): number {
+  get generation(): number {
     return this.#lease;
   }
 
   /** Runs `work`, then frees what `work` allocated. */
-  within<T>(work: () => T): T {
+  withScope<T>(work: () => T): T {
     const buffer = this.#buffer;
     const used = this.#usedBytes;
     try {

@@ -41,7 +41,7 @@ export class LazyPartition<I, O> implements Partition<I, O> {
   }
 
   /** Returns the operations without caching them, for a single pass over up to a million partitions. */
-  once(): readonly Operation<I, O>[] {
+  readUncached(): readonly Operation<I, O>[] {
     return this.#operations ?? this.#collectOperations(this.#position);
   }
 }
@@ -55,11 +55,11 @@ class Validators {
   }
 
   /** Throws `MalformedHistory`, as does `finish`. */
-  look(operation: Operation, partition: number): void {
-    this.#validators[this.#validators.length === 1 ? 0 : partition]!.look(operation);
+  validate(operation: Operation, partition: number): void {
+    this.#validators[this.#validators.length === 1 ? 0 : partition]!.validate(operation);
   }
 
-  /** Checks for duplicate ids. Call after the last `look`. */
+  /** Checks for duplicate ids. Call after the last `validate`. */
   finish(): void {
     for (const validator of this.#validators) validator.finish();
   }

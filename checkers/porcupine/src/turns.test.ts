@@ -9,8 +9,8 @@ afterEach(() => void vi.useRealTimers());
 function decidedOf(needs: readonly number[], timeout: number): number[] {
   const decided: number[] = [];
   inTurns([...needs.keys()], new Budget({ timeout }), (part, share) => {
-    const isEnough = needs[part]! <= share.left;
-    vi.advanceTimersByTime(isEnough ? needs[part]! : share.left);
+    const isEnough = needs[part]! <= share.remainingMs;
+    vi.advanceTimersByTime(isEnough ? needs[part]! : share.remainingMs);
     if (!isEnough) return 'late';
     decided.push(part);
     return 'decided';
@@ -41,7 +41,7 @@ test('the check stops at the deadline, after every partition has had some search
   const budget = new Budget({ timeout: 10 });
   inTurns([0, 1, 2], budget, (part, share) => {
     turns.add(part);
-    vi.advanceTimersByTime(share.left + 1);
+    vi.advanceTimersByTime(share.remainingMs + 1);
     return 'late';
   });
   expect([...turns]).toEqual([0, 1, 2]);

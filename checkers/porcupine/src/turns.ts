@@ -22,13 +22,13 @@ export function inTurns<Part>(
   budget: Budget,
   decide: (part: Part, share: Budget) => Turn,
 ): void {
-  const half = budget.left / 2;
+  const half = budget.remainingMs / 2;
   let late: Part[] = [];
   for (const [i, part] of parts.entries()) {
-    const { left } = budget;
+    const { remainingMs: left } = budget;
     const others = parts.length - i - 1;
     const fair = others === 0 ? left : left / (2 * (others + 1));
-    const turn = decide(part, budget.within(left > half ? Math.max(fair, MIN_SHARE_MS) : fair));
+    const turn = decide(part, budget.subBudgetByTime(left > half ? Math.max(fair, MIN_SHARE_MS) : fair));
     if (turn === 'enough') return;
     if (turn === 'late') late.push(part);
   }
@@ -36,7 +36,7 @@ export function inTurns<Part>(
     const open = late;
     late = [];
     for (const [i, part] of open.entries()) {
-      const turn = decide(part, budget.within(budget.left / (open.length - i)));
+      const turn = decide(part, budget.subBudgetByTime(budget.remainingMs / (open.length - i)));
       if (turn === 'enough') return;
       if (turn === 'late') late.push(part);
     }

@@ -78,7 +78,7 @@ export class ProofLabels {
 
   /** Returns the steps of a transaction, optionally only those on one key. Only committed transactions have reads. */
   accesses(transaction: number, onKey?: number): readonly KeyAccess[] {
-    const { firsts, stepKeys, stepValues } = this.recording;
+    const { firstSteps: firsts, stepKeys, stepValues } = this.recording;
     const accesses: KeyAccess[] = [];
     for (let step = firsts.at(transaction); stepKeys.at(step) >= 0; step++) {
       const [key, value] = [stepKeys.at(step), stepValues.at(step)];
@@ -137,7 +137,7 @@ export class ProofLabels {
   }
 
   #readResult(key: number, read: number): readonly number[] {
-    const { reads, odd, keys, isOfRegisters } = this.recording;
+    const { reads, irregularLists: odd, keys, isOfRegisters } = this.recording;
     const length = reads.at(read);
     if (isOfRegisters) return length === 0 ? [] : [length - 1];
     return length < 0 ? odd[-1 - length]! : keys[key]!.spine.slice(0, length);

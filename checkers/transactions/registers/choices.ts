@@ -40,15 +40,15 @@ export class Choices implements ChoiceSource<RegisterChoice> {
     }
   }
 
-  moved(node: number): void {
+  onNodeMoved(node: number): void {
     const constraints = this.#constraints;
     const { all, written } = constraints.versions;
     const one = constraints.transactionOf(node);
     if (one >= 0) {
       for (const version of written[one]!) this.#changedKeys.add(all[version]!.key);
       for (const key of this.#keysOfReader.get(one) ?? []) this.#changedKeys.add(key);
-    } else if (node < constraints.behind(all.length))
-      this.#changedKeys.add(all[node - constraints.behind(0)]!.key);
+    } else if (node < constraints.nodeAfterReaders(all.length))
+      this.#changedKeys.add(all[node - constraints.nodeAfterReaders(0)]!.key);
   }
 
   violated(positions: Int32Array): RegisterChoice[] {
@@ -73,7 +73,8 @@ export class Choices implements ChoiceSource<RegisterChoice> {
     const edgesOf = (earlier: number, later: number): number[] => {
       const tail = chains.tail[earlier]!;
       const edges = [constraints.commitOf(tail), constraints.beginOf(later)];
-      if (readerCounts[tail]! > 0) edges.push(constraints.behind(tail), constraints.commitOf(later));
+      if (readerCounts[tail]! > 0)
+        edges.push(constraints.nodeAfterReaders(tail), constraints.commitOf(later));
       return edges;
     };
     return {

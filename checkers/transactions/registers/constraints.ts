@@ -34,12 +34,12 @@ export class Constraints {
   readonly isolation: Isolation;
   readonly order: OrderConstraint;
   /** Nodes per transaction. */
-  readonly scale: number;
+  readonly nodesPerTransaction: number;
   readonly transactions: number;
   /** By node: its position in the most recent topological order, if there was one. Bounds the search for paths. */
   positions: Int32Array | undefined;
   /** The number of edges that the history gives directly. All later edges are deduced. */
-  readonly given: number;
+  readonly givenEdgeCount: number;
   /** The deduction rule of each deduced edge. */
   readonly #rules = new Integers();
   /** Pairs of chains whose order is in the graph. */
@@ -57,23 +57,23 @@ export class Constraints {
     this.versions = versions;
     this.isolation = isolation;
     this.order = order;
-    this.scale = isolation === 'snapshot' ? 2 : 1;
+    this.nodesPerTransaction = isolation === 'snapshot' ? 2 : 1;
     this.transactions = recording.length;
     this.#orderedPairs = new Set(original === undefined ? [] : original.#orderedPairs);
     if (original !== undefined) {
       this.graph = original.graph.copy();
-      this.given = original.given;
+      this.givenEdgeCount = original.givenEdgeCount;
       this.positions = original.positions;
       for (let at = 0; at < original.#rules.length; at++) this.#rules.push(original.#rules.at(at));
       return;
     }
-    const nodes = recording.length * this.scale + versions.all.length;
+    const nodes = recording.length * this.nodesPerTransaction + versions.all.length;
     this.graph = new Graph(nodes, 2 * recording.reads.length + versions.all.length + 4 * recording.length);
     this.#addReads();
     const ends = { from: (one: number) => this.commit(one), to: (one: number) => this.begin(one) };
     if (order === 'session') addSessions(recording, versions.live, this.graph, ends);
     if (order === 'time') addTime(recording, versions.live, this.graph, ends);
-    this.given = this.graph.edges;
+    this.givenEdgeCount = this.graph.edges;
   }
 
   /** Whether a reader must precede the writers of later versions. */
@@ -92,21 +92,21 @@ export class Constraints {
   }
 
   begin(transaction: number): number {
-    return transaction * this.scale;
+    return transaction * this.nodesPerTransaction;
   }
 
   commit(transaction: number): number {
-    return transaction * this.scale + this.scale - 1;
+    return transaction * this.nodesPerTransaction + this.nodesPerTransaction - 1;
   }
 
   /** Returns -1 for a node that belongs to no transaction. */
   transactionOf(node: number): number {
-    return node < this.transactions * this.scale ? node >> (this.scale - 1) : -1;
+    return node < this.transactions * this.nodesPerTransaction ? node >> (this.nodesPerTransaction - 1) : -1;
   }
 
   /** Returns the auxiliary node that follows all readers of a version, except the readers that overwrite it. */
-  behind(version: number): number {
-    return this.transactions * this.scale + version;
+  nodeAfterReaders(version: number): number {
+    return this.transactions * this.nodesPerTransaction + version;
   }
 
   /** The begin and the commit of a version's writer. */
@@ -119,7 +119,7 @@ export class Constraints {
   }
 
   ruleOf(edge: number): EdgeRule {
-    return this.#rules.at(edge - this.given) as EdgeRule;
+    return this.#rules.at(edge - this.givenEdgeCount) as EdgeRule;
   }
 
   /** Returns a copy in which the chain `one` precedes the chain `other`. */
@@ -150,7 +150,7 @@ export class Constraints {
     const last = rule === RULE_ASSUMED ? other : tail[other]!;
     // If a transaction is a single graph node, the path that justified the `RULE_OVERLAP` rule already orders the two
     // writers.
-    if (rule !== RULE_OVERLAP || this.scale === 2) this.orderVersions(one, last, rule);
+    if (rule !== RULE_OVERLAP || this.nodesPerTransaction === 2) this.orderVersions(one, last, rule);
     for (let version = previous[last]!; version >= 0; version = previous[version]!)
       this.orderVersions(one, version, RULE_SEEN);
     this.orderRestOfChain(one, other);
@@ -165,25 +165,31 @@ export class Constraints {
     for (let version = next[one]!; version >= 0; version = next[version]!)
       this.orderVersions(version, other, RULE_NEXT);
     if (this.hasAntiDependencies && this.history.readerCounts[tail[one]!]! > 0)
-      this.#addDeducedEdge(this.behind(tail[one]!), this.commitOf(other), GATE_EDGE, other, RULE_NEXT);
+      this.#addDeducedEdge(
+        this.nodeAfterReaders(tail[one]!),
+        this.commitOf(other),
+        GATE_EDGE,
+        other,
+        RULE_NEXT,
+      );
   }
 
   /** Adds the two edges by which a reader of the initial version precedes a version of the same key. */
   orderInitialRead(reader: number, version: number): void {
     const { key } = this.versions.all[version]!;
-    this.#addDeducedEdge(this.begin(reader), this.behind(key), READ_WRITE, key, RULE_NEXT);
-    this.#addDeducedEdge(this.behind(key), this.commitOf(version), GATE_EDGE, version, RULE_NEXT);
+    this.#addDeducedEdge(this.begin(reader), this.nodeAfterReaders(key), READ_WRITE, key, RULE_NEXT);
+    this.#addDeducedEdge(this.nodeAfterReaders(key), this.commitOf(version), GATE_EDGE, version, RULE_NEXT);
   }
 
   #addDeducedEdge(from: number, to: number, kind: number, version: number, rule: EdgeRule): void {
     this.graph.add(from, to, kind, version);
-    if (this.given + this.#rules.length < this.graph.edges) this.#rules.push(rule);
+    if (this.givenEdgeCount + this.#rules.length < this.graph.edges) this.#rules.push(rule);
   }
 
   #addReads(): void {
     const { all, live } = this.versions;
     const { graph } = this;
-    for (let one = 0; this.scale === 2 && one < this.transactions; one++) {
+    for (let one = 0; this.nodesPerTransaction === 2 && one < this.transactions; one++) {
       if (live[one] === 1) graph.add(this.begin(one), this.commit(one), BEGIN_COMMIT_EDGE);
     }
     const next = this.hasAntiDependencies ? this.history.chains.next : undefined;
@@ -194,9 +200,10 @@ export class Constraints {
         for (const reader of readers) graph.add(commit, this.begin(reader), WRITE_READ, version);
         for (const reader of updaters) graph.add(commit, this.begin(reader), WRITE_READ, version);
       }
-      for (const reader of readers) graph.add(this.begin(reader), this.behind(version), READ_WRITE, version);
+      for (const reader of readers)
+        graph.add(this.begin(reader), this.nodeAfterReaders(version), READ_WRITE, version);
       if (next !== undefined && next[version]! >= 0 && readers.length > 0)
-        graph.add(this.behind(version), this.commitOf(next[version]!), GATE_EDGE, next[version]);
+        graph.add(this.nodeAfterReaders(version), this.commitOf(next[version]!), GATE_EDGE, next[version]);
     }
   }
 }

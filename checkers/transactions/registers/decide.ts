@@ -36,7 +36,7 @@ export function decide(
   budget: Budget,
 ): LevelDecision {
   const { stepKeys } = history.recording;
-  budget.hold(100 * stepKeys.length);
+  budget.checkMemory(100 * stepKeys.length);
   budget.spend(10 * stepKeys.length);
   const constraints = new Constraints(history, isolation, order);
   if (isolation === 'committed')
@@ -56,13 +56,13 @@ function decideStrong(constraints: Constraints, budget: Budget): LevelDecision {
   // If the history has real timestamps, the first order is usually almost right. Let the solver try to repair it, which
   // is cheaper than deducing write orders first.
   if (constraints.history.isTimed) {
-    const part = budget.part(FIRST_ATTEMPT_WORK * constraints.size, constraints.bytes);
+    const part = budget.subBudget(FIRST_ATTEMPT_WORK * constraints.size, constraints.bytes);
     const attempt = withinBudget(() => solve(constraints.graph, first, new Choices(constraints, part), part));
     if ('ordering' in attempt) return verifyWitness(constraints, attempt.ordering);
   }
   const pruned = pruneFully(constraints, first, budget);
   if ('kind' in pruned) return pruned;
-  const rest = budget.part(Infinity, constraints.bytes);
+  const rest = budget.subBudget(Infinity, constraints.bytes);
   const solution = solve(constraints.graph, pruned, new Choices(constraints, rest), rest);
   if ('ordering' in solution) return verifyWitness(constraints, solution.ordering);
   const { choices, paths } = verifyRefutation(
@@ -76,7 +76,7 @@ function decideStrong(constraints: Constraints, budget: Budget): LevelDecision {
 }
 
 function verifyWitness(constraints: Constraints, { nodes }: NodeOrder): 'holds' {
-  const { history, versions, scale, order } = constraints;
+  const { history, versions, nodesPerTransaction: scale, order } = constraints;
   const events = new Integers(2 * constraints.transactions);
   for (const node of nodes) {
     const one = constraints.transactionOf(node);
@@ -155,7 +155,7 @@ function splitOnChainOrder(
     budget.spend(10 * constraints.size);
     // Count the graphs of finished cases too, because their proofs keep those graphs in memory.
     const held = constraints.bytes * (1 + proofs.reduce((sum, proof) => sum + caseCount(proof), 0));
-    const decision = decideCase(constraints.assuming(pair), budget.part(Infinity, held));
+    const decision = decideCase(constraints.assuming(pair), budget.subBudget(Infinity, held));
     if (decision === 'holds') return decision;
     proofs.push(decision);
   }
@@ -193,7 +193,7 @@ function explainRefutation(
 }
 
 function cycleIn(constraints: Constraints, budget: Budget): Proof {
-  const { graph, transactions, scale } = constraints;
+  const { graph, transactions, nodesPerTransaction: scale } = constraints;
   budget.spend(10 * constraints.size);
   const rule = { kinds: -1 };
   const edges = shortCycle(graph, rule, stronglyConnectedComponents(graph, rule), transactions * scale);
@@ -214,7 +214,7 @@ function missedWriteProof(constraints: Constraints, { version }: MissedWrite, bu
   // its source node.
   const rows = graph.rows();
   const path = pathTo(constraints, writer, [reader], limit, budget)!;
-  const edges = [...path, rows[reader + 1]! - 1, rows[constraints.behind(key) + 1]! - 1];
+  const edges = [...path, rows[reader + 1]! - 1, rows[constraints.nodeAfterReaders(key) + 1]! - 1];
   verifyCycle(constraints, edges, budget);
   return { kind: 'forced', constraints, edges };
 }

@@ -97,7 +97,7 @@ function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<Anoma
 
 function sentencesOf(recording: Recording, proof: Proof, naming: TransactionNamer): readonly string[] {
   if (proof.kind === 'forced')
-    return new CycleExplainer(recording, proof.constraints, naming).tell(proof.edges);
+    return new CycleExplainer(recording, proof.constraints, naming).explain(proof.edges);
   if (proof.kind !== 'cases') return [];
   const { versions, one, other, proofs } = proof;
   const [first, second] = [versions.all[one]!, versions.all[other]!];
@@ -125,7 +125,7 @@ class CycleExplainer {
     this.#name = naming;
   }
 
-  tell(edges: readonly number[]): readonly string[] {
+  explain(edges: readonly number[]): readonly string[] {
     const rows = this.#constraints.graph.rows();
     // Start at a transaction, so that no step is split.
     const start = Math.max(

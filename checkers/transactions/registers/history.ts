@@ -15,7 +15,7 @@ export class RegisterHistory {
    * By transaction: the op index by which it must have committed. That is its own completion, or the completion of the
    * first transaction that read one of its writes.
    */
-  readonly due: Int32Array;
+  readonly commitDeadlines: Int32Array;
   #chains: Chains | undefined;
 
   /** For `sources`, see `versionsOf`. */
@@ -30,15 +30,15 @@ export class RegisterHistory {
       this.writers[version] = all[version]!.writer;
       this.readerCounts[version] = all[version]!.readers.length;
     }
-    this.due = new Int32Array(length).fill(2 ** 31 - 1);
+    this.commitDeadlines = new Int32Array(length).fill(2 ** 31 - 1);
     let isTimed = true;
     for (let at = finished.length - 1; at >= 0; at--) {
       const reader = finished.at(at);
-      const end = (this.due[reader] = ends.at(reader));
+      const end = (this.commitDeadlines[reader] = ends.at(reader));
       for (const version of read[reader]!) {
         const writer = this.writers[version]!;
         if (writer < 0) continue;
-        this.due[writer] = end;
+        this.commitDeadlines[writer] = end;
         if (begins.at(writer) > end) isTimed = false;
       }
     }

@@ -113,9 +113,10 @@ class RegisterJudge {
     if (this.#isKnown(requested) && isAnyOpen()) onDecided?.(this.#buildResult(requested));
     const perStep = OTHER_LEVELS_WORK_PER_STEP[this.#levelHolds(requested) ? 'holding' : 'otherwise'];
     const steps = this.#history.recording.stepKeys.length;
-    const brief = budget.part(OTHER_LEVELS_WORK + perStep * steps);
+    const brief = budget.subBudget(OTHER_LEVELS_WORK + perStep * steps);
     for (const level of OTHER_LEVELS_ORDER)
-      if (brief.left / 2 >= MIN_WORK_PER_STEP * steps) this.#tryLevel(level, brief.part(brief.left / 2));
+      if (brief.remaining / 2 >= MIN_WORK_PER_STEP * steps)
+        this.#tryLevel(level, brief.subBudget(brief.remaining / 2));
     if (otherLevels === 'unlimited') this.#decideInRounds(OTHER_LEVELS_ORDER, budget, isAnyOpen);
     return this.#buildResult(requested);
   }
@@ -146,12 +147,12 @@ class RegisterJudge {
     favoured?: Level,
   ): void {
     for (let work = this.#attempt; isNeeded() && !this.#isOutOfTime; work *= WORK_GROWTH) {
-      const isLast = work >= budget.left;
+      const isLast = work >= budget.remaining;
       for (const level of levels) {
         if (isNeeded())
           this.#tryLevel(
             level,
-            budget.part(level === favoured ? WORK_GROWTH * work : Math.min(work, budget.left / 4)),
+            budget.subBudget(level === favoured ? WORK_GROWTH * work : Math.min(work, budget.remaining / 4)),
           );
       }
       if (isLast) return;

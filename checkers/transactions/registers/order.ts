@@ -19,9 +19,9 @@ const MAX_WAITS = 32;
  * `constraints.positions`.
  */
 export function likelyOrder(constraints: Constraints, budget: Budget): NodeOrder | undefined {
-  budget.hold(constraints.bytes);
+  budget.checkMemory(constraints.bytes);
   budget.spend(SORT_WORK * constraints.size);
-  const { isTimed, due } = constraints.history;
+  const { isTimed, commitDeadlines: due } = constraints.history;
   const ranks = isTimed ? due : depthsOf(constraints);
   const nodes = ranks && new Scheduler(constraints, ranks, budget).run();
   if (nodes === undefined) return undefined;
@@ -95,7 +95,7 @@ class Scheduler {
   readonly #unread: Int32Array;
 
   constructor(constraints: Constraints, ranks: Int32Array, budget: Budget) {
-    const { versions, scale, transactions, history } = constraints;
+    const { versions, nodesPerTransaction: scale, transactions, history } = constraints;
     this.#constraints = constraints;
     this.#budget = budget;
     this.#degrees = inDegreesOf(constraints);
@@ -134,7 +134,7 @@ class Scheduler {
 
   /** Whether, by the history's real times, a waiting writer had committed before the next ready writer began. */
   #isOverdue(): boolean {
-    const { history, scale } = this.#constraints;
+    const { history, nodesPerTransaction: scale } = this.#constraints;
     const [waiting, next] = [this.#blockedNodes.peek(), this.#writers.peek()];
     if (!history.isTimed || waiting === undefined || next === undefined) return false;
     return this.#ranks[waiting]! < history.recording.begins.at(next >> (scale - 1));
@@ -161,7 +161,7 @@ class Scheduler {
   }
 
   #blockingKey(node: number): number {
-    const { versions, scale } = this.#constraints;
+    const { versions, nodesPerTransaction: scale } = this.#constraints;
     const { all, written } = versions;
     const one = node >> (scale - 1);
     for (const version of written[one]!) {
@@ -178,7 +178,7 @@ class Scheduler {
   }
 
   #apply(node: number): void {
-    const { versions, scale } = this.#constraints;
+    const { versions, nodesPerTransaction: scale } = this.#constraints;
     const { all, written, read } = versions;
     const one = node >> (scale - 1);
     const isCommit = scale === 1 || (node & 1) === 1;

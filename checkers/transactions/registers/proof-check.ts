@@ -102,11 +102,14 @@ class ProofVerifier {
         return isCommitToBegin && this.#wroteVersion(one, version) && this.#read(other, version);
       case READ_WRITE:
         return (
-          from === constraints.begin(one) && to === constraints.behind(version) && this.#read(one, version)
+          from === constraints.begin(one) &&
+          to === constraints.nodeAfterReaders(version) &&
+          this.#read(one, version)
         );
       case GATE_EDGE:
         return (
-          to === constraints.commit(other) && this.#isOverwrite(place, from - constraints.behind(0), version)
+          to === constraints.commit(other) &&
+          this.#isOverwrite(place, from - constraints.nodeAfterReaders(0), version)
         );
       case WRITE_WRITE: {
         const { key } = versions.all[version]!;
@@ -155,7 +158,7 @@ class ProofVerifier {
 
   #read(transaction: number, version: number): boolean {
     const { recording } = this.#constraints.history;
-    const { firsts, stepKeys, stepValues, reads } = recording;
+    const { firstSteps: firsts, stepKeys, stepValues, reads } = recording;
     const { key, element } = this.#constraints.versions.all[version]!;
     for (let step = firsts.at(transaction); transaction >= 0 && stepKeys.at(step) >= 0; step++) {
       const value = stepValues.at(step);

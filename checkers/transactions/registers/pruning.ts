@@ -23,7 +23,7 @@ export function orderInitialChains(constraints: Constraints, budget: Budget): vo
       const edges = constraints.graph.edges;
       constraints.orderRestOfChain(key, head);
       budget.spend(4 * (constraints.graph.edges - edges));
-      budget.hold(constraints.bytes);
+      budget.checkMemory(constraints.bytes);
     }
   }
 }
@@ -50,7 +50,8 @@ export function chainsConflict(
   const tail = chains.tail[earlier]!;
   if (positions[constraints.commitOf(tail)]! > positions[constraints.beginOf(later)]!) return true;
   return (
-    readerCounts[tail]! > 0 && positions[constraints.behind(tail)]! > positions[constraints.commitOf(later)]!
+    readerCounts[tail]! > 0 &&
+    positions[constraints.nodeAfterReaders(tail)]! > positions[constraints.commitOf(later)]!
   );
 }
 
@@ -70,10 +71,13 @@ export function pruneRound(
    */
   const ask = (one: number, other: number): number => {
     const tail = chains.tail[other]!;
-    const query = paths.ask(positions[constraints.beginOf(one)]!, positions[constraints.commitOf(tail)]!);
-    paths.ask(
+    const query = paths.addQuery(
+      positions[constraints.beginOf(one)]!,
+      positions[constraints.commitOf(tail)]!,
+    );
+    paths.addQuery(
       positions[constraints.commitOf(one)]!,
-      readerCounts[tail]! > 0 ? positions[constraints.behind(tail)]! : 0,
+      readerCounts[tail]! > 0 ? positions[constraints.nodeAfterReaders(tail)]! : 0,
     );
     return query;
   };
@@ -101,7 +105,7 @@ export function pruneRound(
       }
     }
   }
-  return orderPairs(constraints, pairs, paths.answer(), budget);
+  return orderPairs(constraints, pairs, paths.answerQueries(), budget);
 }
 
 const ALREADY_ORDERED = -1;
@@ -127,10 +131,11 @@ function orderPairs(constraints: Constraints, pairs: Integers, answers: Uint8Arr
     if (query === ALREADY_ORDERED || isImplied) continue;
     const edges = constraints.graph.edges;
     // If both rules apply and a transaction is a single graph node, prefer `RULE_OVERLAP`, which gives the shorter proof.
-    const isSeen = answers[query + 1] === 1 && (constraints.scale === 2 || answers[query] === 0);
+    const isSeen =
+      answers[query + 1] === 1 && (constraints.nodesPerTransaction === 2 || answers[query] === 0);
     constraints.orderChains(one, other, isSeen ? RULE_SEEN : RULE_OVERLAP);
     budget.spend(20 + 4 * (constraints.graph.edges - edges));
-    budget.hold(constraints.bytes);
+    budget.checkMemory(constraints.bytes);
     ordered++;
   }
   return ordered;

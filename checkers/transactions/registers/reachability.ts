@@ -41,16 +41,16 @@ export class Reachability {
   }
 
   /** Queues a query and returns its index in the answers. `from` must belong to a transaction. */
-  ask(from: number, to: number): number {
+  addQuery(from: number, to: number): number {
     this.#budget.spend(20);
-    this.#budget.hold(this.#constraints.bytes + 32 * this.#sources.length);
+    this.#budget.checkMemory(this.#constraints.bytes + 32 * this.#sources.length);
     this.#sources.push(from);
     this.#queryTargets.push(to);
     return this.#sources.length - 1;
   }
 
   /** Returns 1 for each query that has a path. Uses one pass per 32 sources or one pass per session, whichever is shorter. */
-  answer(): Uint8Array {
+  answerQueries(): Uint8Array {
     const bySource = this.#groupQueries((from) => from, this.#labels.length);
     const batches = this.#batchesOf(bySource);
     const answers = new Uint8Array(this.#sources.length);

@@ -58,7 +58,13 @@ export function pathTo(
 ): readonly number[] | undefined {
   const wanted = new Set(targets);
   if (wanted.has(start)) return [];
-  const direct = shortestPath(constraints, start, wanted, Math.min(limit, constraints.given), budget);
+  const direct = shortestPath(
+    constraints,
+    start,
+    wanted,
+    Math.min(limit, constraints.givenEdgeCount),
+    budget,
+  );
   return direct ?? shortestPath(constraints, start, wanted, limit, budget);
 }
 

@@ -106,7 +106,7 @@ class VersionIndexer {
   }
 
   #indexWrites(): (readonly number[])[] {
-    const { length, keys, firsts, stepKeys, stepValues } = this.#recording;
+    const { length, keys, firstSteps: firsts, stepKeys, stepValues } = this.#recording;
     const all = this.#allVersions;
     const latest = Int32Array.from(keys, (_, key) => key);
     const written: (readonly number[])[] = [];
@@ -135,7 +135,7 @@ class VersionIndexer {
 
   #indexReads(written: readonly (readonly number[])[]): (readonly number[])[] {
     const recording = this.#recording;
-    const { length, keys, outcomes, reads, firsts, stepKeys, stepValues } = recording;
+    const { length, keys, outcomes, reads, firstSteps: firsts, stepKeys, stepValues } = recording;
     const read: (readonly number[])[] = [];
     // By key: the last transaction that accessed the key, the value that it should see there, and the last writer.
     const accessedBy = new Int32Array(keys.length).fill(-1);

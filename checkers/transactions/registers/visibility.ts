@@ -103,7 +103,7 @@ function observationsOf(constraints: Constraints, { positions }: NodeOrder, budg
   };
   const add = (version: number): void => {
     const { writer, readers, updaters } = all[version]!;
-    if (readers.length > 0) observe(version, writer, constraints.behind(version));
+    if (readers.length > 0) observe(version, writer, constraints.nodeAfterReaders(version));
     for (const updater of updaters) observe(version, writer, updater);
   };
   for (let key = 0; key < ofKey.length; key++) {
@@ -148,7 +148,7 @@ function fromClocks(
           constraints.orderVersions(version, versions.at(at), RULE_SEEN);
       }
     }
-    budget.hold(constraints.bytes);
+    budget.checkMemory(constraints.bytes);
   }
   return 'complete';
 }
@@ -172,13 +172,13 @@ function fromViolations(
     for (let at = rows[key]!; at < rows[key + 1]!; at++) {
       const end = countBelow(places, readAt.at(at));
       for (let write = countBelow(places, writtenAt.at(at) + 1); write < end; write++) {
-        paths.ask(places[write]!, readAt.at(at));
+        paths.addQuery(places[write]!, readAt.at(at));
         observed.push(versions.at(at));
         seen.push(writes[write]!);
       }
     }
   }
-  const answers = paths.answer();
+  const answers = paths.answerQueries();
   for (let query = 0; query < answers.length; query++) {
     if (answers[query] === 0) continue;
     if (all[observed.at(query)]!.writer < 0) return { version: seen.at(query) };

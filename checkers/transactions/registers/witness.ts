@@ -10,8 +10,19 @@ import type { OrderConstraint } from './constraints.ts';
  * its snapshot, no two writers of a key overlap, and `order` is respected.
  */
 export function isExecution(recording: Recording, events: Iterable<number>, order: OrderConstraint): boolean {
-  const { length, keys, outcomes, begins, ends, processes, finished, reads, firsts, stepKeys, stepValues } =
-    recording;
+  const {
+    length,
+    keys,
+    outcomes,
+    begins,
+    ends,
+    processes,
+    finished,
+    reads,
+    firstSteps: firsts,
+    stepKeys,
+    stepValues,
+  } = recording;
   const values = Int32Array.from(keys, ({ initial }) => initial);
   const writtenAt = new Int32Array(keys.length);
   const ownWriter = new Int32Array(keys.length).fill(-1);

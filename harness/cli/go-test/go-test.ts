@@ -111,7 +111,7 @@ async function runAll(
       const { test, seed, status } = run;
       const now = kept.recurrence(run);
       if (now !== undefined) earlierFailures.push({ test, seed, now });
-      if (status !== 'passed' && status !== 'skipped') kept.keep(run);
+      if (status !== 'passed' && status !== 'skipped') kept.save(run);
       for (const skip of run.skips)
         skips.set(skip.test, { ...skip, runs: (skips.get(skip.test)?.runs ?? 0) + 1 });
       if (options.showsOutput) print().program(run.output);

@@ -36,7 +36,7 @@ export function dashboardView(
       if (PRINTED_EVENTS.includes(event.kind)) kept.push(event);
     },
     live: dashboard.live,
-    say: (line) => (open === undefined ? write(line) : dashboard.note(line)),
+    say: (line) => (open === undefined ? write(line) : dashboard.addNote(line)),
     close() {
       open?.close();
       open = undefined;

@@ -36,7 +36,7 @@ export class LostExplainer {
   }
 
   /** Returns undefined if nothing was lost. */
-  static of(checks: readonly CheckResult[]): LostExplainer | undefined {
+  static forChecks(checks: readonly CheckResult[]): LostExplainer | undefined {
     const found = checks.find(({ checker, verdict }) => checker === 'everywhere' && verdict === 'invalid');
     const details = found?.details as EverywhereDetails | null | undefined;
     return details && details.lost.count > 0 ? new LostExplainer(details) : undefined;
@@ -80,12 +80,12 @@ export class LostExplainer {
     file: string,
   ): Promise<ReadonlyMap<number | string, SendAttempts>> {
     const carried = new PayloadMatcher(this.#elements);
-    for await (const { message } of readMessages(file)) carried.learn(message.body);
+    for await (const { message } of readMessages(file)) carried.learnFields(message.body);
     const found = new Map<number | string, RecordedMessage[]>(
       lost.map(({ element }) => [identity(element), []]),
     );
     for await (const recorded of readMessages(file)) {
-      const elements = carried.in(recorded.message.body);
+      const elements = carried.elementsIn(recorded.message.body);
       for (const [element, messages] of found) if (elements.has(element)) messages.push(recorded);
     }
     for (const messages of found.values()) messages.sort((a, b) => a.sent - b.sent);

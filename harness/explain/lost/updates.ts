@@ -23,7 +23,7 @@ interface ServiceAccess {
 }
 
 export class LostUpdates {
-  static of(checks: readonly CheckResult[]): LostUpdates | undefined {
+  static forChecks(checks: readonly CheckResult[]): LostUpdates | undefined {
     const isWrong = checks.some(({ checker, verdict }) => checker === 'final-sum' && verdict === 'invalid');
     return isWrong ? new LostUpdates() : undefined;
   }

@@ -41,7 +41,7 @@ export async function explainHistory(
   const result = await checker.finish();
   if (result.details === null) return undefined;
   if (result.verdict === 'unknown') throw new Error(result.summary);
-  const explainer = Explainer.of([result]);
+  const explainer = Explainer.forChecks([result]);
   for (const op of ops) explainer?.push(op);
   return explainer?.finish();
 }

@@ -20,7 +20,7 @@ test('a secret is hidden at any depth of a result, in its error and in its state
 
 test('redaction keeps values that the workload wrote, even if they contain a short password', () => {
   const redactor = redactorFor('12');
-  for (const value of ['123', 'x1', '2y']) redactor.sending({ f: 'append', key: 'k1', value });
+  for (const value of ['123', 'x1', '2y']) redactor.onInvocation({ f: 'append', key: 'k1', value });
   const { value } = redactor.hideIn({ type: 'ok', value: ['123', 'x12y', 12, 'password 12'] });
   expect(value).toEqual(['123', 'x12y', 12, 'password ***']);
 });

@@ -19,7 +19,7 @@ export class ResultRedactor {
   }
 
   /** Call for each invocation, before any result can contain its values. */
-  sending({ key = '', value = null }: Invocation): void {
+  onInvocation({ key = '', value = null }: Invocation): void {
     mapTexts([key, value], (text) => {
       this.#written.add(text);
       this.#longest = Math.max(this.#longest, text.length);

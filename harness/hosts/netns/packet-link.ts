@@ -19,7 +19,7 @@ export class PacketLink {
     this.#deliver = deliver;
     this.#link.pipes.add({
       modeChanged: () => undefined, // this link is shaped but never cut
-      hasten: (latest) => {
+      deliverBy: (latest) => {
         for (const waiting of this.#queue) waiting.due = Math.min(waiting.due, latest);
         this.#release();
       },

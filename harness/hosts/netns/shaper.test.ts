@@ -53,7 +53,7 @@ describe.runIf(canShape)('packets of a link', () => {
     for (const [node, address] of Object.entries(ADDRESSES)) {
       const inNode = node === 'clients' ? [] : ['ip', 'netns', 'exec', node];
       const [command = '', ...args] = [
-        ...sandbox.within,
+        ...sandbox.commandPrefix,
         ...inNode,
         process.execPath,
         '-e',
@@ -71,7 +71,7 @@ describe.runIf(canShape)('packets of a link', () => {
       });
       programs.set(node, { tell: (line) => child.stdin.write(`${line}\n`), arrived });
     }
-    shaper = await Shaper.start(ADDRESSES, sandbox.within);
+    shaper = await Shaper.start(ADDRESSES, sandbox.commandPrefix);
   });
   afterAll(() => sandbox.close());
 

@@ -43,7 +43,7 @@ export class DiskHealth {
   }
 
   /** Resolves when a batch may be done; throws `InjectedDiskError` when it fails. */
-  async pass(batch: WriteBatch): Promise<void> {
+  async admitBatch(batch: WriteBatch): Promise<void> {
     const trouble = this.#fault;
     const refusal = refusalOf(trouble, batch);
     const slowed = refusal === undefined && trouble?.kind === 'slow' ? batch.syncs : 0;

@@ -83,8 +83,8 @@ export class FileDisk implements Disk {
 
   readonly #processFiles = () => {
     for (const [name, file] of this.#files) {
-      file.work();
-      if (file.forgettable) this.#files.delete(name);
+      file.startDueSteps();
+      if (file.isDisposable) this.#files.delete(name);
     }
   };
 }

@@ -89,7 +89,7 @@ class ProcessHost implements Host {
         supervisor: this.#supervisor,
         peers: () => this.#proxy.entrances(id),
         watches: () => this.#marks.watches,
-        publish: (address) => this.#proxy.ask({ kind: 'address', node: id, address }),
+        publish: (address) => this.#proxy.sendCommand({ kind: 'address', node: id, address }),
         onReached: (watch) => this.#marks.settle(watch, id),
         onForeignConnection: () => options.onForeignConnection?.(id),
         onEnd: (end) => options.onEvent({ node: id, ...end }),
@@ -123,19 +123,19 @@ class ProcessHost implements Host {
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
-    await this.#proxy.ask({ kind: 'cut', links, mode });
+    await this.#proxy.sendCommand({ kind: 'cut', links, mode });
   }
 
   async heal(links: readonly Link[]): Promise<void> {
-    await this.#proxy.ask({ kind: 'heal', links });
+    await this.#proxy.sendCommand({ kind: 'heal', links });
   }
 
   async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
-    await this.#proxy.ask({ kind: 'shape', links, shape });
+    await this.#proxy.sendCommand({ kind: 'shape', links, shape });
   }
 
   counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
-    return this.#proxy.ask({ kind: 'counters', links });
+    return this.#proxy.sendCommand({ kind: 'counters', links });
   }
 
   messages(): Promise<Iterable<ObservedMessage>> {

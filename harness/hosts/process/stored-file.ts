@@ -78,7 +78,7 @@ export class StoredFile {
   }
 
   /** True if the file does not exist and has no pending steps, so that this object can be discarded. */
-  get forgettable(): boolean {
+  get isDisposable(): boolean {
     return !this.#exists && !this.#isWorking && this.#queue.length === 0;
   }
 
@@ -138,7 +138,7 @@ export class StoredFile {
   }
 
   /** Starts the steps that are due. Call at the end of a turn, so that one batch covers the whole turn. */
-  work(): void {
+  startDueSteps(): void {
     if (this.#readySteps === 0 || this.#isWorking) return;
     this.#isWorking = true;
     void this.#runReadySteps();
@@ -154,7 +154,7 @@ export class StoredFile {
     this.#writeBack ??= setTimeout(() => {
       this.#writeBack = undefined;
       this.#readySteps = this.#queue.length;
-      this.work();
+      this.startDueSteps();
     }, WRITE_BACK).unref();
   }
 
@@ -179,7 +179,7 @@ export class StoredFile {
     let ended = batch;
     let error: string | undefined;
     try {
-      await this.#health.pass({
+      await this.#health.admitBatch({
         syncs: countSyncs(batch),
         grows: batch.some(({ kind }) => kind === 'append' || kind === 'replace'),
       });

@@ -105,7 +105,7 @@ class ProgramHost implements Host {
         if (disk !== undefined) this.#disks.set(node.id, disk);
       },
       onLine: (id, line, incarnation) => {
-        this.#marks.look(line, id);
+        this.#marks.matchLine(line, id);
         if (incarnation === undefined || this.#ended.signal.aborted) return;
         const status = this.#node(id).program.statusIn?.(line, env, id);
         if (status !== undefined) this.#printedStatuses.add(id, status, incarnation);
@@ -137,7 +137,7 @@ class ProgramHost implements Host {
     const env = this.#programEnv(0, 'harness');
     if (copy?.kind === 'save') await backdateFiles(nodes, this.#backend);
     const watching = async (step: Promise<void> | undefined): Promise<void> =>
-      step && this.#readiness.during(rethrowAsSetupError(step), nodes);
+      step && this.#readiness.awaitWhileAlive(rethrowAsSetupError(step), nodes);
     await during('forming', this, async () => {
       await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
       if (steps.settle) await watching(program.settle?.(env, this.#runOn, options));

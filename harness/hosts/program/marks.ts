@@ -14,7 +14,7 @@ export class Marks extends MarkWaiters {
     this.#markPatterns = Object.entries(shows).map(([mark, pattern]) => [mark, new RegExp(pattern)]);
   }
 
-  look(line: string, node: NodeId): void {
+  matchLine(line: string, node: NodeId): void {
     if (this.isEmpty) return;
     for (const [mark, pattern] of this.#markPatterns) if (pattern.test(line)) this.reached(mark, node);
   }

@@ -127,7 +127,7 @@ export class ProgramNode {
   }
 
   get hasStarted(): boolean {
-    return this.#lifecycle.starts > 0;
+    return this.#lifecycle.startCount > 0;
   }
 
   get hasHeldProcess(): boolean {
@@ -385,7 +385,8 @@ export class ProgramNode {
   }
 
   #onEnded({ state, reason }: NodeEnd): void {
-    const isRestarting = this.#lifecycle.starts > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD;
+    const isRestarting =
+      this.#lifecycle.startCount > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD;
     this.#options.onEnd({ node: this.id, state, reason, isRestarting });
   }
 

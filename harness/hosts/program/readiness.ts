@@ -62,7 +62,7 @@ export class Readiness {
   }
 
   /** Waits for `work`. Rejects with `SetupError` if any of the `watched` nodes ends first. */
-  async during(work: Promise<unknown>, watched: readonly ProgramNode[]): Promise<void> {
+  async awaitWhileAlive(work: Promise<unknown>, watched: readonly ProgramNode[]): Promise<void> {
     const settled = Promise.allSettled([work]);
     await this.#poll(watched, Infinity, () => settled.then(() => undefined));
     this.#checkRunning(watched);

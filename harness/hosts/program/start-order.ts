@@ -22,7 +22,7 @@ export async function startInOrder(
   };
   const completion = async (names: readonly string[]): Promise<void> => {
     const pending = names.flatMap((name) => running.get(name) ?? []);
-    if (pending.length > 0) await readiness.during(Promise.all(pending), nodes);
+    if (pending.length > 0) await readiness.awaitWhileAlive(Promise.all(pending), nodes);
   };
   /** `name` is a kind or a job. */
   const startNamed = async (name: string | undefined): Promise<void> => {

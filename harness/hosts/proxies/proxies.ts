@@ -96,7 +96,7 @@ export class Proxies implements Backend {
       began: (pid) => {
         mains.push(pid);
         this.#supervisor?.register(pid);
-        void this.#proxy?.ask({ kind: 'began', node, pid });
+        void this.#proxy?.sendCommand({ kind: 'began', node, pid });
       },
     };
   }
@@ -115,19 +115,19 @@ export class Proxies implements Backend {
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
-    await this.#startedProxy.ask({ kind: 'cut', links, mode });
+    await this.#startedProxy.sendCommand({ kind: 'cut', links, mode });
   }
 
   async heal(links: readonly Link[]): Promise<void> {
-    await this.#startedProxy.ask({ kind: 'heal', links });
+    await this.#startedProxy.sendCommand({ kind: 'heal', links });
   }
 
   async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
-    await this.#startedProxy.ask({ kind: 'shape', links, shape });
+    await this.#startedProxy.sendCommand({ kind: 'shape', links, shape });
   }
 
   counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
-    return this.#startedProxy.ask({ kind: 'counters', links });
+    return this.#startedProxy.sendCommand({ kind: 'counters', links });
   }
 
   /** Stops the supervisor last, which cleans up leftover daemons, client programs and the temporary folder. */

@@ -31,7 +31,7 @@ export class ConnectionOwners {
   }
 
   /** Registers the main process of a node. */
-  began(node: NodeId, pid: number): void {
+  registerProcess(node: NodeId, pid: number): void {
     this.#processesByNode.get(node)?.mains.add(pid);
   }
 

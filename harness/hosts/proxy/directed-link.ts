@@ -7,7 +7,7 @@ import type { KeptMessages } from './kept-messages.ts';
 interface Follower {
   modeChanged(): void;
   /** Caps the delivery time of all queued data at `latest`. */
-  hasten(latest: number): void;
+  deliverBy(latest: number): void;
 }
 
 /** How long a message is held back so that later ones overtake it, ms. */
@@ -47,12 +47,12 @@ export class DirectedLink {
   }
 
   /** Records whether complete frames that entered the link at the time `sent` were delivered, cut or lost. */
-  tell(fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
-    this.#keptMessages?.keep(this.#number, fate, sent, at, frames);
+  recordFate(fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
+    this.#keptMessages?.record(this.#number, fate, sent, at, frames);
   }
 
   /** Returns the delivery time of a message sent now. */
-  due(now: number): number {
+  deliveryTime(now: number): number {
     if (this.shape !== null) {
       this.#lastDue = Math.max(this.#lastDue, now + this.shape.delay + this.#random() * this.shape.jitter);
     }
@@ -70,7 +70,7 @@ export class DirectedLink {
     ];
     if (lost || twice || late) this.mangled++;
     if (lost) return [];
-    const due = this.due(now);
+    const due = this.deliveryTime(now);
     const { min, max } = REORDER_DELAY_MS;
     const copy = late
       ? { due: due + min + this.#random() * (max - min), heldBack: true }
@@ -92,6 +92,6 @@ export class DirectedLink {
     this.shape = shape;
     const latest = performance.now() + (shape === null ? 0 : shape.delay + shape.jitter);
     this.#lastDue = Math.min(this.#lastDue, latest);
-    for (const pipe of this.pipes) pipe.hasten(latest);
+    for (const pipe of this.pipes) pipe.deliverBy(latest);
   }
 }

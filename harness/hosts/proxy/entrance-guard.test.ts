@@ -24,7 +24,7 @@ beforeEach(async () => {
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
-  await proxy.ask({ kind: 'address', node: 'b', address: { host: '127.0.0.1', port } });
+  await proxy.sendCommand({ kind: 'address', node: 'b', address: { host: '127.0.0.1', port } });
 });
 afterEach(async () => {
   for (const socket of sockets) socket.destroy();
@@ -68,7 +68,7 @@ test.each([
   socket.write(said);
   await closed;
   await expect.poll(() => strangers).toEqual(['b']);
-  const [link] = await proxy.ask({ kind: 'counters', links: [{ from: 'a', to: 'b' }] });
+  const [link] = await proxy.sendCommand({ kind: 'counters', links: [{ from: 'a', to: 'b' }] });
   expect(link).toEqual({ offered: 0, delivered: 0, mangled: 0 });
   expect(arrived.length).toBe(0);
 });
@@ -81,7 +81,7 @@ test('idle connections are closed once there are too many, and do not block node
 });
 
 test('messages to a node that is down are recorded as undelivered', async () => {
-  await proxy.ask({ kind: 'address', node: 'b', address: null });
+  await proxy.sendCommand({ kind: 'address', node: 'b', address: null });
   const socket = dial();
   const closed = new Promise((resolve) => socket.once('close', resolve));
   socket.write(frames(helloFrame('a', secret), messageFrame('one')));

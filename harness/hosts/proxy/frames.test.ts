@@ -37,7 +37,7 @@ test('frames round-trip, however they are chunked', { tags: ['deep'] }, () => {
         }
       }
       expect(seen).toEqual(texts.map((text) => Buffer.from(text).toString()));
-      expect(assembler.held).toBe(0);
+      expect(assembler.bufferedBytes).toBe(0);
     }),
   );
 });
@@ -73,7 +73,7 @@ test('an oversized frame length stops the parsing, after the earlier frames are 
   expect(assembler.push(Buffer.concat([good, garbage])).equals(good)).toBe(true);
   expect(assembler.malformed).toBe(true);
   expect(assembler.push(Buffer.from('\r\n')).length).toBe(0);
-  expect(assembler.rest().toString()).toBe('GET / HTTP/1.1\r\n\r\n');
+  expect(assembler.takeRemainder().toString()).toBe('GET / HTTP/1.1\r\n\r\n');
 });
 
 test('every kind of frame is read as it was written', () => {

@@ -146,13 +146,13 @@ export class FrameAssembler {
     this.#isMalformed = isRaw;
   }
 
-  /** True if the stream is raw or a length exceeded `MAX_FRAME`. `push` then returns nothing; use `rest`. */
+  /** True if the stream is raw or a length exceeded `MAX_FRAME`. `push` then returns nothing; use `takeRemainder`. */
   get malformed(): boolean {
     return this.#isMalformed;
   }
 
   /** Number of buffered bytes of an incomplete frame. */
-  get held(): number {
+  get bufferedBytes(): number {
     return this.#heldBytes;
   }
 
@@ -191,7 +191,7 @@ export class FrameAssembler {
   }
 
   /** Removes and returns the buffered bytes: a partial frame, or the data from a malformed length onwards. */
-  rest(): Buffer {
+  takeRemainder(): Buffer {
     const rest = Buffer.concat(this.#parts);
     this.#parts = [];
     this.#heldBytes = 0;

@@ -21,11 +21,13 @@ test('messages are recorded with their endpoints, delivery status and times, but
     { from: 'n1', to: 'clients' },
     { from: 'n1', to: 'n2' },
   ].map((link) => kept.add(link)) as [number, number, number];
-  kept.keep(there, 'ok', 1, 2, [
+  kept.record(there, 'ok', 1, 2, [
     frames(wire.helloFrame('clients', 'x'), wire.requestFrame(wire.requestId(5, 3), 'a')),
   ]);
-  kept.keep(between, 'cut', 3, 4, [frames(wire.messageFrame({ f: 'é' }), wire.messageFrame(null))]);
-  kept.keep(back, 'ok', 5, 6, [frames(wire.WELCOME_FRAME, wire.replyFrame(wire.requestId(5, 3), ['b', 1]))]);
+  kept.record(between, 'cut', 3, 4, [frames(wire.messageFrame({ f: 'é' }), wire.messageFrame(null))]);
+  kept.record(back, 'ok', 5, 6, [
+    frames(wire.WELCOME_FRAME, wire.replyFrame(wire.requestId(5, 3), ['b', 1])),
+  ]);
   const all = [...messagesIn(kept.take())].map(({ sent, at, message, ...rest }) => ({
     ...rest,
     sent: Math.round(sent),
@@ -55,7 +57,7 @@ test.each([1_000_000, 70_000, 6])(
     const [large, ...others] = bodies.map((body) => frames(wire.messageFrame(body)));
     // Pass the frames as the proxy does: only the first frame spans several buffers.
     const pieces = inPieces(large!, size);
-    kept.keep(link, 'ok', 0, 0, [...pieces.slice(0, -1), Buffer.concat([pieces.at(-1)!, ...others])]);
+    kept.record(link, 'ok', 0, 0, [...pieces.slice(0, -1), Buffer.concat([pieces.at(-1)!, ...others])]);
     const lengths = bodies.map((body) => {
       const { bytes, ...rest } = body as { bytes?: Uint8Array };
       return { src: 'n1', dest: 'n2', body: { ...rest, ...(bytes && { bytes: bytes.length }) } };
@@ -69,7 +71,7 @@ test('the message log keeps only the latest messages, up to its limit', () => {
   const link = kept.add({ from: 'n1', to: 'n2' });
   const text = 'x'.repeat(100_000);
   for (let number = 0; number < 400; number++)
-    kept.keep(link, 'ok', 0, 0, [frames(wire.messageFrame([number, text]))]);
+    kept.record(link, 'ok', 0, 0, [frames(wire.messageFrame([number, text]))]);
   const numbers = said(kept).map((message) => (message as { body: [number, string] }).body[0]);
   expect(numbers.length).toBeGreaterThan(80);
   expect(numbers.length).toBeLessThan(170);

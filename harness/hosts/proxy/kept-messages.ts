@@ -52,7 +52,7 @@ export class KeptMessages {
    * Records complete frames that were sent at the time `sent`, and delivered or dropped (`fate`) at the time `at`. Both
    * times are `performance.now()` values.
    */
-  keep(link: number, fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
+  record(link: number, fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
     const pieces = withoutBytes(frames);
     let length = 0;
     for (const piece of pieces) length += piece.length;

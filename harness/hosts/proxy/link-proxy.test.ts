@@ -37,7 +37,7 @@ class End {
 
   /** True if the bytes received so far consist of complete frames. */
   get aligned(): boolean {
-    return !this.#assembler.malformed && this.#assembler.held === 0;
+    return !this.#assembler.malformed && this.#assembler.bufferedBytes === 0;
   }
 
   send(...texts: string[]): void {
@@ -72,7 +72,7 @@ async function listen(node: string): Promise<void> {
       if (bound !== null && typeof bound === 'object') resolve({ host: '127.0.0.1', port: bound.port });
     });
   });
-  await proxy.ask({ kind: 'address', node, address });
+  await proxy.sendCommand({ kind: 'address', node, address });
 }
 
 async function dial(from: string, to: string): Promise<End> {
@@ -96,9 +96,9 @@ async function connected(from = 'a', to = 'b'): Promise<{ near: End; far: End }>
   return { near, far };
 }
 
-const cut = (links: readonly Link[], mode: CutMode) => proxy.ask({ kind: 'cut', links, mode });
-const heal = (links: readonly Link[]) => proxy.ask({ kind: 'heal', links });
-const counters = async (link: Link) => (await proxy.ask({ kind: 'counters', links: [link] }))[0]!;
+const cut = (links: readonly Link[], mode: CutMode) => proxy.sendCommand({ kind: 'cut', links, mode });
+const heal = (links: readonly Link[]) => proxy.sendCommand({ kind: 'heal', links });
+const counters = async (link: Link) => (await proxy.sendCommand({ kind: 'counters', links: [link] }))[0]!;
 /** Waits until the proxy has read, and therefore handled, at least `bytes` on the link. */
 const offered = (link: Link, bytes: number) =>
   expect.poll(async () => (await counters(link)).offered).toBeGreaterThanOrEqual(bytes);
@@ -161,27 +161,31 @@ test('a FIN is forwarded, and the other direction stays open', async () => {
 
 describe('a node that is down', () => {
   test('a connection to a node that is down is reset', async () => {
-    await proxy.ask({ kind: 'address', node: 'b', address: null });
+    await proxy.sendCommand({ kind: 'address', node: 'b', address: null });
     const near = await dial('a', 'b');
     await expect.poll(() => near.ended).toBe('reset');
     expect(accepted['b']).toEqual([]);
   });
 
   test("a connection is reset if no process listens at the node's address", async () => {
-    await proxy.ask({ kind: 'address', node: 'b', address: { host: '127.0.0.1', port: await closedPort() } });
+    await proxy.sendCommand({
+      kind: 'address',
+      node: 'b',
+      address: { host: '127.0.0.1', port: await closedPort() },
+    });
     const near = await dial('a', 'b');
     await expect.poll(() => near.ended).toBe('reset');
   });
 
   test('a restarted node is reached at its new address', async () => {
-    await proxy.ask({ kind: 'address', node: 'b', address: null });
+    await proxy.sendCommand({ kind: 'address', node: 'b', address: null });
     await listen('b');
     const { far } = await connected();
     expect(far.frames).toEqual(['hello']);
   });
 
   test('the connection reset for a node that is down is not delivered over a cut link', async () => {
-    await proxy.ask({ kind: 'address', node: 'b', address: null });
+    await proxy.sendCommand({ kind: 'address', node: 'b', address: null });
     await cut([ba], 'stall');
     const near = await dial('a', 'b');
     near.send('hello');
@@ -205,7 +209,7 @@ test('the proxy records whether each message was delivered', async () => {
   near.send(say('cut'));
   await offered(ab, before + sizeOf(say('held'), say('too'), say('cut')));
   await heal([ab]);
-  await proxy.ask({ kind: 'shape', links: [ab], shape: { delay: 0, jitter: 0, loss: 1 } });
+  await proxy.sendCommand({ kind: 'shape', links: [ab], shape: { delay: 0, jitter: 0, loss: 1 } });
   near.send(say('lost'));
   await offered(ab, before + sizeOf(say('held'), say('too'), say('cut'), say('lost')));
   const told = [...(await proxy.messages())].map(({ fate, message, sent, at }) => {
@@ -473,7 +477,7 @@ describe('the cut mode discard', () => {
 
 describe('delays', () => {
   const shape = (link: Link, delay: number, jitter: number) =>
-    proxy.ask({ kind: 'shape', links: [link], shape: { delay, jitter } });
+    proxy.sendCommand({ kind: 'shape', links: [link], shape: { delay, jitter } });
 
   test('a delay slows each message in one direction by at least its length, and keeps the order', async () => {
     const { near, far } = await connected();
@@ -512,7 +516,7 @@ describe('delays', () => {
     await shape(ab, 3_600_000, 0);
     near.send('slow');
     await offered(ab, sizeOf('hello', 'slow'));
-    await proxy.ask({ kind: 'shape', links: [ab], shape: null });
+    await proxy.sendCommand({ kind: 'shape', links: [ab], shape: null });
     near.send('fast');
     await expect.poll(() => far.frames).toEqual(['hello', 'slow', 'fast']);
   });
@@ -521,7 +525,12 @@ describe('delays', () => {
     const draws = [0.9, 0.1, 0.5, 0];
     const link = new DirectedLink('a', 'b', () => draws.shift() ?? 0);
     link.setShape({ delay: 10, jitter: 100 });
-    expect([link.due(0), link.due(1), link.due(2), link.due(200)]).toEqual([100, 100, 100, 210]);
+    expect([
+      link.deliveryTime(0),
+      link.deliveryTime(1),
+      link.deliveryTime(2),
+      link.deliveryTime(200),
+    ]).toEqual([100, 100, 100, 210]);
   });
 
   test('a delayed link that is cut delivers nothing until the heal, even after the delay has passed', async () => {
@@ -532,7 +541,7 @@ describe('delays', () => {
     await offered(ab, sizeOf('hello', 'x'));
     await cut([ab], 'stall');
     // Ending the delay makes the message due at once; a later message on another link shows that its time has passed.
-    await proxy.ask({ kind: 'shape', links: [ab], shape: null });
+    await proxy.sendCommand({ kind: 'shape', links: [ab], shape: null });
     await shape({ from: 'a', to: 'c' }, 20, 0);
     other.near.send('later');
     await expect.poll(() => other.far.frames).toEqual(['hello', 'later']);
@@ -544,7 +553,7 @@ describe('delays', () => {
 
 describe('packet faults', { tags: ['deep'] }, () => {
   const mangle = (link: Link, chances: Pick<Shape, 'loss' | 'duplicate' | 'reorder'>) =>
-    proxy.ask({ kind: 'shape', links: [link], shape: { delay: 0, jitter: 0, ...chances } });
+    proxy.sendCommand({ kind: 'shape', links: [link], shape: { delay: 0, jitter: 0, ...chances } });
   const sent = Array.from({ length: 200 }, (_, i) => `${i}`);
 
   test('random numbers decide whether each message is lost, duplicated or reordered', () => {
@@ -585,7 +594,7 @@ describe('packet faults', { tags: ['deep'] }, () => {
     near.send(...sent);
     await offered(ab, sizeOf('hello', ...sent));
     expect((await counters(ab)).mangled).toBe(200);
-    await proxy.ask({ kind: 'shape', links: [ab], shape: null });
+    await proxy.sendCommand({ kind: 'shape', links: [ab], shape: null });
     near.send('kept');
     await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
   });
@@ -606,7 +615,7 @@ describe('packet faults', { tags: ['deep'] }, () => {
     // 200 messages at a probability of 0.3, with a margin of five standard deviations. The seed is fixed.
     expect(mangled).toBeGreaterThan(28);
     expect(mangled).toBeLessThan(92);
-    await proxy.ask({ kind: 'shape', links: [ab], shape: null });
+    await proxy.sendCommand({ kind: 'shape', links: [ab], shape: null });
     near.send('last');
     await expect.poll(() => far.frames.at(-1)).toBe('last');
     expect(far.frames.length).toBe(202 - mangled);

@@ -45,7 +45,7 @@ export class LinkProxy {
     return Object.fromEntries(own.map(({ to, address }) => [to, address]));
   }
 
-  ask(command: ProxyCommand): Promise<readonly LinkCounters[]> {
+  sendCommand(command: ProxyCommand): Promise<readonly LinkCounters[]> {
     return this.#peer.call('apply', command);
   }
 

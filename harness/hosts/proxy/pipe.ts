@@ -116,7 +116,7 @@ export class Pipe {
     this.#release();
   }
 
-  hasten(latest: number): void {
+  deliverBy(latest: number): void {
     for (const queued of this.#queue) queued.due = Math.min(queued.due, latest);
     this.#release();
   }
@@ -127,7 +127,7 @@ export class Pipe {
     this.#carried = true;
     const pieces = this.#assembler.pieces(chunk);
     if (pieces.length > 0) this.#forwardOrQueue(pieces);
-    if (this.#assembler.malformed) this.#forwardOrQueue([this.#assembler.rest()]);
+    if (this.#assembler.malformed) this.#forwardOrQueue([this.#assembler.takeRemainder()]);
     if (this.#link.mode === 'reset') this.#resetConnection();
   }
 
@@ -147,11 +147,11 @@ export class Pipe {
     if (this.#link.mode === 'discard') {
       if (this.#assembler.malformed) this.#resetConnection();
       else {
-        this.#link.tell('cut', now, now, [run]);
+        this.#link.recordFate('cut', now, now, [run]);
         if (!this.#sawHandshake) this.#queueItem(this.#itemFor(run.subarray(0, frameEnd(run, 0))), now);
       }
     } else if (this.#assembler.malformed) {
-      this.#queueItem(this.#itemFor(run), this.#link.due(now));
+      this.#queueItem(this.#itemFor(run), this.#link.deliveryTime(now));
       this.#release();
     } else {
       // Queue each message separately: each has its own delay, and a later discard may drop any of them.
@@ -159,8 +159,10 @@ export class Pipe {
         const end = frameEnd(run, start);
         const isHandshake = !this.#sawHandshake;
         const item = this.#itemFor(run.subarray(start, end));
-        const copies = isHandshake ? [{ due: this.#link.due(now), heldBack: false }] : this.#link.copies(now);
-        if (copies.length === 0) this.#link.tell('lost', now, now, [run.subarray(start, end)]);
+        const copies = isHandshake
+          ? [{ due: this.#link.deliveryTime(now), heldBack: false }]
+          : this.#link.copies(now);
+        if (copies.length === 0) this.#link.recordFate('lost', now, now, [run.subarray(start, end)]);
         for (const { due, heldBack } of copies) this.#queueItem(item, due, heldBack);
         start = end;
       }
@@ -182,7 +184,7 @@ export class Pipe {
     }
     // The close must also follow messages held back for reordering.
     const last = this.#queue.at(-1)?.due ?? 0;
-    this.#queueItem(end, Math.max(last, this.#link.due(performance.now())));
+    this.#queueItem(end, Math.max(last, this.#link.deliveryTime(performance.now())));
     this.#release();
   }
 
@@ -233,7 +235,8 @@ export class Pipe {
 
   #write(pieces: readonly Buffer[], sent: number): void {
     const isUp = this.#sink?.writable === true;
-    if (!this.#assembler.malformed) this.#link.tell(isUp ? 'ok' : 'down', sent, performance.now(), pieces);
+    if (!this.#assembler.malformed)
+      this.#link.recordFate(isUp ? 'ok' : 'down', sent, performance.now(), pieces);
     if (this.#sink === undefined || !isUp) return;
     for (const { length } of pieces) this.#link.delivered += length;
     // Do not wait for 'drain' if the kernel accepted everything at once.
@@ -244,7 +247,7 @@ export class Pipe {
     if (this.#assembler.malformed) return;
     const now = performance.now();
     for (const { item, sent } of this.#queue.slice(this.#head))
-      if (typeof item === 'object') this.#link.tell(fate, sent, now, [item.bytes]);
+      if (typeof item === 'object') this.#link.recordFate(fate, sent, now, [item.bytes]);
   }
 
   #discardQueue(): void {

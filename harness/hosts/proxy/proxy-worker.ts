@@ -9,7 +9,7 @@ const switchboard = new Switchboard(workerData as ProxyOptions, (node) => void h
 const host = connect<ProxyOwner, ProxyApi>(parentPort, {
   calls: {
     listen: () => switchboard.listen(),
-    apply: (command) => switchboard.obey(command),
+    apply: (command) => switchboard.execute(command),
     takeMessages: () => switchboard.takeMessages(),
   },
 });

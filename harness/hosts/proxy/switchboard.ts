@@ -84,14 +84,14 @@ export class Switchboard {
   }
 
   /** Executes a command completely before any more data is forwarded. Throws if a link does not exist. */
-  obey(command: ProxyCommand): readonly LinkCounters[] {
+  execute(command: ProxyCommand): readonly LinkCounters[] {
     if (command.kind === 'address') {
       if (command.address === null) this.#addresses.delete(command.node);
       else this.#addresses.set(command.node, command.address);
       return [];
     }
     if (command.kind === 'began') {
-      this.#connectionOwners?.began(command.node, command.pid);
+      this.#connectionOwners?.registerProcess(command.node, command.pid);
       return [];
     }
     const links = command.links.map((link) => this.#directedLink(link));

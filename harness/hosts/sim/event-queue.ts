@@ -36,7 +36,7 @@ export class EventQueue {
   }
 
   /** Number of events executed. */
-  get happened(): number {
+  get executedCount(): number {
     return this.#executedCount;
   }
 

@@ -102,7 +102,7 @@ export class SimNode {
     return this.#node;
   }
 
-  get life(): number {
+  get generation(): number {
     return this.#generation;
   }
 

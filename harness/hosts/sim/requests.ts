@@ -34,7 +34,7 @@ interface PendingRequest extends SimEvent {
 
 /** Delivers a request, unless the node has ended or restarted since it was sent. */
 const deliverRequest = (message: Message, { request, seat, life }: PendingRequest): void => {
-  if (seat.node.life === life) seat.node.toNode(onRequest, request, message);
+  if (seat.node.generation === life) seat.node.toNode(onRequest, request, message);
 };
 
 const completeAsNotSent = (done: PendingRequest['done']): void => done({ kind: 'not-sent' });
@@ -103,7 +103,7 @@ export class Requests {
       previous: undefined,
       request: this.#firstRequestId + this.#open.length,
       seat,
-      life: seat.node.life,
+      life: seat.node.generation,
       client,
       done,
     };

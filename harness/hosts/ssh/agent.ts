@@ -56,7 +56,7 @@ export class Agent {
     this.#options = options;
     this.#control = control;
     createInterface({ input: control.output }).on('line', (line) => this.#receive(line));
-    void control.closed.then((reason) => this.lose(reason ?? 'the shell exited'));
+    void control.closed.then((reason) => this.giveUp(reason ?? 'the shell exited'));
     this.#heartbeat = setInterval(() => this.#sendHeartbeat(), BEAT_INTERVAL);
   }
 
@@ -75,7 +75,7 @@ export class Agent {
   }
 
   /** Returns the script's output. Rejects with the script's error output if it fails. */
-  async ask(script: string): Promise<string> {
+  async requestOutput(script: string): Promise<string> {
     const { status, stdout, stderr } = await this.request(script);
     if (status === 0) return stdout;
     throw new Error(`${this.name}: ${stderr.trim().split('\n')[0] || `a command exited with ${status}`}`);
@@ -102,7 +102,7 @@ export class Agent {
   }
 
   /** Gives up the machine, and reports the reason. */
-  lose(reason: string): void {
+  giveUp(reason: string): void {
     if (this.#ended !== undefined) return;
     const message = `lost the connection to ${this.name}: ${reason}`;
     this.#options.onLost(message);
@@ -132,7 +132,7 @@ export class Agent {
   /** Counts heartbeats instead of time, so that a stall of this process is not blamed on the machine. */
   #sendHeartbeat(): void {
     if (++this.#unansweredBeats * BEAT_INTERVAL > LEASE_SECONDS * 1000)
-      this.lose(`no response for ${LEASE_SECONDS} s`);
+      this.giveUp(`no response for ${LEASE_SECONDS} s`);
     else this.#control.input.write('beat\n');
   }
 

@@ -15,7 +15,7 @@ export interface OtherRun {
 
 /** Returns the other live runs on the machine. Also removes what dead runs have left there. */
 export async function neighboursOn(agent: Agent): Promise<readonly OtherRun[]> {
-  const lines = (await agent.ask('neighbours')).split('\n').filter((line) => line !== '');
+  const lines = (await agent.requestOutput('neighbours')).split('\n').filter((line) => line !== '');
   return lines.map((line) => {
     const [run = '', ...ports] = line.trim().split(' ');
     // Any user of the machine can write a claim.
@@ -49,7 +49,7 @@ export async function checkPortsUnused(
   address: string,
   ports: readonly number[],
 ): Promise<void> {
-  const sockets = (await agent.ask('ss -Hltn')).split('\n').map((line) => line.split(/\s+/)[3]);
+  const sockets = (await agent.requestOutput('ss -Hltn')).split('\n').map((line) => line.split(/\s+/)[3]);
   const hosts = [address, `[::ffff:${address}]`, '0.0.0.0', '*'];
   const used = ports.find((port) => hosts.some((host) => sockets.includes(`${host}:${port}`)));
   if (used !== undefined)

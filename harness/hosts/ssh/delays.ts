@@ -32,20 +32,20 @@ export class Delays {
     this.#receivers = [CLIENTS, ...peers.map(({ node }) => node)];
   }
 
-  async up(): Promise<void> {
+  async install(): Promise<void> {
     const { machine, machines } = this.#options;
     const { agent, devices } = machine;
     for (const device of devices) {
       // The kernel's default has the handle 0, and comes back when Faultline removes its own.
-      const [, kind, handle = '0:'] = (await agent.ask(`tc qdisc show dev ${shellWord(device)} root`)).split(
-        ' ',
-      );
+      const [, kind, handle = '0:'] = (
+        await agent.requestOutput(`tc qdisc show dev ${shellWord(device)} root`)
+      ).split(' ');
       if (handle !== '0:')
         throw new Error(
           `a delay fault would replace the ${kind} queueing discipline on ${device} of ${agent.name}`,
         );
     }
-    await agent.ask(`echo ${shellWord(devices.join(' '))} >devices`);
+    await agent.requestOutput(`echo ${shellWord(devices.join(' '))} >devices`);
     const sshPorts = [...new Set(machines.map(({ sshPort }) => sshPort))];
     await this.#runTc((dev) => [
       `qdisc add ${dev} root handle ${QDISC_HANDLE} htb`,
@@ -97,7 +97,7 @@ export class Delays {
   async #runTc(commandsFor: (dev: string) => readonly string[]): Promise<void> {
     const { agent, devices } = this.#options.machine;
     const commands = devices.flatMap((device) => commandsFor(`dev ${device}`));
-    await agent.ask(`printf '%s\\n' ${shellWord(commands.join('\n'))} | $root tc -batch -`);
+    await agent.requestOutput(`printf '%s\\n' ${shellWord(commands.join('\n'))} | $root tc -batch -`);
   }
 }
 

@@ -40,13 +40,13 @@ export class Firewall {
     this.#links = [{ from: node, to: CLIENTS }, ...senders.map((from) => ({ from, to: node }))];
   }
 
-  async up(): Promise<void> {
+  async install(): Promise<void> {
     const { agent } = this.#options.machine;
     if ((await agent.request('command -v nft')).status !== 0)
       throw new Error(
         `network faults need nft on ${agent.name}; on Debian or Ubuntu: apt-get install nftables`,
       );
-    await agent.ask(': >rules');
+    await agent.requestOutput(': >rules');
     await this.#runNft([
       this.#rulesetText(),
       ...this.#fillSetCommands('ports', [...this.#options.ports]),
@@ -67,7 +67,9 @@ export class Firewall {
 
   /** Returns a function that gives the counters of a link that this machine cuts. */
   async counters(): Promise<(link: Link) => LinkCounters> {
-    const text = await this.#options.machine.agent.ask(`$root nft list counters table ${this.#table}`);
+    const text = await this.#options.machine.agent.requestOutput(
+      `$root nft list counters table ${this.#table}`,
+    );
     const bytes = new Map(
       [...text.matchAll(/counter (\w+) \{\s*packets \d+ bytes (\d+)/g)].map(([, name, count]) => [
         name,
@@ -119,7 +121,7 @@ export class Firewall {
 
   /** Runs the commands as one transaction. */
   async #runNft(commands: readonly string[]): Promise<void> {
-    await this.#options.machine.agent.ask(
+    await this.#options.machine.agent.requestOutput(
       `printf '%s\\n' ${shellWord(commands.join('\n'))} | $root nft -f -`,
     );
   }

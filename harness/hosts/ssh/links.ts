@@ -63,14 +63,14 @@ export class Links {
     return links.map((link) => byNode.get(counterOf(link))!(link));
   }
 
-  async #setUp<Part extends { up(): Promise<void> }>(
+  async #setUp<Part extends { install(): Promise<void> }>(
     create: (options: { machine: Machine; machines: readonly Machine[]; ports: ReadonlySet<number> }) => Part,
   ): Promise<ReadonlyMap<NodeId, Part>> {
     const machines = this.#machines;
     const parts = new Map(
       machines.map((machine) => [machine.node, create({ machine, machines, ports: this.#ports })]),
     );
-    await Promise.all([...parts.values()].map((part) => part.up()));
+    await Promise.all([...parts.values()].map((part) => part.install()));
     return parts;
   }
 }

@@ -43,7 +43,7 @@ export async function releaseOn(
     needs.map(async (need, index) => {
       const isReplaced = index === 0 && program !== undefined;
       const candidates = isReplaced ? [translate(program)] : candidatesFor(need);
-      const path = await agent.ask(
+      const path = await agent.requestOutput(
         `for file in ${candidates.map(shellWord).join(' ')}; do if [ -f "$file" ] && [ -x "$file" ]; then echo "$file"; break; fi; done`,
       );
       const wanted = isReplaced ? { name: program } : need;

@@ -45,7 +45,7 @@ export function sandboxOn({ agent, isRoot, translate }: RemoteNodeOptions): Node
       );
     },
     async writeFile(path, text) {
-      await agent.ask(
+      await agent.requestOutput(
         `mkdir -p ${quoted(posix.dirname(path))} && printf %s ${quoted(text)} >${quoted(path)}`,
       );
     },
@@ -68,7 +68,7 @@ export function sandboxOn({ agent, isRoot, translate }: RemoteNodeOptions): Node
     processes: all,
     machine: machineFor(all),
     part(name) {
-      if (!parts.has(name)) parts.set(name, all.part());
+      if (!parts.has(name)) parts.set(name, all.addProcess());
       const processes = parts.get(name)!;
       return { processes, machine: machineFor(processes) };
     },

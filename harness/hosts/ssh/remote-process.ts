@@ -111,7 +111,7 @@ export class RemoteProcess implements NodeProcess {
       await processes.kill();
       await followed.catchUp();
     } catch (error) {
-      agent.lose((error as Error).message);
+      agent.giveUp((error as Error).message);
     }
     this.#output.close();
     // A machine that has lost the harness kills the program, which is no failure of the program.

@@ -31,7 +31,7 @@ export class RemoteProcesses implements NodeProcesses {
   }
 
   /** Returns a handle for one more process of the node, and its descendants. */
-  part(): RemoteProcesses {
+  addProcess(): RemoteProcesses {
     const tag = String(this.#sharedState.tags.size).padStart(HELPER_TAG.length, '0');
     this.#sharedState.tags.add(tag);
     return new RemoteProcesses(this.#agent, { tag, shared: this.#sharedState });
@@ -55,7 +55,7 @@ export class RemoteProcesses implements NodeProcesses {
   }
 
   async count(): Promise<number> {
-    return Number(await this.#agent.ask(`members '${this.#processPattern}' | wc -l`));
+    return Number(await this.#agent.requestOutput(`members '${this.#processPattern}' | wc -l`));
   }
 
   isPaused(): boolean {
@@ -89,6 +89,6 @@ export class RemoteProcesses implements NodeProcesses {
 
   async #sendSignal(name: string, pendingStates: string): Promise<void> {
     await this.#sharedState.started;
-    await this.#agent.ask(`signal ${name} '${this.#processPattern}' '${pendingStates}'`);
+    await this.#agent.requestOutput(`signal ${name} '${this.#processPattern}' '${pendingStates}'`);
   }
 }

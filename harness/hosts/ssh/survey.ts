@@ -55,7 +55,7 @@ export async function survey(connected: readonly ConnectedMachine[]): Promise<re
 
 async function factsOf(connected: ConnectedMachine): Promise<MachineFacts> {
   const { agent, settings } = connected;
-  const lines = await agent.ask(
+  const lines = await agent.requestOutput(
     'printf "%s\\n" "$SSH_CONNECTION" "$(id -u)" "$PATH" "$(cat /proc/sys/kernel/random/boot_id) $network"; ip -4 -o address',
   );
   const [connection = '', uid, path = '', identity = '', ...addresses] = lines.split('\n');
@@ -78,7 +78,7 @@ async function withRoutes(machine: MachineFacts, all: readonly MachineFacts[]): 
   const { agent, address, client } = machine;
   const peers = all.filter((other) => other !== machine).map((other) => other.address);
   const routes = await agent
-    .ask(`for to in ${peers.join(' ')}; do ip route get $to || exit 1; done`)
+    .requestOutput(`for to in ${peers.join(' ')}; do ip route get $to || exit 1; done`)
     .catch((error: Error) => {
       throw new Error(`no route between the machines: ${error.message}`);
     });

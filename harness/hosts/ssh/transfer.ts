@@ -38,7 +38,7 @@ export async function upload(agent: Agent, paths: readonly string[], planFolder:
 export async function download(agent: Agent, patterns: readonly string[], folder: string): Promise<void> {
   const wanted = ['assertions/*', ...patterns.map((pattern) => `files/${pattern}`)].join(' ');
   const list = `set --; for file in ${wanted}; do [ ! -e "$file" ] || set -- "$@" "$file"; done`;
-  if ((await agent.ask(`mv data files; ${list}; echo $#`)) === '0') return;
+  if ((await agent.requestOutput(`mv data files; ${list}; echo $#`)) === '0') return;
   const session = await agent.open(`${list}; exec tar -cf - "$@"`);
   const tar = await execa('tar', ['-xof', '-', '-C', folder], { input: session.output, reject: false });
   if (tar.failed) session.kill();
@@ -70,12 +70,12 @@ export class FollowedFile {
     // Without the output, marks would silently be missed.
     void follow()
       .catch((error: Error) => error.message)
-      .then((reason) => agent.lose(reason));
+      .then((reason) => agent.giveUp(reason));
   }
 
   /** Resolves when everything that the file holds now has arrived. */
   async catchUp(): Promise<void> {
-    const size = Number(await this.#agent.ask(`: >>${this.#name}; wc -c <${this.#name}`));
+    const size = Number(await this.#agent.requestOutput(`: >>${this.#name}; wc -c <${this.#name}`));
     const arrived = new Promise<void>((resolve) => {
       this.#onData = () => void (this.#receivedBytes >= size && resolve());
       this.#onData();

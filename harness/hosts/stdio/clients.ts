@@ -44,7 +44,7 @@ export class Clients {
   }
 
   /** Returns the client that initializes nodes. It uses real time even in lockstep. */
-  greeter(): ClientEnv['request'] {
+  setupClient(): ClientEnv['request'] {
     return this.#connect(REAL_TIME, INIT_CLIENT);
   }
 

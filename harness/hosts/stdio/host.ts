@@ -128,7 +128,7 @@ class StdioHost implements Host {
       onSend,
     });
     this.#clients = new Clients(nodes, this.#network, lockstep?.timeline, branching);
-    this.#setupClient = this.#clients.greeter();
+    this.#setupClient = this.#clients.setupClient();
     lockstep?.carriedBy(({ from, message, line }) => this.#routeMessage(from, message, line));
     const turn = new EndOfTurn();
     for (const id of lab ? [...nodes, CLERKS_PROCESS] : nodes) {
@@ -144,15 +144,15 @@ class StdioHost implements Host {
           if (lab && message.dest === STATUS_DESTINATION) lab.onStatus(id, message);
           else if (lockstep === undefined || isAtOnce(id) || isAtOnce(message.dest))
             this.#routeMessage(id, message, line);
-          else lockstep.hear(id, message, line);
+          else lockstep.receive(id, message, line);
         },
         onMisfit: (line, why) => this.#reportProblem(id, why, `${truncate(line)}: ${why}`),
         onEnd: (reason) => this.#onEnded(id, reason),
       });
       this.#nodes.set(id, node);
       this.#network.attach(id, (message, line) => {
-        lockstep?.woke(node);
-        return node.give(withId(this.#deliveredCount++, message, line));
+        lockstep?.markBusy(node);
+        return node.writeLine(withId(this.#deliveredCount++, message, line));
       });
     }
     for (const [name, service] of services((name) => uniformRandom(subSeed(seed, name), branching))) {
@@ -207,7 +207,7 @@ class StdioHost implements Host {
   }
 
   resume(node: NodeId): Promise<void> {
-    this.#options.lockstep?.woke(this.#node(node));
+    this.#options.lockstep?.markBusy(this.#node(node));
     return this.#runWithLockstep(this.#node(node).resume());
   }
 
@@ -221,7 +221,7 @@ class StdioHost implements Host {
   }
 
   #runWithLockstep<T>(work: Promise<T>): Promise<T> {
-    return this.#options.lockstep?.during(work) ?? work;
+    return this.#options.lockstep?.suspendDuring(work) ?? work;
   }
 
   async #restartNode(node: NodeId): Promise<void> {
@@ -253,7 +253,7 @@ class StdioHost implements Host {
   }
 
   calm(): void {
-    this.#options.lockstep?.pace();
+    this.#options.lockstep?.limitToRealTime();
     this.#network.calm();
   }
 
@@ -322,7 +322,7 @@ class StdioHost implements Host {
     if (src !== from && !/^c\d+$/.test(src))
       this.#reportProblem(from, 'src', `it sends messages as "${truncate(src)}", not by its own name`);
     // A message to a client that has closed is not the node's error.
-    if (this.#network.knows(dest) || /^c\d+$/.test(dest)) this.#network.send(message, line);
+    if (this.#network.hasEndpoint(dest) || /^c\d+$/.test(dest)) this.#network.send(message, line);
     else
       this.#reportProblem(from, 'dest', `it sent to "${truncate(dest)}", and there is no node of that name`);
   }

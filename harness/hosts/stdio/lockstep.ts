@@ -54,17 +54,17 @@ export class Lockstep {
   }
 
   /** Marks a worker as busy. No event runs until it is idle. */
-  woke(worker: Worker): void {
+  markBusy(worker: Worker): void {
     this.#wokenWorkers.add(worker);
   }
 
-  hear(from: string, message: Message, line: string): void {
+  receive(from: string, message: Message, line: string): void {
     this.#receivedMessages.push({ from, message, line });
     this.#onHeard();
   }
 
   /** Suspends events until `work`, which takes real time, has settled. */
-  during<T>(work: Promise<T>): Promise<T> {
+  suspendDuring<T>(work: Promise<T>): Promise<T> {
     this.#pendingWork.add(work);
     const over = (): void => void this.#pendingWork.delete(work);
     work.then(over, over);
@@ -72,7 +72,7 @@ export class Lockstep {
   }
 
   /** From now on virtual time is no faster than real time. */
-  pace(): void {
+  limitToRealTime(): void {
     this.#pacingStart ??= { real: performance.now(), virtual: this.queue.now };
   }
 

@@ -82,7 +82,7 @@ export class Network {
   }
 
   /** Returns whether a node, service or client has this name. */
-  knows(name: string): boolean {
+  hasEndpoint(name: string): boolean {
     return this.#nodes.has(name) || this.#inboxes.has(name);
   }
 

@@ -106,7 +106,7 @@ export class NodeProcess {
   }
 
   /** Queues a line for stdin until the end of this event-loop turn. Returns false if the buffer is full. */
-  give(line: string): boolean {
+  writeLine(line: string): boolean {
     if (this.#child.stdin.writableLength > MAX_PENDING_CHARS) return false;
     if (this.#waiting.length === 0) this.#endOfTurn.add(this.#flush);
     this.#waiting.push(line);
@@ -114,7 +114,7 @@ export class NodeProcess {
   }
 
   /** Appends a line from stdout that is not a message to the node's log. */
-  keep(line: string): void {
+  logLine(line: string): void {
     appendFileSync(this.#file, `${line}\n`);
   }
 

@@ -66,8 +66,8 @@ export class Node {
   }
 
   /** Writes a line to the node's stdin. Returns false if the node is down. */
-  give(line: string): boolean {
-    return this.#lifecycle.process?.give(line) ?? false;
+  writeLine(line: string): boolean {
+    return this.#lifecycle.process?.writeLine(line) ?? false;
   }
 
   async isAtRest(): Promise<boolean> {
@@ -104,7 +104,7 @@ export class Node {
     if (typeof message !== 'string') return this.#options.onMessage(message, text);
     const parts = splitObjects(text);
     if (parts.length > 1) return parts.forEach((part) => this.#receive(part));
-    this.#lifecycle.process?.keep(text);
+    this.#lifecycle.process?.logLine(text);
     this.#options.onMisfit(text, message);
   }
 }

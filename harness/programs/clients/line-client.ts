@@ -40,7 +40,7 @@ export class LineAdapter implements Adapter {
     const address = env.reach(node!, 0).host;
     const timeout = Math.max(1, Math.round(attempt.timeLeft));
     const request = { client: this.#number, f, node, address, key, value, object, final, timeout };
-    const { answer, forget } = pooled.program.ask(request);
+    const { answer, forget } = pooled.program.request(request);
     let isWaiting = true;
     attempt.onAbort(() => {
       if (!isWaiting) return;

@@ -62,7 +62,7 @@ export class LinePool {
   /** Called if an operation timed out. The process may be stuck, so it is replaced unless it is shared. */
   timedOut(env: ProgramEnv, { program }: PooledProgram): void {
     this.#silent = program;
-    const stall = this.#hasAnswered ? undefined : program.stall('an operation');
+    const stall = this.#hasAnswered ? undefined : program.stallEvidence('an operation');
     this.#stalledSince = stall === undefined ? undefined : (this.#stalledSince ?? env.now());
     if (env.now() - (this.#stalledSince ?? Infinity) >= STALL_LIMIT)
       this.#abort(env, `${stall}; ${FLUSH_HINT}`);
@@ -100,7 +100,7 @@ export class LinePool {
     const program = new LineProgram(command, cwd, (problem) => this.#abort(env, problem));
     const nodes = Object.fromEntries(env.nodes.map((node) => [node, env.reach(node, 0).host]));
     const timeout = sleep(START_TIMEOUT, undefined, { ref: false });
-    const started = Promise.race([program.ask({ f: 'init', nodes, options }).answer, timeout]).then(
+    const started = Promise.race([program.request({ f: 'init', nodes, options }).answer, timeout]).then(
       (answer) => {
         if (answer?.type === 'ok') return void (this.#hasStarted = true);
         const problem = answer
@@ -121,7 +121,7 @@ export class LinePool {
     let since = env.now();
     const timer = setInterval(() => {
       if (this.#hasStarted || program.hasEnded) return clearInterval(timer);
-      const stall = program.stall('`init`');
+      const stall = program.stallEvidence('`init`');
       if (stall === undefined) since = env.now();
       if (env.now() - since < STALL_LIMIT) return;
       clearInterval(timer);

@@ -79,7 +79,7 @@ export class LineProgram {
   }
 
   /** Returns the evidence that the pending `request` will never be answered; undefined if the program may only be slow. */
-  stall(request: string): string | undefined {
+  stallEvidence(request: string): string | undefined {
     if (this.hasEnded) return undefined;
     const unfinished = this.#partialLine.slice(0, TAIL_LENGTH);
     if (MALFORMED_OK.test(unfinished))
@@ -94,7 +94,7 @@ export class LineProgram {
   }
 
   /** Rejects if the program ends before it answers. After `forget`, the answer is ignored. */
-  ask(request: Request): { readonly answer: Promise<Completion>; readonly forget: () => void } {
+  request(request: Request): { readonly answer: Promise<Completion>; readonly forget: () => void } {
     const id = ++this.#lastId;
     const answer = new Promise<Completion>((resolve, reject) => {
       if (this.#exitDescription !== undefined) return reject(new Error(this.#exitDescription));

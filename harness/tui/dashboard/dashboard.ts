@@ -73,7 +73,7 @@ export class Dashboard implements View {
   };
 
   /** Adds a CLI message to the timeline, since nothing can be printed while the dashboard is open. */
-  note(text: string): void {
+  addNote(text: string): void {
     const { timeline, ms } = this.#state;
     this.#state = { ...this.#state, timeline: [...timeline, { ms, text: text.trim(), tone: 'bad' }] };
     this.#redraw();

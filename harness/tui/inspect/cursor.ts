@@ -13,7 +13,7 @@ export class Cursor {
   }
 
   /** Moves the cursor to `at`, centering the viewport if that row was off screen. */
-  go(at: number, length: number): void {
+  moveTo(at: number, length: number): void {
     const isFar = at < this.#top || at >= this.#top + this.#height;
     this.#position = Math.max(0, Math.min(at, length - 1));
     if (isFar) this.#top = this.#position - (this.#height >> 1);

@@ -90,11 +90,11 @@ export class Inspector implements View, PaneHost {
     }, 1000 / MAX_FRAMES_PER_SECOND);
   }
 
-  say(text: string, style?: 'good' | 'bad'): void {
+  showMessage(text: string, style?: 'good' | 'bad'): void {
     this.#message = line(` ${text}`, style);
   }
 
-  ask(options: PromptOptions): void {
+  openPrompt(options: PromptOptions): void {
     this.#prompt = new Prompt(options);
   }
 
@@ -125,7 +125,7 @@ export class Inspector implements View, PaneHost {
       case 'escape':
       case 'backspace':
         if (this.#panes.length > 1) this.#panes.pop()?.close?.();
-        else this.say('q leaves');
+        else this.showMessage('q leaves');
         return;
       case '?':
       case 'h':

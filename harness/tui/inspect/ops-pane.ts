@@ -44,15 +44,15 @@ export class OpsPane implements Pane {
     this.#filter = text.trim();
     this.#terms = 'filter' in parsed ? parsed.filter : [];
     if (this.#terms.length === 0) {
-      this.#cursor.go(here ?? 0, this.#length);
+      this.#cursor.moveTo(here ?? 0, this.#length);
       return;
     }
-    this.#cursor.go(0, 0);
+    this.#cursor.moveTo(0, 0);
     this.#startSearch();
   }
 
   /** Called when more of the history has loaded. */
-  grown(): void {
+  onHistoryGrown(): void {
     if (this.#terms.length > 0 && this.#search === undefined) this.#startSearch();
     this.#reachGoal();
   }
@@ -163,7 +163,7 @@ export class OpsPane implements Pane {
       return [span(` ${place} of ${count(length)} ops${reading}`), ...trouble];
     }
     const search = this.#search;
-    const share = search === undefined || history.length === 0 ? 0 : search.seen / history.length;
+    const share = search === undefined || history.length === 0 ? 0 : search.scannedCount / history.length;
     const searching = search?.isComplete === true ? '' : ` · searching ${percent(share)}`;
     return [
       span(` ${place} of ${count(length)} that match `),
@@ -183,7 +183,7 @@ export class OpsPane implements Pane {
   }
 
   #askFilter(): void {
-    this.#host.ask({
+    this.#host.openPrompt({
       label: '/',
       text: this.#filter,
       help: `${FILTER_FIELDS.join('= ')}=  != not  a,b either  * any  Enter applies`,
@@ -200,7 +200,7 @@ export class OpsPane implements Pane {
   }
 
   #promptForPosition(): void {
-    this.#host.ask({
+    this.#host.openPrompt({
       label: 'go to',
       text: '',
       help: 'a time such as 12.5s or 300ms, or an op such as #2630',
@@ -221,7 +221,7 @@ export class OpsPane implements Pane {
   #nextViolation(): void {
     const { violations } = this.#run;
     if (violations.length === 0) {
-      this.#host.say(
+      this.#host.showMessage(
         this.#run.findings === undefined
           ? 'not checked yet: press J to check it, as faultline check does'
           : this.#run.findings.verdict === 'invalid'
@@ -234,7 +234,7 @@ export class OpsPane implements Pane {
     const index = violations[this.#violation]!;
     if (this.#terms.length > 0) this.filterBy('');
     this.goTo({ kind: 'op', index });
-    this.#host.say(
+    this.#host.showMessage(
       `✗ op ${index}${violations.length > 1 ? `, ${this.#violation + 1} of ${violations.length}` : ''}: ${this.#run.involved.has(index) ? 'no valid order allows it' : 'a check names it, see the summary'}`,
       'bad',
     );
@@ -247,7 +247,7 @@ export class OpsPane implements Pane {
     const row = goal.kind === 'op' ? history.rowOf(goal.index) : history.rowAt(goal.ns);
     const isKnown = row !== undefined && row < history.length;
     if (!isKnown && !history.isComplete) {
-      this.#host.say('loading up to that position …');
+      this.#host.showMessage('loading up to that position …');
       return;
     }
     if (this.#terms.length > 0 && this.#search?.isComplete !== true) {
@@ -257,15 +257,15 @@ export class OpsPane implements Pane {
     this.#jumpTarget = undefined;
     if (!isKnown) {
       const end = timeOf(history.rows(history.length - 1, 1)[0]);
-      this.#host.say(
+      this.#host.showMessage(
         goal.kind === 'op'
           ? `there is no op ${goal.index} in this history`
           : `the history ends earlier, at ${((end ?? 0) / 1e9).toFixed(3)} s`,
       );
-      this.#cursor.go(this.#length - 1, this.#length);
+      this.#cursor.moveTo(this.#length - 1, this.#length);
       return;
     }
-    this.#cursor.go(this.#terms.length > 0 ? this.#search!.placeOf(row) : row, this.#length);
+    this.#cursor.moveTo(this.#terms.length > 0 ? this.#search!.placeOf(row) : row, this.#length);
   }
 }
 

@@ -23,8 +23,8 @@ export interface PaneHost {
   /** Requests a redraw. */
   changed(): void;
   /** Shows a message at the bottom until the next key press. */
-  say(text: string, style?: 'good' | 'bad'): void;
-  ask(options: PromptOptions): void;
+  showMessage(text: string, style?: 'good' | 'bad'): void;
+  openPrompt(options: PromptOptions): void;
   /** Opens a pane on top of the current one. Escape closes it. */
   open(pane: Pane): void;
   /** Copies text to the terminal's clipboard and also displays it. */

@@ -94,7 +94,7 @@ export class RunPane implements Pane {
 
   async #load(): Promise<void> {
     await this.#run.history.load(() => {
-      this.#ops.grown();
+      this.#ops.onHistoryGrown();
       this.#host.changed();
     });
     // Preload the counterexample's model while the user reads the summary.
@@ -105,12 +105,12 @@ export class RunPane implements Pane {
     const run = this.#run;
     if (run.findings !== undefined || this.#isJudging) return;
     this.#isJudging = true;
-    this.#host.say('judging …');
+    this.#host.showMessage('judging …');
     const problem = await run.judge().catch((error: unknown) => String(error));
     this.#isJudging = false;
     this.#counterexample = undefined;
-    if (problem !== undefined) this.#host.say(`not checked: ${problem}`, 'bad');
-    else this.#host.say('checked: see the summary');
+    if (problem !== undefined) this.#host.showMessage(`not checked: ${problem}`, 'bad');
+    else this.#host.showMessage('checked: see the summary');
     this.#host.changed();
   }
 

@@ -36,7 +36,7 @@ export class RunsPane implements Pane {
     this.#places = places;
     this.#host = host;
     this.#actions = actions;
-    this.#cursor.go(
+    this.#cursor.moveTo(
       Math.max(
         0,
         places.findIndex(({ isLatest }) => isLatest),
@@ -111,7 +111,7 @@ export class RunsPane implements Pane {
     const marked = this.#markedRun;
     if (marked === undefined) {
       this.#markedRun = place;
-      this.#host.say('marked; press d on another run to compare');
+      this.#host.showMessage('marked; press d on another run to compare');
       return;
     }
     this.#markedRun = undefined;

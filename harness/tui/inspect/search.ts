@@ -8,7 +8,7 @@ const INITIAL_CAPACITY = 1024;
 export class Search {
   isComplete = false;
   /** The number of rows scanned so far. */
-  seen = 0;
+  scannedCount = 0;
   length = 0;
   #rows = new Uint32Array(INITIAL_CAPACITY);
   #isStopped = false;
@@ -17,7 +17,7 @@ export class Search {
   async run(history: HistorySource, matcher: Matcher, onChange: () => void): Promise<void> {
     await eachMatch(history, matcher, (_, at, isMatch) => {
       if (this.#isStopped) return 'stop';
-      this.seen = at + 1;
+      this.scannedCount = at + 1;
       if (isMatch) this.#addMatch(at);
       if (at % 4096 === 0) onChange();
       return undefined;

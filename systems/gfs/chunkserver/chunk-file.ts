@@ -54,7 +54,7 @@ export class ChunkFile {
   }
 
   /** The number of bytes appended since the file was last rewritten. */
-  get grown(): number {
+  get appendedBytes(): number {
     return this.#grownBytes;
   }
 

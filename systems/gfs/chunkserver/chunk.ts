@@ -40,7 +40,7 @@ export class Chunk {
   readonly #options: ChunkOptions;
   version: Version = 0;
   /** True while the replica is waiting to receive its content from the primary. */
-  learning = false;
+  isLearning = false;
   damaged = false;
   /** The latest version for which this replica received the primary's `begin` message. */
   begun: Version = 0;
@@ -111,7 +111,7 @@ export class Chunk {
     return session && { seq: session[0], offset: session[1], serial: this.commit };
   }
 
-  get forgetful(): boolean {
+  get mayHaveEvictedSessions(): boolean {
     return this.#sessions.size >= MAX_SESSIONS;
   }
 
@@ -152,7 +152,7 @@ export class Chunk {
   /** Raises the replica to a new version. */
   raise(version: Version, learning: boolean): void {
     this.version = version;
-    this.learning = learning;
+    this.isLearning = learning;
     this.file.append({ version, learning });
   }
 
@@ -168,7 +168,7 @@ export class Chunk {
     tail: readonly Mutation[],
   ): void {
     this.version = version;
-    this.learning = false;
+    this.isLearning = false;
     this.begun = version;
     this.commit = commit;
     this.tail = tail.filter(([serial]) => serial > commit);
@@ -254,14 +254,14 @@ export class Chunk {
   }
 
   #compactIfLong(): void {
-    if (this.file.grown > this.#options.compactAfter + this.#committedLength) {
+    if (this.file.appendedBytes > this.#options.compactAfter + this.#committedLength) {
       this.#rewriteFile();
       this.#options.onCompacted();
     }
   }
 
   #rewriteFile(): void {
-    const { version, learning, begun, commit } = this;
+    const { version, isLearning: learning, begun, commit } = this;
     const length = this.#committedLength;
     const pieces: FilePiece[] = [
       {
@@ -290,7 +290,7 @@ export class Chunk {
       if (base.length > this.#options.size || !isList(base.sessions) || !base.sessions.every(isSession))
         return false;
       this.version = base.version;
-      this.learning = base.learning === true;
+      this.isLearning = base.learning === true;
       this.begun = base.begun;
       this.commit = base.commit;
       this.#reserve(base.length);
@@ -321,7 +321,7 @@ export class Chunk {
     }
     if (!isCount(version)) return false;
     this.version = version;
-    this.learning = learning === true;
+    this.isLearning = learning === true;
     return true;
   }
 

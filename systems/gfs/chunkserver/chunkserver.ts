@@ -68,7 +68,7 @@ export class Chunkserver implements Node {
       case 'prepared':
       case 'lacks':
       case 'installed': {
-        const lead = this.holdings.leads.get(message.handle);
+        const lead = this.holdings.primaries.get(message.handle);
         if (lead?.version === message.version) lead.onAnswer(from, message);
         return;
       }
@@ -87,7 +87,7 @@ export class Chunkserver implements Node {
     if (timer === this.#heartbeatTimer) this.#sendHeartbeat();
     else if (timer === this.#ticker) {
       this.#ticker = this.#env.setTimer(this.#settings.resend);
-      for (const [handle, lead] of this.holdings.leads) {
+      for (const [handle, lead] of this.holdings.primaries) {
         const failed = lead.tick();
         if (failed.length === 0) continue;
         this.holdings.send(MASTER, { type: 'drop', handle, version: lead.version, failed });
@@ -127,7 +127,9 @@ export class Chunkserver implements Node {
 
   #sendHeartbeat(): void {
     this.#heartbeatTimer = this.#env.setTimer(this.#settings.heartbeat);
-    const leads = [...this.holdings.leads.values()].flatMap((lead) => (lead.holds ? [lead.grant] : []));
+    const leads = [...this.holdings.primaries.values()].flatMap((lead) =>
+      lead.hasValidLease ? [lead.grant] : [],
+    );
     this.holdings.send(MASTER, {
       type: 'heartbeat',
       sentAt: this.#env.now(),
@@ -141,11 +143,11 @@ export class Chunkserver implements Node {
     for (const grant of grants) {
       const [handle, version] = grant;
       const chunk = this.holdings.chunks.get(handle);
-      const lead = this.holdings.leads.get(handle);
+      const lead = this.holdings.primaries.get(handle);
       if (lead?.version === version) lead.extend(expires);
-      else if (chunk?.eligible === version && chunk.version === version && !chunk.learning) {
+      else if (chunk?.eligible === version && chunk.version === version && !chunk.isLearning) {
         const { env, settings, bugs } = this.holdings;
-        this.holdings.leads.set(handle, new ChunkPrimary(env, settings, bugs, chunk, grant, expires));
+        this.holdings.primaries.set(handle, new ChunkPrimary(env, settings, bugs, chunk, grant, expires));
         this.#servedVersions.set(handle, [...(this.#servedVersions.get(handle) ?? []), version].slice(-4));
       } else {
         // Decline the lease: this replica has seen a later version, or it restarted and lost its state as primary.
@@ -162,7 +164,7 @@ export class Chunkserver implements Node {
   #onRevoke(handle: Handle, version: Version): void {
     const chunk = this.holdings.chunks.get(handle);
     if (chunk !== undefined && chunk.version > version) return;
-    if (this.holdings.leads.get(handle)?.version === version) this.#env.reached('lease-given-back');
+    if (this.holdings.primaries.get(handle)?.version === version) this.#env.reached('lease-given-back');
     this.holdings.giveUp(handle);
     this.holdings.send(MASTER, { type: 'given-up', handle, version });
   }

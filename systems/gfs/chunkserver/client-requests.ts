@@ -47,7 +47,7 @@ export class ClientRequestHandler {
   /** Stores a piece from a client or from the previous replica in the chain, and forwards it immediately. */
   onPush(push: PushMessage & { readonly type: 'push' }): void {
     const { id, offset, size, data, chain, origin } = push;
-    const { env, pushed } = this.#holdings;
+    const { env, pushBuffer: pushed } = this.#holdings;
     if (pushed.put(id, offset, size, data) > 0) env.reached('data-evicted');
     const [next, ...rest] = chain;
     if (next !== undefined) this.#holdings.send(next, { ...push, chain: rest });
@@ -74,7 +74,7 @@ export class ClientRequestHandler {
   #read({ handle, version, offset, length }: ChunkRequest & { readonly f: 'read' }): Message {
     const { settings, bugs } = this.#holdings;
     const chunk = this.#holdings.chunks.get(handle);
-    if (chunk === undefined || chunk.damaged || chunk.learning) return { refused: 'unavailable' };
+    if (chunk === undefined || chunk.damaged || chunk.isLearning) return { refused: 'unavailable' };
     if (settings.strong) {
       const lead = this.#leadOf(chunk, version);
       if (typeof lead === 'string') return { refused: lead };
@@ -109,7 +109,7 @@ export class ClientRequestHandler {
       this.#holdings.env.reached('dedup-hit');
       if (before.seq > seq) this.#refuse(request, 'late');
       else lead.answerAt(before.serial, request, { ok: f === 'write' ? seq : before.offset });
-    } else if (before === undefined && isOnce && attempt > 1 && chunk.forgetful) {
+    } else if (before === undefined && isOnce && attempt > 1 && chunk.mayHaveEvictedSessions) {
       // The client's session may have been evicted, so this retry could be a duplicate.
       this.#answer(request, { unknown: 'forgotten' });
     } else if (!lead.hasRoomFor(sizes.reduce((total, size) => total + size, 0))) {
@@ -126,7 +126,7 @@ export class ClientRequestHandler {
     lead: ChunkPrimary,
     before: { readonly seq: number; readonly serial: number } | undefined,
   ): void {
-    const { env, pushed, settings } = this.#holdings;
+    const { env, pushBuffer: pushed, settings } = this.#holdings;
     const done = before?.seq ?? 0;
     const { f, offset, client, seq, sizes } = change;
     const at = f === 'write' ? offset : chunk.end;
@@ -162,14 +162,14 @@ export class ClientRequestHandler {
 
   /** Returns the primary for this version if its lease is valid and it is ready, or else the reason to refuse. */
   #leadOf(chunk: Chunk, version: number): ChunkPrimary | Refusal {
-    const { env, leads } = this.#holdings;
+    const { env, primaries: leads } = this.#holdings;
     const lead = leads.get(chunk.handle);
     if (lead === undefined) return 'not-primary';
     if (lead.version !== version) {
       env.reached('stale-refused');
       return 'stale-version';
     }
-    if (!lead.holds) {
+    if (!lead.hasValidLease) {
       env.reached('lease-expired');
       return 'not-primary';
     }

@@ -14,14 +14,14 @@ export class Holdings {
   readonly settings: Settings;
   readonly bugs: Bugs;
   readonly chunks = new Map<Handle, Chunk>();
-  readonly leads = new Map<Handle, ChunkPrimary>();
-  readonly pushed: PushBuffer;
+  readonly primaries = new Map<Handle, ChunkPrimary>();
+  readonly pushBuffer: PushBuffer;
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
     this.env = env;
     this.settings = settings;
     this.bugs = bugs;
-    this.pushed = new PushBuffer(settings.pushBuffer);
+    this.pushBuffer = new PushBuffer(settings.pushBuffer);
   }
 
   recover(): void {
@@ -57,8 +57,8 @@ export class Holdings {
 
   /** Gives up the lease and never acts as primary for this version again. */
   giveUp(handle: Handle): void {
-    const lead = this.leads.get(handle);
-    this.leads.delete(handle);
+    const lead = this.primaries.get(handle);
+    this.primaries.delete(handle);
     lead?.end();
     const chunk = this.chunks.get(handle);
     if (chunk !== undefined) chunk.eligible = undefined;
@@ -69,7 +69,7 @@ export class Holdings {
   }
 
   get list(): readonly ReplicaReport[] {
-    return [...this.chunks.values()].map(({ handle, version, damaged, learning }) => [
+    return [...this.chunks.values()].map(({ handle, version, damaged, isLearning: learning }) => [
       handle,
       version,
       damaged ? 'damaged' : learning ? 'learning' : 'whole',

@@ -119,7 +119,7 @@ export class ChunkPrimary {
   }
 
   /** Whether the lease is still valid. */
-  get holds(): boolean {
+  get hasValidLease(): boolean {
     return this.#env.now() < this.#expires || this.#bugs.has('primary-ignores-expiry');
   }
 

@@ -51,7 +51,7 @@ export class Replica {
     if (chunk === undefined || chunk.damaged || chunk.version !== message.version) return;
     switch (message.type) {
       case 'begin':
-        if (chunk.learning) return;
+        if (chunk.isLearning) return;
         // Ignore a duplicate `begin`, which would otherwise undo later mutations.
         if (chunk.begun !== message.version) {
           chunk.begin(message.version, message.commit, message.last, message.tail);
@@ -65,7 +65,7 @@ export class Replica {
         this.#acknowledge(from, chunk);
         return;
       case 'install':
-        if (chunk.learning) this.#installCopy(from, chunk, message);
+        if (chunk.isLearning) this.#installCopy(from, chunk, message);
         else this.#acknowledge(from, chunk);
     }
   }
@@ -76,7 +76,7 @@ export class Replica {
     chunk: Chunk | undefined,
   ): boolean {
     const holdings = this.#holdings;
-    const isWhole = chunk !== undefined && !chunk.damaged && !chunk.learning;
+    const isWhole = chunk !== undefined && !chunk.damaged && !chunk.isLearning;
     const isCurrent = isWhole && (chunk.version >= from || holdings.bugs.has('stale-replica-served'));
     if (isCurrent && how !== 'create' && how !== 'copy') {
       holdings.giveUp(handle);
@@ -95,9 +95,9 @@ export class Replica {
         return true;
       }
       case 'copy': {
-        const lead = holdings.leads.get(source);
+        const lead = holdings.primaries.get(source);
         const original = holdings.chunks.get(source);
-        if (original === undefined || lead === undefined || !lead.holds || !lead.ready) return false;
+        if (original === undefined || lead === undefined || !lead.hasValidLease || !lead.ready) return false;
         const copy = holdings.renew(handle);
         copy.fill(
           version,
@@ -115,7 +115,7 @@ export class Replica {
   #confirmRaise(master: NodeId, { handle, version }: RaiseVersionMessage, ok: boolean): void {
     const chunk = this.#holdings.chunks.get(handle);
     if (ok && chunk?.version !== version) return;
-    const whole = ok && chunk?.learning === false;
+    const whole = ok && chunk?.isLearning === false;
     this.#holdings.send(master, {
       type: 'raised',
       handle,
@@ -127,7 +127,7 @@ export class Replica {
   }
 
   #acceptMutation(from: NodeId, chunk: Chunk, mutation: Mutation): void {
-    const { bugs, env, pushed } = this.#holdings;
+    const { bugs, env, pushBuffer: pushed } = this.#holdings;
     const [serial, kind, offset, client, seq, data] = mutation;
     const { last, version, handle } = chunk;
     const isUnordered = bugs.has('secondaries-unordered');

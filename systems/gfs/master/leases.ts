@@ -60,10 +60,10 @@ export class Leases {
   }
 
   /** Returns the chunk's lease if clients can be directed to its primary. */
-  usable(handle: Handle): Lease | undefined {
+  usableLease(handle: Handle): Lease | undefined {
     const { lease, raising } = this.#stateOf(handle);
     if (lease === undefined || raising !== undefined || this.#revokedChunks.has(handle)) return undefined;
-    if (this.#bugs.has('overlapping-leases') && !this.#servers.lives(lease.primary)) return undefined;
+    if (this.#bugs.has('overlapping-leases') && !this.#servers.isAlive(lease.primary)) return undefined;
     return this.#env.now() < lease.expires ? lease : undefined;
   }
 
@@ -105,14 +105,14 @@ export class Leases {
   }
 
   /** Starts raising the chunk's version, if that is currently allowed. */
-  want(handle: Handle, wanted: RaiseOptions): void {
+  requestRaise(handle: Handle, wanted: RaiseOptions): void {
     const state = this.#stateOf(handle);
     const { raising, lease, notBefore } = state;
     if (raising !== undefined || this.#revokedChunks.has(handle) || this.#env.now() < notBefore) return;
     const isHeld = this.isLeased(handle) && !this.#bugs.has('overlapping-leases');
     // Raising the version ends the lease of a primary that is alive. If the lease holder is unknown or dead, wait for
     // the lease to expire.
-    if (isHeld && (lease === undefined || !this.#servers.lives(lease.primary))) {
+    if (isHeld && (lease === undefined || !this.#servers.isAlive(lease.primary))) {
       this.#env.reached('lease-waited-out');
       return;
     }
@@ -136,11 +136,11 @@ export class Leases {
     if (raising?.version !== version || raising.phase !== 'telling' || !raising.told.has(from)) return;
     if (ok) {
       raising.confirmed.set(from, { sentAt, whole });
-      this.#servers.correct(from, handle, { version, state: whole ? 'whole' : 'learning' });
+      this.#servers.updateReplica(from, handle, { version, state: whole ? 'whole' : 'learning' });
     } else {
       // The replica explicitly rejected the version, so it can be excluded without raising another.
       raising.told.delete(from);
-      if (raising.wanted.copy === undefined) this.#servers.correct(from, handle, undefined);
+      if (raising.wanted.copy === undefined) this.#servers.updateReplica(from, handle, undefined);
     }
     this.#settleRaise(handle, raising);
   }
@@ -157,11 +157,11 @@ export class Leases {
     const { lease } = this.#stateOf(handle);
     if (lease?.primary !== from || lease.version !== version) return;
     this.#env.reached('replica-dropped');
-    this.want(handle, { without: failed });
+    this.requestRaise(handle, { without: failed });
   }
 
   /** Extends the leases of a heartbeat's sender to one full duration from now, and returns them. */
-  extended(from: NodeId, leads: readonly Grant[]): readonly Grant[] {
+  extendLeases(from: NodeId, leads: readonly Grant[]): readonly Grant[] {
     for (const grant of leads) this.#adoptLease(from, grant);
     const grants: Grant[] = [];
     for (const [handle, { lease, raising }] of this.#states) {
@@ -179,7 +179,7 @@ export class Leases {
     const row = this.#ledger.tables.chunks.get(handle);
     if (row === undefined) return true;
     if (this.#stateOf(handle).raising?.told.has(from) === true) return false;
-    if (isDamaged) return this.whole(handle).some(([id]) => id !== from);
+    if (isDamaged) return this.upToDateReplicas(handle).some(([id]) => id !== from);
     return version < row.inForce && !this.#bugs.has('stale-replica-served');
   }
 
@@ -198,19 +198,19 @@ export class Leases {
   /** Starts re-replication of chunks that have too few replicas. */
   replicate(): void {
     let under = [...this.#states.values()].filter(({ raising }) => raising?.wanted.replicate === true).length;
-    const { living } = this.#servers;
+    const { liveServers: living } = this.#servers;
     const enough = Math.min(this.#settings.replicas, living.length);
     for (const [handle, { inForce }] of this.#ledger.tables.chunks) {
       if (under >= MAX_CONCURRENT_REPLICATIONS) return;
-      const whole = this.whole(handle);
+      const whole = this.upToDateReplicas(handle);
       if (inForce === 0 || whole.length === 0 || whole.length >= enough || this.#isLearnt(handle)) continue;
-      this.want(handle, { replicate: true });
+      this.requestRaise(handle, { replicate: true });
       if (this.#stateOf(handle).raising !== undefined) under++;
     }
   }
 
   /** Returns the live chunkservers that have a complete, up-to-date replica. */
-  whole(handle: Handle): readonly (readonly [NodeId, { readonly version: Version }])[] {
+  upToDateReplicas(handle: Handle): readonly (readonly [NodeId, { readonly version: Version }])[] {
     const { inForce } = this.#versionsOf(handle);
     return this.#servers
       .holders(handle)
@@ -230,18 +230,18 @@ export class Leases {
   #isLearnt(handle: Handle): boolean {
     const { lease } = this.#stateOf(handle);
     if (lease === undefined || this.#env.now() >= lease.expires) return false;
-    const whole = this.whole(handle).map(([id]) => id);
-    return lease.learners.some((id) => this.#servers.lives(id) && !whole.includes(id));
+    const whole = this.upToDateReplicas(handle).map(([id]) => id);
+    return lease.learners.some((id) => this.#servers.isAlive(id) && !whole.includes(id));
   }
 
   #placementFor(handle: Handle, wanted: RaiseOptions): Placement {
     const { replicas } = this.#settings;
     if (wanted.copy !== undefined) {
-      const lease = this.usable(wanted.copy.of);
+      const lease = this.usableLease(wanted.copy.of);
       return lease === undefined ? new Map() : placeCopy(this.#servers, replicas, lease.primary);
     }
     if (this.#versionsOf(handle).inForce === 0) return placeNewChunk(this.#servers, replicas);
-    const current = this.whole(handle).map(([id]) => id);
+    const current = this.upToDateReplicas(handle).map(([id]) => id);
     return placeNextVersion(this.#servers, replicas, current, wanted);
   }
 

@@ -106,7 +106,7 @@ export class Lookups {
     }
     const location = isMutation || this.#settings.strong ? this.#leaseLocation(handle) : this.#heldBy(handle);
     if (location === undefined) {
-      this.#leases.want(handle, {});
+      this.#leases.requestRaise(handle, {});
       return false;
     }
     const count = tables.files.get(path)?.length ?? 0;
@@ -115,17 +115,17 @@ export class Lookups {
   }
 
   #leaseLocation(handle: Handle): Pick<Location, 'version' | 'primary' | 'replicas'> | undefined {
-    const lease = this.#leases.usable(handle);
+    const lease = this.#leases.usableLease(handle);
     if (lease === undefined) return undefined;
     const { version, primary, members, learners } = lease;
     return { version, primary, replicas: [...members, ...learners] };
   }
 
   #heldBy(handle: Handle): Pick<Location, 'version' | 'primary' | 'replicas'> | undefined {
-    const whole = this.#leases.whole(handle).map(([id]) => id);
+    const whole = this.#leases.upToDateReplicas(handle).map(([id]) => id);
     const version = this.#ledger.tables.chunks.get(handle)?.inForce ?? 0;
     if (whole.length === 0 || version === 0) return undefined;
-    return { version, primary: this.#leases.usable(handle)?.primary ?? null, replicas: whole };
+    return { version, primary: this.#leases.usableLease(handle)?.primary ?? null, replicas: whole };
   }
 
   /** Starts copying a shared chunk so that the file gets its own. */
@@ -133,12 +133,12 @@ export class Lookups {
     const isUnderWay = this.#copies.some((copy) => copy.path === path && copy.index === index);
     if (isUnderWay && this.#leases.isRaising(this.#copyFor(path, index))) return;
     this.#copies = this.#copies.filter((copy) => copy.path !== path || copy.index !== index);
-    if (this.#leases.usable(shared) === undefined) {
-      this.#leases.want(shared, {});
+    if (this.#leases.usableLease(shared) === undefined) {
+      this.#leases.requestRaise(shared, {});
       return;
     }
     const copy = this.#ledger.tables.nextHandle;
-    this.#leases.want(copy, {
+    this.#leases.requestRaise(copy, {
       copy: {
         of: shared,
         settled: () => {

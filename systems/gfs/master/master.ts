@@ -132,7 +132,7 @@ export class Master implements Node {
             this.leases.isGarbage(from, handle, version, state === 'damaged'),
           )
           .map(([handle, version]) => [handle, version] as const);
-        const grants = this.leases.extended(from, message.leads);
+        const grants = this.leases.extendLeases(from, message.leads);
         const { lease: duration } = this.#settings;
         const answer: Message = { type: 'lease', since: message.sentAt, duration, grants, garbage };
         this.#env.send(from, answer);

@@ -29,23 +29,23 @@ export class Servers {
   }
 
   /** Updates one replica of a chunkserver, or removes it if `held` is undefined. */
-  correct(id: NodeId, handle: Handle, held: ReplicaState | undefined): void {
+  updateReplica(id: NodeId, handle: Handle, held: ReplicaState | undefined): void {
     if (held === undefined) this.#replicas.get(id)?.delete(handle);
     else this.#replicas.get(id)?.set(handle, held);
   }
 
-  lives(id: NodeId): boolean {
+  isAlive(id: NodeId): boolean {
     const heard = this.#lastHeardAt.get(id);
     return heard !== undefined && this.#env.now() - heard < this.#deadTimeout;
   }
 
-  get living(): readonly NodeId[] {
-    return this.#env.peers.filter((id) => this.lives(id));
+  get liveServers(): readonly NodeId[] {
+    return this.#env.peers.filter((id) => this.isAlive(id));
   }
 
   /** Returns the live chunkservers that have a replica of the chunk. */
   holders(handle: Handle): readonly (readonly [NodeId, ReplicaState])[] {
-    return this.living.flatMap((id) => {
+    return this.liveServers.flatMap((id) => {
       const held = this.#replicas.get(id)?.get(handle);
       return held === undefined ? [] : [[id, held] as const];
     });
@@ -58,7 +58,7 @@ export class Servers {
 
   /** Chooses up to `count` live chunkservers that are not in `others`, preferring those with the fewest replicas. */
   choose(count: number, others: readonly NodeId[]): readonly NodeId[] {
-    const rated = this.living
+    const rated = this.liveServers
       .filter((id) => !others.includes(id))
       .map((id) => ({ id, load: (this.#replicas.get(id)?.size ?? 0) + this.#env.random('placement') }));
     rated.sort((a, b) => a.load - b.load);

@@ -80,11 +80,11 @@ export class Transcript extends TranscriptPlayer {
       return `${id} master epoch ${epoch}, ${files.size} files, ${chunks.size} chunks, leases${leases.join('')}`;
     }
     if (!(node instanceof Chunkserver)) return `${id} is down`;
-    const { chunks, leads } = node.holdings;
+    const { chunks, primaries: leads } = node.holdings;
     const held = [...chunks.values()].map((chunk) => {
       const { handle, version, commit, last, length } = chunk;
-      const state = chunk.damaged ? ' damaged' : chunk.learning ? ' learning' : '';
-      const leading = leads.get(handle)?.holds === true ? ' leads' : '';
+      const state = chunk.damaged ? ' damaged' : chunk.isLearning ? ' learning' : '';
+      const leading = leads.get(handle)?.hasValidLease === true ? ' leads' : '';
       return ` ${handle}@${version}${state}${leading} commit ${commit}/${last} length ${length}`;
     });
     return `${id} chunkserver${held.join(',')}`;

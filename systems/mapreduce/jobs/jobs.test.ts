@@ -43,7 +43,7 @@ function distributed(spec: JobSpec, slice: number): SequentialRun {
       lines: sum(maps.map(({ run }) => run.lines)),
       pairs: sum(maps.map(({ run }) => run.pairs)),
       keys: sum(reduces.map(({ keys }) => keys)),
-      out: sum(reduces.map(({ out }) => out)),
+      out: sum(reduces.map(({ outputLines: out }) => out)),
     },
   };
 }

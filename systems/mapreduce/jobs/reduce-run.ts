@@ -14,7 +14,7 @@ interface SortedRun {
 
 export class ReduceRun {
   keys = 0;
-  out = 0;
+  outputLines = 0;
   readonly #job: Job;
   /** The inputs that still have pairs, in map order. */
   #runs: SortedRun[];
@@ -54,7 +54,7 @@ export class ReduceRun {
     if (ended) this.#runs = this.#runs.filter(({ next }) => next >= 0);
     this.keys++;
     this.#job.reduce(key, values, (text) => {
-      this.out++;
+      this.outputLines++;
       this.#output.push(outputLine(key, text));
     });
   }

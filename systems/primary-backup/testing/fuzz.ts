@@ -72,27 +72,27 @@ class PrimaryBackupFuzz extends Fuzz {
       (draws, hooks) =>
         new Cluster({
           system,
-          nodes: options.nodes ?? draws.one([3, 4, 4, 5]),
+          nodes: options.nodes ?? draws.pick([3, 4, 4, 5]),
           seed: Math.floor(draws.next() * 2 ** 32),
           bugs: options.bugs ?? [],
           options: {
-            failureTimeout: draws.one([100, 200, 300]),
-            heartbeat: draws.one([10, 25]),
-            lagBound: draws.one([2, 20, 2000]),
-            snapshotEvery: draws.one([10, 25, 10_000]),
-            transferChunk: draws.one([64, 65_536]),
-            maxBatch: draws.one([1, 4, 1024]),
-            maxPending: draws.one([3, 10_000, 10_000]),
-            maxSessions: draws.one([4, 10_000, 10_000]),
-            attemptTimeout: draws.one([60, 200]),
+            failureTimeout: draws.pick([100, 200, 300]),
+            heartbeat: draws.pick([10, 25]),
+            lagBound: draws.pick([2, 20, 2000]),
+            snapshotEvery: draws.pick([10, 25, 10_000]),
+            transferChunk: draws.pick([64, 65_536]),
+            maxBatch: draws.pick([1, 4, 1024]),
+            maxPending: draws.pick([3, 10_000, 10_000]),
+            maxSessions: draws.pick([4, 10_000, 10_000]),
+            attemptTimeout: draws.pick([60, 200]),
             ...options.options,
           },
           settings: {
-            fsync: { min: 0.3, max: 0.3 + draws.one([1, 1, 10]) },
-            latency: { min: 0.5, max: draws.one([2.5, 2.5, 15]) },
-            loss: draws.one([0, 0.01, 0.05]),
-            duplicate: draws.one([0, 0.02]),
-            reorder: draws.one([0, 0.02, 0.2]),
+            fsync: { min: 0.3, max: 0.3 + draws.pick([1, 1, 10]) },
+            latency: { min: 0.5, max: draws.pick([2.5, 2.5, 15]) },
+            loss: draws.pick([0, 0.01, 0.05]),
+            duplicate: draws.pick([0, 0.02]),
+            reorder: draws.pick([0, 0.02, 0.2]),
           },
           ...hooks,
         }),
@@ -102,10 +102,10 @@ class PrimaryBackupFuzz extends Fuzz {
       this.cluster.at(ARBITER).disk.trouble = { kind: 'slow', delay: options.arbiterSync };
   }
 
-  protected trouble(name: string, primary: NodeId): boolean {
+  protected injectFault(name: string, primary: NodeId): boolean {
     switch (name) {
       case 'partPair':
-        this.cluster.part([primary], [this.inRole('backup')]);
+        this.cluster.partition([primary], [this.inRole('backup')]);
         return true;
       case 'isolatePrimary':
         this.cutOff([primary]);

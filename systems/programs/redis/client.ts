@@ -117,7 +117,7 @@ export class RedisAdapter implements Adapter {
     if (confirmation === undefined) return outcome;
     const { words, copies } = confirmation;
     const timeout = copies === undefined ? [] : [Math.max(1, Math.floor(0.9 * timeLeft))];
-    const reply = await connection.ask([...words, ...timeout]);
+    const reply = await connection.request([...words, ...timeout]);
     const [count] = [reply].flat(1) as readonly unknown[];
     if (copies === undefined ? reply === 'OK' : typeof count === 'number' && count >= copies) return outcome;
     const problem = reply instanceof ErrorReply ? reply.message : `${String(count)} of ${copies} copies`;
@@ -141,7 +141,10 @@ async function send(batch: Batch, connection: Resp, isAsking: boolean): Promise<
   const { commands } = batch;
   const ask = async (words: CommandWords, at: number): Promise<RespValue> => {
     const needsAsking = isAsking && (at === 0 || commands[0]![0] !== 'multi');
-    const [, reply] = await Promise.all([needsAsking && connection.ask(['asking']), connection.ask(words)]);
+    const [, reply] = await Promise.all([
+      needsAsking && connection.request(['asking']),
+      connection.request(words),
+    ]);
     return reply;
   };
   const replies = await Promise.all(commands.map(ask));

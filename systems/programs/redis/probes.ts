@@ -31,7 +31,7 @@ async function sendProbe(
   const connection = await Resp.open(env.reach(node, port), TIMEOUT);
   try {
     for (const deadline = env.now() + TIMEOUT; ; await sleep(BUSY_PAUSE)) {
-      const reply = await within(TIMEOUT, connection.ask(words));
+      const reply = await within(TIMEOUT, connection.request(words));
       const isBusy = reply instanceof ErrorReply && reply.message.startsWith('BUSY');
       if (!isBusy || env.now() > deadline) return reply;
     }

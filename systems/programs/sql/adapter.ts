@@ -180,7 +180,7 @@ export class SqlAdapter implements Adapter {
   /** Cancels the current statement from another connection, as client libraries with a query timeout do. */
   async #cancel({ node, connection }: Session): Promise<void> {
     // If cancelling fails, the statement continues until the operation times out.
-    await this.#database.once(this.#env, node, [connection.cancel], 1000).catch(() => undefined);
+    await this.#database.queryOnce(this.#env, node, [connection.cancel], 1000).catch(() => undefined);
   }
 }
 

@@ -62,7 +62,12 @@ export class Database {
   }
 
   /** Sends statements on a new connection, and returns the last result. */
-  once(env: ProgramEnv, node: NodeId, texts: readonly string[], timeout = SLOW_TIMEOUT): Promise<Result> {
+  queryOnce(
+    env: ProgramEnv,
+    node: NodeId,
+    texts: readonly string[],
+    timeout = SLOW_TIMEOUT,
+  ): Promise<Result> {
     return queryOnNewConnection(this.dialect, env, node, this.settings.login, texts, timeout);
   }
 
@@ -71,7 +76,7 @@ export class Database {
     if (env.prefix === undefined && this.dialect.name === 'mysql') await this.#createDatabase(env);
     const node = await this.writer(env);
     if (env.prefix !== undefined) {
-      await this.once(env, node, [`create schema ${env.prefix}`]);
+      await this.queryOnce(env, node, [`create schema ${env.prefix}`]);
       this.prepared.prefix = env.prefix;
     }
     const setUp = new SetUp(
@@ -97,10 +102,10 @@ export class Database {
     const server = new Database(this.dialect, { ...this.settings, login: { ...login, database: '' } });
     const node = await server.writer(env);
     try {
-      await this.once(env, node, []);
+      await this.queryOnce(env, node, []);
     } catch (error) {
       if (this.dialect.codeOf(error) !== 'ER_BAD_DB_ERROR') throw error;
-      await server.once(env, node, [`create database \`${login.database.replaceAll('`', '``')}\``]);
+      await server.queryOnce(env, node, [`create database \`${login.database.replaceAll('`', '``')}\``]);
     }
   }
 
@@ -138,7 +143,7 @@ export class Database {
       const values = { isolation: this.settings.isolation, txn: `_${++this.#actions}` };
       const sent = forEachTable(texts, this.settings.tables, values);
       try {
-        await this.once(env, node, [...this.catalogue.maintenanceSession, ...sent]);
+        await this.queryOnce(env, node, [...this.catalogue.maintenanceSession, ...sent]);
         return sent;
       } catch (error) {
         const code = this.dialect.codeOf(error);

@@ -54,14 +54,14 @@ export class Resp {
         };
         const { user, password } = address.login ?? {};
         if (password === undefined) done();
-        else connection.ask(['auth', ...(user === undefined ? [] : [user]), password]).then(done, fail);
+        else connection.request(['auth', ...(user === undefined ? [] : [user]), password]).then(done, fail);
       });
       socket.once('error', fail);
     });
   }
 
   /** Sends one command. Rejects if the connection closes before the reply. */
-  ask(command: readonly (string | number)[]): Promise<RespValue> {
+  request(command: readonly (string | number)[]): Promise<RespValue> {
     if (this.#socket.destroyed) return Promise.reject(new Error('closed'));
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject });

@@ -94,29 +94,29 @@ class RaftFuzz extends Fuzz {
       (draws, hooks) =>
         new Cluster({
           system,
-          nodes: options.nodes ?? draws.one([3, 3, 5]),
+          nodes: options.nodes ?? draws.pick([3, 3, 5]),
           seed: Math.floor(draws.next() * 2 ** 32),
           bugs: options.bugs ?? [],
           options: {
-            electionTimeout: draws.one([100, 150, 300]),
+            electionTimeout: draws.pick([100, 150, 300]),
             heartbeat: 30,
             preVote: draws.next() < 0.7,
             checkQuorum: draws.next() < 0.7,
-            snapshotEvery: draws.one([10, 25, 10_000]),
-            snapshotChunk: draws.one([64, 65_536]),
-            maxBatch: draws.one([1, 4, 1024]),
-            maxInFlight: draws.one([1, 4, 32]),
-            maxPending: draws.one([3, 10_000, 10_000]),
-            maxSessions: draws.one([4, 10_000, 10_000]),
-            attemptTimeout: draws.one([60, 200]),
+            snapshotEvery: draws.pick([10, 25, 10_000]),
+            snapshotChunk: draws.pick([64, 65_536]),
+            maxBatch: draws.pick([1, 4, 1024]),
+            maxInFlight: draws.pick([1, 4, 32]),
+            maxPending: draws.pick([3, 10_000, 10_000]),
+            maxSessions: draws.pick([4, 10_000, 10_000]),
+            attemptTimeout: draws.pick([60, 200]),
             ...options.options,
           },
           settings: {
-            fsync: { min: 0.3, max: 0.3 + draws.one([1, 1, 10]) },
-            latency: { min: 0.5, max: draws.one([2.5, 2.5, 25]) },
-            loss: draws.one([0, 0.01, 0.05]),
-            duplicate: draws.one([0, 0.02]),
-            reorder: draws.one([0, 0.02, 0.3]),
+            fsync: { min: 0.3, max: 0.3 + draws.pick([1, 1, 10]) },
+            latency: { min: 0.5, max: draws.pick([2.5, 2.5, 25]) },
+            loss: draws.pick([0, 0.01, 0.05]),
+            duplicate: draws.pick([0, 0.02]),
+            reorder: draws.pick([0, 0.02, 0.3]),
           },
           ...hooks,
         }),
@@ -125,7 +125,7 @@ class RaftFuzz extends Fuzz {
     this.#options = options;
     // Add jitter: most latencies are near the minimum, but vote requests only cross if all messages are slow.
     const { network } = this.cluster;
-    network.shape(network.links, { delay: 0, jitter: this.draws.one([0, 2, 20]) });
+    network.shape(network.links, { delay: 0, jitter: this.draws.pick([0, 2, 20]) });
   }
 
   protected override onStarted(): void {
@@ -139,12 +139,12 @@ class RaftFuzz extends Fuzz {
     const draws = new RandomChoices(`${this.#options.seed}/clock of ${id}`);
     const jump = (): void => {
       this.cluster.at(id).skew = { offset: draws.next() * error, rate: 1 };
-      this.later(10 + draws.next() * 200, jump);
+      this.schedule(10 + draws.next() * 200, jump);
     };
     jump();
   }
 
-  protected trouble(name: string, leader: NodeId): boolean {
+  protected injectFault(name: string, leader: NodeId): boolean {
     switch (name) {
       case 'isolateLeader':
         this.cutOff([leader]);
@@ -156,10 +156,10 @@ class RaftFuzz extends Fuzz {
         this.#voterToCrash = true;
         return true;
       case 'changeMembers': {
-        const action = this.draws.one(['add-member', 'remove-member']);
+        const action = this.draws.pick(['add-member', 'remove-member']);
         const env = this.cluster.clientEnv(0);
-        actions[action]!.run(env, this.draws.one(this.cluster.nodes), (ended) =>
-          this.note(`${action}: ${JSON.stringify(ended)}`),
+        actions[action]!.run(env, this.draws.pick(this.cluster.nodes), (ended) =>
+          this.logLine(`${action}: ${JSON.stringify(ended)}`),
         );
         return true;
       }
@@ -172,9 +172,9 @@ class RaftFuzz extends Fuzz {
     const { hunt } = this.#options;
     if (mark === 'voted' && this.#voterToCrash) {
       this.#voterToCrash = false;
-      this.later(0, () => this.crash(node, 1));
+      this.schedule(0, () => this.crash(node, 1));
     } else if (mark === 'leader' && hunt !== undefined && !this.stopped) {
-      this.later(this.draws.next() * hunt, () => {
+      this.schedule(this.draws.next() * hunt, () => {
         if (this.stopped) return;
         this.cluster.healAll();
         this.cutOff([node]);

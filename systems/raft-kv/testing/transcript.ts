@@ -73,7 +73,7 @@ export class Transcript extends TranscriptPlayer {
     const { cluster } = this;
     switch (command) {
       case 'hold':
-        cluster.holding = true;
+        cluster.isHoldingMessages = true;
         return;
       case 'held':
         for (const { link, parcel } of cluster.held)
@@ -87,7 +87,7 @@ export class Transcript extends TranscriptPlayer {
         return this.#runUntilIdle();
       }
       case 'release':
-        cluster.holding = false;
+        cluster.isHoldingMessages = false;
         for (const arriving of cluster.held.splice(0)) cluster.letIn(arriving);
         return this.#runUntilIdle();
     }
@@ -103,12 +103,12 @@ export class Transcript extends TranscriptPlayer {
 
   protected override onMark(node: NodeId, mark: string): void {
     super.onMark(node, mark);
-    if (node === this.#cutOff && mark === 'leader') this.cluster.part([node], this.cluster.nodes);
+    if (node === this.#cutOff && mark === 'leader') this.cluster.partition([node], this.cluster.nodes);
   }
 
   /** Fires a follower's timers until its leader stickiness ends. */
   #expireStickiness(id: NodeId): void {
-    for (let fired = 0; fired < 10 && this.#node(id)?.sticky === true; fired++)
+    for (let fired = 0; fired < 10 && this.#node(id)?.ignoresVoteRequests === true; fired++)
       this.cluster.at(id).fireTimer();
   }
 

@@ -46,7 +46,7 @@ class General<S, I, O> implements Algorithm {
     const steps = new Steps(this.#model, this.#budget);
     const layout = layOut(this.#operations, steps, this.#budget);
     const hold = (): void => {
-      this.#budget.hold(this.#searches.reduce((sum, { bytes }) => sum + bytes, steps.bytes));
+      this.#budget.checkMemory(this.#searches.reduce((sum, { bytes }) => sum + bytes, steps.bytes));
     };
     const ways: readonly UnknownOrder[] = layout.lost.length > 0 ? ['early', 'late'] : ['late'];
     this.#searches = ways.map((unknowns) => new Search(layout, unknowns, steps, this.#budget, hold));

@@ -52,7 +52,7 @@ export class Memo {
     for (let at = this.#heads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
       if (entries[at] !== k || entries[at + 1] !== state || !this.#hasSameDoneSet(at + HEADER_SIZE, done))
         continue;
-      if (this.#usedUnknownSets.within(entries[at + 2]!, spent)) return true;
+      if (this.#usedUnknownSets.isSubset(entries[at + 2]!, spent)) return true;
     }
     this.#add(head, k, state, spent, done);
     return false;

@@ -1,12 +1,12 @@
 /**
  * The completed operations that are not yet linearized, as a doubly linked list in call order. Operations are removed
- * with `lift` and restored in reverse order with `putBack` (Wing & Gong).
+ * with `remove` and restored in reverse order with `putBack` (Wing & Gong).
  */
 import type { Layout } from './layout.ts';
 
 export class RemainingOperations {
   /** Index in `returns` of the first remaining return, or the number of returns if none remains. */
-  k = 0;
+  firstReturnIndex = 0;
   /**
    * The linearized operations that return after the k-th return, as a bit set indexed by each operation's slot
    * (`layout.ts`).
@@ -48,28 +48,32 @@ export class RemainingOperations {
   /** Returns whether a remaining, already called operation that returns earlier can substitute for `operation`. */
   hasRival(operation: number): boolean {
     for (const rival of this.#layout.rivals[operation]!)
-      if (this.#isDone[rival] === 0 && rival < this.#layout.called[this.k]!) return true;
+      if (this.#isDone[rival] === 0 && rival < this.#layout.called[this.firstReturnIndex]!) return true;
     return false;
   }
 
-  lift(operation: number): void {
+  remove(operation: number): void {
     const { returns, slotOf, count } = this.#layout;
     this.#next[this.#previous[operation]!] = this.#next[operation]!;
     this.#previous[this.#next[operation]!] = this.#previous[operation]!;
     this.#isDone[operation] = 1;
-    if (returns[this.k] !== operation) {
+    if (returns[this.firstReturnIndex] !== operation) {
       this.#toggleDone(slotOf[operation]!);
       return;
     }
-    for (this.k++; this.k < count && this.#isDone[returns[this.k]!] === 1; this.k++)
-      this.#toggleDone(slotOf[returns[this.k]!]!);
+    for (
+      this.firstReturnIndex++;
+      this.firstReturnIndex < count && this.#isDone[returns[this.firstReturnIndex]!] === 1;
+      this.firstReturnIndex++
+    )
+      this.#toggleDone(slotOf[returns[this.firstReturnIndex]!]!);
   }
 
-  /** Undoes the last `lift`. `k` is the value that `this.k` had before that lift. */
+  /** Undoes the last `remove`. `k` is the value that `firstReturnIndex` had before that removal. */
   putBack(operation: number, k: number): void {
     const { returns, slotOf } = this.#layout;
-    if (this.k === k) this.#toggleDone(slotOf[operation]!);
-    else while (--this.k > k) this.#toggleDone(slotOf[returns[this.k]!]!);
+    if (this.firstReturnIndex === k) this.#toggleDone(slotOf[operation]!);
+    else while (--this.firstReturnIndex > k) this.#toggleDone(slotOf[returns[this.firstReturnIndex]!]!);
     this.#isDone[operation] = 0;
     this.#previous[this.#next[operation]!] = operation;
     this.#next[this.#previous[operation]!] = operation;

@@ -41,7 +41,7 @@ const NONE_LEFT = 2 ** 31 - 1;
 
 /**
  * Integers per stack frame: the linearized operation, then the values to restore on backtracking (the group, the return
- * index `k`, the state, the set of used operations of unknown outcome, and the length of `#pending`).
+ * index `firstReturnIndex`, the state, the set of used operations of unknown outcome, and the length of `#pending`).
  */
 const FRAME_SIZE = 6;
 
@@ -109,12 +109,12 @@ export class Search<S, I, O> {
 
   /** The length, in completions, of the longest history prefix that the search has linearized. */
   get explained(): number {
-    return Math.max(this.#furthest, this.#remaining.k);
+    return Math.max(this.#furthest, this.#remaining.firstReturnIndex);
   }
 
   /** Ids along the path that got furthest. After success, this is the linearization. */
   get longest(): number[] {
-    return this.#remaining.k > this.#furthest
+    return this.#remaining.firstReturnIndex > this.#furthest
       ? this.#idsOf(this.#currentChoices())
       : this.#idsOf(this.#longest);
   }
@@ -138,7 +138,7 @@ export class Search<S, I, O> {
    */
   run(most: number): boolean | undefined {
     const { count } = this.#layout;
-    for (let left = most; this.#remaining.k < count; left--) {
+    for (let left = most; this.#remaining.firstReturnIndex < count; left--) {
       if (left === 0) return undefined;
       if (!this.#linearizeNext() && !this.#stepBack()) return false;
     }
@@ -148,8 +148,8 @@ export class Search<S, I, O> {
   /** Pushes the completed operations that may come next onto the stack of choices, with the best on top. */
   #pushChoices(): void {
     const { called, returns, classOf } = this.#layout;
-    const due = returns[this.#remaining.k]!;
-    const end = called[this.#remaining.k]!;
+    const due = returns[this.#remaining.firstReturnIndex]!;
+    const end = called[this.#remaining.firstReturnIndex]!;
     let found = 0;
     this.#group = 0;
     for (let at = this.#remaining.first; at < end; at = this.#remaining.after(at)) {
@@ -185,7 +185,7 @@ export class Search<S, I, O> {
       const operation = this.#pending[--this.#pendingEnd]!;
       this.#pushFrame(operation);
       this.#state = this.#steps.result(this.#state, this.#layout.classOf[operation]!);
-      this.#remaining.lift(operation);
+      this.#remaining.remove(operation);
       if (this.#isNew()) return true;
     }
     return false;
@@ -193,7 +193,7 @@ export class Search<S, I, O> {
 
   #nextUnknown(): boolean {
     const { groups } = this.#layout;
-    const { k } = this.#remaining;
+    const { firstReturnIndex: k } = this.#remaining;
     for (; this.#group < groups.length; this.#group++) {
       if (this.#nextAvailableAt[this.#group]! > k) {
         // Groups are sorted by their first call, so if this group has not been called yet, no later group has.
@@ -241,8 +241,15 @@ export class Search<S, I, O> {
 
   /** Returns whether the current configuration is new. If not, undoes the last step. */
   #isNew(): boolean {
-    if (!this.#memo.covers(this.#remaining.k, this.#state, this.#usedUnknowns, this.#remaining.done)) {
-      if (this.#remaining.k < this.#layout.count) this.#pushChoices();
+    if (
+      !this.#memo.covers(
+        this.#remaining.firstReturnIndex,
+        this.#state,
+        this.#usedUnknowns,
+        this.#remaining.done,
+      )
+    ) {
+      if (this.#remaining.firstReturnIndex < this.#layout.count) this.#pushChoices();
       if ((this.#memo.count & 1023) === 0) this.#reportMemory();
       return true;
     }
@@ -259,7 +266,7 @@ export class Search<S, I, O> {
     const frame = this.#depth++ * FRAME_SIZE;
     this.#frames[frame] = choice;
     this.#frames[frame + 1] = this.#group;
-    this.#frames[frame + 2] = this.#remaining.k;
+    this.#frames[frame + 2] = this.#remaining.firstReturnIndex;
     this.#frames[frame + 3] = this.#state;
     this.#frames[frame + 4] = this.#usedUnknowns;
     this.#frames[frame + 5] = this.#pendingEnd;
@@ -279,8 +286,8 @@ export class Search<S, I, O> {
 
   /** Backtracks one step. Returns false if there is no step to undo. */
   #stepBack(): boolean {
-    if (this.#remaining.k > this.#furthest) {
-      this.#furthest = this.#remaining.k;
+    if (this.#remaining.firstReturnIndex > this.#furthest) {
+      this.#furthest = this.#remaining.firstReturnIndex;
       this.#longest.length = this.#shared;
       for (let i = this.#shared; i < this.#depth; i++) this.#longest.push(this.#frames[i * FRAME_SIZE]!);
       this.#shared = this.#depth;

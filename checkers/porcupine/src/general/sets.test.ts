@@ -21,7 +21,7 @@ test.each([1, 32, 33, 200, 5000])('equal sets of numbers below %i are interned t
   }
   expect(new Set(numbers.values()).size).toBe(numbers.size);
   const wrong = made.find((a) =>
-    made.some((b) => sets.within(a.id, b.id) !== [...a.items].every((item) => b.items.has(item))),
+    made.some((b) => sets.isSubset(a.id, b.id) !== [...a.items].every((item) => b.items.has(item))),
   );
   expect(wrong).toBeUndefined();
 });

@@ -32,7 +32,7 @@ export class Sets {
   }
 
   /** Returns whether `a` is a subset of `b`. */
-  within(a: number, b: number): boolean {
+  isSubset(a: number, b: number): boolean {
     return this.#isSubset(a, b, this.#depth);
   }
 

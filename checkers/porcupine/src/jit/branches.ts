@@ -186,7 +186,7 @@ export class Branches {
     if (horizon.latestReject <= event) return true;
     if (this.#updates || this.#knownAttempts || this.#unknownRejected > event) return false;
     if (horizon.lastRejectOf(position.state) > event) return false;
-    for (let w = 0; w < position.words; w++) {
+    for (let w = 0; w < position.wordCount; w++) {
       const open = (position.total[w]! | position.partial[w]!) & ~position.done[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
         const operation = position.occupant[lowestSlot(w, left)]!;
@@ -209,7 +209,7 @@ export class Branches {
     this.#round++;
     this.#targetCount = 0;
     if (opaque) return;
-    for (let w = 0; w < position.words; w++) {
+    for (let w = 0; w < position.wordCount; w++) {
       for (
         let left = (position.pure[w]! | position.partial[w]!) & ~position.done[w]!;
         left !== 0;
@@ -268,7 +268,7 @@ export class Branches {
     const { classes, classOf } = this.#problem;
     const position = this.#position;
     const deadlineKind = classes.kind[classOf[position.deadline]!]!;
-    for (let w = 0; w < position.words; w++) {
+    for (let w = 0; w < position.wordCount; w++) {
       const open = (position.total[w]! | position.partial[w]!) & ~position.done[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);
@@ -359,7 +359,7 @@ export class Branches {
     const { classes, classOf, opaque, slotOf } = this.#problem;
     const except = deadlineSlot < 0 ? slotOf[position.deadline]! : deadlineSlot;
     let more = false;
-    for (let w = 0; w < position.words && !more; w++) {
+    for (let w = 0; w < position.wordCount && !more; w++) {
       const open = position.total[w]! & ~position.done[w]! & ~position.either[w]!;
       for (let left = open; left !== 0 && !more; left &= left - 1) {
         const other = lowestSlot(w, left);
@@ -367,7 +367,7 @@ export class Branches {
       }
     }
     if (!more || opaque || this.#updates) return more;
-    for (let w = 0; w < position.words; w++) {
+    for (let w = 0; w < position.wordCount; w++) {
       for (let left = position.partial[w]! & ~position.done[w]!; left !== 0; left &= left - 1) {
         if (classes.from[classOf[position.occupant[lowestSlot(w, left)]!]!] === position.state) return true;
       }

@@ -20,9 +20,9 @@ export class Classes<S, I, O> {
   /** For each class of operations, the state that a write or a compare-and-set stores. */
   readonly to: number[] = [];
   /** A representative operation, for classes whose result only the model's `step` can compute. */
-  readonly sample: (Operation<I, O> | undefined)[] = [];
+  readonly sampleOperations: (Operation<I, O> | undefined)[] = [];
   /** For each class of append-like operations, a test for whether the operation may have contributed to a state. */
-  readonly shows: (((state: S) => boolean) | undefined)[] = [];
+  readonly contributionTests: (((state: S) => boolean) | undefined)[] = [];
   readonly #byKey = new Map<string, number>();
   /** Open-addressing table keyed by (kind, from, to). Holds the class number plus 1, or 0 for an empty slot. */
   #byStates = new Int32Array(1 << 6);
@@ -110,7 +110,7 @@ export class Classes<S, I, O> {
     const known = this.#results.get(key);
     if (known !== undefined) return known;
     this.#budget.tick();
-    const { input, output } = this.sample[of]!; // only classes with a sample operation need the model's `step`
+    const { input, output } = this.sampleOperations[of]!; // only classes with a sample operation need the model's `step`
     const next = this.#model.step(this.#states.get(state), input, output);
     let result: number;
     if (next === ILLEGAL) result = NO_STATE;
@@ -128,7 +128,7 @@ export class Classes<S, I, O> {
    * Returns the class of an operation that is given by its kind (`kinds.ts`) and state numbers. Appends are not
    * supported.
    */
-  with(kind: number, from: number, to: number, isKnown: boolean): number {
+  classFor(kind: number, from: number, to: number, isKnown: boolean): number {
     return this.#add(kind === CAS && !isKnown ? ATTEMPT : kind, from, to, undefined);
   }
 
@@ -177,8 +177,8 @@ export class Classes<S, I, O> {
   ): number {
     this.from.push(from);
     this.to.push(to);
-    this.sample.push(operation);
-    this.shows.push(shows);
+    this.sampleOperations.push(operation);
+    this.contributionTests.push(shows);
     return this.kind.push(kind) - 1;
   }
 }

@@ -115,7 +115,7 @@ export function compileRead<S, I, O>(
     positions[i] = i;
     const kind = kindOf[i]!;
     const isLeftOut = end[i] === Infinity && (kind === NOOP || kind === READ || kind === REJECT);
-    classOf[i] = isLeftOut ? NO_CLASS : classes.with(kind, from[i]!, to[i]!, end[i] !== Infinity);
+    classOf[i] = isLeftOut ? NO_CLASS : classes.classFor(kind, from[i]!, to[i]!, end[i] !== Infinity);
   }
   const columns = { positions, classOf, call, return: end };
   return buildProblem(model, given, columns, { states, classes, initial }, budget);
@@ -164,7 +164,7 @@ function changesNothing<S, I, O>(model: Model<S, I, O>, { input, output }: Opera
 type ObservedRanges = Map<number, { readonly first: number; readonly last: number }>;
 
 function seenClasses<S, I, O>(
-  { kind, to, shows }: Classes<S, I, O>,
+  { kind, to, contributionTests: shows }: Classes<S, I, O>,
   horizon: ObservationHorizon<S, I, O>,
   { classOf, return: end }: Columns,
 ): ObservedRanges {

@@ -69,7 +69,7 @@ export class Lookahead {
     const due = demand.dueUntil(state);
     if (due <= event || !this.#isLastTime(state, event - 1)) return false;
     const called = demand.calledUntil(state);
-    for (let w = 0; w < position.words; w++) {
+    for (let w = 0; w < position.wordCount; w++) {
       const open = position.pure[w]! | position.total[w]! | position.partial[w]!;
       for (let left = open & ~position.done[w]! & ~position.either[w]!; left !== 0; left &= left - 1) {
         const operation = position.occupant[lowestSlot(w, left)]!;
@@ -135,7 +135,7 @@ export class Lookahead {
   #isAwaited(state: number, except: number): boolean {
     const position = this.#position;
     const { classes, classOf } = this.#problem;
-    for (let w = 0; w < position.words; w++) {
+    for (let w = 0; w < position.wordCount; w++) {
       const undone = (position.pure[w]! | position.partial[w]!) & ~position.done[w]! & ~position.either[w]!;
       for (let left = undone; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);

@@ -60,7 +60,7 @@ export class Memo {
       if (entries[at] !== e || entries[at + 1] !== state) continue;
       if (
         this.#coversConfiguration(at, done, either, pure) &&
-        this.#spentTable.within(entries[at + 2]!, spent)
+        this.#spentTable.isSubset(entries[at + 2]!, spent)
       )
         return true;
     }

@@ -35,7 +35,7 @@ export class Position {
   event = 0;
   state: number;
   spent = EMPTY_MULTISET;
-  readonly words: number;
+  readonly wordCount: number;
   readonly done: Int32Array;
   readonly either: Int32Array;
   /** Bit sets of the pending operations that are read-only (`pure`), always legal (`total`), or neither (`partial`). */
@@ -53,12 +53,12 @@ export class Position {
   constructor(problem: SearchProblem) {
     this.problem = problem;
     this.state = problem.initial;
-    this.words = Math.ceil(problem.slots / 32);
-    this.done = new Int32Array(this.words);
-    this.either = new Int32Array(this.words);
-    this.pure = new Int32Array(this.words);
-    this.total = new Int32Array(this.words);
-    this.partial = new Int32Array(this.words);
+    this.wordCount = Math.ceil(problem.slots / 32);
+    this.done = new Int32Array(this.wordCount);
+    this.either = new Int32Array(this.wordCount);
+    this.pure = new Int32Array(this.wordCount);
+    this.total = new Int32Array(this.wordCount);
+    this.partial = new Int32Array(this.wordCount);
     this.occupant = new Int32Array(problem.slots).fill(-1);
     this.called = new Int32Array(problem.classes.size);
     this.used = new Int32Array(problem.classes.size);
@@ -161,7 +161,7 @@ export class Position {
     const { classes } = this.problem;
     this.state = classes.result(this.state, of);
     if (classes.kind[of] === WRITE) this.#hideOverwritten(deadlineSlot);
-    for (let w = 0; w < this.words; w++) {
+    for (let w = 0; w < this.wordCount; w++) {
       for (let left = this.pure[w]! & ~this.done[w]!; left !== 0; left &= left - 1) {
         if (this.#stateAfterLowest(w, left) !== NO_STATE) this.done[w]! |= left & -left;
       }
@@ -180,7 +180,7 @@ export class Position {
   }
 
   #hideOverwritten(deadlineSlot: number): void {
-    for (let w = 0; w < this.words; w++)
+    for (let w = 0; w < this.wordCount; w++)
       this.either[w]! |= this.total[w]! & ~this.done[w]! & ~bitOf(w, deadlineSlot);
   }
 

@@ -57,8 +57,8 @@ export class Search {
     this.#isSampling = sampling;
     this.#position = new Position(problem);
     this.#branches = new Branches(this.#position);
-    this.#memo = new Memo(this.#position.words, this.#position.spentTable);
-    this.#frameSize = FRAME_SIZE + 2 * this.#position.words;
+    this.#memo = new Memo(this.#position.wordCount, this.#position.spentTable);
+    this.#frameSize = FRAME_SIZE + 2 * this.#position.wordCount;
     this.tries = new Float64Array(problem.classes.size);
   }
 
@@ -128,7 +128,7 @@ export class Search {
     for (let w = 0; w < either.length; w++) frames.push(either[w]!);
     const { choices, count } = this.#branches;
     for (let i = count - 1; i > 0; i--) this.#pending.push(choices[i]!);
-    if ((this.#memo.count & 1023) === 0) this.#budget.hold(this.#bytesInUse());
+    if ((this.#memo.count & 1023) === 0) this.#budget.checkMemory(this.#bytesInUse());
   }
 
   /** Backtracks to the most recent untried choice and applies it. Returns false if there is none. */
@@ -143,7 +143,7 @@ export class Search {
     position.spent = items[frame + 2]!;
     while (this.#choices.length > items[frame + 3]!) position.takeBack(this.#choices.pop());
     this.#common = Math.min(this.#common, this.#choices.length);
-    const { words } = position;
+    const { wordCount: words } = position;
     for (let w = 0, sets = frame + FRAME_SIZE; w < words; w++, sets++) {
       position.done[w] = items[sets]!;
       position.either[w] = items[sets + words]!;
@@ -159,7 +159,7 @@ export class Search {
     const { event } = this.#position;
     if (event > this.#furthest) {
       this.#furthest = event;
-      this.#longest.follow(this.#choices, this.#common);
+      this.#longest.copyFrom(this.#choices, this.#common);
       this.#common = this.#choices.length;
     }
   }
@@ -214,7 +214,7 @@ class Stack {
   }
 
   /** Copies `other` into this stack, skipping the first `common` items, which are already equal. */
-  follow(other: Stack, common: number): void {
+  copyFrom(other: Stack, common: number): void {
     this.length = common;
     this.append(other.items.subarray(common, other.length));
   }

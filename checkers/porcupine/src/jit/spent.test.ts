@@ -44,7 +44,7 @@ it('the subset test of two multisets agrees with their contents', () => {
   for (const less of walks) {
     for (const more of walks) {
       const within = [...less.counts].every(([of, count]) => (more.counts.get(of) ?? 0) >= count);
-      expect(table.within(less.id, more.id)).toBe(within);
+      expect(table.isSubset(less.id, more.id)).toBe(within);
     }
   }
 });

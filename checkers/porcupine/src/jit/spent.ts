@@ -1,7 +1,7 @@
 /**
  * Interned multisets that count, by class (group with the same effect), the operations of unknown outcome that a search
  * configuration has *spent* (linearized). Those operations may take effect at any later time, so of two otherwise equal
- * configurations, the one that spent no more of each class can do anything the other can. `within` tests that order.
+ * configurations, the one that spent no more of each class can do anything the other can. `isSubset` tests that order.
  *
  * All multisets are stored consecutively in one array, because a hundred thousand separate objects would burden the
  * garbage collector. They are located by hash and compared exactly.
@@ -42,7 +42,7 @@ export class SpentTable {
   }
 
   /** Returns whether `less` is a sub-multiset of `more`. */
-  within(less: number, more: number): boolean {
+  isSubset(less: number, more: number): boolean {
     if (less === more || less === EMPTY_MULTISET) return true;
     // A different multiset can be contained in `more` only if its total count is smaller.
     if (this.#heads[HEADER_SIZE * less + TOTAL_OFFSET]! >= this.#heads[HEADER_SIZE * more + TOTAL_OFFSET]!)

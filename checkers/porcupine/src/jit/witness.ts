@@ -20,7 +20,7 @@ export interface Linearization {
 
 /** Replays `choices`. The result covers only as much of the history as the choices do. */
 export function linearize(problem: SearchProblem, choices: SearchPath): Linearization {
-  return new WitnessBuilder(problem).follow(choices);
+  return new WitnessBuilder(problem).replayChoices(choices);
 }
 
 const NO_INDEX = -1;
@@ -67,7 +67,7 @@ class WitnessBuilder {
     this.#unusedBefore = new Int32Array(classOf.length).fill(NO_INDEX);
   }
 
-  follow(choices: SearchPath): Linearization {
+  replayChoices(choices: SearchPath): Linearization {
     const { events, slotOf } = this.#problem;
     let made = 0;
     for (let e = 0; e < events.length; e++) {

@@ -15,7 +15,7 @@ export class Action<S> {
   /** The state that a write or a compare-and-set stores. */
   readonly to: State<S> | undefined;
   /** For an operation such as append: returns whether the operation may have contributed to `state`. */
-  readonly shows: ((state: S) => boolean) | undefined;
+  readonly mayContributeTo: ((state: S) => boolean) | undefined;
   /** Computes the next state with the model's `step`, for operations such as append or with no declared effect. */
   readonly #step: ((state: State<S>) => State<S> | undefined) | undefined;
 
@@ -30,7 +30,7 @@ export class Action<S> {
     this.from = from;
     this.to = to;
     this.#step = step;
-    this.shows = shows;
+    this.mayContributeTo = shows;
   }
 
   get isPure(): boolean {

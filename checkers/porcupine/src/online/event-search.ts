@@ -50,7 +50,7 @@ export class EventSearch<S, I> {
   }
 
   /** Adds `steps` to the work budget of exhaustive searches, up to a total of `most`. */
-  allow(steps: number, most: number): void {
+  addSteps(steps: number, most: number): void {
     this.#remainingSteps = Math.min(most, this.#remainingSteps + steps);
   }
 
@@ -131,7 +131,7 @@ export class EventSearch<S, I> {
     for (const configuration of late) {
       const steps = exact ? Math.max(0, Math.min(extent.steps, this.#remainingSteps)) : extent.steps;
       const complete = this.#expansion.run(configuration, operation, now, { steps, exact }, take);
-      if (exact) this.#remainingSteps -= steps - this.#expansion.left;
+      if (exact) this.#remainingSteps -= steps - this.#expansion.unusedSteps;
       if (after.size >= width || (exact && !complete)) {
         if (exact) throw new TooManyConfigurations(costly(after.configurations));
         break;
@@ -161,7 +161,7 @@ export class EventSearch<S, I> {
    * only the configurations that certainly remain possible.
    */
   resolve(from: readonly Configuration<S>[], operation: OnlineOperation<S, I>): readonly Configuration<S>[] {
-    const { slot, asked, action, call } = operation;
+    const { slot, assumedEffect: asked, action, call } = operation;
     if (!action || (asked && isSameAction(asked, action))) return from;
     const resolved: Configuration<S>[] = [];
     for (const configuration of from) {
@@ -174,7 +174,7 @@ export class EventSearch<S, I> {
   /**
    * Returns the configurations in which the failed operation in slot `slot` did not take effect, and frees that slot.
    */
-  without(from: readonly Configuration<S>[], slot: number): readonly Configuration<S>[] {
+  withoutFailed(from: readonly Configuration<S>[], slot: number): readonly Configuration<S>[] {
     const kept = from.filter(({ slots }) => slots[slot] !== LINEARIZED);
     return mapIfChanged(kept, (configuration) => configuration.withSlot(slot, PENDING));
   }

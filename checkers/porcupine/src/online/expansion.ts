@@ -92,7 +92,7 @@ export class Expansion<S, I> {
   }
 
   /** The number of search steps that the last `run` left unused. */
-  get left(): number {
+  get unusedSteps(): number {
     return Math.max(0, this.#remainingSteps);
   }
 
@@ -151,8 +151,9 @@ export class Expansion<S, I> {
       yield* unknown.writers();
       yield* unknown.attempts();
       const shown = new Set<UnknownClass<S>>();
-      for (const state of this.#targetStates) for (const one of unknown.showing(state)) shown.add(one);
-      if (this.#anyLive) for (const one of this.#moment.outlook!.shown()) shown.add(one);
+      for (const state of this.#targetStates)
+        for (const one of unknown.groupsContributingTo(state)) shown.add(one);
+      if (this.#anyLive) for (const one of this.#moment.outlook!.contributingUnknowns()) shown.add(one);
       yield* shown;
     } else {
       for (const state of this.#targetStates) {
@@ -265,7 +266,7 @@ export class Expansion<S, I> {
     }
     this.#origins = undefined;
     if (this.#isAnyStateUseful || (wanted.size === 0 && !this.#anyLive)) return;
-    for (const { action } of this.#unknown.others())
+    for (const { action } of this.#unknown.otherGroups())
       if (action.kind === OPAQUE) this.#isAnyStateUseful = true;
     if (!updates) this.#extendTargets();
     else if (this.#model.lineage) this.#extendTargetsByLineage(this.#model.lineage.bind(this.#model));

@@ -89,7 +89,7 @@ export class KeyChecker<S, I, O> {
     const expansion = new Expansion(model, this.#states, this.#recent.open, this.#unknown);
     this.#eventSearch = new EventSearch(this.#recent, this.#unknown, expansion);
     const path = { state: this.#states.intern(model.init()), at: 0, previous: undefined };
-    this.#eventSearch.allow(MAX_ACCUMULATED_STEPS, MAX_ACCUMULATED_STEPS);
+    this.#eventSearch.addSteps(MAX_ACCUMULATED_STEPS, MAX_ACCUMULATED_STEPS);
     this.#baseConfigurations = this.#front = [new Configuration([], [], path)];
   }
 
@@ -99,7 +99,11 @@ export class KeyChecker<S, I, O> {
   }
 
   /** Counts of retained objects, for measurements. */
-  get held(): { readonly configurations: number; readonly states: number; readonly events: number } {
+  get retainedCounts(): {
+    readonly configurations: number;
+    readonly states: number;
+    readonly events: number;
+  } {
     return {
       configurations: this.#baseConfigurations.length + this.#front.length,
       states: this.#states.size,
@@ -158,17 +162,17 @@ export class KeyChecker<S, I, O> {
     this.#freeSlots.push(operation.slot);
     operation.status = 'failed';
     this.#recent.remove(operation);
-    this.#front = this.#eventSearch.without(this.#front, operation.slot);
+    this.#front = this.#eventSearch.withoutFailed(this.#front, operation.slot);
     this.#append({ kind: 'fail', operation });
   }
 
   #append(event: OnlineEvent<S, I>): void {
     const { operation } = event;
     this.#recent.push(event);
-    this.#eventSearch.allow(STEPS_PER_EVENT, MAX_ACCUMULATED_STEPS);
+    this.#eventSearch.addSteps(STEPS_PER_EVENT, MAX_ACCUMULATED_STEPS);
     this.#front = this.#eventSearch.step(this.#front, NARROW_SEARCH);
     if (this.#front.length === 0) this.#searchAgain(operation);
-    if (event.kind !== 'call') operation.before = [];
+    if (event.kind !== 'call') operation.configurationsBeforeCall = [];
     if (!this.#ended && this.#recent.length >= this.#moveAt) this.#moveBase();
   }
 
@@ -177,12 +181,12 @@ export class KeyChecker<S, I, O> {
    */
   #searchAgain(operation: OnlineOperation<S, I>): void {
     const recent = this.#recent;
-    if (operation.before.length > 0) {
+    if (operation.configurationsBeforeCall.length > 0) {
       recent.rewind(operation.call);
-      let from = operation.before;
+      let from = operation.configurationsBeforeCall;
       for (const open of recent.open) if (open) from = this.#eventSearch.resolve(from, open);
       for (let slot = 0; slot < this.#slots; slot++)
-        if (!recent.open[slot]) from = this.#eventSearch.without(from, slot);
+        if (!recent.open[slot]) from = this.#eventSearch.withoutFailed(from, slot);
       this.#front = this.#eventSearch.run(from, recent.end, NARROW_SEARCH);
       recent.unwind();
       if (this.#front.length > 0) return;
@@ -273,7 +277,7 @@ export class KeyChecker<S, I, O> {
     // Drop the current configurations in which the discarded operations did not take effect. These configurations are
     // redundant, and `#front` need not be complete.
     this.#front = this.#front.flatMap((configuration) => withoutSettled(configuration, settled) ?? []);
-    for (const open of this.#recent.open) if (open) open.before = [];
+    for (const open of this.#recent.open) if (open) open.configurationsBeforeCall = [];
     for (const [one, count] of settled) {
       one.called -= count;
       if (one.called === 0) this.#unknown.forget(one);
@@ -284,7 +288,7 @@ export class KeyChecker<S, I, O> {
   *#retainedConfigurations(): IterableIterator<Configuration<S>> {
     yield* this.#baseConfigurations;
     yield* this.#front;
-    for (const open of this.#recent.open) if (open) yield* open.before;
+    for (const open of this.#recent.open) if (open) yield* open.configurationsBeforeCall;
   }
 
   #sweepStates(): void {
@@ -296,7 +300,7 @@ export class KeyChecker<S, I, O> {
     for (const { path } of this.#retainedConfigurations()) {
       for (let visit: VisitedState<S> | undefined = path; visit; visit = visit.previous) yield visit.state;
     }
-    for (const { asked, action } of this.#recent.operations()) {
+    for (const { assumedEffect: asked, action } of this.#recent.operations()) {
       for (const state of [asked?.from, asked?.to, action?.from, action?.to]) if (state) yield state;
     }
     for (const { action } of this.#unknown.all()) {
@@ -306,7 +310,7 @@ export class KeyChecker<S, I, O> {
   }
 
   get #bytesInUse(): number {
-    const { configurations, events, states } = this.held;
+    const { configurations, events, states } = this.retainedCounts;
     return events * BYTES_PER_EVENT + configurations * BYTES_PER_CONFIGURATION + states * BYTES_PER_STATE;
   }
 

@@ -84,7 +84,7 @@ export class Lookahead<S, I> {
       limit = last.call;
       known = operations.filter(({ call }) => call < last.end);
     }
-    const lasting = [...unknown.attempts(), ...unknown.others()].map(({ action }) => action);
+    const lasting = [...unknown.attempts(), ...unknown.otherGroups()].map(({ action }) => action);
     const actions = [...known.map(({ action }) => action!), ...lasting];
     if (actions.some(({ kind }) => kind === PURE || kind === OPAQUE)) return undefined;
     const grows = actions.some(({ kind }) => kind === UPDATE);
@@ -122,13 +122,13 @@ export class Lookahead<S, I> {
     }
     const shown = (): ReadonlySet<UnknownClass<S>> => {
       const seen = new Set(actions.flatMap(({ from }) => from ?? []));
-      return new Set([...seen].flatMap((state) => [...unknown.showing(state)]));
+      return new Set([...seen].flatMap((state) => [...unknown.groupsContributingTo(state)]));
     };
     return new Lookahead(limit, recent.open, observers, rejected, shown);
   }
 
   /** Returns the append-like operations of unknown outcome that may have contributed to an observed state. */
-  shown(): ReadonlySet<UnknownClass<S>> {
+  contributingUnknowns(): ReadonlySet<UnknownClass<S>> {
     return this.#observedAppends();
   }
 

@@ -86,7 +86,7 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
     },
     held() {
       const sum = { configurations: 0, states: 0, events: 0 };
-      for (const { held } of checkers.values()) {
+      for (const { retainedCounts: held } of checkers.values()) {
         sum.configurations += held.configurations;
         sum.states += held.states;
         sum.events += held.events;

@@ -23,7 +23,7 @@ export class OnlineOperation<S, I> {
   /** Position of the event that reported the operation's return, failure or unknown outcome. */
   end = Infinity;
   /** The effect that was assumed before the operation's result was known. */
-  readonly asked: Action<S> | undefined;
+  readonly assumedEffect: Action<S> | undefined;
   /** The operation's effect as currently known, or undefined if the operation imposes no constraint. */
   action: Action<S> | undefined;
   /** The group of operations with the same effect. Set if the outcome is unknown and the state may change. */
@@ -32,7 +32,7 @@ export class OnlineOperation<S, I> {
    * Some of the search configurations just before the call, from which a replay can start. Kept only while the
    * operation is pending.
    */
-  before: readonly Configuration<S>[];
+  configurationsBeforeCall: readonly Configuration<S>[];
 
   constructor(
     id: number,
@@ -46,9 +46,9 @@ export class OnlineOperation<S, I> {
     this.input = input;
     this.slot = slot;
     this.call = call;
-    this.asked = asked;
+    this.assumedEffect = asked;
     this.action = asked;
-    this.before = before;
+    this.configurationsBeforeCall = before;
   }
 }
 

@@ -8,7 +8,7 @@ import type { Model } from '../model.ts';
 export class State<S> {
   readonly value: S;
   /** Number of the last sweep that found this state in use. */
-  seen = 0;
+  lastSweep = 0;
 
   constructor(value: S) {
     this.value = value;
@@ -57,8 +57,8 @@ export class StatePool<S> {
     this.#buckets = new Map();
     this.#size = 0;
     for (const state of used) {
-      if (state.seen === this.#sweeps) continue;
-      state.seen = this.#sweeps;
+      if (state.lastSweep === this.#sweeps) continue;
+      state.lastSweep = this.#sweeps;
       const key = this.#bucket(state.value);
       this.#addToBucket(key, this.#buckets.get(key), state);
     }

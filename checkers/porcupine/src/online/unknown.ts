@@ -70,13 +70,14 @@ export class UnknownOperations<S> {
   }
 
   /** Returns the groups of operations that are neither writes nor compare-and-set operations, such as appends. */
-  others(): IterableIterator<UnknownClass<S>> {
+  otherGroups(): IterableIterator<UnknownClass<S>> {
     return this.#otherClasses.values();
   }
 
   /** Yields the groups of operations, other than writes and compare-and-set, that may have contributed to `state`. */
-  *showing(state: State<S>): IterableIterator<UnknownClass<S>> {
-    for (const one of this.#otherClasses.values()) if (one.action.shows?.(state.value) !== false) yield one;
+  *groupsContributingTo(state: State<S>): IterableIterator<UnknownClass<S>> {
+    for (const one of this.#otherClasses.values())
+      if (one.action.mayContributeTo?.(state.value) !== false) yield one;
   }
 
   get hasOthers(): boolean {

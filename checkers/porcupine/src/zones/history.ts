@@ -39,7 +39,7 @@ export function toNumberedHistory<S, I, O>(
   const count = operations.length;
   const scratch = new Scratch((BYTES_PER_OPERATION + ROW_BYTES) * count);
   const rows = rowsOf(model, operations, scratch);
-  scratch.keep();
+  scratch.retainAll();
   return historyFromRows(rows, model, given, scratch);
 }
 
@@ -50,7 +50,7 @@ export function historyFromRows<S, I, O>(
   given: PartitionOperations<I, O>,
   scratch: Scratch,
 ): History<S, I, O> | Undecided {
-  const { states, initial, appends, length, unfit, culprit } = rows;
+  const { states, initial, appends, length, unsupportedKind: unfit, unsupportedOperation: culprit } = rows;
   switch (unfit) {
     case NONE:
       break;

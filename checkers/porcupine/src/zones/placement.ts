@@ -161,7 +161,7 @@ class PlacementSweep<S, I, O> {
 
   #placeObserver(looker: number): void {
     const { kindOf, from } = this.#facts.history;
-    if (kindOf[looker] === NOOP || from[looker] !== this.#state) this.slots.look(looker);
+    if (kindOf[looker] === NOOP || from[looker] !== this.#state) this.slots.placeInLatest(looker);
     else this.#open.push(looker);
   }
 

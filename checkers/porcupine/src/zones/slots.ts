@@ -57,7 +57,7 @@ export class Slots {
   }
 
   /** Linearizes a no-op or failed cas in the latest state. */
-  look(looker: number): void {
+  placeInLatest(looker: number): void {
     this.#placeObserver(looker, this.versions.length - 1);
   }
 

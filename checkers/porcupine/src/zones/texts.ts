@@ -48,7 +48,7 @@ export class Texts {
   }
 
   /** Returns the version that produces `text`. Iterative, because chains of appends can be long. */
-  made(text: string): Producer {
+  producerOf(text: string): Producer {
     const waiting = [text];
     for (;;) {
       this.#budget.tick();

@@ -96,7 +96,7 @@ function withTexts<S, I, O>(
   const texts = new Texts(bases, appends, newVersion, budget);
   for (const observed of new Set(from)) {
     if (observed === NONE) continue;
-    const version = texts.made(model.text!(states.get(observed))!);
+    const version = texts.producerOf(model.text!(states.get(observed))!);
     made[observed] = version;
     if (version >= 0) all[version] = observed;
   }

@@ -56,14 +56,14 @@ class Zones<S, I, O> implements Algorithm {
     const versions = versionsOf(this.#model, history, this.#budget);
     if ('why' in versions) return versions;
     const { scratch } = history;
-    const lease = scratch.lease;
+    const lease = scratch.generation;
     const decide = (until: number): PrefixResult =>
-      scratch.within(() => this.#decidePrefix(history, versions, until));
+      scratch.withScope(() => this.#decidePrefix(history, versions, until));
     const decision = decide(Number.MAX_VALUE);
     if ('why' in decision) return decision;
     if (!('suspects' in decision)) return this.#validResult(history, decision);
     this.#explainedProgress = () => {
-      if (scratch.lease !== lease) return NO_PROGRESS;
+      if (scratch.generation !== lease) return NO_PROGRESS;
       const { completions, isMost, until, next, order, violation } = explainedBefore(
         history,
         decision,

@@ -22,7 +22,7 @@ export interface ChoiceSource<C extends Choice> {
   /** Returns choices that the order violates; none if the order is a solution. */
   violated(positions: Int32Array): C[];
   /** Called for each node whose position may have changed. */
-  moved(node: number): void;
+  onNodeMoved(node: number): void;
 }
 
 /** A clause with its justification: a choice, a cycle through these nodes, or resolution of earlier clauses. */
@@ -72,7 +72,7 @@ class Solver<C extends Choice> {
   #bytes = 0;
 
   constructor(graph: Graph, ordering: NodeOrder, source: ChoiceSource<C>, budget: Budget) {
-    this.#graph = new AcyclicGraph(graph, ordering, budget, (node) => source.moved(node));
+    this.#graph = new AcyclicGraph(graph, ordering, budget, (node) => source.onNodeMoved(node));
     this.#source = source;
     this.#budget = budget;
   }
@@ -156,7 +156,7 @@ class Solver<C extends Choice> {
 
   #chargeMemory(bytes: number): void {
     this.#budget.spend(bytes / 4);
-    this.#budget.hold((this.#bytes += bytes));
+    this.#budget.checkMemory((this.#bytes += bytes));
   }
 
   #watchClause(clause: Clause<C>): Clause<C> {

@@ -34,7 +34,7 @@ describe.runIf(canMount)('a mounted disk', () => {
     folder = mkdtempSync(join(tmpdir(), 'faultline-disk-'));
     writeFileSync(`${folder}/before`, 'there before');
     sandbox = await TestSandbox.open();
-    disk = await Disk.mount(folder, { within: sandbox.within });
+    disk = await Disk.mount(folder, { within: sandbox.commandPrefix });
   });
   afterEach(async () => {
     await sandbox.close();

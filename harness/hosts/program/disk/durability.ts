@@ -31,7 +31,7 @@ export class Durability {
   }
 
   /** Marks a file as unsynced and returns its undo log. Returns undefined for a file that is removed for good. */
-  changing(inode: Inode): UndoLog | undefined {
+  markUnsynced(inode: Inode): UndoLog | undefined {
     if (inode.isRemoved && !this.names.mayRestore(inode)) return undefined;
     this.#unsyncedInodes.add(inode);
     return inode.undo;
@@ -58,7 +58,7 @@ export class Durability {
   }
 
   /** Simulates a power loss, and returns what it undid. */
-  lose(loses: Losses, seed: number): UndoneChanges {
+  losePower(loses: Losses, seed: number): UndoneChanges {
     const inodes = this.#inodes;
     const random = stream(seed, 'power-loss');
     const survivors = survivorsOf(loses, random);

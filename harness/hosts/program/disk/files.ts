@@ -116,7 +116,7 @@ export class Files {
 
   /** Call before the bytes in [from, to) are written through another descriptor. */
   beforeWrite(handle: number, from: number, to: number): void {
-    this.#durability.changing(this.#inodeOfHandle(handle))?.beforeWrite(handle, { from, to });
+    this.#durability.markUnsynced(this.#inodeOfHandle(handle))?.beforeWrite(handle, { from, to });
   }
 
   /** `perform` resizes the file through another descriptor. If it throws, nothing is recorded. */
@@ -131,7 +131,7 @@ export class Files {
 
   /** Zeroes a range without extending the file. `perform` is as for `resize`. */
   punch(handle: number, hole: Range, perform = (): void => writeZeros(handle, hole)): void {
-    const record = this.#durability.changing(this.#inodeOfHandle(handle))?.beforePunch(handle, hole);
+    const record = this.#durability.markUnsynced(this.#inodeOfHandle(handle))?.beforePunch(handle, hole);
     perform();
     record?.();
   }
@@ -162,7 +162,7 @@ export class Files {
 
   /** Simulates a power loss, and returns what it undid. */
   lose(loses: Losses = 'unsynced', seed = 0): UndoneChanges {
-    return this.#durability.lose(loses, seed);
+    return this.#durability.losePower(loses, seed);
   }
 
   /** Handles the kernel's `forget` request for an inode. */
@@ -186,7 +186,7 @@ export class Files {
   }
 
   #resize(inode: Inode, file: number, size: number, perform = (): void => ftruncateSync(file, size)): void {
-    const record = this.#durability.changing(inode)?.beforeResize(file, size);
+    const record = this.#durability.markUnsynced(inode)?.beforeResize(file, size);
     perform();
     record?.();
   }

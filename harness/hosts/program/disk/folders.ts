@@ -37,7 +37,7 @@ export class Folders {
   }
 
   lookup(folder: number, name: string): FolderEntry {
-    const { inode, stat } = this.#inodes.named(this.#inodes.get(folder), name);
+    const { inode, stat } = this.#inodes.lookUpName(this.#inodes.get(folder), name);
     return { id: inode.id, stat };
   }
 
@@ -107,7 +107,7 @@ export class Folders {
 
   unlink(folder: number, name: string, remove: (path: string) => void = unlinkSync): void {
     const place = { folder: this.#inodes.get(folder), name };
-    const { inode, stat } = this.#inodes.named(place.folder, name);
+    const { inode, stat } = this.#inodes.lookUpName(place.folder, name);
     const removal = this.#removeWithUndo(place, () => remove(this.#path(folder, name)));
     this.#durability.names.removed(place, removal);
     this.#dropName(inode, place, stat);
@@ -123,8 +123,8 @@ export class Folders {
   ): void {
     const source = { folder: this.#inodes.get(folder), name };
     const target = { folder: this.#inodes.get(toFolder), name: toName };
-    const { inode } = this.#inodes.named(source.folder, name);
-    const replaced = this.has(toFolder, toName) ? this.#inodes.named(target.folder, toName) : undefined;
+    const { inode } = this.#inodes.lookUpName(source.folder, name);
+    const replaced = this.has(toFolder, toName) ? this.#inodes.lookUpName(target.folder, toName) : undefined;
     if (replaced !== undefined && !mayReplace) throwErrno('EEXIST');
     if (replaced?.inode === inode) return; // both names are hard links to the same file, so the rename changes nothing
     const removal = this.#removeWithUndo(replaced && target, () =>
@@ -132,7 +132,7 @@ export class Folders {
     );
     this.#durability.names.renamed(source, target, removal);
     if (replaced !== undefined) this.#dropName(replaced.inode, target, replaced.stat);
-    this.#inodes.unname(inode, source.folder, name, false);
+    this.#inodes.removeName(inode, source.folder, name, false);
     inode.names.push(target);
   }
 
@@ -155,7 +155,7 @@ export class Folders {
   /** Drops a name, and the undo log if the file is gone for good. `stat` must predate the removal. */
   #dropName(inode: Inode, { folder, name }: DirectoryName, stat: BigIntStats): void {
     const isLast = stat.nlink === 1n || stat.isDirectory();
-    this.#inodes.unname(inode, folder, name, isLast);
+    this.#inodes.removeName(inode, folder, name, isLast);
     if (isLast && !this.#durability.names.mayRestore(inode)) this.#durability.discard(inode);
   }
 }

@@ -83,7 +83,7 @@ export class Inodes {
   }
 
   /** Binds a removed inode to the backing file that was just restored under `name`. */
-  revive(inode: Inode, folder: Inode, name: string): void {
+  rebind(inode: Inode, folder: Inode, name: string): void {
     if (this.#byBacking.get(inode.backing) === inode) this.#byBacking.delete(inode.backing);
     inode.backing = lstatSync(this.pathOf(folder, name), { bigint: true }).ino;
     inode.names.push({ folder, name });
@@ -93,7 +93,7 @@ export class Inodes {
   }
 
   /** Looks up a name. Throws ENOENT if it does not exist. */
-  named(folder: Inode, name: string): { readonly inode: Inode; readonly stat: BigIntStats } {
+  lookUpName(folder: Inode, name: string): { readonly inode: Inode; readonly stat: BigIntStats } {
     const stat = lstatSync(this.pathOf(folder, name), { bigint: true });
     const inode = this.#byBacking.get(stat.ino) ?? this.add(stat.ino);
     if (!inode.names.some((link) => link.folder === folder && link.name === name)) {
@@ -104,7 +104,7 @@ export class Inodes {
   }
 
   /** Removes one of an inode's names. `isLast` means that none remain, so the backing inode number may be reused. */
-  unname(inode: Inode, folder: Inode, name: string, isLast: boolean): void {
+  removeName(inode: Inode, folder: Inode, name: string, isLast: boolean): void {
     const index = inode.names.findIndex((link) => link.folder === folder && link.name === name);
     if (index >= 0) inode.names.splice(index, 1);
     if (isLast) this.markRemoved(inode);

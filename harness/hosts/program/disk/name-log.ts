@@ -94,7 +94,7 @@ export class NameLog {
   /** Call before `place` is removed or replaced, and pass the result to `removed` or `renamed`. */
   beforeRemoval(place: DirectoryName): PendingRemoval | undefined {
     if (!this.#isEnabled) return undefined;
-    const { inode, stat } = this.#inodes.named(place.folder, place.name);
+    const { inode, stat } = this.#inodes.lookUpName(place.folder, place.name);
     // A socket or FIFO cannot be restored, so its removal is durable, and so are the changes before it.
     if (stat.isSocket() || stat.isFIFO()) return void this.clear();
     const target = stat.isSymbolicLink() ? readlinkSync(this.#path(place)) : undefined;
@@ -113,7 +113,7 @@ export class NameLog {
           lchownSync(path, Number(stat.uid), Number(stat.gid));
           if (target === undefined) chmodSync(path, Number(stat.mode) & 0o7777);
         }
-        this.#inodes.revive(inode, place.folder, place.name);
+        this.#inodes.rebind(inode, place.folder, place.name);
       },
       release: () => {
         if (file !== undefined && inode.open.delete(file)) closeSync(file);
@@ -139,9 +139,9 @@ export class NameLog {
       [from.folder, to.folder],
       replaced,
       () => {
-        const { inode } = this.#inodes.named(to.folder, to.name);
+        const { inode } = this.#inodes.lookUpName(to.folder, to.name);
         renameSync(this.#path(to), this.#path(from));
-        this.#inodes.unname(inode, to.folder, to.name, false);
+        this.#inodes.removeName(inode, to.folder, to.name, false);
         inode.names.push(from);
         replaced?.restore();
       },
@@ -218,12 +218,12 @@ export class NameLog {
   /** Removes a tree. Undoing the creation of a folder also loses its synced contents. */
   #removeTree(place: DirectoryName): void {
     const path = this.#path(place);
-    const { inode, stat } = this.#inodes.named(place.folder, place.name);
+    const { inode, stat } = this.#inodes.lookUpName(place.folder, place.name);
     if (stat.isDirectory()) {
       for (const name of readdirSync(path)) this.#removeTree({ folder: inode, name });
       rmdirSync(path);
     } else unlinkSync(path);
-    this.#inodes.unname(inode, place.folder, place.name, stat.isDirectory() || stat.nlink === 1n);
+    this.#inodes.removeName(inode, place.folder, place.name, stat.isDirectory() || stat.nlink === 1n);
   }
 
   #path({ folder, name }: DirectoryName): string {

@@ -17,12 +17,12 @@ const UNSHARE_FLAGS = [
 export class TestSandbox {
   readonly #initProcess: ChildProcess;
   /** Arguments to put before a command to run it in the sandbox. */
-  readonly within: readonly string[];
+  readonly commandPrefix: readonly string[];
 
   private constructor(init: ChildProcess, pid: number) {
     this.#initProcess = init;
     const user = isRoot ? [] : ['--preserve-credentials'];
-    this.within = ['nsenter', '--target', String(pid), '--all', ...user];
+    this.commandPrefix = ['nsenter', '--target', String(pid), '--all', ...user];
   }
 
   static async open(): Promise<TestSandbox> {
@@ -37,7 +37,7 @@ export class TestSandbox {
 
   /** Runs a shell script and returns its stdout. Throws if the script fails. */
   async run(script: string): Promise<string> {
-    const [program = '', ...args] = this.within;
+    const [program = '', ...args] = this.commandPrefix;
     const { stdout } = await promisify(execFile)(program, [...args, 'sh', '-ec', script]);
     return stdout;
   }
