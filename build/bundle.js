@@ -21,6 +21,7 @@ async function bundle() {
   const { bundleCheckScript } = await import('./check-script.js');
   const { mergedChunks } = await import('./chunks.js');
   const { entryPoints } = await import('./entries.js');
+  const { isLibrary, minifyModules } = await import('./minify.js');
   const { INPUT_OPTIONS, OUTPUT_OPTIONS, importMeta, licenses, productionReact } =
     await import('./plugins.js');
 
@@ -35,7 +36,14 @@ async function bundle() {
     ...INPUT_OPTIONS,
     input: { ...entryPoints(), 'check.imports': 'check.imports' },
     preserveEntrySignatures: 'allow-extension',
-    plugins: [scriptImports, productionReact, importMeta('import.meta.url'), plugin, licenses],
+    plugins: [
+      scriptImports,
+      productionReact,
+      importMeta('import.meta.url'),
+      plugin,
+      licenses,
+      minifyModules(isLibrary),
+    ],
     output: {
       ...OUTPUT_OPTIONS,
       dir: BUNDLED,

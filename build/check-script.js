@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { build } from 'rolldown';
+import { minifyModules } from './minify.js';
 import { DIST, relativePath } from './paths.js';
 import { INPUT_OPTIONS, OUTPUT_OPTIONS, importMeta } from './plugins.js';
 
@@ -37,7 +38,8 @@ export async function bundleCheckScript() {
   const { output } = await build({
     ...INPUT_OPTIONS,
     input: 'dist/harness/cli/check/script.js',
-    plugins: [lazyImports, importMeta('scriptUrl')],
+    // The other bundles contain the same modules in readable form.
+    plugins: [lazyImports, importMeta('scriptUrl'), minifyModules(() => true)],
     output: { ...OUTPUT_OPTIONS, format: 'cjs', codeSplitting: false, dynamicImportInCjs: false },
     write: false,
   });

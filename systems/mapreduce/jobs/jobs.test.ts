@@ -155,7 +155,7 @@ describe('input from a seed', () => {
 
 describe('invalid jobs', () => {
   test.each<[string, Json, string]>([
-    ['a string instead of an object', 'word-count', 'a job is an object'],
+    ['a string instead of an object', 'word-count', 'a job must be an object'],
     ['an unknown kind', { kind: 'sort', reducers: 1, texts: ['a'] }, 'the kind of a job is'],
     ['no reducers', { kind: 'word-count', reducers: 0, texts: ['a'] }, 'reducers'],
     ['no input', { kind: 'word-count', reducers: 1 }, 'seed, texts or files'],
