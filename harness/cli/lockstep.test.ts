@@ -1,7 +1,7 @@
 /** Plans on host `lockstep`, through the built command. The probe table checks each fault. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { smallStore } from './testing/small-store.ts';
@@ -37,16 +37,16 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
   });
 
   test('a replay is not reported as exact if the output of a setup command differs', async () => {
-    const input = join(mkdtempSync(join(tmpdir(), 'faultline-input-')), 'input');
-    onTestFinished(() => rmSync(dirname(input), { recursive: true }));
-    writeFileSync(input, 'one');
+    // A run records the hashes of the files that a command names, but not the contents of a folder.
+    const input = mkdtempSync(join(tmpdir(), 'faultline-input-'));
+    onTestFinished(() => rmSync(input, { recursive: true }));
     const faultline = smallStore({
-      system: { setup: ['cat', input] },
+      system: { setup: ['ls', input] },
       plan: { time: '1s', require: { okOps: 1 } },
     });
     const first = await faultline(...RUN);
     expect(first.exitCode, first.all).toBe(0);
-    writeFileSync(input, 'two');
+    writeFileSync(join(input, 'new'), '');
     const { stdout, all, exitCode } = await faultline('replay');
     expect(stdout, all).toMatch(/not exact: diverged from the recording at step [\d,]+\n +recorded: .* n1/);
     expect(stdout).not.toContain('identical');

@@ -180,7 +180,7 @@ describe('invariants of a custom system', () => {
     async () => {
       await made();
       const list = await faultline('demo', 'list', 'invariants', '--system', './system');
-      expect(list.stdout).toContain('same-log  primary-kv: no two nodes store different writes');
+      expect(list.stdout).toMatch(/same-log +primary-kv: no two nodes store different writes/);
       for (const host of ['process', 'sim']) {
         const short = ['--time', '3s', '--set', 'require.okOps=50', '--host', host];
         const run = await faultline('demo', 'run', 'plan.yaml', ...ASKED, ...short);
