@@ -242,7 +242,9 @@ describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, ()
   });
 
   test('explore runs a server that checks its own code without breakpoints, and reports no crash', async () => {
-    const faultline = await planned('-DFIXED -DCHECKS_CODE', { time: '300ms', explore: { faults: [] } });
+    // The server has one value for all keys.
+    const explore = { faults: [], keys: [1] };
+    const faultline = await planned('-DFIXED -DCHECKS_CODE', { time: '300ms', explore });
     const { stdout, stderr, exitCode } = await faultline(
       'explore',
       'plan.yaml',
