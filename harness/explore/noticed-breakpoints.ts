@@ -14,8 +14,8 @@ const hasNodeFailed = (outcome: SeedOutcome): boolean =>
     [...outcome.findings, ...outcome.undecided].some(({ checker }) => checker === 'nodes'));
 
 /**
- * Such a program fails in every seed, so only a node's failure before the first valid seed is examined. `discard` removes
- * what a run has left whose outcome is not used.
+ * Such a program fails in every seed that has breakpoints, so only the campaign's first failure of a node is examined.
+ * `discard` removes what a run has left whose outcome is not used.
  */
 export function unlessNoticed(run: Run, discard: (outcome: SeedOutcome) => void): Run {
   let isNoticed: Promise<boolean> | undefined;
@@ -37,7 +37,6 @@ export function unlessNoticed(run: Run, discard: (outcome: SeedOutcome) => void)
       return run(plan, signal);
     if (!(await isNoticed)) {
       const outcome = await run(plan, signal);
-      if (isValid(outcome)) isNoticed ??= Promise.resolve(false);
       if (!hasNodeFailed(outcome) || !(await (isNoticed ??= examine(plan, signal)))) return outcome;
       discard(outcome);
     }

@@ -47,6 +47,14 @@ describe.runIf(canRun)('the code coverage of a campaign', { tags: ['deep'] }, ()
       expect((await execa('genhtml', ['-o', 'html', lcov], { cwd })).stdout).toContain('(4 of 6 functions)');
   });
 
+  test('the LCOV file names the sources of this build, although an equal binary was built elsewhere', async () => {
+    for (const cwd of [await project(), await project()]) {
+      const { stdout } = await faultlineIn(cwd, ...EXPLORE, '--seeds', '1');
+      const lcov = readFileSync(join(cwd, /\S+lcov\.info/.exec(stdout)![0]), 'utf8');
+      expect(lcov).toContain(`SF:${join(cwd, 'server.c')}\n`);
+    }
+  });
+
   test('no coverage is recorded with --no-coverage', async () => {
     const { stdout } = await faultlineIn(
       await project(),

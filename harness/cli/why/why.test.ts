@@ -1,5 +1,5 @@
 /** `why`, and `replay` after a fix, on a simulated system in a user's project and on a seed of `exec`. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -74,10 +74,8 @@ test(
     const folder = project();
     const run = await failingRun(folder);
     expect((await faultlineIn(folder, 'replay', run, '--nearby', '10')).exitCode).toBe(1);
-    for (const name of readdirSync(join(folder, 'system')).filter((each) => each !== 'index.js')) {
-      const file = join(folder, 'system', name);
-      writeFileSync(file, readFileSync(file, 'utf8').replaceAll("'ack-before-sync'", "'fixed'"));
-    }
+    const file = join(folder, 'system/index.js');
+    writeFileSync(file, readFileSync(file, 'utf8').replace("bugs.includes('ack-before-sync')", 'false'));
     // This process has the old modules in its cache.
     const faultline = (...args: string[]) =>
       execa(process.execPath, [MAIN, ...args], { cwd: folder, reject: false });

@@ -21,13 +21,19 @@ export function readPackedMap(path: string, binary: Binary): string | undefined 
   return ElfFile.read(path, (file) => {
     const read = (debug: ElfFile): string => {
       const table = binary.isGo ? undefined : debug.section('.debug_line');
-      // An edit that only moves lines leaves the binary's id as it is.
-      const name = `${binary.id}-${table === undefined ? 0 : crc32(debug.bytesOf(table))}.map`;
+      const name = `${binary.id}-${table === undefined ? 0 : checksumOfLines(debug)}.map`;
       const make = (): Buffer => packedMap(codeMapOf(file, binary, table ? lineRows(debug) : []));
       return cachedBytes(siteCacheFolder(), name, make).toString('base64');
     };
     return (file.section('.debug_line') ? undefined : ElfFile.read(debugFileOf(file), read)) ?? read(file);
   });
+}
+
+/** A build in another folder, or after an edit that only moves lines, has the same id but other source positions. */
+function checksumOfLines(file: ElfFile): number {
+  return file.sections
+    .filter(({ name }) => /^\.debug_(?:line|line_str|str)$/.test(name))
+    .reduce((checksum, section) => crc32(file.bytesOf(section), checksum), 0);
 }
 
 /** Returns where distributions install the file's debug information. */
