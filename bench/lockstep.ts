@@ -20,7 +20,7 @@ const CLI_PATHS = [
   fileURLToPath(new URL('../harness/cli/main.js', import.meta.url)),
   ...(values.baseline === undefined ? [] : [resolve(values.baseline, 'dist/harness/cli/main.js')]),
 ];
-const PROGRAM = `#include <pthread.h>
+const C_SOURCE = `#include <pthread.h>
 #include <stdio.h>
 static void *work(void *name) { for (int i = 0; i < 20; i++) dprintf(1, "%s", (char *)name); return 0; }
 int main(void) { pthread_t other; pthread_create(&other, 0, work, "a"); work("b"); return pthread_join(other, 0); }
@@ -34,7 +34,7 @@ nemesis:
   - { fault: power-loss, target: one, after: 2500ms, for: 500ms, every: 1h }
 explore: { nodes: [3], clients: [4], keys: [3], rate: [40/s], time: [5s], faults: [partition, power-loss] }
 `;
-const explore = (plan: string, seeds: number): string[] =>
+const exploreArguments = (plan: string, seeds: number): string[] =>
   `explore ${plan} --seed 1 --seeds ${seeds} --jobs 1 --no-steer --no-shrink --keep-going`.split(' ');
 const HIGH_RATE_OPTIONS = ['workload.rate=1000/s', 'workload.clients=32', 'nemesis=[]'].flatMap((one) => [
   '--set',
@@ -59,14 +59,18 @@ const CASES: readonly Case[] = [
     args: 'exec --seeds 200 -- ./program'.split(' '),
     shown: perSeed(200),
   },
-  { name: 'a seed of three etcd members, 5 s at 40/s', args: explore('./etcd.yaml', 12), shown: perSeed(12) },
+  {
+    name: 'a seed of three etcd members, 5 s at 40/s',
+    args: exploreArguments('./etcd.yaml', 12),
+    shown: perSeed(12),
+  },
   {
     name: 'a seed of three etcd members, without holds or coverage, on one processor',
-    args: [...explore('./etcd.yaml', 12), ...PLAIN_OPTIONS],
+    args: [...exploreArguments('./etcd.yaml', 12), ...PLAIN_OPTIONS],
     shown: perSeed(12),
     skipsBaseline: true,
   },
-  { name: 'a seed of the Redis swarm', args: explore('redis', 12), shown: perSeed(12) },
+  { name: 'a seed of the Redis swarm', args: exploreArguments('redis', 12), shown: perSeed(12) },
   {
     name: 'operations per CPU second, three etcd members at 40/s, with faults',
     args: 'run ./etcd.yaml --host lockstep --seed 1'.split(' '),
@@ -83,7 +87,7 @@ const cwd = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
 try {
   chmodSync(cwd, 0o711);
   writeFileSync(join(cwd, 'etcd.yaml'), ETCD_PLAN);
-  await execa('cc', ['-O2', '-pthread', '-x', 'c', '-', '-o', 'program'], { cwd, input: PROGRAM });
+  await execa('cc', ['-O2', '-pthread', '-x', 'c', '-', '-o', 'program'], { cwd, input: C_SOURCE });
   console.log(`median of ${values.rounds} | this checkout${CLI_PATHS.length > 1 ? ' | baseline' : ''}`);
   for (const { name, args, shown, skipsBaseline } of CASES.filter((each) =>
     each.name.includes(values.only),

@@ -44,22 +44,22 @@ function decompress(fd: number, file: string, onCut: () => void): AsyncIterable<
   readSync(fd, head, 0, head.length, 0);
   const magic = head.toString('hex');
   if (magic.startsWith(GZIP_MAGIC)) return gunzipChunks(fd, file, onCut);
-  if (magic.startsWith(ZSTD_MAGIC)) return unpackedZstd(piecesOf(fd), file, onCut);
+  if (magic.startsWith(ZSTD_MAGIC)) return unpackedZstd(readPiecesAt(fd), file, onCut);
   const packed = UNSUPPORTED_FORMATS.find(([start]) => magic.startsWith(start));
-  if (packed === undefined) return piecesOf(fd);
+  if (packed === undefined) return readPiecesAt(fd);
   const [, name, command] = packed;
   const hint = command === '' ? '' : `: unpack it first (${command})`;
   throw new HistoryFormatError(file, 1, 1, `expected a history, but this is ${name}${hint}`);
 }
 
 /** Whether `head` starts with a gzip or zstd signature. */
-export function isPacked(head: Buffer): boolean {
+export function hasCompressionMagic(head: Buffer): boolean {
   const magic = head.toString('hex', 0, 8);
   return magic.startsWith(GZIP_MAGIC) || magic.startsWith(ZSTD_MAGIC);
 }
 
 /** Reads a file synchronously. Decompresses only the blocks that a run writes (`blocks.ts`). */
-export function* plainChunks(file: string): Generator<Buffer> {
+export function* readChunksSync(file: string): Generator<Buffer> {
   const fd = openSync(file, 'r');
   try {
     const content = contentOf(fd);
@@ -71,10 +71,10 @@ export function* plainChunks(file: string): Generator<Buffer> {
   }
 }
 
-/** As `plainChunks`, but also accepts a run's history that its owner compressed with gzip, which is read whole. */
-export function* runChunks(file: string): Generator<Buffer> {
+/** As `readChunksSync`, but also accepts a run's history that its owner compressed with gzip, which is read whole. */
+export function* readRunChunksSync(file: string): Generator<Buffer> {
   let isFirst = true;
-  for (const chunk of plainChunks(file)) {
+  for (const chunk of readChunksSync(file)) {
     if (isFirst && chunk.toString('hex', 0, 2) === GZIP_MAGIC) return yield fromBlocks(readFileSync(file));
     isFirst = false;
     yield chunk;
@@ -82,7 +82,7 @@ export function* runChunks(file: string): Generator<Buffer> {
 }
 
 /** Reads at explicit positions, because the descriptor and its file offset may be shared. */
-function* piecesOf(fd: number): Generator<Buffer> {
+function* readPiecesAt(fd: number): Generator<Buffer> {
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   for (let at = 0, read; (read = readSync(fd, chunk, 0, CHUNK_BYTES, at)) > 0; at += read)
     yield chunk.subarray(0, read);
@@ -110,7 +110,7 @@ async function* gunzipChunks(fd: number, file: string, onCut: () => void): Async
 
 async function* gunzip(fd: number, finishFlush = constants.Z_FINISH): AsyncGenerator<Buffer> {
   const gunzip = createGunzip({ chunkSize: CHUNK_BYTES, finishFlush });
-  const source = Readable.from(copiesOf(piecesOf(fd)));
+  const source = Readable.from(copiesOf(readPiecesAt(fd)));
   source.on('error', (error) => gunzip.destroy(error));
   try {
     for await (const chunk of source.pipe(gunzip)) yield chunk as Buffer; // a Buffer, since no encoding is set

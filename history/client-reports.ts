@@ -18,7 +18,7 @@ export function clientReports(folder: string): readonly string[] {
 }
 
 /** Returns the report folder if `file` is one of several per-client files. */
-export function reportAround(file: string): string | undefined {
+export function reportFolderOf(file: string): string | undefined {
   const folder = dirname(file);
   if (basename(file) !== REPORT_FILE || !CLIENT_FOLDER.test(basename(folder))) return undefined;
   const report = dirname(folder);

@@ -1,7 +1,7 @@
 /** Locates the history file, given a folder or a neighboring file. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { clientReports, reportAround } from './client-reports.ts';
+import { clientReports, reportFolderOf } from './client-reports.ts';
 import { NoHistoryError } from './malformed.ts';
 
 /** File names in order of preference. Later files are derived from earlier ones or contain less information. */
@@ -29,7 +29,7 @@ export function historyAt(path: string): string {
     const found = inFolder(path, 'expected a run folder or a file');
     return found === path ? path : historyAt(found);
   }
-  const report = reportAround(path);
+  const report = reportFolderOf(path);
   if (report !== undefined) {
     const count = clientReports(report).length;
     throw new NoHistoryError(

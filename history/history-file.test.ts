@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { historyAt } from './find.ts';
 import { AppendedLines, HistoryFile } from './history-file.ts';
-import { isLineByLine, readHistory, readOps } from './reader.ts';
+import { hasIndependentLines, readHistory, readOps } from './reader.ts';
 
 let folder: string;
 let path: string;
@@ -45,7 +45,7 @@ test('the run folder and a live reader have every line before, during and after 
   ]);
   const all = Buffer.concat(Array.from({ length: 20 }, (_, batch) => batchOf(batch)));
   expect(gunzipSync(readFileSync(`${path}.gz`)).equals(all)).toBe(true);
-  expect(isLineByLine(`${path}.gz`)).toBe(true);
+  expect(hasIndependentLines(`${path}.gz`)).toBe(true);
 });
 
 test('closing a history file completes a compression that is in progress', () => {

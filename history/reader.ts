@@ -1,7 +1,7 @@
 /** Streams the ops of Faultline and third-party histories without loading the file into memory. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { chunksOf, isPacked, plainChunks, runChunks } from './chunks.ts';
+import { chunksOf, hasCompressionMagic, readChunksSync, readRunChunksSync } from './chunks.ts';
 import { detectFormat, parserOf, type FormatName } from './formats/detect.ts';
 import { JsonLinesParser } from './formats/jsonl.ts';
 import type { KeySource, Parser } from './formats/parser.ts';
@@ -39,7 +39,7 @@ export function* readHistory(file: string, onTorn: (torn: TornLine) => void = ()
       yield* ops;
     }
   };
-  for (const chunk of runChunks(file)) yield* read(() => parser.push(chunk));
+  for (const chunk of readRunChunksSync(file)) yield* read(() => parser.push(chunk));
   yield* read(() => parser.end(false));
 }
 
@@ -112,10 +112,10 @@ export async function readOps(
  * Whether each line can be parsed independently: the file belongs to a run, or its first chunk follows Faultline's
  * strict format. Throws `HistoryFormatError` if the file is not a history.
  */
-export function isLineByLine(file: string): boolean {
+export function hasIndependentLines(file: string): boolean {
   if (isReadOnce(file)) return false;
-  const [head = Buffer.alloc(0)] = plainChunks(file);
-  if (isPacked(head) || detectFormat(head, file) !== 'jsonl') return false;
+  const [head = Buffer.alloc(0)] = readChunksSync(file);
+  if (hasCompressionMagic(head) || detectFormat(head, file) !== 'jsonl') return false;
   if (isWrittenByRun(file)) return true;
   if (!head.includes('\n')) return false;
   const parser = new JsonLinesParser({

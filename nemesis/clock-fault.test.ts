@@ -1,6 +1,6 @@
 import type { NemesisEntry } from './faults.ts';
 import { describe, expect, test } from 'vitest';
-import { clockTiming, crashOf, field, fixedSpan, NemesisFixture } from './testing/scene.ts';
+import { clockTiming, crashOf, memberNamed, fixedSpan, NemesisFixture } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 1000, 1000);
 const bump = (ms: number, more: object = {}): NemesisEntry => ({
@@ -35,12 +35,12 @@ test('a clock bump is observed and then healed', async () => {
 test('a clock drift is measured when it ends', async () => {
   const scene = new NemesisFixture(3000);
   await scene.run([drift]);
-  expect(field(scene.of('ok', 'clock.start')[0]!.value, 'about')).toBe('drift n1 −10 %');
+  expect(memberNamed(scene.of('ok', 'clock.start')[0]!.value, 'about')).toBe('drift n1 −10 %');
   expect(stopOf(scene)).toEqual({ observed: true, evidence: { skewed: { n1: -100 }, after: { n1: 0 } } });
   scene.expectHealed();
 });
 
-test('a drift is observed on a node that is slow to apply it', async () => {
+test('a clock drift is observed even on a node that is slow to apply it', async () => {
   const scene = new NemesisFixture(3000);
   const skew = scene.host.skew.bind(scene.host);
   scene.host.skew = async (...given) => {
@@ -79,7 +79,7 @@ test("clock faults of several lanes add up, and healing one keeps the other's of
   expect(drifted).toMatchObject({ observed: true });
   // The drift adds a tenth of the 1000 ms since it began. Only that amount remains once the other skew is healed.
   const at = (value: typeof ahead, when: string) =>
-    Number(field(field(field(value, 'evidence'), when), 'n1'));
+    Number(memberNamed(memberNamed(memberNamed(value, 'evidence'), when), 'n1'));
   expect(Math.abs(at(ahead, 'skewed') - 900)).toBeLessThan(1);
   expect(Math.abs(at(ahead, 'after') + 100)).toBeLessThan(1);
   expect(Math.abs(at(drifted, 'skewed') + 200)).toBeLessThan(1);
@@ -100,7 +100,7 @@ test('clock offsets are sampled per node and are never zero', async () => {
 describe('a wrong clock reading is detected', () => {
   test('a clock fault is not observed if the clock stays correct', async () => {
     const scene = new NemesisFixture(3000);
-    scene.host.incorruptible = true;
+    scene.host.ignoresFaults = true;
     await scene.run([bump(500), { ...drift, target: { node: 'n2' } }]);
     expect(stopOf(scene, 0)).toMatchObject({ observed: false, evidence: { skewed: { n1: 0 } } });
     expect(stopOf(scene, 1)).toMatchObject({ observed: false, evidence: { skewed: { n2: 0 } } });

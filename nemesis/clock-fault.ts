@@ -10,15 +10,15 @@ import type { Json, NodeId } from '../systems/contract.ts';
 import type { Clock } from './clock.ts';
 import type { Span, Target, Timing } from './entry.ts';
 import { effectFields, type Fault, type StartOptions } from './fault.ts';
-import { errorText, type Release } from './holds.ts';
+import { errorText, type ReleaseHold } from './holds.ts';
 import type { Skew } from './host.ts';
-import { hittable, targetText } from './node-fault.ts';
+import { targetsInStates, targetText } from './node-fault.ts';
 import { lengthOf, type Random } from './random.ts';
 
 /** Defaults for the mode-specific parameters of an entry. */
 export const CLOCK_DEFAULTS = { offset: fixedSpan(500), drift: fixedSpan(0.02), period: 200 } as const;
 /** Tolerance of a clock reading: an absolute part in ms plus a fraction of the requested skew. */
-const TOLERANCE = { ms: 1, share: 0.1 } as const;
+const READING_TOLERANCE = { ms: 1, share: 0.1 } as const;
 
 /** Smallest detectable clock error, in ms. */
 const MIN_DETECTABLE_MS = 1;
@@ -54,7 +54,7 @@ export interface StrobeEntry extends ClocksEntry {
 type ClockEntry = BumpEntry | DriftEntry | StrobeEntry;
 
 const { about, nodes } = effectFields;
-const effect = z
+const effectSchema = z
   .strictObject({
     fault: z.literal('clock'),
     about,
@@ -68,9 +68,9 @@ const effect = z
   })
   .readonly();
 
-type Skews = z.infer<typeof effect>['skews'];
+type SkewsByNode = z.infer<typeof effectSchema>['skews'];
 
-export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
+export const clock: Fault<ClockEntry, z.infer<typeof effectSchema>> = {
   name: 'clock',
   about: 'shift the clocks of nodes, change their speed, or make them jump back and forth',
   parameters: [
@@ -82,7 +82,7 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
   ],
   defaults: { target: 'one', mode: 'bump', offset: CLOCK_DEFAULTS.offset, every: 10_000, for: 3000 },
   needs: ['skew', 'clockError', 'state'],
-  effect,
+  effect: effectSchema,
   recorded: (entry) => ({
     target: targetText(entry.target),
     mode: entry.mode,
@@ -91,14 +91,14 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
   }),
 
   async aim(entry, options) {
-    const hit = await hittable(entry.target, ['up', 'paused', 'down'], options);
+    const hit = await targetsInStates(entry.target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const { nodes } = hit;
-    const skews: Skews = Object.fromEntries(
+    const skews: SkewsByNode = Object.fromEntries(
       nodes.map((node) => [
         node,
         entry.mode === 'drift'
-          ? { offset: 0, rate: 1 + shareOf(entry.drift, options.random) }
+          ? { offset: 0, rate: 1 + drawDrift(entry.drift, options.random) }
           : { offset: offsetOf(entry.offset, options.random), rate: 1 },
       ]),
     );
@@ -120,7 +120,7 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
     // A busy node starts to drift up to this many ms later than requested, and then stays behind the expected error.
     const delay = options.clock.now() - requested;
     const slackOf = (node: NodeId): number => delay * Math.abs(skews[node]!.rate - 1);
-    const first = await readings(nodes, options);
+    const first = await readClocks(nodes, options);
     let last: readonly ClockReading[] = [];
     let after: readonly ClockReading[] = [];
     return {
@@ -128,15 +128,15 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
       async stop() {
         try {
           await strobe.settle();
-          last = await readings(nodes, options);
+          last = await readClocks(nodes, options);
         } finally {
           await strobe.stop();
         }
-        after = await readings(nodes, options);
+        after = await readClocks(nodes, options);
       },
       observe() {
         const all = [...first, ...last, ...after];
-        const wrong = all.filter((reading) => !isRight(reading, slackOf(reading.node)));
+        const wrong = all.filter((reading) => !isWithinTolerance(reading, slackOf(reading.node)));
         const problem = all.find((reading) => reading.problem !== undefined)?.problem;
         const evidence = {
           skewed: readingsAsJson(last),
@@ -151,7 +151,7 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
         if (telling.length === 0 && wrong.length === 0 && problem === undefined) {
           return { observed: false, idle: true, evidence };
         }
-        const observed = problem === undefined && wrong.length === 0 && telling.some(isShown);
+        const observed = problem === undefined && wrong.length === 0 && telling.some(showsExpectedError);
         return { observed, evidence };
       },
     };
@@ -160,17 +160,17 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
 
 /** Alternately applies and releases a clock skew. With a period of 0, applies the skew once. */
 class Strobe {
-  readonly #hold: () => Promise<Release>;
+  readonly #hold: () => Promise<ReleaseHold>;
   readonly #period: number;
   readonly #clock: Clock;
   readonly #stopController = new AbortController();
-  #release: Release | undefined;
+  #release: ReleaseHold | undefined;
   #jumping: Promise<void> = Promise.resolve();
   #failure: unknown;
   /** Number of clock jumps in either direction. */
   jumps = 0;
 
-  constructor(hold: () => Promise<Release>, period: number, clock: Clock) {
+  constructor(hold: () => Promise<ReleaseHold>, period: number, clock: Clock) {
     this.#hold = hold;
     this.#period = period;
     this.#clock = clock;
@@ -179,7 +179,7 @@ class Strobe {
   async start(): Promise<void> {
     await this.#applySkew();
     if (this.#period > 0)
-      this.#jumping = this.#jump().catch((error: unknown) => void (this.#failure = error));
+      this.#jumping = this.#alternate().catch((error: unknown) => void (this.#failure = error));
   }
 
   /** Stops jumping and leaves the clocks skewed. */
@@ -195,7 +195,7 @@ class Strobe {
     await this.#releaseSkew();
   }
 
-  async #jump(): Promise<void> {
+  async #alternate(): Promise<void> {
     const { signal } = this.#stopController;
     for (;;) {
       await this.#clock.sleepUntil(this.#clock.now() + this.#period, signal);
@@ -227,12 +227,15 @@ interface ClockReading {
   readonly wanted: number;
 }
 
-function readings(nodes: readonly NodeId[], { host, holds }: StartOptions): Promise<readonly ClockReading[]> {
+function readClocks(
+  nodes: readonly NodeId[],
+  { host, holds }: StartOptions,
+): Promise<readonly ClockReading[]> {
   const read = async (node: NodeId): Promise<ClockReading> => {
     const before = holds.clockError(node);
     try {
       const error = host.state(node) === 'up' ? await host.clockError?.(node) : undefined;
-      return { node, error, wanted: nearest(error, [before, holds.clockError(node)]) };
+      return { node, error, wanted: clampToExpected(error, [before, holds.clockError(node)]) };
     } catch (cause) {
       return { node, error: undefined, problem: errorText(cause), wanted: before };
     }
@@ -241,15 +244,15 @@ function readings(nodes: readonly NodeId[], { host, holds }: StartOptions): Prom
 }
 
 /** Clamps the measured error to the range between the errors expected before and after the reading. */
-function nearest(error: number | undefined, [before, after]: readonly [number, number]): number {
+function clampToExpected(error: number | undefined, [before, after]: readonly [number, number]): number {
   return error === undefined
     ? after
     : Math.min(Math.max(before, after), Math.max(Math.min(before, after), error));
 }
 
 /** Returns whether the reading is missing or within the tolerance, plus `slack` ms, of the expected error. */
-function isRight({ error, wanted }: ClockReading, slack: number): boolean {
-  const tolerance = TOLERANCE.ms + Math.abs(wanted) * TOLERANCE.share + slack;
+function isWithinTolerance({ error, wanted }: ClockReading, slack: number): boolean {
+  const tolerance = READING_TOLERANCE.ms + Math.abs(wanted) * READING_TOLERANCE.share + slack;
   return error === undefined || Math.abs(error - wanted) <= tolerance;
 }
 
@@ -262,7 +265,7 @@ function isDetectable({ error, wanted }: ClockReading): boolean {
 }
 
 /** Returns whether the reading differs from the expected error by less than half of that error. */
-function isShown({ error = 0, wanted }: ClockReading): boolean {
+function showsExpectedError({ error = 0, wanted }: ClockReading): boolean {
   return Math.abs(error - wanted) < Math.abs(wanted) / 2;
 }
 
@@ -275,16 +278,16 @@ function readingsAsJson(readings: readonly ClockReading[]): { readonly [node: No
 /** Picks a random offset. An offset of 0 is replaced by the end of the span that is farther from 0. */
 function offsetOf(offset: Span, random: Random): number {
   const drawn = lengthOf(offset, random);
-  return drawn === 0 ? farthest(offset) : drawn;
+  return drawn === 0 ? largestMagnitude(offset) : drawn;
 }
 
-function shareOf(drift: Span, random: Random): number {
+function drawDrift(drift: Span, random: Random): number {
   const steps = 10_000;
   const drawn = drift.min + ((drift.max - drift.min) * random.int(steps + 1)) / steps;
-  return Math.abs(drawn) < 1e-6 ? farthest(drift) : drawn;
+  return Math.abs(drawn) < 1e-6 ? largestMagnitude(drift) : drawn;
 }
 
-function farthest({ min, max }: Span): number {
+function largestMagnitude({ min, max }: Span): number {
   return Math.abs(min) > Math.abs(max) ? min : max;
 }
 

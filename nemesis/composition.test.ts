@@ -23,12 +23,12 @@ test('clock offsets add up, including accumulated drift', () => {
   expect(combineSkews([drifting], 3000)).toEqual({ offset: 1000, rate: 1.5, since: 3000 });
 });
 
-test('a clock keeps running, however many faults slow it down', () => {
+test('a clock never stops, however many faults slow it down', () => {
   const slow = { offset: 0, rate: 0.5, since: 0 };
   expect(combineSkews([slow, slow, slow], 0).rate).toBeGreaterThan(0);
 });
 
-test('the most severe disk fault wins, and slow ones add up', () => {
+test('of overlapping disk faults the most severe applies, and the delays of slow ones add up', () => {
   const slow = { kind: 'slow', delay: 20 } as const;
   expect(combineDiskFaults([slow, { kind: 'slow', delay: 5 }])).toEqual({ kind: 'slow', delay: 25 });
   expect(combineDiskFaults([slow, { kind: 'full' }])).toEqual({ kind: 'full' });

@@ -8,10 +8,10 @@
 import { z } from 'zod';
 import type { NodeId } from '../systems/contract.ts';
 import type { Target, Timing } from './entry.ts';
-import { effectFields, type Active, type Fault, type StartOptions } from './fault.ts';
-import type { End } from './holds.ts';
+import { effectFields, type ActiveFault, type Fault, type StartOptions } from './fault.ts';
+import type { StopNode } from './holds.ts';
 import type { DataLoss } from './host.ts';
-import { restartNodes, hittable, statesOf, targetText, type RestartResult } from './node-fault.ts';
+import { restartNodes, targetsInStates, statesOf, targetText, type RestartResult } from './node-fault.ts';
 
 /** SIGKILL, and a restart when `for` is over; `for: 0` restarts at once. */
 export interface CrashEntry {
@@ -21,29 +21,29 @@ export interface CrashEntry {
 }
 
 const { about, nodes } = effectFields;
-const effect = z.strictObject({ fault: z.literal('crash'), about, nodes }).readonly();
+const effectSchema = z.strictObject({ fault: z.literal('crash'), about, nodes }).readonly();
 
-export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
+export const crash: Fault<CrashEntry, z.infer<typeof effectSchema>> = {
   name: 'crash',
   about: 'kill nodes (SIGKILL) and restart them with the data on their disks',
   parameters: [{ name: 'target', about: 'which nodes' }],
   defaults: { target: 'one', every: 10_000, for: 2000 },
   needs: ['crash', 'restart', 'state'],
   canHitProcess: true,
-  effect,
+  effect: effectSchema,
   recorded: ({ target }) => ({ target: targetText(target) }),
 
   async aim({ target }, options) {
     // A node that another fault has crashed stays down until both faults have ended. A node that ended by itself is
     // skipped.
-    const hit = await hittable(target, ['up', 'paused', 'down'], options);
+    const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     return { effect: { fault: 'crash', about: hit.nodes.join(' '), nodes: hit.nodes } };
   },
 
   start({ nodes }, options) {
     const lost: Record<NodeId, DataLoss> = {};
-    const kill: End = (node) => {
+    const kill: StopNode = (node) => {
       const crashed = options.host.crash(node);
       // Record the data loss in a callback. An extra `await` would change the order of events in a simulation.
       crashed.then((loss) => loss && (lost[node] = loss)).catch(() => undefined);
@@ -59,10 +59,10 @@ export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
  */
 export async function holdNodesDown(
   nodes: readonly NodeId[],
-  end: End,
+  end: StopNode,
   lost: Readonly<Record<NodeId, DataLoss>>,
   { host, holds }: StartOptions,
-): Promise<Active> {
+): Promise<ActiveFault> {
   const release = await holds.keep(nodes, 'down', end);
   const killed = statesOf(host, nodes);
   // A node that halted because of another fault counts as killed.

@@ -65,14 +65,14 @@ function linkByLink(links: readonly Link[]): string {
   const told = links.flatMap(({ from, to }) => {
     if (!isCut(to, from)) return [cutText([from], [to], 'out')];
     // Describe a bidirectional cut once, at the direction that is listed first.
-    const isFirst = links.find((link) => isSame(link, from, to))!.from === from;
+    const isFirst = links.find((link) => linksEndpoints(link, from, to))!.from === from;
     return isFirst ? [cutText([from], [to], 'both')] : [];
   });
   const rest = told.length > MAX_LISTED_CUTS ? `, and ${told.length - MAX_LISTED_CUTS} more` : '';
   return told.slice(0, MAX_LISTED_CUTS).join(', ') + rest;
 }
 
-function isSame({ from, to }: Link, one: Endpoint, other: Endpoint): boolean {
+function linksEndpoints({ from, to }: Link, one: Endpoint, other: Endpoint): boolean {
   return (from === one && to === other) || (from === other && to === one);
 }
 

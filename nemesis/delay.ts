@@ -20,7 +20,7 @@ export interface DelayEntry {
 }
 
 const { about, links } = effectFields;
-const effect = z
+const effectSchema = z
   .strictObject({
     fault: z.literal('delay'),
     about,
@@ -30,7 +30,7 @@ const effect = z
   })
   .readonly();
 
-export const delay: Fault<DelayEntry, z.infer<typeof effect>> = {
+export const delay: Fault<DelayEntry, z.infer<typeof effectSchema>> = {
   name: 'delay',
   about: 'delay messages by a fixed time plus random jitter',
   parameters: [
@@ -40,7 +40,7 @@ export const delay: Fault<DelayEntry, z.infer<typeof effect>> = {
   ],
   defaults: { links: 'nodes', delay: 50, jitter: 0, every: 10_000, for: 5000 },
   needs: ['shape', 'counters'],
-  effect,
+  effect: effectSchema,
   recorded: ({ links, delay, jitter }) => ({ links, delay, jitter }),
 
   async aim({ links, delay, jitter }, { host }) {

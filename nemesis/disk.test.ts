@@ -37,7 +37,7 @@ test('a node that halts on a failing disk is restarted on the healthy disk', asy
 
 test('a node that keeps running through a disk fault is not restarted', async () => {
   const scene = new NemesisFixture(3000, 3);
-  scene.host.careless = true;
+  scene.host.survivesDiskFaults = true;
   await scene.run([diskOf('n1', 'full', timing)]);
   expect(scene.host.log).toEqual(['1001 trouble n1 full', '2002 trouble n1 none']);
   expect(stopOf(scene)).toMatchObject({
@@ -55,9 +55,9 @@ test('a disk fault is not observed if the node did not use its disk', async () =
   scene.expectHealed();
 });
 
-test('a disk fault without effect is detected', async () => {
+test('a disk fault that the host did not apply is reported as not observed', async () => {
   const scene = new NemesisFixture(3000);
-  scene.host.incorruptible = true;
+  scene.host.ignoresFaults = true;
   await scene.run([diskOf('n1', 'fail', timing)]);
   expect(stopOf(scene)).toMatchObject({ observed: false, evidence: { disks: { n1: { failed: 0 } } } });
   expect(stopOf(scene)).not.toHaveProperty('idle');
@@ -66,7 +66,7 @@ test('a disk fault without effect is detected', async () => {
 describe('together with other lanes', () => {
   test('a disk that is both slow and failing fails, and both faults count as observed', async () => {
     const scene = new NemesisFixture(5000);
-    scene.host.careless = true;
+    scene.host.survivesDiskFaults = true;
     await scene.run([
       diskOf('n1', 'fail', clockTiming(9999, 3000, 500)),
       diskOf('n1', 'slow', clockTiming(9999, 1000, 1000)),
@@ -100,7 +100,7 @@ describe('together with other lanes', () => {
     scene.expectHealed();
   });
 
-  test('a halted node counts as paused or crashed', async () => {
+  test('crashing or pausing a node that a disk fault has halted causes no error', async () => {
     const scene = new NemesisFixture(5000);
     await scene.run([
       diskOf('n1', 'fail', clockTiming(9999, 1000, 1000)),

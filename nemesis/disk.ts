@@ -11,12 +11,12 @@ import type { NodeId } from '../systems/contract.ts';
 import { effectFields, type Fault } from './fault.ts';
 import { errorText } from './holds.ts';
 import type { DiskCounters, DiskFault, NemesisHost, NodeState } from './host.ts';
-import { hittable, statesOf, targetText } from './node-fault.ts';
+import { targetsInStates, statesOf, targetText } from './node-fault.ts';
 
 /** Default extra delay of a sync on a slow disk, in ms. */
 export const SLOW_DISK = 100;
 
-type Counters = { readonly [node: NodeId]: DiskCounters };
+type CountersByNode = { readonly [node: NodeId]: DiskCounters };
 
 export interface SlowDiskEntry {
   readonly fault: 'disk';
@@ -35,7 +35,7 @@ export interface FailingDiskEntry {
 }
 
 const { about, nodes } = effectFields;
-const effect = z
+const effectSchema = z
   .strictObject({
     fault: z.literal('disk'),
     about,
@@ -48,7 +48,7 @@ const effect = z
   })
   .readonly();
 
-export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect>> = {
+export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effectSchema>> = {
   name: 'disk',
   about: 'make the disks of nodes slow, failing or full',
   parameters: [
@@ -58,7 +58,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
   ],
   defaults: { target: 'one', trouble: 'slow', delay: SLOW_DISK, every: 10_000, for: 3000 },
   needs: ['trouble', 'diskCounters', 'state', 'restart'],
-  effect,
+  effect: effectSchema,
   recorded: (entry) => ({
     target: targetText(entry.target),
     trouble: entry.trouble,
@@ -66,7 +66,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
   }),
 
   async aim(entry, options) {
-    const hit = await hittable(entry.target, ['up', 'paused', 'down'], options);
+    const hit = await targetsInStates(entry.target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const trouble: DiskFault =
       entry.trouble === 'slow' ? { kind: 'slow', delay: entry.delay } : { kind: entry.trouble };
@@ -76,7 +76,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
 
   async start({ nodes, trouble }, { host, holds }) {
     let blind: string | undefined;
-    const read = async (): Promise<Counters | undefined> => {
+    const read = async (): Promise<CountersByNode | undefined> => {
       try {
         return await countersOf(host, nodes);
       } catch (error) {
@@ -89,7 +89,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
     const before = await read();
     const release = await holds.trouble(nodes, trouble);
     const begun = await read();
-    let after: Counters | undefined;
+    let after: CountersByNode | undefined;
     let during: { readonly [node: NodeId]: NodeState } = {};
     return {
       targets: nodes,
@@ -119,7 +119,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
   },
 };
 
-async function countersOf(host: NemesisHost, nodes: readonly NodeId[]): Promise<Counters> {
+async function countersOf(host: NemesisHost, nodes: readonly NodeId[]): Promise<CountersByNode> {
   const { diskCounters } = host;
   if (diskCounters === undefined) throw new Error('this host has no disk counters');
   return Object.fromEntries(

@@ -10,7 +10,7 @@ import type { Json } from '../systems/contract.ts';
 import { effectFields, type Fault } from './fault.ts';
 import { NothingToDo } from './host.ts';
 import { errorText } from './holds.ts';
-import { hittable, targetText } from './node-fault.ts';
+import { targetsInStates, targetText } from './node-fault.ts';
 
 /** Runs the action named `run` in the program's description. `for` only sets when the fault counts as ended. */
 export interface DoEntry {
@@ -21,7 +21,7 @@ export interface DoEntry {
 }
 
 const { about, nodes } = effectFields;
-const effect = z
+const effectSchema = z
   .strictObject({
     fault: z.literal('do'),
     about,
@@ -31,7 +31,7 @@ const effect = z
   })
   .readonly();
 
-export const doFault: Fault<DoEntry, z.infer<typeof effect>> = {
+export const doFault: Fault<DoEntry, z.infer<typeof effectSchema>> = {
   name: 'do',
   about: 'run an action of the system, such as promoting a standby or adding a member',
   parameters: [
@@ -41,11 +41,11 @@ export const doFault: Fault<DoEntry, z.infer<typeof effect>> = {
   defaults: { run: '', target: 'one', every: 20_000, for: 0 },
   needs: ['act', 'state'],
   needsRunningNode: true,
-  effect,
+  effect: effectSchema,
   recorded: ({ run, target }) => ({ run, target: targetText(target) }),
 
   async aim({ run, target }, options) {
-    const hit = await hittable(target, ['up'], options);
+    const hit = await targetsInStates(target, ['up'], options);
     if ('skipped' in hit) return hit;
     return { effect: { fault: 'do', about: `${run} on ${hit.nodes.join(' ')}`, nodes: hit.nodes, run } };
   },
@@ -71,15 +71,15 @@ export const doFault: Fault<DoEntry, z.infer<typeof effect>> = {
         // Actions are not undone.
       },
       observe() {
-        const [isDone, hasFailed] = [hasAny(answers), hasAny(errors)];
+        const [isDone, hasFailed] = [hasFields(answers), hasFields(errors)];
         return {
           observed: isDone && !hasFailed,
           ...(!isDone && !hasFailed && { idle: true as const }),
-          evidence: { answers, ...(hasFailed && { errors }), ...(hasAny(idle) && { idle }) },
+          evidence: { answers, ...(hasFailed && { errors }), ...(hasFields(idle) && { idle }) },
         };
       },
     };
   },
 };
 
-const hasAny = (told: object): boolean => Object.keys(told).length > 0;
+const hasFields = (told: object): boolean => Object.keys(told).length > 0;

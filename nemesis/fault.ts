@@ -55,7 +55,7 @@ export interface StartOptions {
 }
 
 /** An active fault. */
-export interface Active {
+export interface ActiveFault {
   /** The affected nodes, shown in the timeline. For a partition, the isolated side. Can be empty. */
   readonly targets: readonly NodeId[];
   /** Nodes that may legitimately halt while the fault is active, or at any later time if the fault is irreversible. */
@@ -63,10 +63,10 @@ export interface Active {
   /** Undoes the fault, except for changes that another fault still needs. */
   stop(): Promise<void>;
   /** Reports whether the fault took effect. Called after `stop`, even if `stop` failed. */
-  observe(): Observation;
+  observe(): FaultObservation;
 }
 
-export interface Observation {
+export interface FaultObservation {
   readonly observed: boolean;
   /** The fault had nothing to affect, so there is no evidence either way. */
   readonly idle?: true;
@@ -77,7 +77,7 @@ export interface Observation {
 /** An entry's parameters. Distributes over unions. */
 type ParametersOf<E extends AnyEntry> = E extends AnyEntry ? Omit<E, 'fault' | 'timing'> : never;
 
-interface Parameter {
+interface FaultParameter {
   readonly name: string;
   readonly about: string;
 }
@@ -85,7 +85,7 @@ interface Parameter {
 export interface Fault<Entry extends AnyEntry, Effect extends AnyEffect> {
   readonly name: Entry['fault'];
   readonly about: string;
-  readonly parameters: readonly Parameter[];
+  readonly parameters: readonly FaultParameter[];
   /** Default values of an entry, with times in ms. */
   readonly defaults: ParametersOf<Entry> & { readonly every: number; readonly for: number };
   /** Host methods that the fault requires. */
@@ -107,5 +107,5 @@ export interface Fault<Entry extends AnyEntry, Effect extends AnyEffect> {
   recorded(entry: Entry): { readonly [name: string]: Json };
   aim(entry: Entry, options: AimOptions): Promise<AimResult<Effect>>;
   /** Resolves when the fault is active. On rejection, partial changes have been undone. */
-  start(effect: Effect, options: StartOptions): Promise<Active>;
+  start(effect: Effect, options: StartOptions): Promise<ActiveFault>;
 }

@@ -10,7 +10,7 @@ import { crash } from './crash.ts';
 import { delay } from './delay.ts';
 import { disk } from './disk.ts';
 import { doFault } from './do.ts';
-import type { Active, AimResult, AimOptions, Fault, StartOptions } from './fault.ts';
+import type { ActiveFault, AimResult, AimOptions, Fault, StartOptions } from './fault.ts';
 import { flip } from './flip.ts';
 import { hold } from './hold.ts';
 import { packet } from './packet.ts';
@@ -53,11 +53,11 @@ function faultOf<N extends FaultName>(name: N): Fault<EntryOf<N>, EffectOf<N>> {
   return faults[name];
 }
 
-export function aim(entry: NemesisEntry, options: AimOptions): Promise<AimResult<Effect>> {
+export function aimFault(entry: NemesisEntry, options: AimOptions): Promise<AimResult<Effect>> {
   return faultOf(entry.fault).aim(entry, { ...options, host: limitedTo(options.host, entry.among) });
 }
 
-export function start(effect: Effect, options: StartOptions): Promise<Active> {
+export function startFault(effect: Effect, options: StartOptions): Promise<ActiveFault> {
   return faultOf(effect.fault).start(effect, options);
 }
 

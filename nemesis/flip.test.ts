@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { parseSchedule } from './recorded.ts';
-import { clockTiming, crashOf, diskOf, field, flipOf, NemesisFixture } from './testing/scene.ts';
+import { clockTiming, crashOf, diskOf, memberNamed, flipOf, NemesisFixture } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 500, 1000);
 
-test('a bit is flipped while the node is down, a node that notices stays down, and everything else is healed', async () => {
+test('a bit is flipped while the node is down, a node that detects the damage stays down, and everything else is healed', async () => {
   const scene = new NemesisFixture(3000, 3);
   await scene.run([flipOf({ node: 'n2' }, timing)]);
   expect(scene.host.log).toEqual(['1001 crash n2', '1002 flip n2']);
@@ -31,7 +31,7 @@ async function happenedOf(like: NemesisFixture): Promise<{ where: number }> {
 
 test('a node that does not notice a flipped bit keeps serving', async () => {
   const scene = new NemesisFixture(3000);
-  scene.host.careless = true;
+  scene.host.survivesDiskFaults = true;
   await scene.run([flipOf({ node: 'n2' }, timing)]);
   expect(scene.of('ok', 'flip.stop')[0]!.value).toMatchObject({
     observed: true,
@@ -51,7 +51,7 @@ test('bit flips affect at most a minority of nodes, across a run and all lanes',
     scene.host.log.filter((line) => line.includes('flip')).map((line) => line.split(' ')[2]),
   );
   expect(flipped.size).toBe(2);
-  const skipped = scene.of('ok', 'flip.start').map(({ value }) => field(value, 'skipped'));
+  const skipped = scene.of('ok', 'flip.start').map(({ value }) => memberNamed(value, 'skipped'));
   expect(
     skipped.some((why) =>
       /^n\d, n\d already had a bit flipped; adding n\d.* would exceed a minority$/.test(String(why)),
@@ -79,7 +79,7 @@ test('a flip on an empty disk has no effect, and does not count against the mino
   scene.expectHealed();
 });
 
-test('a node lost to a flipped bit stays down, whatever other faults do to it', async () => {
+test('a node that halted on a flipped bit stays down, whatever other faults target it', async () => {
   const scene = new NemesisFixture(8000);
   await scene.run([
     flipOf({ node: 'n2' }, timing),
@@ -110,7 +110,7 @@ test('a replay flips the same bits', async () => {
   const again = new NemesisFixture(3000);
   await again.replay(parsed.schedule);
   const places = (of: NemesisFixture) =>
-    field(field(of.of('ok', 'flip.stop')[0]!.value, 'evidence'), 'places');
+    memberNamed(memberNamed(of.of('ok', 'flip.stop')[0]!.value, 'evidence'), 'places');
   expect(places(again)).toEqual(places(scene));
   expect(Object.keys(places(scene) as object)).toHaveLength(2);
 });

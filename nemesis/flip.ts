@@ -12,8 +12,8 @@ import type { Target, Timing } from './entry.ts';
 import type { NodeId } from '../systems/contract.ts';
 import { effectFields, type Fault } from './fault.ts';
 import { minorityOf } from './grudge.ts';
-import { hittable, statesOf, targetText } from './node-fault.ts';
-import { undo } from './shared-holds.ts';
+import { targetsInStates, statesOf, targetText } from './node-fault.ts';
+import { releaseAfterError } from './shared-holds.ts';
 
 /** Number of possible values of `where`, chosen so that JSON represents each value exactly. */
 const POSITION_RESOLUTION = 2 ** 30;
@@ -26,7 +26,7 @@ export interface FlipEntry {
 }
 
 const { about, nodes } = effectFields;
-const effect = z
+const effectSchema = z
   .strictObject({
     fault: z.literal('flip'),
     about,
@@ -36,18 +36,18 @@ const effect = z
   })
   .readonly();
 
-export const flip: Fault<FlipEntry, z.infer<typeof effect>> = {
+export const flip: Fault<FlipEntry, z.infer<typeof effectSchema>> = {
   name: 'flip',
   about: 'flip a bit in stored data, on at most a minority of nodes per run',
   parameters: [{ name: 'target', about: 'which nodes' }],
   defaults: { target: 'one', every: 20_000, for: 1000 },
   needs: ['flip', 'crash', 'restart', 'state'],
-  effect,
+  effect: effectSchema,
   recorded: ({ target }) => ({ target: targetText(target) }),
 
   async aim({ target }, options) {
     const { host, holds, random } = options;
-    const hit = await hittable(target, ['up', 'paused', 'down'], options);
+    const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const most = minorityOf(host.nodes.length);
     const nodes = hit.nodes.filter((node) => holds.markCorrupt(node, most));
@@ -76,7 +76,7 @@ export const flip: Fault<FlipEntry, z.infer<typeof effect>> = {
         if (places[node] !== null) holds.damaged(node);
       }
     } catch (error) {
-      await undo(release, error);
+      await releaseAfterError(release, error);
       throw error;
     }
     const hit = nodes.filter((node) => places[node] !== null);

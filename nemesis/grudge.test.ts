@@ -100,7 +100,7 @@ describe('majorities-ring', () => {
   });
 });
 
-test('in a bridge, one node reaches all others, which reach only their half and the bridge', () => {
+test('in a bridge partition, one node reaches all others, which reach only their half and the bridge', () => {
   fc.assert(
     fc.property(seeds, counts, (seed, count) => {
       const nodes = named(count);
@@ -141,7 +141,7 @@ test('the sizes of a majority and its minority add up to all nodes', () => {
   }
 });
 
-test('every node is isolated by some seed', () => {
+test('for every node, some seed generates a partition that isolates it', () => {
   const alone = new Set<string>();
   for (let seed = 0; seed < 50; seed++) {
     for (const node of draw('majority-minority', 5, { seed })!.isolated) alone.add(node);

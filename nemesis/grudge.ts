@@ -96,25 +96,25 @@ export function grudge(shape: PartitionShape, options: GrudgeOptions): Grudge | 
     // [n1] | n2 ─ n3 ─ n4 ─ n5
     case 'one':
     case 'isolate-leader':
-      return isolate(options.isolated, nodes, direction);
+      return isolationCuts(options.isolated, nodes, direction);
 
     // [n4 ─ n2] | n1 ─ n3 ─ n5
     case 'random-halves':
-      return isolate(pickNodes(nodes, Math.floor(nodes.length / 2), random), nodes, direction);
+      return isolationCuts(pickNodes(nodes, Math.floor(nodes.length / 2), random), nodes, direction);
 
     // [n4 ─ n2] | n1 ─ n3 ─ n5     with 4 nodes: [n3] | n1 ─ n2 ─ n4
     case 'majority-minority':
-      return isolate(pickNodes(nodes, minorityOf(nodes.length), random), nodes, direction);
+      return isolationCuts(pickNodes(nodes, minorityOf(nodes.length), random), nodes, direction);
 
     // [n4] | n1 ─ n2 ─ n3 ─ n5     with 7 nodes, two are isolated
     case 'minority-third':
-      return isolate(pickNodes(nodes, Math.floor((nodes.length - 1) / 3), random), nodes, direction);
+      return isolationCuts(pickNodes(nodes, Math.floor((nodes.length - 1) / 3), random), nodes, direction);
 
     case 'majorities-ring':
-      return ring(shuffled(nodes, random));
+      return ringCuts(shuffled(nodes, random));
 
     case 'bridge':
-      return bridge(nodes, shuffled(nodes, random), direction);
+      return bridgeCuts(nodes, shuffled(nodes, random), direction);
 
     // clients | [n1] ─ n2 ─ n3
     case 'clients': {
@@ -154,7 +154,7 @@ export function linkText({ from, to }: Link): string {
   return `${from}→${to}`;
 }
 
-function isolate(
+function isolationCuts(
   isolated: readonly NodeId[],
   nodes: readonly NodeId[],
   direction: Direction,
@@ -174,7 +174,7 @@ function isolate(
  *
  * The halves are as equal as possible. With an even number of nodes, the isolated half is the smaller one.
  */
-function bridge(nodes: readonly NodeId[], order: readonly NodeId[], direction: Direction): Grudge {
+function bridgeCuts(nodes: readonly NodeId[], order: readonly NodeId[], direction: Direction): Grudge {
   const half = Math.floor((order.length - 1) / 2);
   const left = inNodeOrder(order.slice(0, half), nodes);
   const middle = order[half]!;
@@ -196,7 +196,7 @@ function bridge(nodes: readonly NodeId[], order: readonly NodeId[], direction: D
  * With 3 nodes, the two neighbours would be all the other nodes, so the ring is one-way: each node receives
  * only from its predecessor.
  */
-function ring(order: readonly NodeId[]): Grudge {
+function ringCuts(order: readonly NodeId[]): Grudge {
   const count = order.length;
   const reach = Math.ceil((majorityOf(count) - 1) / 2);
   const hears = (ahead: number): boolean =>

@@ -16,16 +16,16 @@ export interface HoldEntry {
 }
 
 const { about, nodes } = effectFields;
-const effect = z.strictObject({ fault: z.literal('hold'), about, nodes }).readonly();
+const effectSchema = z.strictObject({ fault: z.literal('hold'), about, nodes }).readonly();
 
-export const hold: Fault<HoldEntry, z.infer<typeof effect>> = {
+export const hold: Fault<HoldEntry, z.infer<typeof effectSchema>> = {
   name: 'hold',
   about: 'delay the thread that reaches a moment, such as the entry of a function',
   parameters: [],
   defaults: { target: 'trigger', every: 1000, for: 20 },
   needs: ['holdAt'],
   prolongsWait: true,
-  effect,
+  effect: effectSchema,
   recorded: () => ({}),
 
   async aim(_, { trigger }) {

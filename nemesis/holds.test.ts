@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Holds, type Release } from './holds.ts';
+import { Holds, type ReleaseHold } from './holds.ts';
 import type { Link } from './host.ts';
 import { MemoryHost } from './testing/memory-host.ts';
 import { VirtualClock } from './testing/virtual-clock.ts';
@@ -48,7 +48,7 @@ test(
 );
 
 test(
-  'a link has the cut mode of the first lane, and then that of the next, without a gap',
+  "a link that two lanes cut has the first lane's mode and then the second's, without being healed in between",
   within(async ({ host, holds }) => {
     const first = await holds.cut(links('n1→n2'), 'stall');
     const second = await holds.cut(links('n1→n2'), 'reset');
@@ -84,7 +84,7 @@ test.each<{ name: string; steps: string; states: string }>([
   { name: 'one after the other', steps: '+P -P +C -C', states: 'paused up down up' },
 ])('overlapping node faults ($name) give the states $states', ({ steps, states }) =>
   within(async ({ host, holds }) => {
-    const held = new Map<string, Release>();
+    const held = new Map<string, ReleaseHold>();
     const seen: string[] = [];
     for (const step of steps.split(' ')) {
       const lane = step[1]!;
@@ -170,12 +170,12 @@ test(
 );
 
 test(
-  'a paused node may be killed at a moment while it restarts',
+  'a node can be killed at a moment during its restart, even while it is paused',
   within(async ({ host, holds }) => {
     await holds.keep(['n1'], 'paused');
     const first = await holds.keep(['n1'], 'down');
     const restart = host.restart.bind(host);
-    let second: Promise<Release> | undefined;
+    let second: Promise<ReleaseHold> | undefined;
     host.restart = async (node) => {
       await restart(node);
       if (second !== undefined) return;

@@ -21,26 +21,26 @@ import type { NodeId } from '../systems/contract.ts';
 import type { Clock } from './clock.ts';
 import { combineShapes, combineSkews, combineDiskFaults, errorAt, type SkewSince } from './composition.ts';
 import type { CutMode, DiskFault, Link, NemesisHost, Shape, Skew } from './host.ts';
-import { errorText, SharedHolds, undo, type Release } from './shared-holds.ts';
+import { errorText, SharedHolds, releaseAfterError, type ReleaseHold } from './shared-holds.ts';
 
-export type { Release };
+export type { ReleaseHold };
 export { errorText };
 
 /** The state that all holds on a node together require. */
 export type RequiredState = 'up' | 'paused' | 'down';
 
 /** A function that stops a node, such as a crash or a graceful shutdown. */
-export type End = (node: NodeId) => Promise<unknown>;
+export type StopNode = (node: NodeId) => Promise<unknown>;
 
 interface NodeHold {
   readonly nodes: readonly NodeId[];
   readonly wanted: 'paused' | 'down';
   /** Brings the node down. If several lanes hold the node down, the first lane's function is used. */
-  readonly end: End;
+  readonly end: StopNode;
 }
 
 /** Number of attempts to undo all faults before the remaining errors are reported. */
-const ATTEMPTS = 3;
+const MAX_HEAL_ATTEMPTS = 3;
 
 export class Holds {
   readonly #host: NemesisHost;
@@ -56,14 +56,14 @@ export class Holds {
   readonly #failingCounts = new Map<NodeId, number>();
   /** Nodes that had not ended when their disk began to fail. If such a node halts, the nemesis must restart it. */
   readonly #excusedNodes = new Set<NodeId>();
-  readonly #corrupted = new Set<NodeId>();
-  readonly #damaged = new Set<NodeId>();
+  readonly #corruptedNodes = new Set<NodeId>();
+  readonly #damagedNodes = new Set<NodeId>();
   /** Nodes whose restart is waiting for them to become ready. */
   readonly #restartingNodes = new Set<NodeId>();
   /** Nodes that are suspended at a fault's trigger point (a moment). */
   readonly atMoment = new Set<NodeId>();
   /** The latest operation on each node, used to serialize operations. */
-  readonly #last = new Map<NodeId, Promise<unknown>>();
+  readonly #lastOperation = new Map<NodeId, Promise<unknown>>();
 
   constructor(host: NemesisHost, clock: Clock) {
     this.#host = host;
@@ -96,19 +96,19 @@ export class Holds {
   }
 
   /** `cut`, `shape`, `skew`, `trouble` and `keep` resolve when the fault is active, and undo it before rejecting. */
-  cut(links: readonly Link[], mode: CutMode): Promise<Release> {
+  cut(links: readonly Link[], mode: CutMode): Promise<ReleaseHold> {
     return this.#cuts.hold(links, mode);
   }
 
-  shape(links: readonly Link[], shape: Shape): Promise<Release> {
+  shape(links: readonly Link[], shape: Shape): Promise<ReleaseHold> {
     return this.#shapes.hold(links, shape);
   }
 
-  async skew(skewed: readonly { readonly node: NodeId; readonly skew: Skew }[]): Promise<Release> {
+  async skew(skewed: readonly { readonly node: NodeId; readonly skew: Skew }[]): Promise<ReleaseHold> {
     const since = this.#clock.now();
-    const taken: Release[] = [];
+    const taken: ReleaseHold[] = [];
     // A hold that fails to release stays in `taken`, so the next call retries it.
-    const release: Release = async () => {
+    const release: ReleaseHold = async () => {
       for (let last = taken.at(-1); last !== undefined; last = taken.at(-1)) {
         await last();
         taken.pop();
@@ -118,30 +118,30 @@ export class Holds {
       for (const { node, skew } of skewed)
         taken.push(await this.#skews.hold([node], extendObject(skew, { since })));
     } catch (error) {
-      await undo(release, error);
+      await releaseAfterError(release, error);
       throw error;
     }
     return release;
   }
 
-  async trouble(nodes: readonly NodeId[], trouble: DiskFault): Promise<Release> {
+  async trouble(nodes: readonly NodeId[], trouble: DiskFault): Promise<ReleaseHold> {
     if (trouble.kind === 'slow') return this.#diskFaults.hold(nodes, trouble);
     for (const node of nodes) {
       this.#failingCounts.set(node, (this.#failingCounts.get(node) ?? 0) + 1);
       if (!isEnded(this.#host, node)) this.#excusedNodes.add(node);
     }
     let well = false;
-    const recover: Release = () => {
+    const recover: ReleaseHold = () => {
       for (const node of well ? [] : nodes)
         this.#failingCounts.set(node, (this.#failingCounts.get(node) ?? 1) - 1);
       well = true;
-      return this.#settle(nodes);
+      return this.#reconcileAll(nodes);
     };
-    let release: Release;
+    let release: ReleaseHold;
     try {
       release = await this.#diskFaults.hold(nodes, trouble);
     } catch (error) {
-      await undo(recover, error);
+      await releaseAfterError(recover, error);
       throw error;
     }
     return async () => {
@@ -154,13 +154,13 @@ export class Holds {
   async keep(
     nodes: readonly NodeId[],
     wanted: 'paused' | 'down',
-    end: End = (node) => this.#host.crash(node),
-  ): Promise<Release> {
+    end: StopNode = (node) => this.#host.crash(node),
+  ): Promise<ReleaseHold> {
     const hold: NodeHold = { nodes, wanted, end };
     this.#nodes.add(hold);
-    const release: Release = () => {
+    const release: ReleaseHold = () => {
       this.#nodes.delete(hold);
-      return this.#settle(nodes);
+      return this.#reconcileAll(nodes);
     };
     // A node that is suspended at a moment during its restart can never become ready, so stop the node without waiting
     // for the restart.
@@ -169,9 +169,9 @@ export class Holds {
     );
     try {
       if (stuck.length > 0) await forEachNode(stuck, async (node) => void (await end(node)));
-      await this.#settle(nodes);
+      await this.#reconcileAll(nodes);
     } catch (error) {
-      await undo(release, error);
+      await releaseAfterError(release, error);
       throw error;
     }
     return release;
@@ -201,24 +201,24 @@ export class Holds {
 
   /** Marks a node's data as possibly corrupt. Returns false, without marking, if that would exceed `most` nodes. */
   markCorrupt(node: NodeId, most: number): boolean {
-    if (!this.#corrupted.has(node) && this.#corrupted.size >= most) return false;
-    this.#corrupted.add(node);
+    if (!this.#corruptedNodes.has(node) && this.#corruptedNodes.size >= most) return false;
+    this.#corruptedNodes.add(node);
     return true;
   }
 
   /** Nodes whose data may have been corrupted in this run. */
   get corrupted(): ReadonlySet<NodeId> {
-    return this.#corrupted;
+    return this.#corruptedNodes;
   }
 
   /** Marks a node's data as permanently corrupt, so that the node is allowed to halt. */
   damaged(node: NodeId): void {
-    this.#damaged.add(node);
+    this.#damagedNodes.add(node);
   }
 
   /** Returns whether a fault currently allows the node to halt. */
   mayHalt(node: NodeId): boolean {
-    return this.#damaged.has(node) || (this.#failingCounts.get(node) ?? 0) > 0;
+    return this.#damagedNodes.has(node) || (this.#failingCounts.get(node) ?? 0) > 0;
   }
 
   /** Undoes the faults of all lanes. Resolves with the errors of any steps that failed. Never rejects. */
@@ -232,10 +232,10 @@ export class Holds {
         await this.#diskFaults.releaseAll();
         this.#failingCounts.clear();
       },
-      () => this.#settle([...new Set([...this.#touchedNodes, ...this.#excusedNodes])]),
+      () => this.#reconcileAll([...new Set([...this.#touchedNodes, ...this.#excusedNodes])]),
     ];
     let errors: string[] = [];
-    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    for (let attempt = 0; attempt < MAX_HEAL_ATTEMPTS; attempt++) {
       errors = [];
       for (const step of steps) {
         try {
@@ -250,10 +250,10 @@ export class Holds {
   }
 
   /** Brings the nodes to their required states concurrently. Rejects only after all nodes were tried. */
-  #settle(nodes: readonly NodeId[]): Promise<void> {
+  #reconcileAll(nodes: readonly NodeId[]): Promise<void> {
     return forEachNode(nodes, (node) => {
-      const turn = (this.#last.get(node) ?? Promise.resolve()).then(() => this.#reconcile(node));
-      this.#last.set(
+      const turn = (this.#lastOperation.get(node) ?? Promise.resolve()).then(() => this.#reconcile(node));
+      this.#lastOperation.set(
         node,
         turn.catch(() => undefined),
       );
@@ -263,14 +263,14 @@ export class Holds {
 
   async #reconcile(node: NodeId): Promise<void> {
     try {
-      await this.#change(node);
+      await this.#changeState(node);
     } catch (error) {
       // A node that may halt can do so at any time, even while being started or stopped. That is not an error.
       if (this.#host.state(node) !== 'halted' || !this.mayHalt(node)) throw error;
     }
   }
 
-  async #change(node: NodeId): Promise<void> {
+  async #changeState(node: NodeId): Promise<void> {
     const host = this.#host;
     const wanted = this.wanted(node);
     const state = host.state(node);

@@ -7,8 +7,8 @@ import { limitedTo, nodeOf } from './among.ts';
 import type { Branching } from './branching.ts';
 import type { Clock } from './clock.ts';
 import type { Timing } from './entry.ts';
-import type { Active } from './fault.ts';
-import { aim, faults, parametersOf, start, type Effect, type NemesisEntry } from './faults.ts';
+import type { ActiveFault } from './fault.ts';
+import { aimFault, faults, parametersOf, startFault, type Effect, type NemesisEntry } from './faults.ts';
 import { linkText } from './grudge.ts';
 import { errorText, type Holds } from './holds.ts';
 import { pointText, type HeldNode, type Moment } from './moments/moment.ts';
@@ -20,7 +20,7 @@ import {
 } from './moments/waiting.ts';
 import { lengthOf, randomOf, subSeed, type Random } from './random.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
-import { slots } from './schedule.ts';
+import { timeSlots } from './schedule.ts';
 
 /** Node.js can fire a timer up to this many ms early, which must not move an action to before a branch. */
 const TIMER_ERROR = 2;
@@ -85,10 +85,10 @@ export class Lane {
   /** Injects the faults of `entry` until the run is over. */
   follow(entry: NemesisEntry, seed: number): Promise<void> {
     const { timing } = entry;
-    const times = this.#stream(seed, 'times');
+    const times = this.#randomStream(seed, 'times');
     return timing.kind === 'mark' || timing.kind === 'moment'
       ? this.#followTrigger(entry, timing, seed, times)
-      : this.#followSlots(entry, slots(timing, this.#context.time, times), seed);
+      : this.#followSlots(entry, timeSlots(timing, this.#context.time, times), seed);
   }
 
   /** Repeats recorded faults on the same nodes and links, at the same times or moments. */
@@ -104,7 +104,11 @@ export class Lane {
       }
       const held = await waitFor(moment, this.#context, this.#signal, faults[effect.fault].prolongsWait);
       if (held === undefined)
-        return this.#skip(f, { replay: effect.about }, await unreachedMomentText(moment, this.#context));
+        return this.#recordSkipped(
+          f,
+          { replay: effect.about },
+          await unreachedMomentText(moment, this.#context),
+        );
       if (!this.#allowsFaults) return held.release();
       const reached = { moment, held, since: at };
       try {
@@ -128,13 +132,13 @@ export class Lane {
       ...(reached !== undefined && { moment: reachedText(reached) }),
     };
     this.#record('invoke', f, asked);
-    let target: Awaited<ReturnType<typeof aim>>;
+    let target: Awaited<ReturnType<typeof aimFault>>;
     try {
-      target = await aim(entry, {
+      target = await aimFault(entry, {
         host: reached === undefined ? host : releaseIfUnresponsive(host, reached.held),
         holds,
         clients,
-        random: this.#stream(seed, `targets/${count}`),
+        random: this.#randomStream(seed, `targets/${count}`),
         clock,
         signal: this.#signal,
         trigger,
@@ -150,7 +154,11 @@ export class Lane {
     else await this.#runFault(target.effect, (now) => now + duration, injection);
   }
 
-  async #followSlots(entry: NemesisEntry, planned: ReturnType<typeof slots>, seed: number): Promise<void> {
+  async #followSlots(
+    entry: NemesisEntry,
+    planned: ReturnType<typeof timeSlots>,
+    seed: number,
+  ): Promise<void> {
     const { clock, branching } = this.#context;
     let count = 0;
     for (let next = planned.next(); next.done !== true;) {
@@ -214,7 +222,7 @@ export class Lane {
       timing.kind === 'mark'
         ? `no node reached ${timing.mark}`
         : await unreachedMomentText(timing.moment, this.#context);
-    this.#skip(`${entry.fault}.start`, parametersOf(entry), reason);
+    this.#recordSkipped(`${entry.fault}.start`, parametersOf(entry), reason);
   }
 
   /** Starts and stops a fault whose invocation is already recorded. `until` maps the start time to the end time. */
@@ -231,9 +239,9 @@ export class Lane {
       await reached.held.release();
     else if (reached) holds.atMoment.add(reached.held.node);
     if (effect.fault === 'do') for (const node of effect.nodes) this.#context.actions.add(node);
-    let active: Active;
+    let active: ActiveFault;
     try {
-      active = await start(effect, { host, holds, clients, clock, duration, waiting: reached?.held });
+      active = await startFault(effect, { host, holds, clients, clock, duration, waiting: reached?.held });
     } catch (error) {
       this.#record('info', `${effect.fault}.start`, { about: effect.about }, errorText(error));
       return;
@@ -289,7 +297,7 @@ export class Lane {
     return this.#signal.aborted || !this.#allowsFaults;
   }
 
-  #stream(seed: number, label: string): Random {
+  #randomStream(seed: number, label: string): Random {
     return randomOf(subSeed(seed, `${this.#name}/${label}`), this.#context.branching);
   }
 
@@ -297,7 +305,7 @@ export class Lane {
     return this.#context.clock.sleepUntil(ms, this.#signal);
   }
 
-  #skip(f: string, parameters: Json, reason: string): void {
+  #recordSkipped(f: string, parameters: Json, reason: string): void {
     this.#record('invoke', f, parameters);
     this.#record('ok', f, { skipped: reason });
   }

@@ -71,7 +71,7 @@ test('a manual fault is recorded, observed and healed like any other, in its own
   again.expectHealed();
 });
 
-test('a fault that is healed while it looks for a leader never starts', async () => {
+test('a manual fault that is healed while it waits for a leader never starts', async () => {
   const scene = new NemesisFixture(6000, 3);
   scene.host.leader = undefined;
   const leader = partitionEntry(always, { shape: 'isolate-leader' });
@@ -94,7 +94,7 @@ test('healing without a manual fault changes nothing', async () => {
   scene.expectHealed();
 });
 
-test('`onLinks` is told which links are broken at each change, from the first to the last', async () => {
+test('`onLinks` receives the broken links at every change, from the first to the last', async () => {
   const scene = new NemesisFixture(3000, 3);
   const told: (readonly BrokenLink[])[] = [];
   const entries = [

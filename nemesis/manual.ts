@@ -5,7 +5,7 @@ import type { NemesisEntry } from './faults.ts';
  */
 
 /** The name of the manual lane in schedules. Its process in the history is `nemesis-hand`. */
-export const HAND = 'hand';
+export const MANUAL_LANE_NAME = 'hand';
 
 export interface ManualFaults {
   /** Starts a fault now, ignoring the timing of `entry`. Returns false and does nothing if another fault is active. */

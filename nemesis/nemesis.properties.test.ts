@@ -7,7 +7,7 @@ import type { NemesisEntry } from './faults.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseSchedule } from './recorded.ts';
-import { field, NemesisFixture } from './testing/scene.ts';
+import { memberNamed, NemesisFixture } from './testing/scene.ts';
 import { draws } from '../testing/same-draws.ts';
 
 const timing = fc.oneof(
@@ -104,7 +104,9 @@ test('any set of lanes takes effect, composes correctly and ends healed', async 
       // Overlapping faults must not make each other look ineffective, unless no traffic could flow.
       const unobserved = scene.records.filter(
         ({ f, value }) =>
-          field(value, 'observed') === false && field(value, 'idle') !== true && f !== 'delay.stop',
+          memberNamed(value, 'observed') === false &&
+          memberNamed(value, 'idle') !== true &&
+          f !== 'delay.stop',
       );
       expect(unobserved, scene.transcript().join('\n')).toEqual([]);
     }),

@@ -7,9 +7,9 @@ import {
   clockTiming,
   crashOf,
   partitionEntry,
-  field,
+  memberNamed,
   fixedSpan,
-  halves,
+  halvesPartition,
   pauseOf,
   NemesisFixture,
 } from './testing/scene.ts';
@@ -131,7 +131,7 @@ describe('a fault that waits for a mark', () => {
     }
     await scene.run([onMark]);
     expect(scene.host.log).toEqual(['501 crash n4', '702 restart n4', '2001 crash n2', '2202 restart n2']);
-    expect(field(scene.of('invoke', 'crash.start')[0]!.value, 'trigger')).toBe('n4');
+    expect(memberNamed(scene.of('invoke', 'crash.start')[0]!.value, 'trigger')).toBe('n4');
     scene.expectHealed();
   });
 
@@ -157,7 +157,7 @@ test('a fault without a target is skipped, with the reason', async () => {
     partitionEntry(clockTiming(9999, 100, 500), { shape: 'minority-third' }),
   ]);
   const skipped = [...scene.of('ok', 'partition.start'), ...scene.of('ok', 'pause.start')].map(({ value }) =>
-    field(value, 'skipped'),
+    memberNamed(value, 'skipped'),
   );
   expect(skipped.sort()).toEqual(['n3 is halted', 'no minority-third of 3 nodes', 'no node leads']);
   expect(scene.records.filter(({ f }) => f.endsWith('.stop'))).toEqual([]);
@@ -166,7 +166,7 @@ test('a fault without a target is skipped, with the reason', async () => {
 describe('a fault that did not take effect is detected', () => {
   test('a partition is not observed if bytes cross a cut link', async () => {
     const scene = new NemesisFixture(3000);
-    scene.host.leaky = true;
+    scene.host.leaksCutLinks = true;
     await scene.run([partitionEntry(clockTiming(9999, 1000, 1000), { shape: 'link' })]);
     const { value } = scene.of('ok', 'partition.stop')[0]!;
     expect(value).toMatchObject({ observed: false, evidence: { links: 1, offered: 1000, delivered: 1000 } });
@@ -175,7 +175,7 @@ describe('a fault that did not take effect is detected', () => {
 
   test('a pause is not observed if the paused node answers', async () => {
     const scene = new NemesisFixture(3000);
-    scene.host.undead = true;
+    scene.host.answersWhilePaused = true;
     await scene.run([pauseOf('n1', clockTiming(9999, 1000, 1000))]);
     expect(scene.of('ok', 'pause.stop')[0]!.value).toMatchObject({
       observed: false,
@@ -187,7 +187,7 @@ describe('a fault that did not take effect is detected', () => {
   test('a partition is not observed if the link counters cannot be read', async () => {
     const scene = new NemesisFixture(3000);
     scene.host.failing.set('counters ', 99);
-    await scene.run([halves(clockTiming(9999, 1000, 1000))]);
+    await scene.run([halvesPartition(clockTiming(9999, 1000, 1000))]);
     expect(scene.of('ok', 'partition.stop')[0]!.value).toEqual({
       observed: false,
       evidence: { error: 'counters refused' },
@@ -221,7 +221,7 @@ describe('a host that fails', () => {
     const scene = new NemesisFixture(3000);
     scene.host.failing.set('heal', 99);
     const happened = await scene.run([
-      halves(clockTiming(9999, 500, 1000)),
+      halvesPartition(clockTiming(9999, 500, 1000)),
       pauseOf('n1', clockTiming(9999, 500, 1200)),
     ]);
     expect(scene.records.at(-1)).toMatchObject({
@@ -238,7 +238,10 @@ describe('a host that fails', () => {
   test('a host that never answers does not keep the run from ending', async () => {
     const scene = new NemesisFixture(3000);
     scene.host.hanging.add('restart');
-    await scene.run([crashOf('n1', clockTiming(9999, 500, 1000)), halves(clockTiming(9999, 500, 1000))]);
+    await scene.run([
+      crashOf('n1', clockTiming(9999, 500, 1000)),
+      halvesPartition(clockTiming(9999, 500, 1000)),
+    ]);
     expect(scene.of('info', 'crash.stop')[0]!.error).toBe('restarting n1 was not done within 30 s');
     expect(scene.records.at(-1)!.error).toBe('restarting n1 was not done within 30 s');
     expect(scene.host.cuts()).toEqual([]);
@@ -254,7 +257,10 @@ describe('a host that fails', () => {
       ...scene.setting,
       record: full,
       seed: 1,
-      entries: [pauseOf('n1', clockTiming(9999, 500, 1000)), halves(clockTiming(9999, 20_000, 1000))],
+      entries: [
+        pauseOf('n1', clockTiming(9999, 500, 1000)),
+        halvesPartition(clockTiming(9999, 20_000, 1000)),
+      ],
     });
     await expect(scene.clock.run(run)).rejects.toThrow('disk full');
     expect(scene.host.broken()).toEqual([]);
@@ -264,7 +270,7 @@ describe('a host that fails', () => {
 
 test('the same seed gives the same faults, and another seed different ones', async () => {
   const all = [
-    halves({ kind: 'clock', every: { min: 100, max: 900 }, for: fixedSpan(50), after: undefined }),
+    halvesPartition({ kind: 'clock', every: { min: 100, max: 900 }, for: fixedSpan(50), after: undefined }),
     { fault: 'crash', target: 'minority', timing: clockTiming(1000, 100) } as const,
   ];
   const run = async (seed: number): Promise<string[]> => {
@@ -279,7 +285,12 @@ test('the same seed gives the same faults, and another seed different ones', asy
 test('changing one nemesis entry leaves the faults of the others unchanged', async () => {
   const laneZero = async (other: NemesisEntry): Promise<unknown> => {
     const happened = await new NemesisFixture().run([
-      halves({ kind: 'clock', every: { min: 500, max: 900 }, for: fixedSpan(100), after: undefined }),
+      halvesPartition({
+        kind: 'clock',
+        every: { min: 500, max: 900 },
+        for: fixedSpan(100),
+        after: undefined,
+      }),
       other,
     ]);
     return happened.filter(({ lane }) => lane === 0).map(({ effect }) => effect);

@@ -23,14 +23,14 @@ import { reportBrokenLinks, type BrokenLink } from './broken-links.ts';
 import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
 import type { NemesisEntry } from './faults.ts';
-import { HAND, ManualFaultQueue, type ManualFaults } from './manual.ts';
+import { MANUAL_LANE_NAME, ManualFaultQueue, type ManualFaults } from './manual.ts';
 import { Holds } from './holds.ts';
 import type { NemesisHost } from './host.ts';
 import { Lane, type NemesisRecord } from './lane.ts';
 import { Occurrences } from './moments/occurrences.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
 
-export interface Setting {
+export interface NemesisContext {
   readonly host: NemesisHost;
   readonly clients: Clients;
   /** The run's length, ms; everything is healed by then. */
@@ -50,14 +50,14 @@ export interface Setting {
   readonly onHand?: ((hand: ManualFaults) => void) | undefined;
 }
 
-export interface NemesisOptions extends Setting {
+export interface NemesisOptions extends NemesisContext {
   readonly entries: readonly NemesisEntry[];
   readonly seed: number;
   /** The number of the first entry's lane. Defaults to 0. */
   readonly firstLane?: number;
 }
 
-export interface ReplayOptions extends Setting {
+export interface ReplayOptions extends NemesisContext {
   readonly schedule: readonly RecordedFault[];
 }
 
@@ -83,14 +83,14 @@ export function runSchedule({ schedule, ...setting }: ReplayOptions): Promise<re
     lanes.set(fault.lane, [...(lanes.get(fault.lane) ?? []), fault]);
   }
   const { onHand, ...rest } = setting;
-  return withLanes({ ...rest, ...(!lanes.has(HAND) && { onHand }) }, (nemesis) =>
+  return withLanes({ ...rest, ...(!lanes.has(MANUAL_LANE_NAME) && { onHand }) }, (nemesis) =>
     [...lanes].map(([index, faults]) => nemesis.lane(index).replay(faults)),
   );
 }
 
 /** Starts the lanes, waits for all of them, and heals everything, however they ended. */
 async function withLanes(
-  setting: Setting,
+  setting: NemesisContext,
   startLanes: (nemesis: Nemesis) => readonly Promise<void>[],
 ): Promise<readonly RecordedFault[]> {
   const nemesis = new Nemesis(setting);
@@ -111,7 +111,7 @@ async function withLanes(
 }
 
 class Nemesis {
-  readonly setting: Setting;
+  readonly setting: NemesisContext;
   readonly host: NemesisHost;
   readonly holds: Holds;
   /** Aborts when the run's time is over, the run is ended early or a lane fails. */
@@ -120,7 +120,7 @@ class Nemesis {
   readonly #actions = new Occurrences();
   readonly #stopController = new AbortController();
 
-  constructor(setting: Setting) {
+  constructor(setting: NemesisContext) {
     this.setting = setting;
     const host = withChangeTimeouts(setting.host, setting.clock);
     this.host = setting.onLinks ? reportBrokenLinks(host, setting.onLinks) : host;
@@ -156,10 +156,10 @@ class Nemesis {
     if (onHand === undefined) return [];
     const queue = new ManualFaultQueue();
     onHand(queue);
-    return [this.#follow(queue, this.lane(HAND))];
+    return [this.#runManualLane(queue, this.lane(MANUAL_LANE_NAME))];
   }
 
-  async #follow(queue: ManualFaultQueue, lane: Lane): Promise<void> {
+  async #runManualLane(queue: ManualFaultQueue, lane: Lane): Promise<void> {
     for (let count = 0; ; count++) {
       const asked = await queue.next(this.signal);
       if (asked === undefined) return;
@@ -197,5 +197,5 @@ class Nemesis {
 
 /** Sort key that puts the manual lane last. */
 function orderOf(lane: LaneName): number {
-  return lane === HAND ? Infinity : lane;
+  return lane === MANUAL_LANE_NAME ? Infinity : lane;
 }

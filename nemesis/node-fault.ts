@@ -2,7 +2,7 @@
 import type { NodeId } from '../systems/contract.ts';
 import type { Target } from './entry.ts';
 import type { StartOptions } from './fault.ts';
-import type { Release } from './holds.ts';
+import type { ReleaseHold } from './holds.ts';
 import type { NemesisHost, NodeState } from './host.ts';
 import { resolveTarget, type ResolvedTarget, type TargetOptions } from './targets.ts';
 
@@ -10,7 +10,7 @@ import { resolveTarget, type ResolvedTarget, type TargetOptions } from './target
  * Resolves a target and keeps the nodes whose state is in `states`. Filtering comes after the random choice, so the
  * choice depends on the seed and not on timing.
  */
-export async function hittable(
+export async function targetsInStates(
   target: Target,
   states: readonly NodeState[],
   options: TargetOptions,
@@ -46,7 +46,7 @@ export interface RestartResult {
 /** Releases nodes that were held down, so that they restart. */
 export async function restartNodes(
   nodes: readonly NodeId[],
-  release: Release,
+  release: ReleaseHold,
   { host, holds }: Pick<StartOptions, 'host' | 'holds'>,
 ): Promise<RestartResult> {
   const isHeld = (node: NodeId): boolean => holds.wanted(node) === 'down';

@@ -45,7 +45,7 @@ test('delays and losses of several lanes combine on the same links', async () =>
 
 test('a packet fault is not observed if it affected no message', async () => {
   const scene = new NemesisFixture(3000);
-  scene.host.incorruptible = true;
+  scene.host.ignoresFaults = true;
   await scene.run([losing()]);
   expect(scene.of('ok', 'packet.stop')[0]!.value).toMatchObject({
     observed: false,

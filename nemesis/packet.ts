@@ -22,19 +22,19 @@ export interface PacketEntry {
 }
 
 const { about, links } = effectFields;
-const probability = z.number().min(0).max(1);
-const effect = z
+const probabilitySchema = z.number().min(0).max(1);
+const effectSchema = z
   .strictObject({
     fault: z.literal('packet'),
     about,
     links,
-    loss: probability,
-    duplicate: probability,
-    reorder: probability,
+    loss: probabilitySchema,
+    duplicate: probabilitySchema,
+    reorder: probabilitySchema,
   })
   .readonly();
 
-export const packet: Fault<PacketEntry, z.infer<typeof effect>> = {
+export const packet: Fault<PacketEntry, z.infer<typeof effectSchema>> = {
   name: 'packet',
   about: 'drop, duplicate and reorder individual messages',
   parameters: [
@@ -48,7 +48,7 @@ export const packet: Fault<PacketEntry, z.infer<typeof effect>> = {
   ],
   defaults: { links: 'nodes', loss: 0.05, duplicate: 0, reorder: 0, every: 10_000, for: 5000 },
   needs: ['shape', 'counters'],
-  effect,
+  effect: effectSchema,
   recorded: ({ links, loss, duplicate, reorder }) => ({ links, loss, duplicate, reorder }),
 
   async aim({ links, loss, duplicate, reorder }, { host }) {

@@ -4,11 +4,19 @@ import { clockTiming, partitionEntry, NemesisFixture } from './testing/scene.ts'
 
 /** The cut is active from 1 s to 2 s. */
 test.each<[string, (now: number) => LinkCounters, object]>([
-  ['no traffic at all is idle', () => ({ offered: 0, delivered: 0 }), { observed: false, idle: true }],
-  ['traffic only before it is observed', () => ({ offered: 9, delivered: 9 }), { observed: true }],
-  ['traffic only during it is observed', (now) => ({ offered: now, delivered: 0 }), { observed: true }],
-  ['traffic through it is not observed', (now) => ({ offered: now, delivered: now }), { observed: false }],
-])('a partition with %s', async (_name, counters, outcome) => {
+  ['without any traffic, it is idle', () => ({ offered: 0, delivered: 0 }), { observed: false, idle: true }],
+  ['with traffic only before it, it is observed', () => ({ offered: 9, delivered: 9 }), { observed: true }],
+  [
+    'with blocked traffic during it, it is observed',
+    (now) => ({ offered: now, delivered: 0 }),
+    { observed: true },
+  ],
+  [
+    'with traffic that crosses it, it is not observed',
+    (now) => ({ offered: now, delivered: now }),
+    { observed: false },
+  ],
+])('a partition is classified by its link counters: %s', async (_name, counters, outcome) => {
   const scene = new NemesisFixture(3000, 3);
   scene.host.counters = async (links) => links.map(() => counters(scene.clock.now()));
   await scene.run([partitionEntry(clockTiming(9999, 1000, 1000))]);

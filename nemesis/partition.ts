@@ -7,7 +7,7 @@
  */
 import { z } from 'zod';
 import { CUT_MODES, type Direction, type PartitionShape, type Target, type Timing } from './entry.ts';
-import { effectFields, type Fault, type Observation } from './fault.ts';
+import { effectFields, type Fault, type FaultObservation } from './fault.ts';
 import { grudge, linkText, shapes } from './grudge.ts';
 import type { CutMode, Link, LinkCounters } from './host.ts';
 import { LinkCounts } from './link-counts.ts';
@@ -25,7 +25,7 @@ export interface PartitionEntry {
 }
 
 const { about, links } = effectFields;
-const effect = z
+const effectSchema = z
   .strictObject({
     fault: z.literal('partition'),
     about,
@@ -36,7 +36,7 @@ const effect = z
   })
   .readonly();
 
-export const partition: Fault<PartitionEntry, z.infer<typeof effect>> = {
+export const partition: Fault<PartitionEntry, z.infer<typeof effectSchema>> = {
   name: 'partition',
   about: 'cut links between nodes, or between clients and nodes',
   parameters: [
@@ -54,7 +54,7 @@ export const partition: Fault<PartitionEntry, z.infer<typeof effect>> = {
   ],
   defaults: { shape: 'majority-minority', direction: 'both', mode: 'stall', every: 10_000, for: 5000 },
   needs: ['cut', 'heal', 'counters'],
-  effect,
+  effect: effectSchema,
   recorded: ({ shape, direction, mode, target }) => ({
     shape,
     direction,
@@ -112,7 +112,7 @@ function compare(
   links: readonly Link[],
   before: readonly LinkCounters[],
   after: readonly LinkCounters[],
-): Observation {
+): FaultObservation {
   let [carried, delivered, offered, idle] = [0, 0, 0, 0];
   const leaks: string[] = [];
   for (const [index, link] of links.entries()) {

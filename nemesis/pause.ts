@@ -7,7 +7,7 @@ import { z } from 'zod';
 import type { Target, Timing } from './entry.ts';
 import type { ProgramStatus } from '../systems/contract.ts';
 import { effectFields, type Fault } from './fault.ts';
-import { hittable, statesOf, targetText } from './node-fault.ts';
+import { targetsInStates, statesOf, targetText } from './node-fault.ts';
 
 /** Maximum timeout of the status probe, in ms. A short fault uses 80% of its duration instead. */
 const MAX_PROBE_TIMEOUT_MS = 300;
@@ -19,20 +19,20 @@ export interface PauseEntry {
 }
 
 const { about, nodes } = effectFields;
-const effect = z.strictObject({ fault: z.literal('pause'), about, nodes }).readonly();
+const effectSchema = z.strictObject({ fault: z.literal('pause'), about, nodes }).readonly();
 
-export const pause: Fault<PauseEntry, z.infer<typeof effect>> = {
+export const pause: Fault<PauseEntry, z.infer<typeof effectSchema>> = {
   name: 'pause',
   about: 'suspend nodes (SIGSTOP) and resume them (SIGCONT)',
   parameters: [{ name: 'target', about: 'which nodes' }],
   defaults: { target: 'one', every: 10_000, for: 3000 },
   needs: ['pause', 'resume', 'state', 'status'],
   canHitProcess: true,
-  effect,
+  effect: effectSchema,
   recorded: ({ target }) => ({ target: targetText(target) }),
 
   async aim({ target }, options) {
-    const hit = await hittable(target, ['up', 'paused'], options);
+    const hit = await targetsInStates(target, ['up', 'paused'], options);
     if ('skipped' in hit) return hit;
     return { effect: { fault: 'pause', about: hit.nodes.join(' '), nodes: hit.nodes } };
   },

@@ -9,7 +9,7 @@ import { holdNodesDown } from './crash.ts';
 import { LOSSES, type Target, type Timing } from './entry.ts';
 import { effectFields, type Fault } from './fault.ts';
 import type { DataLoss, Losses } from './host.ts';
-import { hittable, targetText } from './node-fault.ts';
+import { targetsInStates, targetText } from './node-fault.ts';
 
 export interface PowerLossEntry {
   readonly fault: 'power-loss';
@@ -21,7 +21,7 @@ export interface PowerLossEntry {
 export const MAX_SEED = 2 ** 31 - 1;
 
 const { about, nodes } = effectFields;
-const effect = z
+const effectSchema = z
   .strictObject({
     fault: z.literal('power-loss'),
     about,
@@ -32,7 +32,7 @@ const effect = z
   })
   .readonly();
 
-export const powerLoss: Fault<PowerLossEntry, z.infer<typeof effect>> = {
+export const powerLoss: Fault<PowerLossEntry, z.infer<typeof effectSchema>> = {
   name: 'power-loss',
   about: 'kill nodes, undo what they had not synced, and restart them',
   parameters: [
@@ -41,11 +41,11 @@ export const powerLoss: Fault<PowerLossEntry, z.infer<typeof effect>> = {
   ],
   defaults: { target: 'one', loses: 'unsynced', every: 10_000, for: 2000 },
   needs: ['powerLoss', 'restart', 'state'],
-  effect,
+  effect: effectSchema,
   recorded: ({ target, loses }) => ({ target: targetText(target), loses }),
 
   async aim({ target, loses }, options) {
-    const hit = await hittable(target, ['up', 'paused', 'down'], options);
+    const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const seed = options.random.int(MAX_SEED);
     return { effect: { fault: 'power-loss', about: hit.nodes.join(' '), nodes: hit.nodes, loses, seed } };

@@ -6,25 +6,25 @@
 import { z } from 'zod';
 import type { Clients } from './clients.ts';
 import type { Timing } from './entry.ts';
-import { effectFields, type Active, type Fault } from './fault.ts';
+import { effectFields, type ActiveFault, type Fault } from './fault.ts';
 
 export interface QuietEntry {
   readonly fault: 'quiet';
   readonly timing: Timing;
 }
 
-const effect = z.strictObject({ fault: z.literal('quiet'), about: effectFields.about }).readonly();
+const effectSchema = z.strictObject({ fault: z.literal('quiet'), about: effectFields.about }).readonly();
 
-export const QUIET_EFFECT: z.infer<typeof effect> = { fault: 'quiet', about: 'no new operations' };
+export const QUIET_EFFECT: z.infer<typeof effectSchema> = { fault: 'quiet', about: 'no new operations' };
 
-export const quiet: Fault<QuietEntry, z.infer<typeof effect>> = {
+export const quiet: Fault<QuietEntry, z.infer<typeof effectSchema>> = {
   name: 'quiet',
   about: 'invoke no new operations, so that the system is idle',
   parameters: [],
   defaults: { every: 10_000, for: 3000 },
   needs: [],
   hitsNoNodes: true,
-  effect,
+  effect: effectSchema,
   recorded: () => ({}),
   aim: async () => ({ effect: QUIET_EFFECT }),
   start: async (_, { clients }) => holdClients(clients, allClients(clients), false),
@@ -34,7 +34,7 @@ export function allClients({ count }: Clients): readonly number[] {
   return Array.from({ length: count }, (_, client) => client);
 }
 
-export function holdClients(clients: Clients, held: readonly number[], isDeaf: boolean): Active {
+export function holdClients(clients: Clients, held: readonly number[], isDeaf: boolean): ActiveFault {
   const hold = clients.hold(held, isDeaf);
   let counts: ReturnType<typeof hold.release> | undefined;
   return {

@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Span, Timing } from './entry.ts';
 import { stream } from './random.ts';
-import { slots, type Slot } from './schedule.ts';
+import { timeSlots, type TimeSlot } from './schedule.ts';
 
 const fixed = (ms: number): Span => ({ min: ms, max: ms });
 
-function plan(timing: Exclude<Timing, { kind: 'mark' | 'moment' }>, time: number, seed = 1): Slot[] {
-  return [...slots(timing, time, stream(seed, 0, 'times'))];
+function plan(timing: Exclude<Timing, { kind: 'mark' | 'moment' }>, time: number, seed = 1): TimeSlot[] {
+  return [...timeSlots(timing, time, stream(seed, 0, 'times'))];
 }
 
 test('fixed intervals are measured from start to start, and a fault that would outlast the run is not started', () => {
@@ -37,7 +37,7 @@ test('a fault that lasts longer than its interval delays the next', () => {
   ).toEqual([10, 40, 70]);
 });
 
-test('a schedule with an interval of zero is finite', () => {
+test('a fault schedule with an interval of zero has a finite number of faults', () => {
   expect(plan({ kind: 'clock', every: fixed(0), for: fixed(0), after: undefined }, 50).length).toBe(50);
 });
 

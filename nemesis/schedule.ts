@@ -6,7 +6,7 @@ import type { Span, Timing } from './entry.ts';
 import { lengthOf, type Random } from './random.ts';
 
 /** From `at` to `until`, ms since the start of the run; `until` is at most the run's length. */
-export interface Slot {
+export interface TimeSlot {
   readonly at: number;
   readonly until: number;
 }
@@ -19,16 +19,16 @@ export interface Slot {
  * Slots are generated lazily, because a long run with a short interval has very many. Passing a time to `next`
  * discards the slot that was just yielded, and draws it again so that it starts no earlier than that time.
  */
-export function* slots(
+export function* timeSlots(
   timing: Exclude<Timing, { kind: 'mark' | 'moment' }>,
   time: number,
   random: Random,
-): Generator<Slot, void, number | undefined> {
+): Generator<TimeSlot, void, number | undefined> {
   if (timing.kind === 'always') {
     yield { at: 0, until: time };
     return;
   }
-  let previous: Slot | undefined;
+  let previous: TimeSlot | undefined;
   for (let earliest: number | undefined; ;) {
     const at = startAfter(previous, earliest ?? 0, timing, random);
     if (at >= time) return;
@@ -41,7 +41,7 @@ export function* slots(
 }
 
 function startAfter(
-  previous: Slot | undefined,
+  previous: TimeSlot | undefined,
   earliest: number,
   { after, every }: { readonly after?: number | undefined; readonly every: Span },
   random: Random,

@@ -13,7 +13,7 @@ export interface SharedEffect<Thing, Value> {
 }
 
 /** Releases a hold. Safe to retry after a failure. */
-export type Release = () => Promise<void>;
+export type ReleaseHold = () => Promise<void>;
 
 interface HeldValue<Thing, Value> {
   readonly things: ReadonlyMap<string, Thing>;
@@ -39,28 +39,28 @@ export class SharedHolds<Thing, Value> {
    * only after the host has undone it, so a partially failed change is still undone later.
    */
   readonly #changes = new Map<string, CompletedChange<Thing, Value>>();
-  #last: Promise<unknown> = Promise.resolve();
+  #lastChange: Promise<unknown> = Promise.resolve();
 
   constructor(effect: SharedEffect<Thing, Value>) {
     this.#effect = effect;
   }
 
   /** Acquires a hold and resolves when it has taken effect. On failure, the hold is released and undone. */
-  async hold(things: readonly Thing[], value: Value): Promise<Release> {
+  async hold(things: readonly Thing[], value: Value): Promise<ReleaseHold> {
     const { key } = this.#effect;
     const held: HeldValue<Thing, Value> = {
       things: new Map(things.map((thing) => [key(thing), thing])),
       value,
     };
     this.#holds.add(held);
-    const release: Release = () => {
+    const release: ReleaseHold = () => {
       this.#holds.delete(held);
-      return this.#settle(held.things);
+      return this.#applyCombined(held.things);
     };
     try {
-      await this.#settle(held.things);
+      await this.#applyCombined(held.things);
     } catch (error) {
-      await undo(release, error);
+      await releaseAfterError(release, error);
       throw error;
     }
     return release;
@@ -68,8 +68,8 @@ export class SharedHolds<Thing, Value> {
 
   /** Runs the callback `look`, and delays all changes to resources until it has finished. */
   whileStill<T>(look: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(look);
-    this.#last = turn.catch(() => undefined);
+    const turn = this.#lastChange.then(look);
+    this.#lastChange = turn.catch(() => undefined);
     return turn;
   }
 
@@ -83,13 +83,13 @@ export class SharedHolds<Thing, Value> {
   /** Drops every hold and undoes whatever may have been done. */
   async releaseAll(): Promise<void> {
     this.#holds.clear();
-    await this.#settle(new Map([...this.#changes].map(([key, { thing }]) => [key, thing])));
+    await this.#applyCombined(new Map([...this.#changes].map(([key, { thing }]) => [key, thing])));
   }
 
   /** Applies the combined holds to these resources. Calls are serialized, so that two faults never interleave. */
-  #settle(things: ReadonlyMap<string, Thing>): Promise<void> {
-    const turn = this.#last.then(() => this.#apply(things));
-    this.#last = turn.catch(() => undefined);
+  #applyCombined(things: ReadonlyMap<string, Thing>): Promise<void> {
+    const turn = this.#lastChange.then(() => this.#apply(things));
+    this.#lastChange = turn.catch(() => undefined);
     return turn;
   }
 
@@ -109,7 +109,7 @@ export class SharedHolds<Thing, Value> {
         if (done !== undefined) clears.set(key, done);
         continue;
       }
-      if (last === undefined || !areSame(last.values, values)) {
+      if (last === undefined || !haveSameItems(last.values, values)) {
         const value = this.#effect.combine(values);
         last = { values, put: { value, text: JSON.stringify(value) } };
       }
@@ -140,12 +140,12 @@ function heldItems<Thing>(group: ReadonlyMap<string, { readonly thing: Thing }>)
   return Array.from(group.values(), ({ thing }) => thing);
 }
 
-function areSame(a: readonly unknown[], b: readonly unknown[]): boolean {
+function haveSameItems(a: readonly unknown[], b: readonly unknown[]): boolean {
   return a.length === b.length && a.every((value, at) => value === b[at]);
 }
 
 /** Calls `release` after the error `cause`. If that also fails, throws an error that describes both failures. */
-export async function undo(release: Release, cause: unknown): Promise<void> {
+export async function releaseAfterError(release: ReleaseHold, cause: unknown): Promise<void> {
   try {
     await release();
   } catch (error) {

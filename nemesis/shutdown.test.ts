@@ -17,7 +17,7 @@ test('a node is shut down, stays down and is restarted', async () => {
 
 test('a node that has to be killed does not count as shut down', async () => {
   const scene = new NemesisFixture(3000, 3);
-  scene.host.stubborn = true;
+  scene.host.ignoresShutdown = true;
   await scene.run([shutdownOf('n1', timing)]);
   expect(stopOf(scene)).toMatchObject({ observed: false, evidence: { killed: ['n1'] } });
   scene.expectHealed();
@@ -37,7 +37,7 @@ test('a paused node is also shut down, and is paused again after its restart', a
   scene.expectHealed();
 });
 
-test('a simultaneous crash leaves nothing to shut down', async () => {
+test('a shutdown has no effect on a node that crashes at the same time', async () => {
   const scene = new NemesisFixture(3000, 3);
   await scene.run([crashOf('n1', timing), shutdownOf('n1', timing)]);
   expect(scene.host.log).toEqual(['1001 crash n1', '2002 restart n1']);

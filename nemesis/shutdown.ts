@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { NodeId } from '../systems/contract.ts';
 import type { Target, Timing } from './entry.ts';
 import { effectFields, type Fault } from './fault.ts';
-import { restartNodes, hittable, targetText, type RestartResult } from './node-fault.ts';
+import { restartNodes, targetsInStates, targetText, type RestartResult } from './node-fault.ts';
 
 /** The timing's `for` is how long the nodes stay down. */
 export interface ShutdownEntry {
@@ -18,9 +18,9 @@ export interface ShutdownEntry {
 }
 
 const { about, nodes } = effectFields;
-const effect = z.strictObject({ fault: z.literal('shutdown'), about, nodes }).readonly();
+const effectSchema = z.strictObject({ fault: z.literal('shutdown'), about, nodes }).readonly();
 
-export const shutdown: Fault<ShutdownEntry, z.infer<typeof effect>> = {
+export const shutdown: Fault<ShutdownEntry, z.infer<typeof effectSchema>> = {
   name: 'shutdown',
   about: 'shut programs down gracefully (SIGTERM) and restart them',
   parameters: [{ name: 'target', about: 'which nodes' }],
@@ -28,11 +28,11 @@ export const shutdown: Fault<ShutdownEntry, z.infer<typeof effect>> = {
   needs: ['shutdown', 'restart', 'state'],
   needsRunningNode: true,
   canHitProcess: true,
-  effect,
+  effect: effectSchema,
   recorded: ({ target }) => ({ target: targetText(target) }),
 
   async aim({ target }, options) {
-    const hit = await hittable(target, ['up', 'paused'], options);
+    const hit = await targetsInStates(target, ['up', 'paused'], options);
     if ('skipped' in hit) return hit;
     return { effect: { fault: 'shutdown', about: hit.nodes.join(' '), nodes: hit.nodes } };
   },

@@ -16,7 +16,7 @@ export interface StallEntry {
   readonly timing: Timing;
 }
 
-const effect = z
+const effectSchema = z
   .strictObject({
     fault: z.literal('stall'),
     about: effectFields.about,
@@ -25,19 +25,19 @@ const effect = z
   })
   .readonly();
 
-export function stallOf(clients: readonly number[]): z.infer<typeof effect> {
+export function stallOf(clients: readonly number[]): z.infer<typeof effectSchema> {
   const about = clients.length > 8 ? `${clients.length} clients` : clients.map((one) => `c${one}`).join(' ');
   return { fault: 'stall', about, clients };
 }
 
-export const stall: Fault<StallEntry, z.infer<typeof effect>> = {
+export const stall: Fault<StallEntry, z.infer<typeof effectSchema>> = {
   name: 'stall',
   about: 'freeze clients: they stop reading results and streams, and stop renewing leases',
   parameters: [{ name: 'target', about: 'which clients: clients (all of them), one or random' }],
   defaults: { clients: 'all', every: 10_000, for: 3000 },
   needs: [],
   hitsNoNodes: true,
-  effect,
+  effect: effectSchema,
   recorded: ({ clients }) => ({ target: clients }),
 
   async aim({ clients: target }, { clients, random }) {

@@ -21,7 +21,7 @@ function scene(count = 5): {
   return { clock, host, resolve };
 }
 
-test('target sets have the expected sizes, keep the order of the nodes, and repeat for a seed', async () => {
+test('sets of target nodes have the expected sizes, keep the order of the nodes, and are the same for the same seed', async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer(), fc.integer({ min: 3, max: 9 }), async (seed, count) => {
       const { host, resolve } = scene(count);
@@ -97,7 +97,7 @@ test('a leader target waits for an election, up to a timeout', async () => {
   expect(await resolve('leader')).toEqual({ nodes: ['n2'] });
 });
 
-test('a named node and the trigger are resolved as targets, and skipped if absent', async () => {
+test('a named node and the node that triggered a fault are resolved as targets, and the fault is skipped if they are absent', async () => {
   const { resolve } = scene();
   expect(await resolve({ node: 'n4' })).toEqual({ nodes: ['n4'] });
   expect(await resolve({ node: 'n9' })).toEqual({ skipped: 'no node n9' });
@@ -106,7 +106,7 @@ test('a named node and the trigger are resolved as targets, and skipped if absen
   expect(await scene(2).resolve('minority')).toEqual({ skipped: 'no minority among 2 nodes' });
 });
 
-test('a role that only a slow node reports is found, and nodes that never answer are named', async () => {
+test('a role target finds a node that reports its role slowly, and names the nodes that never answer', async () => {
   const { clock, host, resolve } = scene(2);
   host.status = async (node, timeout = 0) => {
     const isAnswered = node === 'n1' && clock.now() + timeout >= 3000;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Timing } from './entry.ts';
 import type { NemesisEntry } from './faults.ts';
 import type { Moment } from './moments/moment.ts';
-import { clockTiming, field, fixedSpan, pauseOf, NemesisFixture } from './testing/scene.ts';
+import { clockTiming, memberNamed, fixedSpan, pauseOf, NemesisFixture } from './testing/scene.ts';
 
 const at = (moment: Moment, more: { readonly until?: number } = {}): Timing => ({
   kind: 'moment',
@@ -36,7 +36,7 @@ test('a fault at a change of role hits the node that took the role, soon after t
   const scene = withElection();
   await scene.run([pausing(at({ when: 'after', operation: 'role-change', to: 'leader' }))]);
   const [start] = scene.of('ok', 'pause.start');
-  expect(field(start!.value, 'targets')).toEqual(['n3']);
+  expect(memberNamed(start!.value, 'targets')).toEqual(['n3']);
   expect(start!.at - 2000).toBeGreaterThanOrEqual(0);
   expect(start!.at - 2000).toBeLessThan(150);
   scene.expectHealed();
@@ -48,10 +48,10 @@ test.each([
 ])('a fault at a change of status is skipped if %s', async (_, timing) => {
   const scene = withElection();
   expect(await scene.run([pausing(timing)])).toEqual([]);
-  expect(field(scene.of('ok', 'pause.start')[0]!.value, 'skipped')).toMatch(/never came$/);
+  expect(memberNamed(scene.of('ok', 'pause.start')[0]!.value, 'skipped')).toMatch(/never came$/);
 });
 
-test('a fault during an action hits the node of the action before the action has ended', async () => {
+test("a fault that is triggered by an action hits that action's node before the action has ended", async () => {
   const scene = new NemesisFixture(5000, 3);
   const act = (): Promise<null> => scene.clock.sleepUntil(1500, scene.abort.signal).then(() => null);
   Object.assign(scene.host, { act });
@@ -63,6 +63,6 @@ test('a fault during an action hits the node of the action before the action has
   };
   await scene.run([action, pausing(at({ when: 'during', operation: 'action' }))]);
   const [start] = scene.of('ok', 'pause.start');
-  expect(field(start!.value, 'targets')).toEqual(['n2']);
+  expect(memberNamed(start!.value, 'targets')).toEqual(['n2']);
   expect(start!.at).toBeLessThan(scene.of('ok', 'do.start')[0]!.at);
 });

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { Json, NodeId } from '../systems/contract.ts';
 import type { Target, Timing } from './entry.ts';
 import { effectFields, type Fault } from './fault.ts';
-import { restartNodes, hittable, targetText, type RestartResult } from './node-fault.ts';
+import { restartNodes, targetsInStates, targetText, type RestartResult } from './node-fault.ts';
 
 /** The timing's `for` is how long each node stays down. */
 export interface UpgradeEntry {
@@ -20,9 +20,9 @@ export interface UpgradeEntry {
 }
 
 const { about, nodes } = effectFields;
-const effect = z.strictObject({ fault: z.literal('upgrade'), about, nodes, to: z.string() }).readonly();
+const effectSchema = z.strictObject({ fault: z.literal('upgrade'), about, nodes, to: z.string() }).readonly();
 
-export const upgrade: Fault<UpgradeEntry, z.infer<typeof effect>> = {
+export const upgrade: Fault<UpgradeEntry, z.infer<typeof effectSchema>> = {
   name: 'upgrade',
   about: 'restart nodes one at a time on another release',
   parameters: [
@@ -32,11 +32,11 @@ export const upgrade: Fault<UpgradeEntry, z.infer<typeof effect>> = {
   defaults: { to: '', target: 'all', every: 2000, for: 0 },
   needs: ['shutdown', 'upgrade', 'restart', 'state'],
   needsRunningNode: true,
-  effect,
+  effect: effectSchema,
   recorded: ({ to, target }) => ({ to, target: targetText(target) }),
 
   async aim({ to, target }, options) {
-    const hit = await hittable(target, ['up', 'paused', 'down'], options);
+    const hit = await targetsInStates(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;
     const node = hit.nodes.find((one) => options.host.hasRun?.(one, to) !== true);
     if (node === undefined) return { skipped: `already upgraded: ${hit.nodes.join(' ')}` };

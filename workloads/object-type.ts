@@ -38,11 +38,11 @@ export function objectTypeOf({ object, model, checks, functions }: Workload): st
   const checked = checks.find((check) => Object.hasOwn(TYPE_BY_CHECK, check));
   if (checked !== undefined) return TYPE_BY_CHECK[checked];
   if (Object.hasOwn(functions, 'transfer')) return 'bank';
-  return model !== undefined && Object.hasOwn(functions, 'add') ? byInitialState(model) : undefined;
+  return model !== undefined && Object.hasOwn(functions, 'add') ? typeByInitialState(model) : undefined;
 }
 
 /** A custom model with `add` is a counter if it starts with a number, and a set if it starts with a collection. */
-function byInitialState(model: Model): string | undefined {
+function typeByInitialState(model: Model): string | undefined {
   const state: unknown = model.init();
   if (typeof state === 'number' || typeof state === 'bigint') return 'counter';
   return Array.isArray(state) || state instanceof Set ? 'set' : undefined;

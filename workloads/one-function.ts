@@ -2,7 +2,7 @@
 import type { Invocation } from '../systems/contract.ts';
 import type { Generator, WorkloadOptions } from './types.ts';
 
-export class OneFunction implements Generator {
+export class SingleFunctionGenerator implements Generator {
   readonly #invocation: Invocation;
 
   constructor(f: string, ops: WorkloadOptions['ops']) {

@@ -8,7 +8,7 @@ import { stringifyPlan } from '../harness/plan/stringify.ts';
 import { simulate } from '../harness/runner/run-in-memory.ts';
 import { randomOf } from '../nemesis/random.ts';
 import { catalogueOf } from './testing/plans.ts';
-import { needsValues, ownWorkload, usualFunctions, type OwnWorkload } from './own.ts';
+import { needsExplicitValues, ownWorkload, defaultFunctions, type OwnWorkload } from './own.ts';
 
 const { catalogue, path } = await catalogueOf(
   fileURLToPath(new URL('../dist/workloads/testing/one-stack.js', import.meta.url)),
@@ -63,7 +63,7 @@ test.each<[string, string]>([
 });
 
 describe.each(Object.keys(models).filter((name) => name !== 'multi-register'))('%s', (model) => {
-  const own: OwnWorkload = { model, functions: usualFunctions(model) };
+  const own: OwnWorkload = { model, functions: defaultFunctions(model) };
   const workload = ownWorkload(own);
 
   test('each generated operation is legal for the model if all earlier outcomes are unknown', () => {
@@ -95,5 +95,5 @@ test("generated values follow the plan's value specification", () => {
   expect([...drawnWith({ min: 3, max: 5 })].sort()).toEqual([3, 4, 5]);
   expect(drawnWith('item-{n}')).toContain('item-100');
   expect(drawnWith(undefined)).toEqual(new Set(Array.from({ length: 100 }, (_, n) => n + 1)));
-  expect(needsValues('multi-register', 'txn')).toBe(true);
+  expect(needsExplicitValues('multi-register', 'txn')).toBe(true);
 });

@@ -44,13 +44,13 @@ function signatureOf(model: string, f: string): FunctionSignature {
 const GENERATED_TYPES = ['value', 'number', 'integer', 'text', '[expected, new]'];
 
 /** Returns all functions of a model that need no explicit values, with equal weights. */
-export function usualFunctions(model: string): OwnWorkload['functions'] {
-  const names = Object.keys(models[model]?.functions ?? {}).filter((f) => !needsValues(model, f));
+export function defaultFunctions(model: string): OwnWorkload['functions'] {
+  const names = Object.keys(models[model]?.functions ?? {}).filter((f) => !needsExplicitValues(model, f));
   return Object.fromEntries(names.map((f) => [f, { weight: 1 }]));
 }
 
 /** Returns whether the plan must specify argument values for this function. */
-export function needsValues(model: string, f: string): boolean {
+export function needsExplicitValues(model: string, f: string): boolean {
   const { takes } = signatureOf(model, f);
   return takes !== '' && !isOptional(takes) && !GENERATED_TYPES.includes(takes);
 }
@@ -146,19 +146,19 @@ class OwnGenerator implements Generator {
     const f = this.#weights.draw(this.#random);
     const object = this.#objects[this.#random.int(this.#objects.length)]!;
     const value = this.#drawValue(f, object);
-    if (this.#isPut(f)) object.held++;
+    if (this.#isInsertion(f)) object.held++;
     return { f, ...keyField(object), ...(value !== undefined && { value }) };
   }
 
   listed({ f, key }: Invocation): void {
     const object = this.#objects.find((other) => other.key === key);
-    if (object && this.#isPut(f)) object.held++;
+    if (object && this.#isInsertion(f)) object.held++;
   }
 
   completed({ f, key, value }: Invocation, { type, value: answer }: Completion): void {
     const object = this.#objects.find((other) => other.key === key);
     if (object === undefined) return;
-    const isGone = this.#isPut(f)
+    const isGone = this.#isInsertion(f)
       ? type === 'fail'
       : this.#returnsValue(f) && type === 'ok' && answer !== null;
     if (isGone) object.held--;
@@ -183,7 +183,7 @@ class OwnGenerator implements Generator {
     return signatureOf(this.#definition.model, f).answers.endsWith('or empty');
   }
 
-  #isPut(f: string): boolean {
+  #isInsertion(f: string): boolean {
     const { takes, answers } = signatureOf(this.#definition.model, f);
     return takes !== '' && answers === '';
   }

@@ -1,5 +1,5 @@
 /** Repeatedly requests the system's time, which must never be earlier than a previously returned time. */
-import { OneFunction } from './one-function.ts';
+import { SingleFunctionGenerator } from './one-function.ts';
 import type { Workload } from './types.ts';
 
 export const tick: Workload = {
@@ -9,7 +9,7 @@ export const tick: Workload = {
   defaultKeys: 1,
   needs: ['tick'],
   checks: ['ticks'],
-  generator: ({ ops }) => new OneFunction('tick', ops),
+  generator: ({ ops }) => new SingleFunctionGenerator('tick', ops),
   toClient: (invocation) => invocation,
   fromClient: (_, completion) => completion,
 };

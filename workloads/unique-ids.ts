@@ -1,5 +1,5 @@
 /** Repeatedly requests IDs from any available node. All returned IDs must be distinct. */
-import { OneFunction } from './one-function.ts';
+import { SingleFunctionGenerator } from './one-function.ts';
 import type { Workload } from './types.ts';
 
 export const uniqueIds: Workload = {
@@ -9,7 +9,7 @@ export const uniqueIds: Workload = {
   defaultKeys: 1,
   needs: ['generate'],
   checks: ['unique-ids'],
-  generator: ({ ops }) => new OneFunction('generate', ops),
+  generator: ({ ops }) => new SingleFunctionGenerator('generate', ops),
   toClient: (invocation) => invocation,
   fromClient: (_, completion) => completion,
 };

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { CpuTime } from './cpu-time.ts';
 
 const READ_EVERY_MS = 500;
-const PROGRESS = /^[\d,]+ seeds?( ·|$)/;
+const PROGRESS_LINE = /^[\d,]+ seeds?( ·|$)/;
 
 export interface CampaignOptions {
   /** The root of a built checkout. */
@@ -51,7 +51,7 @@ export async function campaign(
   for await (const line of command.iterable({ from: 'all' })) {
     const seconds = cpu.read();
     output += `${line}\n`;
-    if (!PROGRESS.test(line))
+    if (!PROGRESS_LINE.test(line))
       appendFileSync(join(out, 'output.log'), `${seconds.toFixed(0).padStart(5)} s  ${line}\n`);
     if (spent !== undefined || !line.startsWith('✗')) continue;
     for (const symptom of symptoms)

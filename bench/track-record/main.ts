@@ -11,36 +11,37 @@ import { measurePlain } from './plain.ts';
 import { measurePublished } from './published.ts';
 import { ROWS, type Row } from './rows.ts';
 import { ROOT } from './search.ts';
-import { withRow, type Measured } from './table.ts';
+import { withRow, type MeasuredRow } from './table.ts';
 
-const PAGE = join(ROOT, 'docs/reference/track-record.md');
+const PAGE_PATH = join(ROOT, 'docs/reference/track-record.md');
 
 const options = parseOptions();
-const isChosen = ({ name }: { readonly name: string }): boolean => options.only?.includes(name) ?? true;
+const isSelected = ({ name }: { readonly name: string }): boolean => options.only?.includes(name) ?? true;
 
-function report(section: string, rows: readonly Measured[]): void {
+function recordRows(section: string, rows: readonly MeasuredRow[]): void {
   for (const row of rows) {
     const cells = Object.entries(row.cells).map(([column, text]) => `${column}: ${text}`);
     console.log([row.name, ...cells].join(' | '));
-    if (options.write) writeFileSync(PAGE, withRow(readFileSync(PAGE, 'utf8'), section, row));
+    if (options.write) writeFileSync(PAGE_PATH, withRow(readFileSync(PAGE_PATH, 'utf8'), section, row));
     if (!row.hasPassed) process.exitCode = 1;
   }
 }
 
 for (const plain of PLAIN_PLANS) {
-  const rows = plain.rows.filter(isChosen);
+  const rows = plain.rows.filter(isSelected);
   if (rows.length === 0) continue;
   if (plain.package !== undefined || options.libraries !== undefined)
-    report('Plain plans', await measurePlain({ ...plain, rows }, options));
+    recordRows('Plain plans', await measurePlain({ ...plain, rows }, options));
   else {
     console.error(`skipped ${plain.plan}, which needs --libraries`);
     if (options.only !== undefined) process.exitCode = 254;
   }
 }
 
-const groups = new Map<string, Row[]>();
-for (const row of options.plain ? [] : ROWS.filter(isChosen)) {
+const rowsByGroup = new Map<string, Row[]>();
+for (const row of options.plain ? [] : ROWS.filter(isSelected)) {
   const key = `${row.release} ${row.command}`;
-  groups.set(key, [...(groups.get(key) ?? []), row]);
+  rowsByGroup.set(key, [...(rowsByGroup.get(key) ?? []), row]);
 }
-for (const rows of groups.values()) report('Swarms and aimed plans', await measurePublished(rows, options));
+for (const rows of rowsByGroup.values())
+  recordRows('Swarms and aimed plans', await measurePublished(rows, options));

@@ -18,7 +18,7 @@ export interface Options {
   readonly write?: boolean;
 }
 
-function positive(text: string): number {
+function parsePositive(text: string): number {
   if (Number(text) > 0) return Number(text);
   throw new InvalidArgumentError('expected a positive number');
 }
@@ -34,16 +34,16 @@ export function parseOptions(): Options {
       'directory with the plans of the Raft libraries, such as raftos-0d6f9e0.yaml',
     )
     .option('--out <dir>', 'directory for run folders', 'results/track-record')
-    .option('--campaigns <count>', 'number of campaigns of a swarm or plain plan', positive, 3)
+    .option('--campaigns <count>', 'number of campaigns of a swarm or plain plan', parsePositive, 3)
     .option(
       '--seed <seed>',
       'first seed of a plain plan; each campaign adds 1000 (default: random)',
-      positive,
+      parsePositive,
     )
     .option(
       '--budget <minutes>',
       "CPU time for a campaign of a plain plan (default: the row's own)",
-      positive,
+      parsePositive,
     )
     .option('--baseline <dir>', 'also measure plain plans with this built checkout of another commit')
     .option('--ablation', 'also measure plain plans without coverage, without dense faults and without holds')

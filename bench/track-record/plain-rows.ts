@@ -23,8 +23,8 @@ export interface PlainPlan {
   readonly rows: readonly PlainRow[];
 }
 
-const ETCD = { package: 'etcd', release: '3.4.7', control: ETCD_3_5_30, budget: 20 };
-const etcd = (number: number, title: string, symptom: RegExp): PlainRow => ({
+const ETCD_DEFAULTS = { package: 'etcd', release: '3.4.7', control: ETCD_3_5_30, budget: 20 };
+const etcdRow = (number: number, title: string, symptom: RegExp): PlainRow => ({
   name: `plain-etcd-${number}`,
   title,
   source: `https://github.com/etcd-io/etcd/issues/${number}`,
@@ -32,7 +32,7 @@ const etcd = (number: number, title: string, symptom: RegExp): PlainRow => ({
 });
 
 /** The libraries' bugs are numbered as in table 2 of SandTable (EuroSys 2024). */
-const library =
+const libraryRow =
   (repository: string) =>
   (name: string, title: string, symptom: RegExp): PlainRow => ({
     name,
@@ -40,25 +40,25 @@ const library =
     source: `https://github.com/${repository}`,
     symptom,
   });
-const [pysyncobj, raftos] = [library('bakwc/PySyncObj'), library('zhebrak/raftos')];
+const [pysyncobj, raftos] = [libraryRow('bakwc/PySyncObj'), libraryRow('zhebrak/raftos')];
 
 export const PLAIN_PLANS: readonly PlainPlan[] = [
   {
-    ...ETCD,
+    ...ETCD_DEFAULTS,
     plan: 'etcd-set',
     rows: [
-      etcd(14_370, 'a write is acknowledged before it is synced', /\blost\b/),
-      etcd(10_219, 'a member does not restart', /could not restart.*snap/),
+      etcdRow(14_370, 'a write is acknowledged before it is synced', /\blost\b/),
+      etcdRow(10_219, 'a member does not restart', /could not restart.*snap/),
     ],
   },
   {
-    ...ETCD,
+    ...ETCD_DEFAULTS,
     plan: 'etcd-watch',
     rows: [
-      etcd(19_179, 'a watch misses a deletion', /missed event.*skipping the deletion/),
-      etcd(17_780, 'the revision decreases', /position went back/),
-      etcd(15_271, 'a watch goes back in time', /event out of order/),
-      etcd(15_220, 'a progress notice overtakes events', /progress past a gap/),
+      etcdRow(19_179, 'a watch misses a deletion', /missed event.*skipping the deletion/),
+      etcdRow(17_780, 'the revision decreases', /position went back/),
+      etcdRow(15_271, 'a watch goes back in time', /event out of order/),
+      etcdRow(15_220, 'a progress notice overtakes events', /progress past a gap/),
     ],
   },
   {

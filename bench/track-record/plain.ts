@@ -5,22 +5,22 @@ import { join, resolve } from 'node:path';
 import { campaign, type Campaign } from './campaign.ts';
 import type { Options } from './options.ts';
 import type { PlainPlan } from './plain-rows.ts';
-import { install, type Release } from './releases.ts';
+import { installRelease, type Release } from './releases.ts';
 import { ROOT } from './search.ts';
-import { timesCell, type Measured } from './table.ts';
+import { timesCell, type MeasuredRow } from './table.ts';
 
 const CONTROL_SEEDS = 60;
 /** Keeps the seeds of different campaigns apart. */
 const SEED_DISTANCE = 1000;
 
 /** The columns of the ablation, with the options of `explore` that turn a mechanism off. */
-const ABLATION = {
+const ABLATION_COLUMNS = {
   'no coverage': ['--no-coverage'],
   'no dense faults': ['--set', 'explore.dense=false'],
   'no holds': ['--no-holds'],
 };
 
-export async function measurePlain(plain: PlainPlan, options: Options): Promise<readonly Measured[]> {
+export async function measurePlain(plain: PlainPlan, options: Options): Promise<readonly MeasuredRow[]> {
   const { rows, control } = plain;
   const first = options.seed ?? randomInt(2 ** 30);
   const run = async (
@@ -28,7 +28,7 @@ export async function measurePlain(plain: PlainPlan, options: Options): Promise<
     count: number,
     { release = plain as Release, build = ROOT, args = [] as readonly string[] },
   ): Promise<readonly Campaign[]> => {
-    const bin = await install(plain.package, release, options.releases);
+    const bin = await installRelease(plain.package, release, options.releases);
     const plan = planOf(plain, release, build === ROOT, options);
     const campaigns: Campaign[] = [];
     for (let seed = first; campaigns.length < count; seed += SEED_DISTANCE) {
@@ -52,7 +52,7 @@ export async function measurePlain(plain: PlainPlan, options: Options): Promise<
   const others = new Map<string, readonly Campaign[]>();
   if (options.baseline !== undefined)
     others.set('baseline', await run('baseline', options.campaigns, { build: resolve(options.baseline) }));
-  for (const [column, args] of options.ablation ? Object.entries(ABLATION) : [])
+  for (const [column, args] of options.ablation ? Object.entries(ABLATION_COLUMNS) : [])
     others.set(column, await run(column, options.campaigns, { args }));
   const [fixed] =
     control && options.control

@@ -2,13 +2,16 @@
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Options } from './options.ts';
-import { install, type Release } from './releases.ts';
+import { installRelease, type Release } from './releases.ts';
 import { isSwarm, type Row } from './rows.ts';
 import { search, type Search } from './search.ts';
-import { publishedCells, type Measured } from './table.ts';
+import { publishedCells, type MeasuredRow } from './table.ts';
 
 /** Measures rows that have the same command and release, and therefore share their campaigns. */
-export async function measurePublished(rows: readonly Row[], options: Options): Promise<readonly Measured[]> {
+export async function measurePublished(
+  rows: readonly Row[],
+  options: Options,
+): Promise<readonly MeasuredRow[]> {
   const campaigns: (readonly Search[])[] = [];
   for (let left = isSwarm(rows[0]!) ? options.campaigns : 1; left > 0; left--)
     campaigns.push(await searchFor(rows, rows[0]!, options));
@@ -34,7 +37,7 @@ async function searchFor(
     ...(release.arguments ?? []),
     // A plan for a known bug may expect `invalid`, which would invert the exit code of the control run.
     ...(isSwarm(row) ? [] : ['--set', 'expect=valid']),
-    ...(await install(row.package, release, options.releases)),
+    ...(await installRelease(row.package, release, options.releases)),
     '--out',
     resolve(options.out),
   ];

@@ -16,7 +16,7 @@ export const ETCD_3_5_16 = { release: '3.5.16', debian: { package: 'etcd-server'
 export const ETCD_3_5_30 = { release: '3.5.30', debian: { package: 'etcd-server', suite: 'sid' } };
 
 /** Installs a release of the conda-forge package `name` below `releases`. Returns the arguments that select it. */
-export async function install(
+export async function installRelease(
   name: string | undefined,
   { release, isInstalled, debian }: Release,
   releases: string,

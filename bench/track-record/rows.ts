@@ -47,9 +47,9 @@ const MYSQL_REPEATABLE_READ = {
   symptom: /not (repeatable-read|snapshot-isolation): /,
 };
 
-const MONGODB = { package: 'mongodb', release: '4.2.6' };
+const MONGODB_RELEASE = { package: 'mongodb', release: '4.2.6' };
 const MONGODB_LOST_WRITES = {
-  ...MONGODB,
+  ...MONGODB_RELEASE,
   title: 'MongoDB: lost writes at the default concerns (documented behaviour, not a bug)',
   source: 'https://jepsen.io/analyses/mongodb-4.2.6',
   symptom: /✗.*\blost\b/,
@@ -144,7 +144,7 @@ export const ROWS: readonly Row[] = [
     control: { release: '4.2.6', arguments: ['--set', 'system.options.writeConcern=majority'] },
   },
   {
-    ...MONGODB,
+    ...MONGODB_RELEASE,
     name: 'mongodb-48307',
     title: 'MongoDB: a retried commit is applied twice',
     source: 'https://jira.mongodb.org/browse/SERVER-48307',

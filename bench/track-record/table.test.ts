@@ -4,7 +4,7 @@ import { timesCell, withRow } from './table.ts';
 const TIMES = '| row | time | control |\n| - | - | - |\n| `a` | 9 s | none |\n';
 const PAGE = `## One\n\n${TIMES}\n| row | no holds |\n| - | - |\n\n## Two\n\n${TIMES}`;
 
-test('a measured row replaces only its measured cells, and only in its section', () => {
+test('a new measurement replaces only the measured cells of its row, and only in its section', () => {
   const page = withRow(PAGE, 'One', { name: 'a', cells: { time: '5 s' }, hasPassed: true });
   expect(page).toBe(PAGE.replace('9 s', '5 s'));
 });
@@ -18,7 +18,7 @@ test('a new row is appended to each table that has one of its columns', () => {
   expect(page).toContain('| `b` | 5 s | not run |\n\n| row | no holds |\n| - | - |\n| `b` | 7 s |\n\n## Two');
 });
 
-test('a campaign that missed the bug shows the CPU time that it had', () => {
+test('a campaign that missed the bug is shown as a lower bound on the CPU time', () => {
   const symptom = /lost/;
   const campaigns = [new Map([[symptom, 12.4]]), new Map<RegExp, number>()];
   expect(

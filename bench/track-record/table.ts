@@ -3,7 +3,7 @@ import type { Campaign } from './campaign.ts';
 import type { Row } from './rows.ts';
 import type { Search } from './search.ts';
 
-export interface Measured {
+export interface MeasuredRow {
   readonly name: string;
   /** The text for each column that was measured. */
   readonly cells: { readonly [column: string]: string };
@@ -14,7 +14,7 @@ export function publishedCells(
   row: Row,
   bug: readonly Search[],
   control: Search | undefined,
-): Measured['cells'] {
+): MeasuredRow['cells'] {
   const { title, source, release, command } = row;
   const controlName = row.control && [row.control.release, ...(row.control.arguments ?? [])].join(' ');
   const result = control?.outcome === 'found' ? 'found' : 'none';
@@ -41,7 +41,7 @@ export function timesCell(campaigns: readonly Campaign[], symptom: RegExp): stri
  * Updates the row in each table of a section that has one of its columns, and appends it to a table that lacks it. Cells
  * that were not measured keep their text.
  */
-export function withRow(page: string, section: string, { name, cells }: Measured): string {
+export function withRow(page: string, section: string, { name, cells }: MeasuredRow): string {
   const cellsOf = (line: string): readonly string[] =>
     line
       .split('|')

@@ -69,7 +69,7 @@ export class Breaches {
         watched.breach = { invariant: invariant.name, ...broken, time, index };
         found.push(watched.breach);
       } catch (error) {
-        watched.bug = bugText(error);
+        watched.bug = describeInvariantError(error);
       }
     }
     return found;
@@ -100,7 +100,7 @@ const STACK_FRAME = /^ +at (?:.* \()?((?:file:\/\/|\/|[A-Za-z]:\\).+?):(\d+):\d+
 const THIS_FILE = fileOf(new Error('here'));
 
 /** Formats an error, with its source location if user code threw it. */
-function bugText(error: unknown): string {
+function describeInvariantError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const text = `${error.name}: ${error.message}`;
   const [, , line] = STACK_FRAME.exec(error.stack ?? '') ?? [];

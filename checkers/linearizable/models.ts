@@ -8,10 +8,10 @@ export function modelNamed(name: string, options: ModelOptions = {}): Model | un
   if (name === ETCD_MODEL) return etcdModel() as Model;
   if (!Object.hasOwn(models, name)) return undefined;
   const { initial = null } = options;
-  return name === 'kv' && initial !== null ? startingWithPut(initial) : models[name]!.make(options);
+  return name === 'kv' && initial !== null ? kvModelWithInitial(initial) : models[name]!.make(options);
 }
 
-function startingWithPut(value: Value): Model {
+function kvModelWithInitial(value: Value): Model {
   const model = models['kv']!.make();
   const state = model.step(model.init(), { f: 'put', value }, undefined);
   if (state === ILLEGAL) throw new Error('a put is always legal');

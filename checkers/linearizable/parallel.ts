@@ -117,7 +117,7 @@ export async function checkInParallel<S, I, O>(
             label: partitions[key]!.label,
             operations: partitions[key]!.operations,
           })),
-          options: forThread({ ...options, memory }, share),
+          options: threadOptionsOf({ ...options, memory }, share),
         };
         const before = group.map((key) => results[key]!);
         const after = (await Promise.race([checkInThread(pool, task, before, signal), overdue])) ?? before;
@@ -143,14 +143,14 @@ export async function checkInParallel<S, I, O>(
   }
   return {
     verdict: composeVerdicts(results.map(({ verdict }) => verdict)),
-    partitions: results.map((result) => withUsersLimit(result, allowed, spare < Infinity)),
+    partitions: results.map((result) => withOverallLimit(result, allowed, spare < Infinity)),
     annotations: first.annotations,
     elapsed: performance.now() - start,
   };
 }
 
 /** Selects the options for a worker thread. Options of other checkers may not be cloneable. */
-function forThread(
+function threadOptionsOf(
   { memory, witness, counterexample, longest, algorithm }: CheckOptions,
   timeout: number,
 ): PartitionTask['options'] {
@@ -176,7 +176,7 @@ function groupKeys(keys: readonly number[], results: readonly CheckedPartition[]
 }
 
 /** Reports the user's overall limit instead of the key's share of that limit. */
-function withUsersLimit(
+function withOverallLimit(
   result: CheckedPartition,
   timeout: number,
   isMemoryShared: boolean,

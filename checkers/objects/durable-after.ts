@@ -13,7 +13,7 @@
 import { isList } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { counted } from '../listed.ts';
-import { hasUndone, lossesIn } from '../run/data-losses.ts';
+import { hasLostData, lossesIn } from '../run/data-losses.ts';
 import { FaultLog, wasActive, type Fault } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { SetObservations, type Acknowledgement, type NodeName } from './set-observations.ts';
@@ -98,7 +98,7 @@ class DurableAfter implements Checker {
     const young = nodes.filter((node) => this.#timeToSync(node, add.time, crash.from) < this.#limit);
     if (young.length === 0 || add.wasMissingBefore(crash.index)) return [];
     if (nodes.some((node) => add.wasReturnedAfter(killed, node))) return [];
-    const undone = lossesIn(crash.evidence).filter(hasUndone);
+    const undone = lossesIn(crash.evidence).filter(hasLostData);
     return young.map((node) => ({
       node,
       isHolder: add.isSetServedBy(node) || undone.some((loss) => loss.node === node),

@@ -38,7 +38,7 @@ export class FinalReads {
   readonly #last = new Map<ProcessId, ReadAttempt>();
   /** Processes that have not ended with an unknown outcome. */
   readonly #liveProcesses = new Set<ProcessId>();
-  #isRun = false;
+  #isFaultlineRun = false;
   #hasRunnerMark = false;
   #hasFinalFlags = false;
   #hasTimes = false;
@@ -47,7 +47,7 @@ export class FinalReads {
   push(op: Op): void {
     this.#hasTimes ||= op.time > 0;
     if (!isClientOp(op)) {
-      this.#isRun ||= isFaultlineFault(op);
+      this.#isFaultlineRun ||= isFaultlineFault(op);
       this.#hasRunnerMark ||= op.process === 'runner' && op.f === 'final-reads';
       this.#quietSince = op.time;
       return;
@@ -63,7 +63,7 @@ export class FinalReads {
 
   finish(): FoundReads {
     const marked = { isSettled: true, isComplete: true, note: '' };
-    if (this.#isRun) return { ...marked, reads: this.#afterMark };
+    if (this.#isFaultlineRun) return { ...marked, reads: this.#afterMark };
     if (this.#hasFinalFlags)
       return {
         ...marked,

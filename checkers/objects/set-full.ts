@@ -35,7 +35,13 @@ import {
   type HasLevel,
   type OrderViolation,
 } from './set-order.ts';
-import { outcomeOf, timeline, type OpPosition, type Outcome, type ElementTimeline } from './set-timeline.ts';
+import {
+  outcomeOf,
+  emptyTimeline,
+  type OpPosition,
+  type Outcome,
+  type ElementTimeline,
+} from './set-timeline.ts';
 import { SET_FUNCTIONS, type SetOptions } from './set.ts';
 
 export interface SetFullOptions extends SetOptions {
@@ -91,7 +97,7 @@ export function setFull(options: SetFullOptions = {}): Objects {
 
 /** Stores the state on the element itself, because every read lists all elements again. */
 class SeenElement extends TrackedElement implements HasLevel {
-  readonly line = timeline();
+  readonly line = emptyTimeline();
   level = Infinity;
   /** The number of the last read that contained the element, and the occurrences in that read. */
   read = 0;
@@ -145,12 +151,12 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
         element.read = this.#reads;
         element.times = 1;
         present.push(element);
-        sawPresent(element.line, read, completion);
+        recordPresent(element.line, read, completion);
       }
     }
     if (present.length < this.#elements.size) {
       for (const { read: last, line } of this.#elements.all()) {
-        if (last !== this.#reads) sawAbsent(line, read);
+        if (last !== this.#reads) recordAbsent(line, read);
       }
     }
     this.#order?.read(invocation, completion, present);
@@ -200,7 +206,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       duplicated: listed([...this.#duplicates], ([{ value }, times]) => ({ element: value, times })),
       stableLatency: quantiles([...stable, ...stale].map(latencyOf)),
       lostLatency: quantiles(lost.map(latencyOf)),
-      order: this.#order?.violation(mayBeAdds(asked)) ?? null,
+      order: this.#order?.violation(possibleAddIntervals(asked)) ?? null,
     };
   }
 
@@ -224,13 +230,13 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   }
 }
 
-function sawPresent(line: ElementTimeline, read: OpPosition, completion: Op): void {
+function recordPresent(line: ElementTimeline, read: OpPosition, completion: Op): void {
   line.known ??= positionOf(completion);
   line.firstSeen ??= completion.index;
   if (!line.lastPresent || line.lastPresent.index < read.index) line.lastPresent = read;
 }
 
-function sawAbsent(line: ElementTimeline, read: OpPosition): void {
+function recordAbsent(line: ElementTimeline, read: OpPosition): void {
   if (!line.lastAbsent || line.lastAbsent.index < read.index) line.lastAbsent = read;
 }
 
@@ -261,7 +267,9 @@ function provenanceOf({ element }: ElementOutcome): Provenance | undefined {
  * Yields the add intervals for the order check. Skips elements whose adds all failed, and elements that were neither
  * acknowledged nor seen.
  */
-function* mayBeAdds(judged: readonly ElementOutcome[]): Generator<readonly [HasLevel, OrderInterval]> {
+function* possibleAddIntervals(
+  judged: readonly ElementOutcome[],
+): Generator<readonly [HasLevel, OrderInterval]> {
   for (const { element } of judged) {
     const [invoked, completed] = [element.mayBeFrom, element.mustBeFrom];
     if (invoked === Infinity || (completed === Infinity && element.line.firstSeen === undefined)) continue;

@@ -12,7 +12,7 @@ export interface Acknowledgement {
   readonly invoked: number;
   /** When the add became known, in ns. */
   readonly time: number;
-  /** Whether a read that completed before `index` shows that the acknowledging node had lost the element for good. */
+  /** Whether a read that completed before `index` shows that the acknowledging node had lost the element permanently. */
   wasMissingBefore(index: number): boolean;
   wasReturnedAfter(index: number, node: NodeName): boolean;
   isSetServedBy(node: NodeName): boolean;
@@ -80,7 +80,10 @@ export class SetObservations {
     const read = this.#successes.get(missed)!;
     const later = adds.filter(({ invoked, completed }) => invoked > known && completed < read.invoked);
     const lastReturnedBy = (node: NodeName): number =>
-      Math.max(-1, ...[...lastReturned].flatMap(([other, index]) => (mayBeSame(node, other) ? [index] : [])));
+      Math.max(
+        -1,
+        ...[...lastReturned].flatMap(([other, index]) => (mayBeSameNode(node, other) ? [index] : [])),
+      );
     return [{ ...this.#successes.get(known)!, invoked: added }, ...later].map(
       ({ invoked, completed, time, node }, at) => ({
         invoked,
@@ -88,12 +91,12 @@ export class SetObservations {
         wasMissingBefore(index) {
           const since = Math.max(completed, lastReturnedBy(node));
           return set.reads.some(
-            (one) => one.invoked > since && one.completed < index && mayBeSame(node, one.node),
+            (one) => one.invoked > since && one.completed < index && mayBeSameNode(node, one.node),
           );
         },
         // Once the element has been added again, a read no longer shows that this add survived.
         wasReturnedAfter: (index, other) => at === later.length && lastReturnedBy(other) > index,
-        isSetServedBy: (other) => [...set.servers].some((server) => mayBeSame(other, server)),
+        isSetServedBy: (other) => [...set.servers].some((server) => mayBeSameNode(other, server)),
       }),
     );
   }
@@ -110,6 +113,6 @@ function elementOf(set: ObservedSet, value: Json): ObservedElement {
   return set.elements.get(id)!;
 }
 
-function mayBeSame(a: NodeName, b: NodeName): boolean {
+function mayBeSameNode(a: NodeName, b: NodeName): boolean {
   return a === undefined || b === undefined || a === b;
 }

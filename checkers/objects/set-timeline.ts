@@ -19,7 +19,7 @@ export type Outcome =
 
 const NS_PER_MS = 1e6;
 
-export function timeline(): ElementTimeline {
+export function emptyTimeline(): ElementTimeline {
   return { known: undefined, firstSeen: undefined, lastPresent: undefined, lastAbsent: undefined };
 }
 

@@ -208,25 +208,25 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
       lost: those((tally) => this.#lostCopies(tally)),
       remaining: those((tally) => this.#remainingCopies(tally)),
       unexpected: those(({ unexpected }) => unexpected),
-      refused: those(refusedTimes),
-      duplicated: those(duplicatedTimes),
-      recovered: those(recoveredTimes),
+      refused: those(rejectedDequeueCount),
+      duplicated: those(duplicateDequeueCount),
+      recovered: those(recoveredDequeueCount),
       excused: this.#drains > 0 ? null : this.#dequeues,
       drained: this.#drainedAt ?? null,
     };
   }
 }
 
-function refusedTimes({ attempted, failed, out, unexpected }: Tally): number {
+function rejectedDequeueCount({ attempted, failed, out, unexpected }: Tally): number {
   return attempted === failed ? out - unexpected : 0;
 }
 
-function duplicatedTimes({ attempted, failed, out, unexpected, ahead }: Tally): number {
+function duplicateDequeueCount({ attempted, failed, out, unexpected, ahead }: Tally): number {
   if (attempted === failed) return 0;
   return Math.max(0, Math.max(ahead, out - (attempted - failed)) - unexpected);
 }
 
-function recoveredTimes({ attempted, failed, acknowledged, out }: Tally): number {
+function recoveredDequeueCount({ attempted, failed, acknowledged, out }: Tally): number {
   return Math.max(0, Math.min(out, attempted - failed) - acknowledged.length);
 }
 

@@ -52,7 +52,7 @@ export function lossesOf(faults: readonly Fault[]): readonly TimedLoss[] {
   return faults.flatMap(({ evidence, from }) => lossesIn(evidence).map((loss) => ({ ...loss, time: from })));
 }
 
-export function hasUndone({ files, names }: NodeLoss): boolean {
+export function hasLostData({ files, names }: NodeLoss): boolean {
   return files.length > 0 || names.length > 0;
 }
 

@@ -74,7 +74,7 @@ export function faultSentences(faults: readonly Fault[], span: ProofSpan): reado
 }
 
 /** Returns the first crash, power loss or shutdown of `node` (of any node if undefined) that completed between two op indices. */
-export function stopBetween(
+export function firstStopBetween(
   faults: readonly Fault[],
   node: string | undefined,
   from: number,

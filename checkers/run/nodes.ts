@@ -59,7 +59,7 @@ export class Nodes implements Checker {
   readonly #restarts = new Restarts();
   readonly #ended: NodeEnd[] = [];
   /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
-  #isOurs = false;
+  #isFaultlineRun = false;
   #isAttached = false;
   #hasServed = false;
 
@@ -73,7 +73,7 @@ export class Nodes implements Checker {
       return this.#restarts.push(op, undefined);
     }
     this.#restarts.push(op, this.#faults.push(op));
-    this.#isOurs ||= isFaultlineFault(op);
+    this.#isFaultlineRun ||= isFaultlineFault(op);
     this.#isAttached ||= op.process === 'host' && op.f === 'attached';
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
     const { faults } = this.#faults;
@@ -123,7 +123,7 @@ export class Nodes implements Checker {
     if (anomalies[0] !== undefined) return { ...result('invalid', anomalies[0].summary + more), anomalies };
     if (unexcused[0] !== undefined) return result('unknown', exitAnomaly(unexcused[0]).summary + more);
     if (this.#isAttached) return result('valid', 'exits of nodes are not visible on a running system');
-    if (!this.#isOurs) return result('valid', 'the history does not record node exits');
+    if (!this.#isFaultlineRun) return result('valid', 'the history does not record node exits');
     return result(
       'valid',
       [`no node exited unexpectedly${describeExcused(ended)}`, ...summarizeLosses(losses)].join('; '),
@@ -138,7 +138,7 @@ export class Nodes implements Checker {
   /** Returns the crashes in the logs that are violations, and warnings about the others. */
   #crashesInLogs(): { readonly crashes: readonly LoggedCrash[]; readonly warnings: readonly string[] } {
     const { logs, reported } = this.#options;
-    if (logs === undefined || !this.#isOurs) return { crashes: [], warnings: [] };
+    if (logs === undefined || !this.#isFaultlineRun) return { crashes: [], warnings: [] };
     const found = loggedCrashesIn(logs);
     const isReported = ({ node, heading }: LoggedCrash): boolean =>
       reported?.test(heading) === true ||
@@ -146,7 +146,7 @@ export class Nodes implements Checker {
     const crashes: LoggedCrash[] = [];
     const warnings = new Map<string, string>();
     for (const crash of found.crashes.filter((one) => !isReported(one))) {
-      const allowed = this.#whyAllowed(crash);
+      const allowed = this.#whyCrashIsAllowed(crash);
       if (allowed === undefined) crashes.push(crash);
       else if (!warnings.has(allowed))
         warnings.set(allowed, `not counted, because ${allowed}: ${loggedText(crash)}`);
@@ -157,7 +157,7 @@ export class Nodes implements Checker {
     return { crashes, warnings: [...warnings.values(), ...unread] };
   }
 
-  #whyAllowed({ node, text, isDisconnect }: LoggedCrash): string | undefined {
+  #whyCrashIsAllowed({ node, text, isDisconnect }: LoggedCrash): string | undefined {
     if (isDisconnect) return 'a peer closed the connection';
     if (EXTERNAL_CAUSE.test(text)) return 'the machine may have caused it';
     return this.#faults.faults.some(({ mayHalt }) => mayHalt.includes(node))

@@ -50,7 +50,7 @@ export class Restarts {
   /** Returns whether the node has not answered a client since a restart that another fault may have disturbed. */
   isDisturbed(node: string, faults: readonly Fault[]): boolean {
     const restart = this.#latest.get(node);
-    return restart !== undefined && faults.some((other) => mayExplain(other, node, restart));
+    return restart !== undefined && faults.some((other) => mayExplainFailure(other, node, restart));
   }
 
   /** Returns whether the node has not answered a client since the runner started it a second time. */
@@ -70,12 +70,12 @@ export class Restarts {
     // Program hosts record `restarting`. On other hosts a restart lasts until the fault's stop completes.
     const isRestarting = memberOf(end.value ?? null, 'restarting') ?? end.time <= (fault.until ?? Infinity);
     if (isRestarting !== true) return undefined;
-    if (faults.some((other) => mayExplain(other, node, restart))) return undefined;
+    if (faults.some((other) => mayExplainFailure(other, node, restart))) return undefined;
     return { fault: fault.name, faultTime: fault.from, restartTime: time, ...(isSecond && { isSecond }) };
   }
 }
 
-function mayExplain(other: Fault, node: string, restart: Restart): boolean {
+function mayExplainFailure(other: Fault, node: string, restart: Restart): boolean {
   if (!wasActive(other) && other.outcome !== 'starting') return false;
   const isHit = other.outcome === 'starting' || targetsOf(other).includes(node);
   if (other.name === 'flip') return isHit;

@@ -66,10 +66,10 @@ export function trafficText(traffic: TrafficCounts, machine: MachineLoad | undef
   if (planned < needed)
     return `${advice}; the plan's rate and time allow only ${Math.floor(planned)} operations`;
   if (ok + errors.total >= needed || errors.total > ok) return `${advice}${failures}`;
-  return `${advice}${busyText(machine)}`;
+  return `${advice}${machineLoadText(machine)}`;
 }
 
-function busyText(machine: MachineLoad | undefined): string {
+function machineLoadText(machine: MachineLoad | undefined): string {
   if (machine === undefined || machine.idle >= MIN_IDLE_SHARE) return '';
   const { load, processors } = machine;
   return `; the machine was too busy (load ${load.toFixed(1)} on ${processors} processor${processors === 1 ? '' : 's'}): run it again under less load`;

@@ -4,7 +4,7 @@ import { type Proof, LEVEL_RULED_OUT } from './judge.ts';
 import { implies, type Level, type RequestedLevel, weakestLevels } from './levels.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
 import { ProofLabels, type ProofEvidence } from './proofs/labels.ts';
-import { ownAccount } from './proofs/own.ts';
+import { describeInternalAnomaly } from './proofs/own.ts';
 import { cycleCensus } from './census.ts';
 import type { LevelCheckResult } from './limits.ts';
 
@@ -33,7 +33,9 @@ export function anomaliesOf(
 ): { readonly broken: readonly LevelAnomaly[]; readonly others: readonly LevelAnomaly[] } {
   const violates = (level: Level): boolean => implies(requested, level);
   const kindOf = (misread: ReadAnomaly): string =>
-    misread.name === 'internal' ? ownAccount(new ProofLabels(evidence), misread).title! : misread.name;
+    misread.name === 'internal'
+      ? describeInternalAnomaly(new ProofLabels(evidence), misread).title!
+      : misread.name;
   const kinds = new Map<string, ReadAnomaly[]>();
   const disordered = new Set(
     misreads.filter(({ name }) => ORDER_ANOMALIES.includes(name)).map(({ key }) => key),

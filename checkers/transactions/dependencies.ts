@@ -2,7 +2,14 @@
  * Derives the dependencies between transactions on lists. The result is exact, because a read shows the order of all
  * earlier appends. Also collects reads that no order of transactions can explain.
  */
-import { addLines, addMisses, addTime, edgesOf, type VersionOrder, type OutsideRead } from './edges.ts';
+import {
+  addWriteOrderEdges,
+  addAntiDependencies,
+  addRealTimeEdges,
+  edgesOf,
+  type VersionOrder,
+  type OutsideRead,
+} from './edges.ts';
 import { Graph, WRITE_READ } from './graph.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
 import { FAILED, OK, type Recording, UNKNOWN } from './recording.ts';
@@ -27,9 +34,9 @@ export function dependenciesOf(recording: Recording): Dependencies {
   for (const { elements } of lines) elements.forEach((element, place) => (places[element] = place));
   const graph = new Graph(recording.length, edgesOf(recording));
   const { externalReads: outside } = new ReadAnalyzer(recording, lines, places, live, graph, misreads);
-  addLines(recording, lines, graph);
-  addMisses(recording, lines, outside, graph, misreads);
-  addTime(recording, live, graph);
+  addWriteOrderEdges(recording, lines, graph);
+  addAntiDependencies(recording, lines, outside, graph, misreads);
+  addRealTimeEdges(recording, live, graph);
   return { graph, misreads, lines, outside, places, live };
 }
 
@@ -154,7 +161,7 @@ class ReadAnalyzer {
   }
 
   /** The common case: one step per key, and every list read is a prefix of the key's append order. */
-  #isSimple(one: number): boolean {
+  #isCommonCase(one: number): boolean {
     const { firstSteps: firsts, stepKeys, stepValues, reads, keys } = this.#recording;
     for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
       const key = stepKeys.at(step);
@@ -167,7 +174,7 @@ class ReadAnalyzer {
 
   #analyzeTransaction(one: number): void {
     const { firstSteps: firsts, stepKeys, stepValues, reads } = this.#recording;
-    if (this.#isSimple(one)) {
+    if (this.#isCommonCase(one)) {
       for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
         if (stepValues.at(step) >= 0) continue;
         const key = stepKeys.at(step);

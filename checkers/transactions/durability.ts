@@ -57,11 +57,11 @@ export class Durability implements Checker {
   /** Reads that begin after this op are final. */
   #finalReadsAfter = -1;
   #isMarked = false;
-  #isRun = false;
+  #isFaultlineRun = false;
   #isInterrupted = false;
 
   push(op: Op): void {
-    this.#isRun ||= op.process === 'runner' || op.process === 'host' || op.process === 'nemesis-0';
+    this.#isFaultlineRun ||= op.process === 'runner' || op.process === 'host' || op.process === 'nemesis-0';
     if (op.process === 'runner') {
       this.#isInterrupted ||= op.f === 'interrupted';
       if (op.f === 'final-reads') this.#restart(op.index, true);
@@ -95,7 +95,7 @@ export class Durability implements Checker {
       summary,
       details,
     });
-    if (this.#isInterrupted || (this.#isRun && !this.#isMarked))
+    if (this.#isInterrupted || (this.#isFaultlineRun && !this.#isMarked))
       return result('unknown', 'the run ended before its final reads were complete');
     const [first] = lost;
     if (first !== undefined) {

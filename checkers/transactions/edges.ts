@@ -23,7 +23,11 @@ export function edgesOf({ stepKeys, length }: Recording): number {
 }
 
 /** Adds write-write edges between consecutive appends. Unread appends follow all appends that were read. */
-export function addLines({ writers }: Recording, lines: readonly VersionOrder[], graph: Graph): void {
+export function addWriteOrderEdges(
+  { writers }: Recording,
+  lines: readonly VersionOrder[],
+  graph: Graph,
+): void {
   for (const { elements, unread } of lines) {
     for (let place = 1; place < elements.length; place++) {
       const [before, after] = [writers.at(elements[place - 1]!), writers.at(elements[place]!)];
@@ -39,7 +43,7 @@ export function addLines({ writers }: Recording, lines: readonly VersionOrder[],
  * writers of unread appends. To avoid a quadratic number of edges, these go through two chains of gate nodes that lead
  * to each prefix and each suffix of the writers, which lets a reader that is also a writer skip itself.
  */
-export function addMisses(
+export function addAntiDependencies(
   recording: Recording,
   lines: readonly VersionOrder[],
   outside: readonly OutsideRead[],
@@ -103,7 +107,7 @@ const IDENTITY_ENDS: EdgeEndpoints = { from: (one) => one, to: (one) => one };
  * Adds real-time order to the graph as a chain of auxiliary nodes, one for each transaction start that follows a new
  * completion.
  */
-export function addTime(
+export function addRealTimeEdges(
   { begins, ends, finished, length }: Recording,
   live: Uint8Array,
   graph: Graph,

@@ -4,10 +4,10 @@ import { seconds } from '../wording.ts';
 import type { Proof } from './judge.ts';
 import { LOST_APPEND, type AnomalyText } from './proofs/anomaly-text.ts';
 import { ProofLabels, type ProofEvidence, type ProofTransaction } from './proofs/labels.ts';
-import { cycleAccount } from './proofs/cycles.ts';
-import { misreadAccount } from './proofs/misreads.ts';
+import { describeCycle } from './proofs/cycles.ts';
+import { describeMisread } from './proofs/misreads.ts';
 import { explainRegisterProof } from './registers/explanation.ts';
-import { predicateAccount } from './proofs/phantoms.ts';
+import { describePredicateProof } from './proofs/phantoms.ts';
 
 export type Anomaly = { readonly [member in keyof AnomalyText]: AnomalyText[member] } & {
   /** The transactions that the sentences call T1, T2, … */
@@ -24,7 +24,7 @@ export function anomalyOf(evidence: ProofEvidence, proof: Proof): Anomaly {
   // Omit the count of similar anomalies for a lost append: it counts reads or cycles, but would be mistaken for a count
   // of lost appends.
   const more = 'more' in proof && !isLoss ? proof.more : 0;
-  const faults = faultsAround(evidence, transactions, isLoss);
+  const faults = faultSentencesFor(evidence, transactions, isLoss);
   return { ...account, sentences: [...account.sentences, ...faults], transactions, ...(more && { more }) };
 }
 
@@ -34,7 +34,7 @@ export function titleOf({ name, title }: Pick<Anomaly, 'name' | 'title'>): strin
 }
 
 /** `op 4 – 7, n1, 1.200 s – 1.310 s`. Omits what the history does not record. */
-export function originOf({ begin, end, node, invoked = 0, completed }: ProofTransaction): string {
+export function describeOrigin({ begin, end, node, invoked = 0, completed }: ProofTransaction): string {
   const time = `${seconds(invoked)}${completed ? ` – ${seconds(completed)}` : ''}`;
   const parts = [`op ${begin}${end === null ? '' : ` – ${end}`}`, node, (invoked > 0 || completed) && time];
   return parts.filter(Boolean).join(', ');
@@ -44,19 +44,19 @@ export function originOf({ begin, end, node, invoked = 0, completed }: ProofTran
 export function explanationOf(anomaly: Anomaly): { pattern: string; sentences: readonly string[] } {
   const legend = anomaly.transactions.map(
     (transaction, at) =>
-      `T${at + 1}, process ${transaction.process} (${originOf(transaction)}): ${transaction.steps}.`,
+      `T${at + 1}, process ${transaction.process} (${describeOrigin(transaction)}): ${transaction.steps}.`,
   );
   return { pattern: titleOf(anomaly), sentences: [...anomaly.sentences, ...legend] };
 }
 
 function describeProof(cast: ProofLabels, proof: Proof): AnomalyText {
-  if (cast.evidence.predicates !== undefined) return predicateAccount(cast, proof);
+  if (cast.evidence.predicates !== undefined) return describePredicateProof(cast, proof);
   switch (proof.kind) {
     case 'misread':
-      return misreadAccount(cast, proof.misread);
+      return describeMisread(cast, proof.misread);
     case 'cycle':
     case 'lack':
-      return cycleAccount(cast, proof);
+      return describeCycle(cast, proof);
     case 'forced':
     case 'cases':
     case 'exhausted':
@@ -64,7 +64,7 @@ function describeProof(cast: ProofLabels, proof: Proof): AnomalyText {
   }
 }
 
-function faultsAround(
+function faultSentencesFor(
   { faults }: ProofEvidence,
   rows: readonly ProofTransaction[],
   isLoss: boolean,

@@ -195,7 +195,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
     }
     const lack = findMissedAppend(recording, of, kinds);
     if (lack !== undefined) breaks(level, { kind: 'lack', dependencies: of, lack });
-    else if (isOpen && (kinds & WRITE_WRITE) !== 0 && !missesNoAppend(recording, of, kinds)) {
+    else if (isOpen && (kinds & WRITE_WRITE) !== 0 && !hasNoMissedAppend(recording, of, kinds)) {
       undecided.add(level);
     }
   }
@@ -234,7 +234,7 @@ function ranksOf({ ends, length }: Recording): Int32Array {
  * Returns whether no transaction misses an append that it depends on, assuming that unread appends are in the current
  * topological order. Tries no other order.
  */
-function missesNoAppend(recording: Recording, dependencies: Dependencies, kinds: number): boolean {
+function hasNoMissedAppend(recording: Recording, dependencies: Dependencies, kinds: number): boolean {
   const graph = dependencies.graph.copy();
   const { of } = stronglyConnectedComponents(graph, { kinds });
   for (const { unread } of dependencies.lines) {

@@ -130,7 +130,7 @@ export class Recording {
     let at = first;
     for (const step of steps) {
       const key = this.stepKeys.at(at);
-      if (key < 0 || !this.#isAsked(op, step, at)) this.#refuse(transaction, op);
+      if (key < 0 || !this.#matchesInvocation(op, step, at)) this.#refuse(transaction, op);
       if (this.stepValues.at(at) < 0)
         this.stepValues.set(at, -1 - this.#read(transaction, key, step[2] ?? null, op));
       at++;
@@ -177,7 +177,7 @@ export class Recording {
   }
 
   /** Whether a step of a completion matches the step of the invocation. */
-  #isAsked(op: number, step: RawStep, at: number): boolean {
+  #matchesInvocation(op: number, step: RawStep, at: number): boolean {
     const f = functionOf(op, step);
     const element = this.stepValues.at(at);
     if (keyOf(step) !== this.keys[this.stepKeys.at(at)]!.name) return false;

@@ -63,7 +63,7 @@ export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly 
       type,
       f,
       ...(key !== undefined && { key }),
-      ...(value !== undefined && { value: givenValue(value, `op ${at}: value`, keepBigints) }),
+      ...(value !== undefined && { value: toHistoryValue(value, `op ${at}: value`, keepBigints) }),
       ...(node !== undefined && { node }),
       ...(error !== undefined && { error }),
     };
@@ -71,7 +71,7 @@ export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly 
 }
 
 /** Returns the ops with the value of `field` as their key. */
-export function keyedBy(field: string, given: readonly GivenOp[]): readonly GivenOp[] {
+export function withKeysFrom(field: string, given: readonly GivenOp[]): readonly GivenOp[] {
   const keys = given.map((op) => ownProperty(op, field));
   if (keys.every((key) => key === undefined))
     throw new HistoryMistake(`option \`key\`: no op has a field named ${field}`);
@@ -84,7 +84,7 @@ export function keyedBy(field: string, given: readonly GivenOp[]): readonly Give
 /**
  * Converts a value to JSON. Throws `HistoryMistake`, whose message begins with `place`, if the value is not supported.
  */
-export function givenValue(value: unknown, place: string, keepBigints = false): Json {
+export function toHistoryValue(value: unknown, place: string, keepBigints = false): Json {
   try {
     return historyValue(value, keepBigints);
   } catch (error) {

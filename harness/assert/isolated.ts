@@ -8,7 +8,7 @@ import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
 import { didYouMean } from '../fields/diagnostic.ts';
 import { limitsOf, prepare, type CheckRequest } from '../judge/prepare.ts';
-import { Judgement } from '../judge/judge.ts';
+import { RunningCheck } from '../judge/judge.ts';
 import { judgePrepared } from '../judge/judged.ts';
 import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
@@ -60,7 +60,7 @@ async function checkOps(
   level: RequestedLevel,
   checkRequest: CheckRequest,
 ): Promise<readonly CheckResult[]> {
-  const judgement = new Judgement({
+  const judgement = new RunningCheck({
     workload: {},
     checks: ['transactions'],
     require: undefined,

@@ -18,7 +18,7 @@ import { workloads } from '../../workloads/index.ts';
 import { Explainer, type Explanation } from '../explain/index.ts';
 import { historyJudgeOptions } from '../judge/history-options.ts';
 import { prepare, type CheckRequest } from '../judge/prepare.ts';
-import { Judgement } from '../judge/judge.ts';
+import { RunningCheck } from '../judge/judge.ts';
 import { judgePrepared } from '../judge/judged.ts';
 import { describeInterpretation } from '../judge/interpretation-text.ts';
 import type { FailedCas, Interpretation, NilReads } from '../judge/interpretation.ts';
@@ -31,7 +31,7 @@ import { checkLines, warningLines } from '../report/terminal/verdict.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
-import { HistoryMistake, opsOf, type GivenOp, givenValue, keyedBy } from './given-history.ts';
+import { HistoryMistake, opsOf, type GivenOp, toHistoryValue, withKeysFrom } from './given-history.ts';
 import {
   ANY_VALUE_RULE,
   checkOptions,
@@ -123,7 +123,7 @@ export async function judgeHistory(
     );
   if (typeof history === 'string') {
     const found = await checkFile(history, model, options);
-    return { verdict: found.verdict, message: messageOf(found, commandFor(history, model, options)) };
+    return { verdict: found.verdict, message: messageOf(found, checkCommandFor(history, model, options)) };
   }
   if (model === undefined) {
     throw new HistoryMistake(`expected a model: ${Object.keys(models).join(', ')}, or one of your own`);
@@ -131,13 +131,13 @@ export async function judgeHistory(
   const isOwn = typeof model === 'object';
   const { key, ...others } = options;
   if (key !== undefined && !['none', 'value', 'key'].includes(key))
-    return judgeHistory(keyedBy(key, history), model, others);
+    return judgeHistory(withKeysFrom(key, history), model, others);
   const ops = opsOf(history, isOwn);
   const hasNativeValues = isOwn && ops.some(({ value }, at) => !isDeepStrictEqual(value, history[at]!.value));
   const found = await checkOps(ops, hasNativeValues ? withNativeValues(model) : model, options);
   const { verdict } = found;
   const kept = verdict === 'valid' ? undefined : saveHistory(ops, options.keepIn ?? 'results');
-  return { verdict, message: messageOf(found, kept && commandFor(kept, model, options)) };
+  return { verdict, message: messageOf(found, kept && checkCommandFor(kept, model, options)) };
 }
 
 async function checkOps(
@@ -152,13 +152,15 @@ async function checkOps(
     checkRequest: CheckRequest,
     explain: boolean,
   ): Promise<CheckOutcome & { readonly meaning: Interpretation }> => {
-    const meaning = rethrowAsMistake(() => interpretationOf(profile, 'jsonl', undefined, checkRequest));
-    const { reading, ...asked } = rethrowAsMistake(() =>
+    const meaning = rethrowAsHistoryMistake(() =>
+      interpretationOf(profile, 'jsonl', undefined, checkRequest),
+    );
+    const { reading, ...asked } = rethrowAsHistoryMistake(() =>
       historyJudgeOptions(meaning, undefined, checkRequest.timeout, checkRequest.ownModel),
     );
     const meant = translateOps(ops, reading?.wording);
     const linearizable = { ...asked.linearizable, memory: checkRequest.memory, explain };
-    const judgement = new Judgement({ ...asked, linearizable });
+    const judgement = new RunningCheck({ ...asked, linearizable });
     for (const op of meant) judgement.push(op);
     const { verdict, checks, ops: operations } = await judgement.finish();
     const results = checks as readonly CheckResult[];
@@ -235,7 +237,7 @@ function toCheckRequest(model: GivenModel | undefined, options: LinearizableOpti
     throw new HistoryMistake(`there is no model ${model}: expected one of ${Object.keys(models).join(', ')}`);
   return {
     ...userOptions,
-    ...(init !== undefined && { init: givenValue(init, 'init') }),
+    ...(init !== undefined && { init: toHistoryValue(init, 'init') }),
     checker: 'linearizable',
     timeout,
     memory,
@@ -245,7 +247,7 @@ function toCheckRequest(model: GivenModel | undefined, options: LinearizableOpti
   };
 }
 
-function rethrowAsMistake<T>(decide: () => T): T {
+function rethrowAsHistoryMistake<T>(decide: () => T): T {
   try {
     return decide();
   } catch (error) {
@@ -274,7 +276,7 @@ function messageOf(found: CheckOutcome, command: string | undefined): string {
   return stripVTControlCharacters(lines.join('\n'));
 }
 
-function commandFor(
+function checkCommandFor(
   path: string,
   model: GivenModel | undefined,
   { key, init, nilReads, failedCas, map = {} }: LinearizableOptions,
@@ -285,7 +287,7 @@ function commandFor(
   const options: readonly (readonly [string, string | undefined])[] = [
     ['model', model],
     ['key', key],
-    ['init', init === undefined ? undefined : formatValue(givenValue(init, 'init'))],
+    ['init', init === undefined ? undefined : formatValue(toHistoryValue(init, 'init'))],
     ['nil-reads', nilReads],
     ['failed-cas', failedCas],
     ['map', names.length === 0 ? undefined : names.join(',')],

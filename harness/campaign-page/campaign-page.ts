@@ -3,7 +3,15 @@ import { campaignResult, coverageWarnings } from '../explore/campaign-result.ts'
 import { hasVerdict, type FailureGroup } from '../explore/failures.ts';
 import type { ExplorationReport } from '../explore/report.ts';
 import { truncateText } from '../report/counterexample.ts';
-import { callout, code, link, longTable, narrowColumn, ratio, utc } from '../report/html/components.ts';
+import {
+  callout,
+  code,
+  link,
+  longTable,
+  narrowColumn,
+  ratioBar,
+  formatUtc,
+} from '../report/html/components.ts';
 import { pageHtml, type Section, type Tone } from '../report/html/document.ts';
 import { filesSection } from '../report/html/files-section.ts';
 import type { Links } from '../report/html/links.ts';
@@ -42,10 +50,10 @@ export function campaignPageHtml(campaign: StoredCampaign, links: Links): string
       ['Host', host],
       ['Seeds', `from ${first}${steered ? ', steered' : ''}`],
       ['Operations', count(tally.ops)],
-      ['Duration', duration(elapsed)],
-      ...(start ? [['Started (UTC)', utc(start)] as const] : []),
+      ['Duration', formatWallTime(elapsed)],
+      ...(start ? [['Started (UTC)', formatUtc(start)] as const] : []),
     ],
-    lead: [totals(report, findings), warnings(report)],
+    lead: [totalsContent(report, findings), warningsContent(report)],
     sections: [
       overviewSection(report, groups, findings.slice(MAX_SECTIONS)),
       ...groups.flatMap((group, index) => [
@@ -88,7 +96,7 @@ export function linkedRuns(campaign: StoredCampaign): readonly string[] {
   return [...new Set(runs.flatMap((run) => run?.folder.path ?? []))];
 }
 
-function totals({ tally }: ExplorationReport, findings: readonly CampaignFinding[]): Content {
+function totalsContent({ tally }: ExplorationReport, findings: readonly CampaignFinding[]): Content {
   const { seeds, valid, invalid, unknown, crashed, hung, known = 0 } = tally;
   const isNew = findings.some(({ status }) => status.tone === 'invalid');
   const all: readonly (readonly [string, number, Tone?])[] = [
@@ -106,7 +114,7 @@ function totals({ tally }: ExplorationReport, findings: readonly CampaignFinding
   )}</dl>`;
 }
 
-function warnings(report: ExplorationReport): Content {
+function warningsContent(report: ExplorationReport): Content {
   const { interrupted, missingShards = [], recorded } = report;
   const { reason } = campaignResult(report);
   const isWhole = !interrupted && missingShards.length === 0;
@@ -136,7 +144,7 @@ function reasonsSection(
     return [
       group.checker,
       [truncateText(group.summary), page && [' · ', link(page, `Open the run of seed ${run.verdict.seed}`)]],
-      ratio(group.count, campaign.report.tally.seeds, 'unknown'),
+      ratioBar(group.count, campaign.report.tally.seeds, 'unknown'),
       seedList(group.failures.slice(0, MAX_EXAMPLE_SEEDS), group.count, campaign, links),
     ];
   });
@@ -149,7 +157,7 @@ function reasonsSection(
   return { ...heading, body: longTable(columns, rows, MAX_REASONS) };
 }
 
-function duration(ms: number): string {
+function formatWallTime(ms: number): string {
   const minutes = Math.round(ms / 60_000);
   if (minutes < 2) return milliseconds(ms);
   return minutes < 120 ? `${minutes} min` : plural(Math.round(minutes / 6) / 10, 'hour');

@@ -3,7 +3,15 @@ import { basename, join } from 'node:path';
 import { CODE_FILES } from '../coverage/code-files.ts';
 import type { CodeReport } from '../coverage/code-report.ts';
 import type { ExplorationReport } from '../explore/report.ts';
-import { chart, code, link, longTable, narrowColumn, note, ratio } from '../report/html/components.ts';
+import {
+  chartFrame,
+  code,
+  link,
+  longTable,
+  narrowColumn,
+  note,
+  ratioBar,
+} from '../report/html/components.ts';
 import type { Section } from '../report/html/document.ts';
 import type { Links } from '../report/html/links.ts';
 import { joinContent, markup, type Content } from '../report/html/markup.ts';
@@ -40,7 +48,7 @@ export function codeSection(
   const rows = packages
     .filter((each) => each.enteredFunctions < each.functions && (each.isOwn || each.enteredFunctions > 0))
     .slice(0, MAX_PACKAGES)
-    .map((each) => [each.name, ratio(each.enteredFunctions, each.functions, 'valid'), neverEntered(each)]);
+    .map((each) => [each.name, ratioBar(each.enteredFunctions, each.functions, 'valid'), neverEntered(each)]);
   const files = [CODE_FILES.neverEntered, CODE_FILES.lcov].flatMap((name) => {
     const file = join(path, basename(report.code!.folder), name);
     return isSafeFile(path, file) ? [link(links.file(file), code(name))] : [];
@@ -48,7 +56,7 @@ export function codeSection(
   const programs = binaries.map((binary) => basename(binary.path)).join(', ');
   const body = [
     markup`<p>The seeds entered ${count(enteredFunctions)} of ${plural(functions, 'function')} and reached ${count(reachedBlocks)} of ${plural(blocks, 'block')} in ${programs}.</p>`,
-    growth && chart(growth.id, title),
+    growth && chartFrame(growth.id, title),
     (growth?.lines[0]?.values.at(-1) ?? 0) > reachedBlocks &&
       note(
         'The chart also counts generated code and templates of the standard library, which the totals leave out.',

@@ -1,11 +1,11 @@
 /** Shows what failing seeds share that passing seeds lack, and keeps apart the differences that may be chance. */
-import type { Sample, TraitReport } from '../explore/traits/trait-report.ts';
+import type { TraitSample, TraitReport } from '../explore/traits/trait-report.ts';
 import { partsOfTrait } from '../explore/traits/traits-of.ts';
-import { code, folded, longTable, narrowColumn, note, ratio } from '../report/html/components.ts';
+import { code, collapsible, longTable, narrowColumn, note, ratioBar } from '../report/html/components.ts';
 import type { Tone } from '../report/html/document.ts';
 import { markup, type Content } from '../report/html/markup.ts';
 import { count, plural } from '../words/text.ts';
-import { compare, type Difference } from './comparison.ts';
+import { compare, type TraitDifference } from './comparison.ts';
 
 const MAX_ROWS = 5;
 const MAX_SIGNIFICANT_TRAITS = 40;
@@ -13,7 +13,7 @@ const MAX_SIGNIFICANT_TRAITS = 40;
 /** `failing` is the sample of `seeds` failing seeds; it lacks those that steering derived from other seeds. */
 export function comparisonHtml(
   traits: TraitReport | undefined,
-  failing: Sample | undefined,
+  failing: TraitSample | undefined,
   seeds: number,
   tone: Tone,
 ): Content {
@@ -29,13 +29,13 @@ export function comparisonHtml(
   const significant = differences
     .filter(({ isSignificant }) => isSignificant)
     .slice(0, MAX_SIGNIFICANT_TRAITS);
-  const list = (shown: readonly Difference[], barTone: Tone): Content =>
+  const list = (shown: readonly TraitDifference[], barTone: Tone): Content =>
     longTable(
       ['Trait', narrowColumn('Failing seeds'), narrowColumn('Passing seeds')],
       shown.map((each) => [
         each.trait,
-        ratio(each.failing, failing.seeds, barTone),
-        ratio(each.passing, passing.seeds),
+        ratioBar(each.failing, failing.seeds, barTone),
+        ratioBar(each.passing, passing.seeds),
       ]),
       MAX_ROWS,
     );
@@ -48,7 +48,7 @@ export function comparisonHtml(
       markup`<p>With this many seeds, every difference between the failing and the passing ones may be chance.</p>`,
       note([basis, advice]),
       differences.length > 0 &&
-        folded(
+        collapsible(
           'The largest differences, which may be chance',
           list(differences.slice(0, MAX_ROWS), 'neutral'),
         ),

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { stream } from '../../nemesis/random.ts';
-import type { Sample } from '../explore/traits/trait-report.ts';
+import type { TraitSample } from '../explore/traits/trait-report.ts';
 import { compare } from './comparison.ts';
 
-const significant = (failing: Sample, passing: Sample): readonly string[] =>
+const significant = (failing: TraitSample, passing: TraitSample): readonly string[] =>
   compare(failing, passing)
     .differences.filter(({ isSignificant }) => isSignificant)
     .map(({ trait }) => trait);
@@ -31,7 +31,7 @@ test('a trait of the only failing seed and of none of 20 passing seeds is not si
 });
 
 test('an overlap is not significant if one of its faults explains the difference', () => {
-  const sample = (seeds: number, crash: number, pause: number, both: number): Sample => ({
+  const sample = (seeds: number, crash: number, pause: number, both: number): TraitSample => ({
     seeds,
     with: { 'fault: crash': crash, 'fault: pause': pause, 'overlap: crash with pause': both },
   });
@@ -43,7 +43,7 @@ test('an overlap is not significant if one of its faults explains the difference
 
 test('if 60 traits are unrelated to the failure, at most 1% of campaigns show a significant one', () => {
   const random = stream(1, 'comparison');
-  const sample = (seeds: number): Sample => {
+  const sample = (seeds: number): TraitSample => {
     const drawn = (percent: number): number =>
       Array.from({ length: seeds }, () => random.int(100) < percent).filter(Boolean).length;
     return {

@@ -3,7 +3,7 @@
  * are too large to be chance: a one-sided Fisher's exact test, with Tarone's correction for the number of traits
  * (Tarone, "A modified Bonferroni method for discrete data", 1990).
  */
-import type { Sample } from '../explore/traits/trait-report.ts';
+import type { TraitSample } from '../explore/traits/trait-report.ts';
 import { impliedTraits } from '../explore/traits/traits-of.ts';
 import { fisher } from '../findings/fisher.ts';
 
@@ -11,7 +11,7 @@ import { fisher } from '../findings/fisher.ts';
 const COMPARISON_RISK = 0.01;
 const PAGE_RISK = 0.05;
 
-export interface Difference {
+export interface TraitDifference {
   readonly trait: string;
   /** The numbers of failing and of passing seeds that have the trait. */
   readonly failing: number;
@@ -25,11 +25,11 @@ export interface Comparison {
   /** The number of traits that some seeds have and others lack. */
   readonly compared: number;
   /** The least probable first. */
-  readonly differences: readonly Difference[];
+  readonly differences: readonly TraitDifference[];
 }
 
 /** `comparisons` is the number of comparisons on the page. */
-export function compare(failing: Sample, passing: Sample, comparisons = 1): Comparison {
+export function compare(failing: TraitSample, passing: TraitSample, comparisons = 1): Comparison {
   const countsOf = (trait: string): readonly [number, number] => [
     failing.with[trait] ?? 0,
     passing.with[trait] ?? 0,
@@ -44,7 +44,7 @@ export function compare(failing: Sample, passing: Sample, comparisons = 1): Comp
     return fisher(most, failing.seeds, a + b - most, passing.seeds);
   });
   const threshold = thresholdFor(leastP, Math.min(COMPARISON_RISK, PAGE_RISK / comparisons));
-  const differences = varying.flatMap((trait): Difference[] => {
+  const differences = varying.flatMap((trait): TraitDifference[] => {
     const [a, b] = countsOf(trait);
     if (a * passing.seeds <= b * failing.seeds) return [];
     // An overlap of two faults must also stand out among the seeds that have either fault.

@@ -2,13 +2,13 @@
 import type { ExplorationReport } from '../explore/report.ts';
 import { partsOfTrait } from '../explore/traits/traits-of.ts';
 import {
-  chart,
+  chartFrame,
   code,
-  folded,
+  collapsible,
   longTable,
   narrowColumn,
   note,
-  ratio,
+  ratioBar,
   table,
 } from '../report/html/components.ts';
 import type { Section } from '../report/html/document.ts';
@@ -46,21 +46,21 @@ export function coverageSection(report: ExplorationReport, growth: GrowthChart |
   const { marks, met, tally } = report;
   const reachedMarks = marks
     .filter(({ seeds }) => seeds > 0)
-    .map(({ mark, about, seeds }) => [code(mark), about, ratio(seeds, tally.seeds, 'valid')]);
+    .map(({ mark, about, seeds }) => [code(mark), about, ratioBar(seeds, tally.seeds, 'valid')]);
   const reachedCases = met
     .filter(({ seeds }) => seeds > 0)
-    .map(({ name, seeds }) => [name, ratio(seeds, tally.seeds, 'valid')]);
+    .map(({ name, seeds }) => [name, ratioBar(seeds, tally.seeds, 'valid')]);
   const body = [
     growth
-      ? [chart(growth.id, 'Coverage by the number of seeds'), markup`<p>${saturation(growth)}</p>`]
+      ? [chartFrame(growth.id, 'Coverage by the number of seeds'), markup`<p>${saturationText(growth)}</p>`]
       : report.traits === undefined && note('This campaign was recorded without its coverage over time.'),
     reachedMarks.length > 0 &&
-      folded(
+      collapsible(
         `${count(reachedMarks.length)} of ${plural(marks.length, 'mark')} reached, rarest first`,
         table([narrowColumn('Mark'), 'Meaning', narrowColumn('Seeds')], reachedMarks),
       ),
     reachedCases.length > 0 &&
-      folded(
+      collapsible(
         `${count(reachedCases.length)} of ${count(met.length)} faults, overlaps and settings reached, rarest first`,
         table(['Case', narrowColumn('Seeds')], reachedCases),
       ),
@@ -68,7 +68,7 @@ export function coverageSection(report: ExplorationReport, growth: GrowthChart |
   return { id: 'coverage', title: 'Coverage', body };
 }
 
-function saturation({ seeds, lines }: GrowthChart): string {
+function saturationText({ seeds, lines }: GrowthChart): string {
   const total = seeds.at(-1)!;
   const last = Math.max(...lines.map(({ values }) => seeds[values.indexOf(values.at(-1)!)]!));
   return last === total

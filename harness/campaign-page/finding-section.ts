@@ -4,7 +4,16 @@ import type { Failure } from '../explore/failures.ts';
 import { isListed, quotedSignature } from '../findings/finding.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { truncateText } from '../report/counterexample.ts';
-import { block, callout, code, command, copyable, folded, link, note } from '../report/html/components.ts';
+import {
+  codeBlock,
+  callout,
+  code,
+  copyableCommand,
+  copyable,
+  collapsible,
+  link,
+  note,
+} from '../report/html/components.ts';
 import { badge, type Section } from '../report/html/document.ts';
 import type { Links } from '../report/html/links.ts';
 import { joinContent, markup, type Content } from '../report/html/markup.ts';
@@ -16,7 +25,7 @@ import { count, plural } from '../words/text.ts';
 import { comparisonHtml } from './comparison-html.ts';
 import { necessaryFactors, type CampaignFinding } from './findings.ts';
 import { eventLines, scriptOf, type ShrunkCase } from './shrunk-case.ts';
-import { locate, type StoredCampaign } from './stored-campaign.ts';
+import { currentPathOf, type StoredCampaign } from './stored-campaign.ts';
 import type { StoredRun } from './stored-run.ts';
 
 const MAX_SEEDS = 100;
@@ -36,22 +45,26 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
   ];
   const body = [
     markup`<p>${badge(status)} ${joinContent(facts, ' · ')}</p>`,
-    explanation(finding, example),
-    stacks.length > 0 && folded('The stacks of this run', block(stacks)),
+    explanationContent(finding, example),
+    stacks.length > 0 && collapsible('The stacks of this run', codeBlock(stacks)),
     markup`<h3>What its seeds share</h3>`,
     comparisonHtml(traits, traits?.findings[signature], group.count, status.tone),
     causeContent(finding),
     shrunkContent(finding, links),
     markup`<h3>Commands</h3>`,
-    commands(finding, campaign),
+    commandsContent(finding, campaign),
     status.text === 'new' && copyable(quotedSignature(group), 'For --known'),
-    group.failures.length > 1 && folded('Its seeds', seedList(group.failures, group.count, campaign, links)),
+    group.failures.length > 1 &&
+      collapsible('Its seeds', seedList(group.failures, group.count, campaign, links)),
   ];
   return { id, title: signature, label: false, body };
 }
 
 /** A run's explanation describes only its first finding, so it is not shown for another. */
-function explanation({ group, signature, status }: CampaignFinding, run: StoredRun | undefined): Content {
+function explanationContent(
+  { group, signature, status }: CampaignFinding,
+  run: StoredRun | undefined,
+): Content {
   const summary = callout(status.tone, undefined, [truncateText(group.summary)]);
   if (run === undefined) return summary;
   const { checks, explanation } = run.verdict;
@@ -82,7 +95,7 @@ function causeContent(finding: CampaignFinding): Content {
     needs.length === 0
       ? markup`<p>The experiments on ${run} did not establish that any fault or setting is necessary.</p>`
       : markup`<p>In ${run}, the failure needs:</p><ul>${needs}</ul>`,
-    folded('The experiments of faultline why', whyContent(why, whyChartId(finding))),
+    collapsible('The experiments of faultline why', whyContent(why, whyChartId(finding))),
   ];
 }
 
@@ -94,8 +107,11 @@ function shrunkContent(finding: CampaignFinding, links: Links): Content {
   if (example && script?.text.split('\n', 1)[0]!.includes(`: ${group.kind},`))
     return [
       heading,
-      block([script.text]),
-      command(`faultline script ${pathWord(example.folder.path)} ${pathWord(script.file)}`, 'Run the script'),
+      codeBlock([script.text]),
+      copyableCommand(
+        `faultline script ${pathWord(example.folder.path)} ${pathWord(script.file)}`,
+        'Run the script',
+      ),
     ];
   if (shrunk === undefined) return false;
   const { run, from, to, minimal, signature, changedFrom } = shrunk;
@@ -109,23 +125,23 @@ function shrunkContent(finding: CampaignFinding, links: Links): Content {
     changedFrom !== undefined &&
       markup`<p class="warning">The finding changed to ${code(signature ?? '')}, which may be another bug.</p>`,
     !minimal && note('Shrinking stopped early, so this case may not be minimal.'),
-    events.length > 0 && block(events),
-    command(`faultline run ${pathWord(run.folder.plan)}`, 'Run this case'),
+    events.length > 0 && codeBlock(events),
+    copyableCommand(`faultline run ${pathWord(run.folder.plan)}`, 'Run this case'),
   ];
 }
 
-function commands(finding: CampaignFinding, campaign: StoredCampaign): Content {
+function commandsContent(finding: CampaignFinding, campaign: StoredCampaign): Content {
   const { signature, group, example, shrunk } = finding;
-  const plan = locate(campaign, group.failures[0]?.plan);
-  const again = plan !== undefined && command(`faultline run ${pathWord(plan)}`, 'Run the seed');
+  const plan = currentPathOf(campaign, group.failures[0]?.plan);
+  const again = plan !== undefined && copyableCommand(`faultline run ${pathWord(plan)}`, 'Run the seed');
   if (example === undefined) return again || note('No run or plan of this finding is in the results folder.');
   const isDone = (verb: string): boolean =>
     (verb === 'shrink' && shrunk !== undefined) || (verb === 'why' && necessaryFactors(finding).length > 0);
   return [
-    command(`faultline replay ${pathWord(example.folder.path)}`, 'Replay'),
+    copyableCommand(`faultline replay ${pathWord(example.folder.path)}`, 'Replay'),
     again,
     examiningCommands(example.folder, example.verdict, signature).map(
-      ({ verb, line, purpose }) => !isDone(verb) && command(line, purpose),
+      ({ verb, line, purpose }) => !isDone(verb) && copyableCommand(line, purpose),
     ),
   ];
 }
@@ -138,7 +154,7 @@ export function seedList(
   links: Links,
 ): Content {
   const seeds = failures.slice(0, MAX_SEEDS).map(({ seed, plan }) => {
-    const file = locate(campaign, plan);
+    const file = currentPathOf(campaign, plan);
     return link(file && links.file(file), seed);
   });
   return markup`<p>${joinContent(seeds, ', ')}${total > seeds.length && ` and ${count(total - seeds.length)} more`}</p>`;

@@ -5,7 +5,7 @@ import { signatureOf } from '../findings/finding.ts';
 import type { Status } from '../report/html/document.ts';
 import { readWhy, type Why, type WhyFactor } from '../store/why.ts';
 import { shrunkCaseOf, type ShrunkCase } from './shrunk-case.ts';
-import { locate, type StoredCampaign } from './stored-campaign.ts';
+import { currentPathOf, type StoredCampaign } from './stored-campaign.ts';
 import { readRun, type StoredRun } from './stored-run.ts';
 
 export interface CampaignFinding {
@@ -63,7 +63,7 @@ export function findingsIn(campaign: StoredCampaign): readonly CampaignFinding[]
 export function runsOf(campaign: StoredCampaign, { failures }: FailureGroup): readonly StoredRun[] {
   const recorded = new Map(campaign.report.recorded.map(({ seed, folder }) => [seed, folder]));
   return failures.flatMap(
-    ({ seed, folder }) => readRun(locate(campaign, recorded.get(seed) ?? folder)) ?? [],
+    ({ seed, folder }) => readRun(currentPathOf(campaign, recorded.get(seed) ?? folder)) ?? [],
   );
 }
 

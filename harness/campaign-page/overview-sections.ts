@@ -7,7 +7,7 @@ import {
   narrowColumn,
   note,
   numberColumn,
-  ratio,
+  ratioBar,
   table,
 } from '../report/html/components.ts';
 import { badge, type Section } from '../report/html/document.ts';
@@ -30,7 +30,7 @@ export function overviewSection(
   const rows = findings.map((finding) => [
     badge(finding.status),
     link(others.includes(finding) ? undefined : `#${finding.id}`, finding.signature),
-    ratio(finding.group.count, tally.seeds, finding.status.tone),
+    ratioBar(finding.group.count, tally.seeds, finding.status.tone),
     finding.group.failures[0]?.seed,
     causesOf(finding),
   ]);
@@ -69,7 +69,7 @@ export function causeSection({ causes, findings }: CauseGroup, index: number): S
       .map((factor) => [
         link(`#${finding.id}`, finding.signature),
         factor.name,
-        ...[factor.with, factor.without].map(({ failed, runs }) => ratio(failed, runs, 'invalid')),
+        ...[factor.with, factor.without].map(({ failed, runs }) => ratioBar(failed, runs, 'invalid')),
       ]),
   );
   return {

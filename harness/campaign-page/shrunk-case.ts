@@ -17,15 +17,15 @@ import { readRun, type StoredRun } from './stored-run.ts';
 /** A longer run is not listed operation by operation. */
 const MAX_LISTED = 40;
 
-const size = z.object({ nodes: z.number(), faults: z.number(), ops: z.number() });
+const sizeSchema = z.object({ nodes: z.number(), faults: z.number(), ops: z.number() });
 
 /** The part of `shrink.json` that the page shows. */
 const summarySchema = z.object({
   violation: z.string(),
   signature: z.string().optional(),
   changedFrom: z.string().optional(),
-  from: size,
-  to: size,
+  from: sizeSchema,
+  to: sizeSchema,
   minimal: z.boolean(),
 });
 

@@ -7,7 +7,7 @@ import { NoRunError } from '../report/run-report.ts';
 import { foldersIn } from '../store/folder-files.ts';
 import { isInside, whyUnsafe } from '../store/run-files.ts';
 
-const REPORT = 'report.json';
+const REPORT_NAME = 'report.json';
 const FOLDER_NAME = /^explored-(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d)Z/;
 /** Campaigns are normally at `<out>/<plan>/<campaign>`, but a CI server unpacks each artifact into a folder of its own. */
 const MAX_DEPTH = 4;
@@ -20,11 +20,11 @@ export interface StoredCampaign {
 
 /** Returns the campaign folder that `path` names, directly or by its report or page. */
 export function campaignFolderAt(path: string): string | undefined {
-  const folder = resolve([REPORT, 'report.html'].includes(basename(path)) ? dirname(path) : path);
+  const folder = resolve([REPORT_NAME, 'report.html'].includes(basename(path)) ? dirname(path) : path);
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) return undefined;
   if (FOLDER_NAME.test(basename(folder))) return folder;
   // Other tools also write a `report.json` next to their histories.
-  const file = join(folder, REPORT);
+  const file = join(folder, REPORT_NAME);
   const isReadable = existsSync(file) && whyUnsafe(folder, file) === undefined;
   return isReadable && readFileSync(file, 'utf8').includes('"seedsPerSecond"') ? folder : undefined;
 }
@@ -49,14 +49,14 @@ export function startOf(folder: string): Date | undefined {
 }
 
 export function isFinished(folder: string): boolean {
-  return existsSync(join(folder, REPORT));
+  return existsSync(join(folder, REPORT_NAME));
 }
 
 /** Throws `NoRunError` if the campaign has no readable report. */
 export function readCampaign(path: string): StoredCampaign {
-  const file = join(path, REPORT);
+  const file = join(path, REPORT_NAME);
   if (!isFinished(path))
-    throw new NoRunError(`${path} has no ${REPORT}: the campaign is still running, or was killed`);
+    throw new NoRunError(`${path} has no ${REPORT_NAME}: the campaign is still running, or was killed`);
   const unsafe = whyUnsafe(path, file);
   if (unsafe !== undefined) throw new NoRunError(`${file} ${unsafe}`);
   let json: unknown;
@@ -77,7 +77,7 @@ export function readCampaign(path: string): StoredCampaign {
  * Returns where a run folder or saved plan of the report is now. The stored path is relative to the directory in which
  * the campaign ran, so only its end is used, and only within the campaign's results folder.
  */
-export function locate({ path }: StoredCampaign, stored: string | undefined): string | undefined {
+export function currentPathOf({ path }: StoredCampaign, stored: string | undefined): string | undefined {
   if (stored === undefined) return undefined;
   const [name = '', parent = ''] = stored.split(/[\\/]/).reverse();
   const siblings = dirname(path);

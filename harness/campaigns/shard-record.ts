@@ -9,13 +9,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { explorationReportSchema } from '../explore/report-schema.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
-import { version } from '../runner/environment.ts';
+import { packageVersion } from '../runner/environment.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { replaceFile, whyUnsafe } from '../store/run-files.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 
-const FORMAT = 1;
-const FOLDER = 'shards';
+const FORMAT_VERSION = 1;
+const SHARDS_FOLDER = 'shards';
 
 const campaignSchema = z.object({
   command: z.enum(['run', 'explore']),
@@ -39,7 +39,7 @@ const runSchema = z.object({
 });
 
 const recordSchema = z.object({
-  format: z.literal(FORMAT),
+  format: z.literal(FORMAT_VERSION),
   campaign: campaignSchema,
   shard: z.number().int().min(1),
   started: z.iso.datetime(),
@@ -65,16 +65,16 @@ export function campaignPlan(plan: Plan, folder: string): Campaign['plans'][numb
 }
 
 export function campaignOf(campaign: Omit<Campaign, 'faultline'>): Campaign {
-  return { ...campaign, faultline: version() };
+  return { ...campaign, faultline: packageVersion() };
 }
 
 /** Returns the file's path. Throws file system errors, e.g. on a full disk. */
 export function saveShard(out: string, record: Omit<ShardRecord, 'format'>): string {
   const { campaign, shard } = record;
-  makeFolder(join(out, FOLDER));
+  makeFolder(join(out, SHARDS_FOLDER));
   const name = `${campaign.command}-${digest(JSON.stringify(campaign)).slice(0, 8)}-${shard}-of-${campaign.of}.json`;
-  const file = join(out, FOLDER, name);
-  replaceFile(file, `${JSON.stringify({ format: FORMAT, ...record }, null, 2)}\n`);
+  const file = join(out, SHARDS_FOLDER, name);
+  replaceFile(file, `${JSON.stringify({ format: FORMAT_VERSION, ...record }, null, 2)}\n`);
   return file;
 }
 
@@ -90,7 +90,7 @@ export function findShards(folder: string, depth = SEARCH_DEPTH): readonly Recor
     .filter((entry) => entry.isDirectory())
     .flatMap(({ name }) => {
       const path = join(folder, name);
-      if (name === FOLDER) {
+      if (name === SHARDS_FOLDER) {
         const found = readdirSync(path).filter((file) => /-\d+-of-\d+\.json$/.test(file));
         if (found.length > 0) return found.sort().map((file) => readRecord(join(path, file), folder));
       }

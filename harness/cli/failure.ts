@@ -40,7 +40,7 @@ let currentRunFolder: string | undefined;
 /**
  * Wraps an event listener to remember the run folder, so that a later error message can point to the partial results.
  */
-export function rememberingFolder(onEvent: (event: RunEvent) => void): (event: RunEvent) => void {
+export function withFolderTracking(onEvent: (event: RunEvent) => void): (event: RunEvent) => void {
   return (event) => {
     if (event.kind === 'started') currentRunFolder = relative(process.cwd(), event.folder) || '.';
     onEvent(event);
@@ -50,7 +50,7 @@ export function rememberingFolder(onEvent: (event: RunEvent) => void): (event: R
 /** An error in the user's plan or code is a usage error. Any other is a failure of the harness. */
 export function failureOf(error: unknown): Failure {
   const usersError = userErrorText(error);
-  if (usersError !== undefined) return { line: `faultline: ${inOneLine(usersError)}`, exit: EXIT.usage };
+  if (usersError !== undefined) return { line: `faultline: ${toSingleLine(usersError)}`, exit: EXIT.usage };
   const kept =
     currentRunFolder === undefined
       ? ''
@@ -59,9 +59,9 @@ export function failureOf(error: unknown): Failure {
 }
 
 function explainError(error: unknown): string {
-  if (!(error instanceof Error)) return `internal error: ${inOneLine(String(error))}; please report it`;
+  if (!(error instanceof Error)) return `internal error: ${toSingleLine(String(error))}; please report it`;
   const { code, syscall, path } = systemError(error) ?? {};
-  const said = inOneLine(error.message);
+  const said = toSingleLine(error.message);
   if (code === undefined) return describeUnexpected(error);
   if (NO_SPACE.includes(code)) {
     return `no space left for results: ${said}; free some space, or choose another place with --out`;
@@ -71,7 +71,7 @@ function explainError(error: unknown): string {
     return `too many files are open: ${said}; allow more with "ulimit -n 4096" and try again`;
   }
   if (code === 'ERR_WORKER_OUT_OF_MEMORY') {
-    return `out of memory: ${said}; raise the limit with NODE_OPTIONS=--max-old-space-size=${moreMemory()}, or use a smaller input`;
+    return `out of memory: ${said}; raise the limit with NODE_OPTIONS=--max-old-space-size=${suggestedHeapMb()}, or use a smaller input`;
   }
   if (code === 'ERR_WORKER_INIT_FAILED' || (syscall?.startsWith('spawn') && NO_PROCESS.includes(code))) {
     return `cannot start another process or thread: ${said}; stop other programs, or raise the limit with "ulimit -u"`;
@@ -98,31 +98,31 @@ function fileLimit(): number {
 }
 
 /** Returns a heap size in MB to suggest after running out of memory. */
-function moreMemory(): number {
+function suggestedHeapMb(): number {
   return Math.max(8192, Math.ceil((2 * getHeapStatistics().heap_size_limit) / 2 ** 30) * 1024);
 }
 
 /** Points to the logs if a node failed to start. Reports any other error as a bug, with its stack frames. */
 function describeUnexpected(error: Error): string {
-  const said = inOneLine(error.message);
+  const said = toSingleLine(error.message);
   if (/^\S+ failed to start: /.test(said)) {
     return `${said}; see node.log and output.log in the run's folder nodes/${said.split(' ')[0]}`;
   }
-  const frames = placesOf(error.stack ?? '');
+  const frames = stackLocationsOf(error.stack ?? '');
   const at = frames.length === 0 ? '' : ` (${frames.join(' < ')})`;
   return `internal error, please report this line: ${error.name}: ${said}${at}`;
 }
 
 /** Joins a message into one line. An embedded stack trace is reduced to its top frame. */
-function inOneLine(text: string): string {
-  const [place] = placesOf(text);
+function toSingleLine(text: string): string {
+  const [place] = stackLocationsOf(text);
   if (place === undefined) return printableLine(text.trim().replace(/\s*\n\s*/g, '; '));
   const said = text.slice(0, text.search(/\n\s+at /)).trim();
   return `${printableLine(said.replace(/\s*\n\s*/g, '; '))} (${place})`;
 }
 
 /** Returns stack locations such as `harness/runner/load.js:12:5`, innermost first, without Node's internal frames. */
-function placesOf(stack: string): readonly string[] {
+function stackLocationsOf(stack: string): readonly string[] {
   const places = [
     ...stack.matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Za-z]:\\)[^()\n]+):(\d+):(\d+)\)?$/gm),
   ];

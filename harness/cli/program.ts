@@ -1,6 +1,6 @@
 /** The top-level command. Each subcommand is defined in `command.ts` of its own folder. */
 import { Command, CommanderError } from 'commander';
-import { version } from '../runner/environment.ts';
+import { packageVersion } from '../runner/environment.ts';
 import { respectNoColour } from '../words/colours.ts';
 import { EXIT } from './exit-codes.ts';
 import type { InterpretationNames } from './options/interpretation-options.ts';
@@ -11,7 +11,7 @@ respectNoColour(process.env);
 const rootCommand = (): Command =>
   new Command('faultline')
     .description('Test a distributed system by injecting faults and checking the history of its operations.')
-    .version(version())
+    .version(packageVersion())
     .showHelpAfterError('(run "faultline --help" or "faultline COMMAND --help" for usage)')
     .showSuggestionAfterError(true)
     .exitOverride()

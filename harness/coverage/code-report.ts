@@ -10,7 +10,7 @@ const ANONYMOUS_FUNCTION =
   /\.(?:func|gowrap|deferwrap)\d+(?:\.\d+)*$|-range\d+$|\.init(?:\.\d+)?$|\{\{?(?:closure|lambda)/;
 
 const wholeNumber = z.number().int().min(0);
-const counts = {
+const countFields = {
   functions: wholeNumber,
   enteredFunctions: wholeNumber,
   blocks: wholeNumber,
@@ -18,8 +18,8 @@ const counts = {
 };
 
 export const codeReportSchema = z.object({
-  ...counts,
-  binaries: z.array(z.object({ path: z.string(), hasLines: z.boolean(), ...counts })).readonly(),
+  ...countFields,
+  binaries: z.array(z.object({ path: z.string(), hasLines: z.boolean(), ...countFields })).readonly(),
   /** The program's own packages first, and among them those of which most has run. */
   packages: z
     .array(
@@ -27,7 +27,7 @@ export const codeReportSchema = z.object({
         /** Go's import path; or else the source file, the namespace or the name of the binary. */
         name: z.string(),
         isOwn: z.boolean(),
-        ...counts,
+        ...countFields,
         /** The largest functions that no seed entered. */
         neverEntered: z.array(z.string()).readonly(),
       }),
@@ -39,7 +39,7 @@ export const codeReportSchema = z.object({
 });
 
 export type CodeReport = z.infer<typeof codeReportSchema>;
-type Counts = Pick<CodeReport, keyof typeof counts>;
+type Counts = Pick<CodeReport, keyof typeof countFields>;
 
 export function codeSummary(binaries: readonly CoveredBinary[]): Omit<CodeReport, 'folder' | 'hasLcov'> {
   const packages = [...packagesOf(binaries)].map(([name, functions]) => ({

@@ -7,7 +7,7 @@ import {
   type CoverageOptions,
   type RunCoverage,
 } from '../hosts/lockstep/coverage/run-coverage.ts';
-import { built, isInstalled } from '../hosts/lockstep/holds/testing/compile.ts';
+import { buildFixtures, isInstalled } from '../hosts/lockstep/holds/testing/compile.ts';
 import { keepTracers, lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { trace } from '../hosts/lockstep/testing/trace.ts';
 import { CODE_FILES, saveCode, saveMergedCode } from './code-files.ts';
@@ -37,7 +37,7 @@ function marksOf(cwd: string, { folder }: CodeReport): string[] {
   return [...lines].flatMap(([, line]) => /; \/\/ (\w+)$/.exec(source[Number(line) - 1]!)?.[1] ?? []).sort();
 }
 
-test('a campaign records a block once, and a function until it is common', () => {
+test('a campaign stops recording a block after its first hit, and a function once many seeds have entered it', () => {
   const reached = new ReachedCode();
   const functions = [{ address: 10, time: 0, isOwn: true }];
   const run = [{ id: 'a', path: '/a', blocks: [30, 10, 20], times: [0, 0, 0], functions }];
@@ -51,8 +51,8 @@ test('a campaign records a block once, and a function until it is common', () =>
 });
 
 describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
-  test('names the functions of all processes with the time of their first entry, and leaves out the shell', async () => {
-    const cwd = await built('cc -O2 -o paths paths.c');
+  test('coverage lists the functions of all processes with the time of their first entry, except those of the shell', async () => {
+    const cwd = await buildFixtures('cc -O2 -o paths paths.c');
     const entered = async (from?: number): Promise<unknown> => {
       const run = await covered(cwd, ['sh', '-c', './paths fork sleep sleep'], { level: 'functions', from });
       const functions = run.flatMap((binary) => binary.functions).filter(({ isOwn }) => isOwn);
@@ -64,8 +64,8 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
     expect(await entered(3000)).toEqual(['after_sleep 4']);
   });
 
-  test('records only the blocks that earlier runs have not reached', async () => {
-    const cwd = await built('cc -O2 -s -o paths paths.c');
+  test('a run records only the blocks that earlier runs have not reached', async () => {
+    const cwd = await buildFixtures('cc -O2 -s -o paths paths.c');
     const reached = new ReachedCode();
     const gains: (readonly [recorded: number, gained: number])[] = [];
     for (const argument of ['help', 'help', 'index']) {
@@ -78,17 +78,17 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
   });
 
   test.each(['-O0 -g', '-O2 -g', '-O2 -gdwarf-4 -gz'])(
-    'marks exactly the lines that ran, and counts an inlined function as entered, with %s',
+    'coverage marks exactly the lines that ran, and counts an inlined function as entered, with %s',
     async (flags) => {
-      const cwd = await built(`cc ${flags} -o paths paths.c`);
+      const cwd = await buildFixtures(`cc ${flags} -o paths paths.c`);
       const report = await reportOf(cwd, ['./paths', 'greet', 'fork', 'index']);
       expect(marksOf(cwd, report)).toEqual(['fork', 'fork', 'greet', 'greet', 'index']);
       expect(report.packages.flatMap(({ neverEntered }) => neverEntered)).toEqual(['after_sleep']);
     },
   );
 
-  test('of shards is their union, and is left out if the file of one is missing', async () => {
-    const cwd = await built('cc -O2 -g -o paths paths.c');
+  test("the merged coverage of shards is their union, and is omitted if one shard's file is missing", async () => {
+    const cwd = await buildFixtures('cc -O2 -g -o paths paths.c');
     const shards = [
       await reportOf(cwd, ['./paths', 'sleep'], '1'),
       await reportOf(cwd, ['./paths', 'join'], '2'),
@@ -99,8 +99,8 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
     expect(saveMergedCode(shards, () => join(cwd, 'partial'))).toBeUndefined();
   });
 
-  test('leaves the hash of a run with holds and signals unchanged', async () => {
-    const cwd = await built('cc -O2 -pthread -o correct correct.c');
+  test('recording coverage does not change the hash of a run with holds and signals', async () => {
+    const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
     const close = keepTracers();
     try {
       for (let seed = 1; seed <= 6; seed++) {
@@ -114,9 +114,9 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
   });
 
   test.runIf(isInstalled('go'))(
-    "of a stripped Go program has its packages and lines, and not the runtime's",
+    "the coverage of a stripped Go program has its own packages and lines, but not the runtime's",
     async () => {
-      const cwd = join(await built('cd go && go test -c -ldflags=-s ./ticket'), 'go');
+      const cwd = join(await buildFixtures('cd go && go test -c -ldflags=-s ./ticket'), 'go');
       const report = await reportOf(cwd, ['./ticket.test', '-test.run', 'NoSuchTest']);
       expect(report.packages.map(({ name }) => name).sort()).toEqual(['example.com/tickets/ticket', 'main']);
       expect(report.packages.flatMap(({ neverEntered }) => neverEntered)).toContain('ticket.TestLastTicket');

@@ -29,7 +29,7 @@ function processesWith(value: string): string[] {
 }
 
 describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
-  test('a seed of exec stops at breakpoints, steps and goes back, and ends with the recorded hash', async () => {
+  test('debugging a seed of exec stops at breakpoints, steps forward and backward, and ends with the recorded hash', async () => {
     const project = await Project.create(LEDGER);
     const { seed, all } = await project.exec('--', './ledger');
     expect(all).toContain(`debug ${seed}`);
@@ -59,7 +59,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
     expectRecordedHash(result, project.hashOf(seed));
   });
 
-  test('a thread that is held at a breakpoint stops there once, when the hold ends', async () => {
+  test('the debugger stops a thread that is held at a breakpoint only once, when the hold ends', async () => {
     const project = await Project.create(LEDGER);
     const symbols = (await execa('nm', ['ledger'], { cwd: project.folder })).stdout;
     const at = parseInt(/^(\w+) t book$/m.exec(symbols)![1]!, 16);
@@ -90,7 +90,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
     expectRecordedHash(result, project.hashOf(seed));
   });
 
-  test('a seed that a script starts stops at its deadlock, and can go back from there', async () => {
+  test('debugging a seed that a script starts stops at its deadlock, and can run backward from there', async () => {
     const project = await Project.create('cc -g -O0 -pthread -o failures failures.c');
     const { seed } = await project.exec('--', 'sh', '-c', 'ls; ./failures deadlock; true');
     const result = await project.debug(
@@ -104,7 +104,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
     expectRecordedHash(result, project.hashOf(seed));
   });
 
-  test('a forking server in C stops at the failing operation, and goes back to the lost writes', async () => {
+  test('debugging a forking C server stops at the failing operation, and runs backward to the lost writes', async () => {
     const project = await Project.create(C_SERVER);
     const output = await project.run('forget');
     const op = /no valid order allows .* \(op (\d+)\)/.exec(output)![1]!;
@@ -134,26 +134,29 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
       });
   });
 
-  test.runIf(canRun('go'))('a server in Go stops at a time and at breakpoints, and goes back', async () => {
-    const project = await Project.create('go build -o server server.go');
-    await project.run('forget');
-    const commands = [
-      'break main.put',
-      'continue',
-      'continue',
-      'continue',
-      "print 'main.writes'",
-      'backtrace',
-      'reverse-continue',
-      "print 'main.writes'",
-      'delete',
-      'continue',
-    ];
-    const result = await project.debug([RUN, '--node', 'n1', '--at', '10ms'], commands);
-    expect(printed(result.all), result.all).toEqual(['2', '1']);
-    expect(result.all).toMatch(/^#1 .* in main\.serve /m);
-    expectRecordedHash(result, project.hashOf(RUN));
-  });
+  test.runIf(canRun('go'))(
+    'debugging a Go server stops at a given time and at breakpoints, and runs backward',
+    async () => {
+      const project = await Project.create('go build -o server server.go');
+      await project.run('forget');
+      const commands = [
+        'break main.put',
+        'continue',
+        'continue',
+        'continue',
+        "print 'main.writes'",
+        'backtrace',
+        'reverse-continue',
+        "print 'main.writes'",
+        'delete',
+        'continue',
+      ];
+      const result = await project.debug([RUN, '--node', 'n1', '--at', '10ms'], commands);
+      expect(printed(result.all), result.all).toEqual(['2', '1']);
+      expect(result.all).toMatch(/^#1 .* in main\.serve /m);
+      expectRecordedHash(result, project.hashOf(RUN));
+    },
+  );
 
   test("an editor's gdb attaches through a private socket, and reads the program through it", async () => {
     const project = await Project.create(LEDGER);

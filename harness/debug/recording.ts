@@ -5,7 +5,7 @@ import { keepTracers, type TracerSummary } from '../hosts/lockstep/index.ts';
 import type { ToolOptions } from '../hosts/settings/tools.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import { recordPlan } from '../runner/run.ts';
-import { hasStandIns } from '../runner/surroundings.ts';
+import { usesPlaceholderValues } from '../runner/surroundings.ts';
 import { holdOptionsOf } from '../seeds/hold-settings.ts';
 import type { SavedCommand } from '../seeds/saved-command.ts';
 import { tracedRuns } from '../seeds/traced-runs.ts';
@@ -26,14 +26,14 @@ export interface Recording {
   close(): Promise<void>;
 }
 
-interface Place {
+interface RecordingLocation {
   readonly folder: string;
   readonly summary: TracerSummary;
   /** The folder that holds the replays. */
   readonly out: string;
 }
 
-export function planRecording(plan: Plan, place: Place): Recording {
+export function planRecording(plan: Plan, place: RecordingLocation): Recording {
   const { folder, out } = place;
   const quiet = { isLatest: false, onEvent: () => undefined, reproduce: () => [] };
   return recordingOf(place, nodeNames(plan), (usesOwnVariables) => async (tools, signal, use) => {
@@ -52,7 +52,7 @@ export function planRecording(plan: Plan, place: Place): Recording {
 export function commandRecording(
   { argv, cwd, seed, settings }: SavedCommand,
   seedFolder: string,
-  place: Place,
+  place: RecordingLocation,
 ): Recording {
   const { folder, summary, out } = place;
   // The recording has no holds if the program noticed them.
@@ -75,7 +75,7 @@ export function commandRecording(
 }
 
 function recordingOf(
-  { folder, summary, surroundings = folder }: Place & { readonly surroundings?: string },
+  { folder, summary, surroundings = folder }: RecordingLocation & { readonly surroundings?: string },
   nodes: Recording['nodes'],
   replayWith: (usesOwnVariables: boolean) => Recording['replay'],
 ): Recording {
@@ -85,7 +85,7 @@ function recordingOf(
     summary,
     nodes,
     replay: (...args) => replayWith(usesOwnVariables)(...args),
-    useOwnVariables: () => !usesOwnVariables && (usesOwnVariables = hasStandIns(surroundings)),
+    useOwnVariables: () => !usesOwnVariables && (usesOwnVariables = usesPlaceholderValues(surroundings)),
     // Going back takes many replays, and a tracer that has served one starts the next much faster.
     close: keepTracers(),
   };

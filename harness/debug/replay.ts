@@ -2,7 +2,13 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
-import type { DebugRequest, Order, Queries, Report, Target } from '../hosts/lockstep/debug-protocol.ts';
+import type {
+  DebugRequest,
+  DebugOrder,
+  DebugQueries,
+  DebugReport,
+  Target,
+} from '../hosts/lockstep/debug-protocol.ts';
 import { compareRuns, type Comparison } from '../hosts/lockstep/index.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import type { Recording } from './recording.ts';
@@ -48,15 +54,15 @@ export class Replay {
     this.#send({ target });
   }
 
-  order(order: Order): Promise<Report> {
-    return this.#ask({ order }) as Promise<Report>;
+  order(order: DebugOrder): Promise<DebugReport> {
+    return this.#sendRequest({ order }) as Promise<DebugReport>;
   }
 
-  query<Name extends keyof Queries>(
+  query<Name extends keyof DebugQueries>(
     query: Name,
-    ...args: Parameters<Queries[Name]>
-  ): Promise<ReturnType<Queries[Name]>> {
-    return this.#ask({ query, args }) as Promise<ReturnType<Queries[Name]>>;
+    ...args: Parameters<DebugQueries[Name]>
+  ): Promise<ReturnType<DebugQueries[Name]>> {
+    return this.#sendRequest({ query, args }) as Promise<ReturnType<DebugQueries[Name]>>;
   }
 
   interrupt(): void {
@@ -74,7 +80,7 @@ export class Replay {
     this.#socket.write(`${JSON.stringify(request)}\n`);
   }
 
-  async #ask(request: DebugRequest): Promise<unknown> {
+  async #sendRequest(request: DebugRequest): Promise<unknown> {
     this.#send(request);
     const line = await this.#answers.next().catch(() => undefined);
     if (this.#isClosed) throw new ReplayClosed('the replay was closed');

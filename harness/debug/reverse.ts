@@ -5,38 +5,38 @@
 import {
   END,
   MAX_HITS,
-  type Hit,
+  type TrapHit,
   type Move,
   type Position,
-  type Report,
-  type Stop,
+  type DebugReport,
+  type StopReport,
   type Stretch,
   type Traps,
-  type Watch,
+  type WatchedRange,
 } from '../hosts/lockstep/debug-protocol.ts';
 import { ReplayClosed } from './replay.ts';
-import { START, type Session } from './session.ts';
+import { START_MOMENT, type Session } from './session.ts';
 
 /** To step back into a stretch, its instructions are counted. That takes too long beyond this number. */
 const MAX_INSTRUCTIONS = 500_000;
 
-export interface Return {
+export interface ReverseStop {
   /** `start`: nothing lies further back. `too far`: the previous instruction is out of reach. */
   readonly reason: 'breakpoint' | 'watch' | 'instruction' | 'start' | 'too far' | 'interrupt';
-  readonly watch?: Watch | undefined;
+  readonly watch?: WatchedRange | undefined;
 }
 
 /** The hits before a stop, which save the first replay of the next `toPreviousHit`. */
 interface KnownHits {
-  readonly stop: Stop;
+  readonly stop: StopReport;
   readonly traps: string;
-  readonly hits: readonly Hit[];
+  readonly hits: readonly TrapHit[];
   readonly isComplete: boolean;
 }
 
 export class Reverse {
   readonly #session: Session;
-  #known: KnownHits | undefined;
+  #knownHits: KnownHits | undefined;
   #state: 'idle' | 'searching' | 'interrupted' = 'idle';
 
   constructor(session: Session) {
@@ -51,32 +51,32 @@ export class Reverse {
     return true;
   }
 
-  toPreviousHit(traps: Traps): Promise<Return> {
+  toPreviousHit(traps: Traps): Promise<ReverseStop> {
     return this.#interruptibly(async () => {
       const { hits, ...known } = await this.#hitsBefore(traps);
       const hit = hits.at(-1);
       if (hit === undefined) return this.#toStart();
       // A debugger that runs backwards expects to stop before the access, where the memory has its old value.
       if (hit.watch !== undefined)
-        return { ...(await this.#before(hit.position)), reason: 'watch', watch: hit.watch };
-      this.#known = { ...known, stop: await this.#goTo(hit.position), hits: hits.slice(0, -1) };
+        return { ...(await this.#goBefore(hit.position)), reason: 'watch', watch: hit.watch };
+      this.#knownHits = { ...known, stop: await this.#goTo(hit.position), hits: hits.slice(0, -1) };
       return { reason: 'breakpoint' };
     });
   }
 
-  toPreviousInstruction(tid: number): Promise<Return> {
+  toPreviousInstruction(tid: number): Promise<ReverseStop> {
     return this.#interruptibly(async () => {
       const { stop } = this.#session;
       const isCurrent = tid === stop.tid && stop.position.step !== END.step;
       const position = isCurrent ? stop.position : { ...stop.position, moves: [] };
-      const result = await this.#before(position, await this.#previousOf(tid));
+      const result = await this.#goBefore(position, await this.#previousOf(tid));
       if (result.reason === 'too far' || this.#session.stop === stop) await this.#goTo(stop.position);
       return result;
     });
   }
 
   async #hitsBefore(traps: Traps): Promise<KnownHits> {
-    const [{ stop }, known, key] = [this.#session, this.#known, JSON.stringify(traps)];
+    const [{ stop }, known, key] = [this.#session, this.#knownHits, JSON.stringify(traps)];
     if (known?.stop === stop && known.traps === key && (known.isComplete || known.hits.length > 0))
       return known;
     const isEmpty = traps.breakpoints.length + traps.watches.length === 0;
@@ -87,9 +87,9 @@ export class Reverse {
   }
 
   /** Goes to the instruction before `position`. `previous` is the thread's stretch before that of the position. */
-  async #before(position: Position, previous?: Stretch): Promise<Return> {
+  async #goBefore(position: Position, previous?: Stretch): Promise<ReverseStop> {
     const last = position.moves.at(-1);
-    const base = last === undefined ? previous && { ...previous, moves: [] } : shortened(position);
+    const base = last === undefined ? previous && { ...previous, moves: [] } : oneEventEarlier(position);
     if (base === undefined) return { reason: 'start' };
     if (last?.kind === 'instruction') return this.#goTo(base).then(() => ({ reason: 'instruction' }));
     const counted: Move =
@@ -98,11 +98,11 @@ export class Reverse {
     if (report.kind === 'ended' || (report.kind === 'stop' && last === undefined))
       return { reason: 'too far' };
     if (report.instructions > 0)
-      return this.#before({
+      return this.#goBefore({
         ...base,
         moves: [...base.moves, { kind: 'instruction', count: report.instructions }],
       });
-    return this.#before(
+    return this.#goBefore(
       base,
       report.kind === 'missed' ? report.previous : await this.#previousOf(report.tid),
     );
@@ -112,21 +112,24 @@ export class Reverse {
     return (await this.#session.replay.query('threads')).find((thread) => thread.tid === tid)?.previous;
   }
 
-  async #toStart(): Promise<Return> {
-    this.#session.arrive(await this.#session.restart({ kind: 'seek', moment: START }));
+  async #toStart(): Promise<ReverseStop> {
+    this.#session.arrive(await this.#session.restart({ kind: 'seek', moment: START_MOMENT }));
     return { reason: 'start' };
   }
 
-  async #goTo(position: Position): Promise<Stop> {
+  async #goTo(position: Position): Promise<StopReport> {
     return this.#session.arrive(await this.#session.restart({ kind: 'go to', position }));
   }
 
-  #search(position: Position, how: { readonly traps: Traps } | { readonly counts: true }): Promise<Report> {
+  #search(
+    position: Position,
+    how: { readonly traps: Traps } | { readonly counts: true },
+  ): Promise<DebugReport> {
     if (this.#state === 'interrupted') throw new ReplayClosed('the search was interrupted');
     return this.#session.restart({ kind: 'go to', position, ...how });
   }
 
-  async #interruptibly(search: () => Promise<Return>): Promise<Return> {
+  async #interruptibly(search: () => Promise<ReverseStop>): Promise<ReverseStop> {
     const { position } = this.#session.stop;
     this.#state = 'searching';
     try {
@@ -143,7 +146,7 @@ export class Reverse {
 }
 
 /** Returns the position at which the last move's event has occurred once less. */
-function shortened({ moves, ...stretch }: Position): Position {
+function oneEventEarlier({ moves, ...stretch }: Position): Position {
   const last = moves.at(-1)!;
   return {
     ...stretch,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** `read` returns when this process ends. A replay that is being killed may still create files, so it tries again. */
-const REMOVER = 'read -r _; for _ in 1 2 3 4 5; do rm -rf -- "$@" && break; sleep 1; done';
+const CLEANUP_SCRIPT = 'read -r _; for _ in 1 2 3 4 5; do rm -rf -- "$@" && break; sleep 1; done';
 
 export interface Scratch {
   /** For run folders. Nodes that run as another user can enter it. */
@@ -27,7 +27,7 @@ export function createScratch(): Scratch {
 
 /** Returns a function that removes `path` at once. */
 export function removeAtExit(path: string): () => void {
-  const remover = spawn('sh', ['-c', REMOVER, 'faultline', path], {
+  const remover = spawn('sh', ['-c', CLEANUP_SCRIPT, 'faultline', path], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   });

@@ -3,11 +3,11 @@ import { basename, join } from 'node:path';
 import {
   END,
   type Moment,
-  type Order,
+  type DebugOrder,
   type ProgramSeen,
-  type Report,
-  type Resume,
-  type Stop,
+  type DebugReport,
+  type ResumeOrder,
+  type StopReport,
   type Target,
 } from '../hosts/lockstep/debug-protocol.ts';
 import type { Comparison, TracerEnd } from '../hosts/lockstep/index.ts';
@@ -18,13 +18,13 @@ import { SetupError } from '../hosts/prepare.ts';
 import type { Recording } from './recording.ts';
 import { Replay, ReplayClosed } from './replay.ts';
 
-export const START: Moment = { step: 0 };
+export const START_MOMENT: Moment = { step: 0 };
 export const AT_END: Moment = { step: END.step };
 
 export class Session {
   readonly recording: Recording;
   /** Where the run stands. Set by `open`. */
-  stop!: Stop;
+  stop!: StopReport;
   /** Set once the run has ended. */
   end: TracerEnd | undefined;
   #target: Target;
@@ -55,7 +55,7 @@ export class Session {
     const isEarly = report.kind === 'missed';
     if (isEarly) report = await this.restart({ kind: 'finish' });
     if (report.kind === 'ended') {
-      const { executable, last } = this.#choose(report.programs, report.end);
+      const { executable, last } = this.#chooseProgram(report.programs, report.end);
       this.#target = { ...this.#target, program: executable };
       if (isEarly) return this.open(moment);
       report = await this.restart({ kind: 'go to', position: last });
@@ -65,7 +65,7 @@ export class Session {
   }
 
   /** Resolves with undefined if the run ends. */
-  async resume(order: Resume): Promise<Stop | undefined> {
+  async resume(order: ResumeOrder): Promise<StopReport | undefined> {
     const report = await this.replay.order(order);
     if (report.kind !== 'ended') return this.arrive(report);
     this.end = report.end;
@@ -73,7 +73,7 @@ export class Session {
   }
 
   /** Ends the current replay, and gives a new one its first order. */
-  async restart(order: Order): Promise<Report> {
+  async restart(order: DebugOrder): Promise<DebugReport> {
     await this.#replay?.close();
     this.#replay = await Replay.start(this.recording, this.#target, join(this.folder, 'tracer'));
     if (!this.#isClosed) return this.#replay.order(order);
@@ -82,7 +82,7 @@ export class Session {
   }
 
   /** Makes a report the current stop. Throws if the replay did not get to where it was sent. */
-  arrive(report: Report): Stop {
+  arrive(report: DebugReport): StopReport {
     if (report.kind === 'stop') return (this.stop = report);
     throw new SetupError(
       'two replays of the run differ, so it cannot be debugged; does the program change files that it reads?',
@@ -100,7 +100,7 @@ export class Session {
     await this.#replay?.close();
   }
 
-  #choose(programs: readonly ProgramSeen[], end: TracerEnd): ProgramSeen {
+  #chooseProgram(programs: readonly ProgramSeen[], end: TracerEnd): ProgramSeen {
     const { node = 'the command', program } = this.#target;
     const [chosen] = programs
       .filter(

@@ -36,7 +36,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     ['stall', /was still running at 5\.000 s[^]*poll_forever \(failures\.c:\d+\)/, 'stall: timeout'],
     ['spin', /was spinning.*\n {2}thread 1\n {4}count_forever/, undefined],
   ])(
-    'a command that fails with "%s" shows the threads involved, and keeps its signature',
+    'a command that fails with "%s" is reported with the stacks of the threads involved, under the same signature',
     async (mode, stacks, signature) => {
       const project = await Project.create(FAILURES);
       const { all } = await project.exec('--timeout', '5s', '--limit', '300ms', '--', './failures', mode);
@@ -61,7 +61,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     ).toBe(false);
   });
 
-  test('a dump leaves the hash unchanged, and is unwound by elfutils or names the missing package', async () => {
+  test("a core dump leaves the run's hash unchanged, and is unwound by elfutils or reported with the missing package", async () => {
     const { folder: cwd } = await Project.create(FAILURES);
     const argv = ['sh', '-c', './failures crash; date'];
     const { hash, folder } = await trace(argv, { cwd, tools: { dumps: true } });
@@ -84,7 +84,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     }
   });
 
-  test('a campaign of crashes keeps ten core files', async () => {
+  test('a campaign with many crashes keeps only ten core files', async () => {
     const project = await Project.create(FAILURES);
     const { seed } = await project.exec(
       '--seeds',
@@ -109,7 +109,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     expect(printed(all), all).toEqual(['5']);
   });
 
-  test('a system that is stuck shows where its nodes wait', async () => {
+  test('a stuck system is reported with the stacks at which its nodes wait', async () => {
     const project = await Project.create('cc -g -O0 -o server server.c');
     expect(await project.run('stuck')).toMatch(
       /while the system was stuck[^]*waiting in pause[^]*wait_forever \(server\.c/,

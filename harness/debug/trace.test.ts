@@ -73,7 +73,7 @@ describe.runIf(canDebug)('trace with a replay', { tags: ['deep'] }, () => {
     expect(stdout).toMatch(/n1 +log +listening/);
   });
 
-  test('a call in which a node waits is listed at the time of the crash that ends it', async () => {
+  test('a system call in which a node waits is listed at the time of the crash that ends it', async () => {
     const project = await Project.create('cc -o server server.c');
     await project.run('forget', { schedule: [{ at: '2ms', for: '50ms', fault: 'crash', nodes: ['n1'] }] });
     const { stdout } = await project.faultline('trace', '--syscalls', '--json');
@@ -82,7 +82,7 @@ describe.runIf(canDebug)('trace with a replay', { tags: ['deep'] }, () => {
     expect(events.find(({ call, result }) => call === 'accept' && result === null)).toMatchObject({ time });
   });
 
-  test("a seed's output gets times and threads, and its calls get results", async () => {
+  test('the trace of a seed shows its output with times and threads, and its system calls with results', async () => {
     const project = await Project.create('cc -pthread -o ledger ledger.c');
     const { seed } = await project.exec('--no-holds', '--', 'sh', '-c', './ledger; cat missing');
     const events = eventsIn((await project.faultline('trace', seed, '--syscalls', '--json')).stdout);

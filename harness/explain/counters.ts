@@ -7,7 +7,7 @@ import { kindOf } from './value.ts';
 
 export function explainCounter({ last, acts, about }: ViolationInput): ViolationText | undefined {
   const read = last.result;
-  if (last.f !== 'read') return wrongResult({ last, acts, about });
+  if (last.f !== 'read') return explainWrongUpdateResult({ last, acts, about });
   if (typeof read !== 'number') {
     const hint =
       typeof read === 'string' && read.trim() !== '' && Number.isFinite(Number(read))
@@ -21,25 +21,32 @@ export function explainCounter({ last, acts, about }: ViolationInput): Violation
     };
   }
   const initial = typeof about.initial === 'number' ? about.initial : 0;
-  const changes = acts.filter((act) => amountOf(act) !== 0 && mayTakeEffect(act) && act.op < last.end);
+  const changes = acts.filter((act) => counterDeltaOf(act) !== 0 && mayTakeEffect(act) && act.op < last.end);
   const over = changes.filter((act) => isBefore(act, last));
   const open = changes.filter((act) => !isBefore(act, last));
   const sure = initial + sum(over);
-  const [low, high] = [sure + sum(open.filter(isDown)), sure + sum(open.filter((act) => !isDown(act)))];
+  const [low, high] = [
+    sure + sum(open.filter(isDecrement)),
+    sure + sum(open.filter((act) => !isDecrement(act))),
+  ];
   if (read < low || read > high)
     return explainOutOfBounds(read, [low, high], over, open, initial, about.isOurs);
   return explainCounterJump(read, last, acts, changes);
 }
 
 /** Detects an update that returned a value that the counter cannot have had, either before or after the update. */
-function wrongResult({ last, acts, about }: ViolationInput): ViolationText | undefined {
+function explainWrongUpdateResult({ last, acts, about }: ViolationInput): ViolationText | undefined {
   const { result } = last;
   if (typeof result !== 'number') return undefined;
   const changes = acts.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
   const open = changes.filter((act) => !isBefore(act, last));
   const sure = (typeof about.initial === 'number' ? about.initial : 0) + sum(changes) - sum(open);
-  const [low, high] = [sure + sum(open.filter(isDown)), sure + sum(open.filter((act) => !isDown(act)))];
-  if ([result, result - amountOf(last)].some((before) => before >= low && before <= high)) return undefined;
+  const [low, high] = [
+    sure + sum(open.filter(isDecrement)),
+    sure + sum(open.filter((act) => !isDecrement(act))),
+  ];
+  if ([result, result - counterDeltaOf(last)].some((before) => before >= low && before <= high))
+    return undefined;
   const range = low === high ? `${low}` : `between ${low} and ${high}`;
   return {
     pattern: 'wrong result',
@@ -92,8 +99,8 @@ function explainCounterJump(
       continue;
     const between = changes.filter((change) => change.end > act.op);
     const [low, high] = [
-      before + sum(between.filter(isDown)),
-      before + sum(between.filter((one) => !isDown(one))),
+      before + sum(between.filter(isDecrement)),
+      before + sum(between.filter((one) => !isDecrement(one))),
     ];
     if (read >= low && read <= high) continue;
     const allowed = low === high ? `only ${low}` : `only ${low} to ${high}`;
@@ -109,12 +116,12 @@ function explainCounterJump(
   return undefined;
 }
 
-function amountOf({ f, value }: ObservedOperation): number {
+function counterDeltaOf({ f, value }: ObservedOperation): number {
   if (f === 'inc') return 1;
   if (f === 'dec') return -1;
   return f === 'add' && typeof value === 'number' ? value : 0;
 }
 
-const isDown = (act: ObservedOperation): boolean => amountOf(act) < 0;
+const isDecrement = (act: ObservedOperation): boolean => counterDeltaOf(act) < 0;
 const sum = (acts: readonly ObservedOperation[]): number =>
-  acts.reduce((total, act) => total + amountOf(act), 0);
+  acts.reduce((total, act) => total + counterDeltaOf(act), 0);

@@ -2,7 +2,7 @@
 import type { EtcdEntry, EtcdRange, EtcdRequest, EtcdResponse } from '../../history/etcd.ts';
 import { describeExchange } from '../../checkers/linearizable/etcd/describe.ts';
 import type { ViolationInput } from './object-context.ts';
-import { isBefore, latest, type ObservedOperation } from './operation.ts';
+import { isBefore, lastToEnd, type ObservedOperation } from './operation.ts';
 import { describeProcess, type ViolationText } from './phrases.ts';
 
 const requestOf = (act: ObservedOperation): EtcdRequest => act as unknown as EtcdRequest;
@@ -16,14 +16,15 @@ export function etcdResult(act: ObservedOperation, at: string): string {
 export function explainEtcd({ last, acts }: ViolationInput): ViolationText | undefined {
   const revision = responseOf(last)?.revision;
   if (revision === undefined) return undefined;
-  const ahead = latest(
+  const ahead = lastToEnd(
     acts.filter((act) => isBefore(act, last) && (responseOf(act)?.revision ?? 0) > revision),
   );
   if (ahead !== undefined) {
     const sentence = `Before this request began, ${describeProcess(ahead)} had already seen revision ${responseOf(ahead)!.revision}.`;
     return { pattern: 'revision decreased', sentences: [sentence] };
   }
-  const twin = createdBy(last) && acts.find((act) => act !== last && createdBy(act) === revision);
+  const twin =
+    revisionCreatedBy(last) && acts.find((act) => act !== last && revisionCreatedBy(act) === revision);
   if (twin) {
     const sentence = `The write of ${describeProcess(twin)} also created revision ${revision}, but each write creates its own.`;
     return { pattern: 'duplicate revision', sentences: [sentence] };
@@ -41,7 +42,7 @@ function outdatedEntry(
   for (const entry of response.results[0]?.entries ?? []) {
     const write = acts.find((act) => replacesEntry(act, entry, revision));
     if (write === undefined) continue;
-    const sentence = `The result has ${entry.key} as of revision ${entry.revision}, but ${describeProcess(write)} changed that key at revision ${createdBy(write)}, and the read is of revision ${revision}.`;
+    const sentence = `The result has ${entry.key} as of revision ${entry.revision}, but ${describeProcess(write)} changed that key at revision ${revisionCreatedBy(write)}, and the read is of revision ${revision}.`;
     return { pattern: 'stale read', sentences: [sentence] };
   }
   return undefined;
@@ -64,7 +65,7 @@ function missingEntry(
     (end === undefined ? key === start : key >= start && (end === '\0' || key < end)) &&
     (keys.length !== limit || key < keys.at(-1)!);
   for (const write of acts.toReversed()) {
-    const created = createdBy(write) ?? Infinity;
+    const created = revisionCreatedBy(write) ?? Infinity;
     const key = changedKeys(write).find((key) => isCovered(key) && !keys.includes(key));
     if (created > revision || key === undefined) continue;
     if (acts.some((act) => mayDelete(act, key, created, revision))) continue;
@@ -86,11 +87,11 @@ function mayDelete(act: ObservedOperation, key: string, from: number, until: num
 }
 
 function replacesEntry(act: ObservedOperation, { key, revision }: EtcdEntry, until: number): boolean {
-  const created = createdBy(act);
+  const created = revisionCreatedBy(act);
   return created !== undefined && created > revision && created <= until && changedKeys(act).includes(key);
 }
 
-function createdBy(act: ObservedOperation): number | undefined {
+function revisionCreatedBy(act: ObservedOperation): number | undefined {
   return changedKeys(act).length > 0 ? responseOf(act)!.revision : undefined;
 }
 

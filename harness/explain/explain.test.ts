@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { workloads } from '../../workloads/index.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { Judgement } from '../judge/judge.ts';
+import { RunningCheck } from '../judge/judge.ts';
 import { Explainer, type Explanation } from './index.ts';
 
 /**
@@ -65,7 +65,7 @@ function history(lines: readonly string[]): Op[] {
 const explained = (...lines: string[]): Promise<Explanation | undefined> => explanationOf(history(lines));
 
 async function explanationOf(ops: readonly Op[]): Promise<Explanation | undefined> {
-  const judgement = new Judgement({
+  const judgement = new RunningCheck({
     workload: workloads['kv']!,
     checks: ['linearizable'],
     require: undefined,

@@ -38,7 +38,7 @@ export function impossibleReads(
     for (const word of tokensOf(value)) {
       times.set(word, (times.get(word) ?? 0) + 1);
       if (initial.includes(word)) continue;
-      const [kind, why] = verdictOn(writes.get(word), times.get(word)!, appends.length > 0) ?? [];
+      const [kind, why] = classifyRead(writes.get(word), times.get(word)!, appends.length > 0) ?? [];
       const place = key === '' ? 'a read' : `a read of key ${displayValue(key)}`;
       if (kind !== undefined && !found.has(kind))
         found.set(kind, { kind, summary: `${place} returned ${displayValue(word)}${why} (op ${index})` });
@@ -47,7 +47,7 @@ export function impossibleReads(
   return [...found.values()];
 }
 
-function verdictOn(
+function classifyRead(
   writes: { readonly possible: number } | undefined,
   times: number,
   hasAppends: boolean,

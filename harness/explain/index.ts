@@ -5,7 +5,7 @@
  * operations, not just the few in the counterexample. `checks/` covers checkers other than linearizability.
  */
 import type { KeyDetails, LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
-import { stopBetween } from '../../checkers/run/fault-sentences.ts';
+import { firstStopBetween } from '../../checkers/run/fault-sentences.ts';
 import { explanationOf } from '../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
@@ -101,7 +101,7 @@ export class Explainer {
       isOurs: scene.isOurs,
       finalReads: scene.finalReads,
       crashBetween: (write: ObservedOperation, read: ObservedOperation) =>
-        stopBetween(scene.faults, write.node, write.end, read.end)?.index,
+        firstStopBetween(scene.faults, write.node, write.end, read.end)?.index,
       elsewhere: (value: Json) => scene.otherKeyWith(value),
     };
     const { pattern, sentences } = family?.find({ last, acts, about }) ?? GENERAL_EXPLANATION;

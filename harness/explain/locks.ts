@@ -3,7 +3,7 @@ import type { ViolationInput } from './object-context.ts';
 import {
   latestCompletionIndex,
   isBefore,
-  latest,
+  lastToEnd,
   mayTakeEffect,
   type ObservedOperation,
 } from './operation.ts';
@@ -20,7 +20,7 @@ export function explainMutex({ last, acts }: ViolationInput): ViolationText | un
   const { gains, drops } = possibleLockChanges(acts, last);
   const [gained, dropped] = [latestCompletionIndex(gains), latestCompletionIndex(drops)];
   if (last.f === 'acquire') {
-    const holder = latest(
+    const holder = lastToEnd(
       gains.filter((act) => hasCertainlyTakenEffect(act, last) && dropped < Math.min(act.op, last.op)),
     );
     if (holder !== undefined) return describeHeldLock(holder, last, 'no release was in progress after that');
@@ -32,7 +32,7 @@ export function explainMutex({ last, acts }: ViolationInput): ViolationText | un
     const sentence = `Including this operation, the lock had been acquired ${formatTimes(given)}, and ${back === 0 ? 'never released' : `released at most ${formatTimes(back)}`}.`;
     return { pattern: 'lock given twice', sentences: [sentence] };
   }
-  const freed = latest(
+  const freed = lastToEnd(
     drops.filter((act) => hasCertainlyTakenEffect(act, last) && gained < Math.min(act.op, last.op)),
   );
   if (freed !== undefined) {
@@ -68,7 +68,7 @@ export function explainOwnedMutex(
         holds(act.process) > 0 &&
         (act.process !== last.process || !isReentrant),
     );
-    const holder = latest(holders);
+    const holder = lastToEnd(holders);
     return (
       holder &&
       describeHeldLock(
@@ -81,7 +81,7 @@ export function explainOwnedMutex(
   const mine = gains.filter((act) => act.process === last.process).length;
   const back = drops.filter((act) => act.process === last.process && act.outcome === 'ok').length;
   if (mine > back) return undefined;
-  const holder = latest(
+  const holder = lastToEnd(
     gains.filter(
       (act) => hasCertainlyTakenEffect(act, last) && act.process !== last.process && holds(act.process) > 0,
     ),
@@ -105,7 +105,7 @@ export function explainFencedMutex(subject: ViolationInput): ViolationText | und
   const found = explainOwnedMutex(subject, false);
   if (found !== undefined || typeof last.result !== 'number') return found;
   const token = last.result;
-  const other = latest(
+  const other = lastToEnd(
     acts.filter(
       (act) =>
         act.f === 'acquire' &&
@@ -126,9 +126,9 @@ export function explainSemaphore({ last, acts }: ViolationInput, permits: number
   const { gains, drops } = possibleLockChanges(acts, last);
   const [sureOut, mayBack] = [sum(gains.filter((act) => hasCertainlyTakenEffect(act, last))), sum(drops)];
   if (last.f === 'acquire') {
-    const out = sureOut - mayBack + amountOf(last);
+    const out = sureOut - mayBack + permitCountOf(last);
     if (out <= permits) return undefined;
-    const holder = latest(gains.filter((act) => hasCertainlyTakenEffect(act, last)));
+    const holder = lastToEnd(gains.filter((act) => hasCertainlyTakenEffect(act, last)));
     return {
       pattern: 'too many permits',
       sentences: [
@@ -138,7 +138,7 @@ export function explainSemaphore({ last, acts }: ViolationInput, permits: number
     };
   }
   const [sureBack, mayOut] = [
-    sum(drops.filter((act) => hasCertainlyTakenEffect(act, last))) + amountOf(last),
+    sum(drops.filter((act) => hasCertainlyTakenEffect(act, last))) + permitCountOf(last),
     sum(gains),
   ];
   if (sureBack <= mayOut) return undefined;
@@ -172,6 +172,6 @@ function hasCertainlyTakenEffect(act: ObservedOperation, last: ObservedOperation
   return act.outcome === 'ok' && act.end < last.end;
 }
 
-const amountOf = ({ value }: ObservedOperation): number => (typeof value === 'number' ? value : 1);
+const permitCountOf = ({ value }: ObservedOperation): number => (typeof value === 'number' ? value : 1);
 const sum = (acts: readonly ObservedOperation[]): number =>
-  acts.reduce((total, act) => total + amountOf(act), 0);
+  acts.reduce((total, act) => total + permitCountOf(act), 0);

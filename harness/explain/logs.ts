@@ -1,7 +1,7 @@
 /** Explains why a log cannot have returned an offset or contained the entries that were read. */
 import { isList } from '../../history/json.ts';
 import type { ViolationInput } from './object-context.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { describeProcess, type ViolationText } from './phrases.ts';
 import { explainSequence } from './sequences.ts';
 import { isSameValue } from './value.ts';
@@ -43,7 +43,7 @@ function explainOffset(
     };
   }
   const over = others.filter((act) => act.outcome === 'ok' && isBefore(act, last));
-  const beyond = latest(over.filter((act) => (offsetOf(act) ?? -1) > offset));
+  const beyond = lastToEnd(over.filter((act) => (offsetOf(act) ?? -1) > offset));
   if (beyond !== undefined) {
     const sentence = `Offset ${offsetOf(beyond)} had been returned to ${describeProcess(beyond)} before this append began, and offsets must increase.`;
     return { pattern: 'offset went back', sentences: [sentence] };
@@ -62,7 +62,7 @@ function explainOffsetAlreadyRead(
 ): ViolationText | undefined {
   const offset = offsetOf(last);
   if (offset === undefined) return undefined;
-  const read = latest(
+  const read = lastToEnd(
     acts.filter(
       (act) =>
         act.f === 'read' &&

@@ -2,7 +2,7 @@
 import type { Json } from '../../history/op.ts';
 import { milliseconds } from '../words/text.ts';
 import type { ObservedOperation } from './operation.ts';
-import { isAlike, kindOf, displayValue } from './value.ts';
+import { differsOnlyInType, kindOf, displayValue } from './value.ts';
 
 export interface ViolationText {
   /** The kind of violation, such as `stale read` or `lost write`. */
@@ -76,7 +76,7 @@ const INDEFINITE_ERROR =
 
 /** Returns a hint if the observed value differs from a written value only in its type. */
 export function typeHint(saw: Json, asked: readonly Json[]): readonly string[] {
-  const twin = asked.find((value) => isAlike(value, saw));
+  const twin = asked.find((value) => differsOnlyInType(value, saw));
   if (twin === undefined) return [];
   return [
     `${displayValue(twin)} was written, but it is ${kindOf(twin)}, not ${kindOf(saw)}. If they are meant to be equal, the client must return the type that it wrote.`,

@@ -1,5 +1,5 @@
 /** Sentences about the data that power losses undid before a violation, from the details of the `nodes` check. */
-import { describeUndone, hasUndone } from '../../checkers/run/data-losses.ts';
+import { describeUndone, hasLostData } from '../../checkers/run/data-losses.ts';
 import type { NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { moment, plural } from '../words/text.ts';
@@ -35,7 +35,7 @@ export function powerLossSentences(
     | NodesDetails
     | null
     | undefined;
-  const losses = (details?.losses ?? []).filter((loss) => hasUndone(loss) && loss.time <= until);
+  const losses = (details?.losses ?? []).filter((loss) => hasLostData(loss) && loss.time <= until);
   const during = losses.filter(({ time }) => time >= from);
   const shown = during.length > 0 ? during.slice(0, MAX_LISTED) : losses.slice(-MAX_LISTED);
   const sentences = shown.map(

@@ -1,7 +1,7 @@
 /** Explains why a queue or stack cannot have returned an element, or cannot have been empty. */
 import type { Json } from '../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { impossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
@@ -73,7 +73,7 @@ function explainDuplicateRemoval(
   return {
     pattern: 'duplicate element',
     sentences: [
-      `${displayValue(element)} had already been returned${often} to ${describeProcess(latest(before)!)}. It was ${putVerb(last)} ${bound}${formatTimes(own.length)} by then.`,
+      `${displayValue(element)} had already been returned${often} to ${describeProcess(lastToEnd(before)!)}. It was ${putVerb(last)} ${bound}${formatTimes(own.length)} by then.`,
     ],
   };
 }
@@ -113,7 +113,7 @@ function clearestExample(inside: readonly RemainingValue[]): readonly RemainingV
 function explainFalselyEmpty(moves: QueueOperations): ViolationText | undefined {
   const { last } = moves;
   const inside = certainlyPresentValues(moves);
-  const act = latest(clearestExample(inside).flatMap(({ puts }) => puts));
+  const act = lastToEnd(clearestExample(inside).flatMap(({ puts }) => puts));
   if (act === undefined) return undefined;
   const { value, puts, taken } = inside.find((one) => one.puts.includes(act))!;
   const left =

@@ -11,7 +11,7 @@ import {
   latestCompletionIndex,
   isBefore,
   isInProgress,
-  latest,
+  lastToEnd,
   mayTakeEffect,
   type ObservedOperation,
 } from './operation.ts';
@@ -123,9 +123,9 @@ function explainOverwrittenValue(
   const replacing = later.filter(
     (change) => change.act.f !== 'cas' || isSameValue(valueObservedBy(change.act)!, saw),
   );
-  const over = latest((replacing.length > 0 ? replacing : later).map((change) => change.act));
+  const over = lastToEnd((replacing.length > 0 ? replacing : later).map((change) => change.act));
   if (over === undefined) return undefined;
-  const writer = latest(makers);
+  const writer = lastToEnd(makers);
   const isOnly = versions.changes.every(
     ({ act: other, to }) =>
       other === over ||
@@ -341,7 +341,7 @@ export function explainMismatch(
       isBefore(change.act, last) &&
       isThere(change.act.op),
   );
-  const writer = latest(writers.map(({ act }) => act));
+  const writer = lastToEnd(writers.map(({ act }) => act));
   if (writer !== undefined) {
     return {
       pattern: 'wrong mismatch',

@@ -1,6 +1,6 @@
 /** Explains impossible reads of an append-only sequence, such as a log or an appended string. */
 import type { Json } from '../../history/op.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { impossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
@@ -95,14 +95,14 @@ function explainMissingAppend({ pieces, from }: Sequence, growth: AppendHistory)
   const held = new Set(pieces.map(textOf));
   // A read from an offset need not contain an element, unless the append reported a position in that range.
   const isAsked = (act: ObservedOperation): boolean => from === 0 || (growth.positionOf?.(act) ?? -1) >= from;
-  const lost = latest(
+  const lost = lastToEnd(
     adders.filter(
       (act) =>
         act.outcome === 'ok' &&
         isBefore(act, last) &&
         isAsked(act) &&
         !held.has(textOf(act.value)) &&
-        isKeptSince(act, growth),
+        cannotBeOverwrittenSince(act, growth),
     ),
   );
   if (lost === undefined) return undefined;
@@ -138,7 +138,7 @@ function containsPiece(seen: Sequence | undefined, piece: Json): boolean {
 }
 
 /** Returns whether no operation can have replaced the sequence between `act` and the end of the last read. */
-function isKeptSince(act: ObservedOperation, { last, resets }: AppendHistory): boolean {
+function cannotBeOverwrittenSince(act: ObservedOperation, { last, resets }: AppendHistory): boolean {
   return resets.every(
     (reset) => reset === act || !mayTakeEffect(reset) || isBefore(reset, act) || reset.op > last.end,
   );

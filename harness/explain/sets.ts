@@ -2,7 +2,7 @@
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { impossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
@@ -62,7 +62,7 @@ function explainUnexpectedElement(
     });
     if (origin !== undefined) return origin;
     const may = adds.filter((act) => act.op < last.end && mayTakeEffect(act));
-    const gone = latest(
+    const gone = lastToEnd(
       removes.filter(
         (act) => act.outcome === 'ok' && isBefore(act, last) && may.every((add) => isBefore(add, act)),
       ),
@@ -91,7 +91,7 @@ function explainMissingElement(
     const { value } = (adds[0] ?? removes[0])!;
     if (held.has(textOf(value)) || (asked !== undefined && !asked.some((one) => isSameValue(one, value))))
       continue;
-    const sure = latest(
+    const sure = lastToEnd(
       adds.filter(
         (act) =>
           act.outcome === 'ok' &&
@@ -101,7 +101,7 @@ function explainMissingElement(
     );
     if (sure !== undefined) missing.push(sure);
   }
-  const act = latest(missing);
+  const act = lastToEnd(missing);
   if (act !== undefined) {
     const others =
       missing.length > 1

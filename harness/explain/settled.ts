@@ -1,7 +1,7 @@
 /** Explains an impossible read of a string by the last operation that could have changed it, or by an earlier read. */
 import type { Json } from '../../history/op.ts';
 import type { ViolationInput } from './object-context.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import {
   describeAcknowledgement,
   describeProcess,
@@ -20,8 +20,8 @@ export function explainSettledValue(
 ): ViolationText | undefined {
   return (
     explainByEarlierRead(saw, last, acts, changes) ??
-    explainByLastChange(saw, last, latest(settledWrites(changes, last))) ??
-    explainByLastOverwrite(saw, last, latest(settledWrites(resets, last)))
+    explainByLastChange(saw, last, lastToEnd(settledWrites(changes, last))) ??
+    explainByLastOverwrite(saw, last, lastToEnd(settledWrites(resets, last)))
   );
 }
 

@@ -1,6 +1,6 @@
 /** Explains reads of appended strings by splitting them into the pieces that were appended. */
 import type { Json } from '../../history/op.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { isBefore, lastToEnd, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { lostWriteSentence } from './lost-write.ts';
 import type { ViolationText } from './phrases.ts';
 import { missedAppend, explainSequence, type Sequence } from './sequences.ts';
@@ -53,7 +53,7 @@ function findMissingWrite(
   adders: readonly ObservedOperation[],
   resets: readonly ObservedOperation[],
 ): ObservedOperation | undefined {
-  return latest(
+  return lastToEnd(
     adders.filter(
       (act) =>
         act.outcome === 'ok' &&

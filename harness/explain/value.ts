@@ -20,7 +20,7 @@ export function isSameValue(a: Json, b: Json): boolean {
 }
 
 /** Returns whether two values differ only in type: `5` and `"5"`, `:a` and `"a"`. */
-export function isAlike(a: Json, b: Json): boolean {
+export function differsOnlyInType(a: Json, b: Json): boolean {
   return !isSameValue(a, b) && a !== null && b !== null && untypedText(a) === untypedText(b);
 }
 

@@ -1,5 +1,5 @@
 /** Decides the result of a campaign from its report. The exit code, the summary and the reporters all use it. */
-import { fulfils, isExpected } from '../findings/expectation.ts';
+import { fulfilsExpectation, isExpected } from '../findings/expectation.ts';
 import { verdictOfSeeds, whyInconclusive } from '../findings/gate.ts';
 import { count, plural } from '../words/text.ts';
 import { hasVerdict, USER_CODE } from './failures.ts';
@@ -41,7 +41,7 @@ export function campaignResult(report: VerdictFields): CampaignResult {
 function searchResult(report: VerdictFields): CampaignResult | undefined {
   const { tally, failures, recorded } = report;
   const findings = failures.filter(({ checker }) => hasVerdict(checker));
-  if (fulfils(findings, report))
+  if (fulfilsExpectation(findings, report))
     return { status: recorded.every(({ confirmed }) => confirmed) ? 'met' : 'failed' };
   if (findings.some((finding) => !isExpected(finding, report)))
     return { status: 'violated', reason: 'a finding is not the expected one; `expect` can list signatures' };

@@ -10,7 +10,7 @@ import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { shapes } from '../../nemesis/grudge.ts';
 import { stream, type Random } from '../../nemesis/random.ts';
 import {
-  duration,
+  formatRoundedDuration,
   longestDelay,
   type FaultDrawContext,
   type DrawnFields,
@@ -19,7 +19,7 @@ import {
 } from '../faults/drawing.ts';
 import { faultDefinitions } from '../faults/index.ts';
 import { nemesisEntry } from '../plan/index.ts';
-import { chance, magnitude, pick, wholeMagnitude } from '../faults/draw.ts';
+import { chance, logUniform, pick, wholeMagnitude } from '../faults/draw.ts';
 
 /** Generates up to `lanes` nemesis entries from `seed`. */
 export function drawFaults(
@@ -77,8 +77,8 @@ export function drawCatchUp(
     restarts.length > 0;
   if (!isAllowed || !chance(30, random)) return [];
   const percent = (least: number, most: number): string =>
-    duration((time * (least + random.int(most - least + 1))) / 100);
-  const once = { every: duration(2 * time) };
+    formatRoundedDuration((time * (least + random.int(most - least + 1))) / 100);
+  const once = { every: formatRoundedDuration(2 * time) };
   return [
     nemesisEntry({ fault: 'partition', shape: 'one', after: percent(5, 10), for: percent(55, 65), ...once }),
     nemesisEntry({
@@ -160,9 +160,9 @@ function periodicTiming(least: number, { time }: RunDimensions, random: Random):
   // Add jitter, so that lanes do not stay synchronized.
   const [shortest, most] = [Math.max(2, Math.floor(every * 0.7)), Math.max(3, Math.ceil(every * 1.3))];
   return {
-    every: { min: duration(shortest), max: duration(most) },
-    for: duration(wholeMagnitude(Math.max(least, shortest / 50), shortest * 0.8, random)),
-    ...(chance(50, random) && { after: duration(Math.floor(magnitude(0, time / 2, random))) }),
+    every: { min: formatRoundedDuration(shortest), max: formatRoundedDuration(most) },
+    for: formatRoundedDuration(wholeMagnitude(Math.max(least, shortest / 50), shortest * 0.8, random)),
+    ...(chance(50, random) && { after: formatRoundedDuration(Math.floor(logUniform(0, time / 2, random))) }),
   };
 }
 
@@ -171,14 +171,14 @@ function periodicTiming(least: number, { time }: RunDimensions, random: Random):
  * each short, medium or long.
  */
 function sparseTiming({ time }: RunDimensions, random: Random, isAfterReply: boolean): DrawnFields {
-  const length = Math.ceil(time * pick([0.02, 0.15, 0.4], random) * magnitude(0.7, 1.3, random));
+  const length = Math.ceil(time * pick([0.02, 0.15, 0.4], random) * logUniform(0.7, 1.3, random));
   const pause = chance(60, random) ? time : wholeMagnitude(time / 4, time / 2, random);
   return {
     ...(isAfterReply
       ? { on: { after: 'reply', nth: wholeMagnitude(1, 10, random) } }
-      : { after: duration((time * (5 + random.int(65))) / 100) }),
-    for: duration(length),
-    every: duration(length + pause),
+      : { after: formatRoundedDuration((time * (5 + random.int(65))) / 100) }),
+    for: formatRoundedDuration(length),
+    every: formatRoundedDuration(length + pause),
   };
 }
 
@@ -189,7 +189,9 @@ function needsRoles({ target, shape }: DrawnFields): boolean {
 function onMark(mark: string, least: number, { time }: RunDimensions, random: Random): DrawnFields {
   return {
     on: mark,
-    for: duration(wholeMagnitude(Math.max(5, least), Math.max(10, time / 10, 2 * least), random)),
-    every: duration(wholeMagnitude(50, Math.max(100, time / 5), random)),
+    for: formatRoundedDuration(
+      wholeMagnitude(Math.max(5, least), Math.max(10, time / 10, 2 * least), random),
+    ),
+    every: formatRoundedDuration(wholeMagnitude(50, Math.max(100, time / 5), random)),
   };
 }

@@ -45,7 +45,7 @@ export class ExplorationFolder {
 
   /** Creates the folder if necessary and returns its path. Throws file system errors. */
   make(): string {
-    return (this.#createdPath ??= this.#make());
+    return (this.#createdPath ??= this.#createFolder());
   }
 
   #write(name: string, text: (folder: string) => string): string {
@@ -56,7 +56,7 @@ export class ExplorationFolder {
   }
 
   /** Adds a numeric suffix if another exploration started in the same second. */
-  #make(): string {
+  #createFolder(): string {
     makeFolder(this.#parent);
     for (let n = 1; ; n++) {
       const path = join(this.#parent, `${this.#name}${n === 1 ? '' : `-${n}`}`);

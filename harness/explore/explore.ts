@@ -27,7 +27,7 @@ import { TraitCounts } from './traits/trait-counts.ts';
 import { traitsIn } from './traits/traits-of.ts';
 import { triage, type FinishedSeed, type Triage } from './triage.ts';
 
-const SEEDS = 2 ** 32;
+const SEED_RANGE = 2 ** 32;
 /** The exploration stops after this many failures, since more add no information. */
 const MAX_FAILURES = 10_000;
 
@@ -152,7 +152,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       if (signal.aborted || next >= seeds || now() >= deadline) return;
       if (begun.length === lag) learn(begun.shift()!);
       const place = next;
-      const seed = (first + place) % SEEDS;
+      const seed = (first + place) % SEED_RANGE;
       next += of;
       const candidate = steer ? strategy.candidateFor(seed) : freshCandidate(space, seed);
       const entry: StartedSeed = { candidate, outcome: undefined };

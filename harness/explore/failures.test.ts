@@ -13,7 +13,7 @@ function groupOf(restarts: readonly boolean[]) {
   return { kept, listed: failures.groups[0]!.failures };
 }
 
-test('a group whose seeds all had a restart also keeps its first seed without one', () => {
+test('a failure group whose kept seeds all had a restart also keeps its first seed without one', () => {
   const { kept, listed } = groupOf([true, true, false, false]);
   expect(kept).toEqual([true, false, true, false]);
   expect(listed.slice(1)).toEqual([
@@ -23,6 +23,6 @@ test('a group whose seeds all had a restart also keeps its first seed without on
   ]);
 });
 
-test('a group whose first seed had no restart keeps only that seed', () => {
+test('a failure group whose first seed had no restart keeps only that seed', () => {
   expect(groupOf([false, true, false]).kept).toEqual([true, false, false]);
 });

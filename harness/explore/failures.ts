@@ -38,21 +38,21 @@ export function hasVerdict(checker: string): boolean {
   return checker !== 'harness' && checker !== USER_CODE;
 }
 
-interface Group extends FailureGroup {
+interface MutableFailureGroup extends FailureGroup {
   count: number;
   readonly failures: Failure[];
 }
 
 export class Failures {
-  readonly #groups = new Map<string, Group>();
+  readonly #groups = new Map<string, MutableFailureGroup>();
   /** The groups in which every seed so far had a restart. */
-  readonly #restarted = new Set<Group>();
-  readonly #keep: number;
+  readonly #restarted = new Set<MutableFailureGroup>();
+  readonly #maxKept: number;
   #count = 0;
 
   /** `keep` is the maximum number of seeds to list per group. */
   constructor(keep = Infinity) {
-    this.#keep = keep;
+    this.#maxKept = keep;
   }
 
   /** The number of seeds. A seed is in one group for each of its findings. */
@@ -74,7 +74,7 @@ export class Failures {
       const isMilder = !hasRestart && this.#restarted.delete(group);
       const isExample = group.count === 0 || isMilder;
       isKept ||= isExample;
-      if (isExample || group.failures.length < this.#keep)
+      if (isExample || group.failures.length < this.#maxKept)
         group.failures.push({
           ...failure,
           ...(isExample && folder && { folder }),
@@ -85,7 +85,7 @@ export class Failures {
     return isKept;
   }
 
-  #groupOf({ checker, kind: given, summary }: Finding): Group {
+  #groupOf({ checker, kind: given, summary }: Finding): MutableFailureGroup {
     const nameOf = (kind: string): string => JSON.stringify([checker, kind]);
     const kind =
       this.#groups.size < MAX_KINDS || this.#groups.has(nameOf(given)) ? given : 'of any other kind';

@@ -5,13 +5,17 @@ import type { Plan } from '../plan/index.ts';
 import type { SeedOutcome } from './outcome.ts';
 import { spinPredictor } from './spinning.ts';
 
-type Run = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
+type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
 
 /** If the deterministic host cannot run this many seeds at the start, it is no longer tried. */
 const MAX_INITIAL_FALLBACKS = 3;
 
 /** `discard` removes what the abandoned run left. */
-export function withFallback(run: Run, host: Plan['host'], discard: (outcome: SeedOutcome) => void): Run {
+export function withFallback(
+  run: RunSeed,
+  host: Plan['host'],
+  discard: (outcome: SeedOutcome) => void,
+): RunSeed {
   let hasWorked = false;
   let failures = 0;
   let why = '';

@@ -43,7 +43,7 @@ test('a resumed campaign reuses recorded outcomes and runs only the remaining se
   expect(Journal.unfinished(parent)!.size).toBe(3);
 });
 
-test('a journal of several chunks, out of order and with a gap, answers each seed with its own outcome', async () => {
+test('a journal with chunks out of order and a gap returns the recorded outcome of each seed', async () => {
   // Each line spans two chunk boundaries, so at least one splits a three-byte character.
   const outcomeOf = (seed: number): SeedOutcome => ({
     kind: 'crashed',

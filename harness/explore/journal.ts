@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
-import { plainChunks } from '../../history/chunks.ts';
+import { readChunksSync } from '../../history/chunks.ts';
 import { isSafeFile, replaceFile } from '../store/run-files.ts';
 import type { SeedRunner } from './explore.ts';
 import type { SeedOutcome } from './outcome.ts';
 
-const FILE = 'campaign.jsonl';
+const JOURNAL_FILE = 'campaign.jsonl';
 
 const headSchema = z.object({
   id: z.string(),
@@ -33,7 +33,7 @@ const headSchema = z.object({
 export type JournalHead = z.infer<typeof headSchema>;
 
 /** `elapsed` is the campaign's wall time so far in ms, summed across resumes. */
-type Entry = readonly [seed: number, outcome: SeedOutcome, elapsed?: number];
+type JournalEntry = readonly [seed: number, outcome: SeedOutcome, elapsed?: number];
 
 export class Journal {
   readonly folder: string;
@@ -42,7 +42,7 @@ export class Journal {
   readonly size: number;
   /** Wall ms that those seeds took. */
   readonly elapsed: number;
-  readonly #unread: Iterator<Entry>;
+  readonly #unread: Iterator<JournalEntry>;
   /** Outcomes read but not yet requested. Lines are in completion order, not seed order. */
   readonly #bufferedOutcomes = new Map<number, SeedOutcome>();
 
@@ -51,11 +51,11 @@ export class Journal {
     this.head = head;
     this.size = size;
     this.elapsed = elapsed;
-    this.#unread = entriesOf(join(folder, FILE), size);
+    this.#unread = entriesOf(join(folder, JOURNAL_FILE), size);
   }
 
   static begin(folder: string, head: JournalHead): Journal {
-    replaceFile(join(folder, FILE), `${JSON.stringify(head)}\n`);
+    replaceFile(join(folder, JOURNAL_FILE), `${JSON.stringify(head)}\n`);
     return new Journal(folder, head, 0, 0);
   }
 
@@ -67,7 +67,9 @@ export class Journal {
       .sort()
       .reverse()
       .map((name) => join(parent, name));
-    const folder = folders.find((path) => isSafeFile(parent, join(path, FILE)) && !isOver(path));
+    const folder = folders.find(
+      (path) => isSafeFile(parent, join(path, JOURNAL_FILE)) && !isCampaignFinished(path),
+    );
     return folder === undefined ? undefined : Journal.#read(folder);
   }
 
@@ -80,8 +82,9 @@ export class Journal {
         // Yield to the event loop, so that Ctrl-C and Redis are handled while a long journal is replayed.
         if (known !== undefined) return setImmediate(known);
         const outcome = await runner.run(plan, signal);
-        const entry: Entry = [plan.seed, outcome, Math.round(now() - begin)];
-        if (outcome.kind !== 'aborted') appendFileSync(join(this.folder, FILE), `${JSON.stringify(entry)}\n`);
+        const entry: JournalEntry = [plan.seed, outcome, Math.round(now() - begin)];
+        if (outcome.kind !== 'aborted')
+          appendFileSync(join(this.folder, JOURNAL_FILE), `${JSON.stringify(entry)}\n`);
         return outcome;
       },
     };
@@ -99,7 +102,7 @@ export class Journal {
   }
 
   static #read(folder: string): Journal | undefined {
-    const file = join(folder, FILE);
+    const file = join(folder, JOURNAL_FILE);
     let first: string | undefined;
     let last = '';
     let lines = 0;
@@ -114,16 +117,16 @@ export class Journal {
     if (bytes < statSync(file).size) truncateSync(file, bytes);
     const head = headSchema.safeParse(first ? JSON.parse(first) : undefined);
     if (!head.success) return undefined;
-    const elapsed = lines > 1 ? (JSON.parse(last) as Entry)[2] : undefined;
+    const elapsed = lines > 1 ? (JSON.parse(last) as JournalEntry)[2] : undefined;
     return new Journal(folder, head.data, lines - 1, elapsed ?? 0);
   }
 }
 
 /** Yields the first `count` entries after the header, ignoring those appended since. */
-function* entriesOf(file: string, count: number): Generator<Entry> {
+function* entriesOf(file: string, count: number): Generator<JournalEntry> {
   let index = 0;
   for (const line of wholeLines(file)) {
-    if (index > 0) yield JSON.parse(line) as Entry;
+    if (index > 0) yield JSON.parse(line) as JournalEntry;
     if (index++ === count) return;
   }
 }
@@ -131,14 +134,14 @@ function* entriesOf(file: string, count: number): Generator<Entry> {
 function* wholeLines(file: string): Generator<string> {
   const decoder = new StringDecoder();
   let rest = '';
-  for (const chunk of plainChunks(file)) {
+  for (const chunk of readChunksSync(file)) {
     const lines = (rest + decoder.write(chunk)).split('\n');
     rest = lines.pop()!;
     yield* lines;
   }
 }
 
-function isOver(folder: string): boolean {
+function isCampaignFinished(folder: string): boolean {
   const report = join(folder, 'report.json');
   if (!isSafeFile(folder, report)) return false;
   return (JSON.parse(readFileSync(report, 'utf8')) as { interrupted?: boolean }).interrupted !== true;

@@ -10,7 +10,7 @@ import { mergedTraits } from './traits/trait-report.ts';
 
 /** Requires at least one report. The explorations ran in parallel, so the elapsed time is the maximum. */
 export function mergedReport(reports: readonly ExplorationReport[]): ExplorationReport {
-  const tally = reports.map((report) => report.tally).reduce(sumOf);
+  const tally = reports.map((report) => report.tally).reduce(addTallies);
   const elapsed = Math.max(...reports.map((report) => report.elapsed));
   const marks = mergedMarks(reports.flatMap((report) => report.marks));
   const known = mergedGroups(reports.flatMap((report) => report.known ?? []));
@@ -34,7 +34,7 @@ export function mergedReport(reports: readonly ExplorationReport[]): Exploration
   };
 }
 
-function sumOf(a: Tally, b: Tally): Tally {
+function addTallies(a: Tally, b: Tally): Tally {
   const names = Object.keys({ ...a, ...b }) as (keyof Tally)[];
   return Object.fromEntries(names.map((name) => [name, (a[name] ?? 0) + (b[name] ?? 0)])) as unknown as Tally;
 }

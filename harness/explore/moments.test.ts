@@ -5,7 +5,7 @@ import { planFrom, SMALL } from './fixtures/plans.ts';
 import { withPowerLossAt, momentsIn } from './moments.ts';
 import { sequencesIn } from './observed.ts';
 
-test('each kind of file operation is tried as a moment, and a common one again after a rare one', () => {
+test('a crash is tried at each kind of file operation, and again at a common kind that follows a rare one', () => {
   const snapshot = (number: number): string[] => [
     'sync log',
     'sync log',
@@ -36,7 +36,7 @@ test('each kind of file operation is tried as a moment, and a common one again a
   ]);
 });
 
-test('the fault hits the node that reached the moment', () => {
+test('a fault at a moment targets the node that reached the moment', () => {
   const { nemesis } = withPowerLossAt(planFrom(SMALL), { when: 'before', operation: 'sync' }, 'torn');
   expect(nemesis).toMatchObject([{ fault: 'power-loss', loses: 'torn', target: 'trigger' }]);
 });

@@ -3,9 +3,9 @@ import { canHoldThreads } from '../plan/holds-field.ts';
 import type { Plan } from '../plan/index.ts';
 import type { SeedOutcome } from './outcome.ts';
 
-type Run = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
+type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
 
-const WHY = 'the program notices breakpoints, as when it reads its own code';
+const NOTICED_REASON = 'the program notices breakpoints, as when it reads its own code';
 
 const isValid = (outcome: SeedOutcome): boolean => outcome.kind === 'judged' && outcome.verdict === 'valid';
 const hasNodeFailed = (outcome: SeedOutcome): boolean =>
@@ -17,7 +17,7 @@ const hasNodeFailed = (outcome: SeedOutcome): boolean =>
  * Such a program fails in every seed that has breakpoints, so only the campaign's first failure of a node is examined.
  * `discard` removes what a run has left whose outcome is not used.
  */
-export function unlessNoticed(run: Run, discard: (outcome: SeedOutcome) => void): Run {
+export function unlessNoticed(run: RunSeed, discard: (outcome: SeedOutcome) => void): RunSeed {
   let isNoticed: Promise<boolean> | undefined;
   const without = ({ holds: _, ...plan }: Plan, coverage: boolean): Plan => ({
     ...plan,
@@ -41,6 +41,8 @@ export function unlessNoticed(run: Run, discard: (outcome: SeedOutcome) => void)
       discard(outcome);
     }
     const outcome = await run(without(plan, false), signal);
-    return outcome.kind === 'judged' ? { ...outcome, fallback: { host: plan.host, why: WHY } } : outcome;
+    return outcome.kind === 'judged'
+      ? { ...outcome, fallback: { host: plan.host, why: NOTICED_REASON } }
+      : outcome;
   };
 }

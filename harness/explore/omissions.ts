@@ -2,14 +2,14 @@
 import type { Plan } from '../plan/index.ts';
 import type { JudgedSeed, SeedOutcome } from './outcome.ts';
 
-type Run = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
+type RunSeed = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
 type OmittedPart = NonNullable<JudgedSeed['omitted']>['part'];
 
 /** A node may give up on peers that it cannot reach, but must not crash. */
 const CRASH_PATTERN = /\bSIG(SEGV|ABRT|BUS|ILL|FPE)\b|\bpanic(ked at|: )/;
 
 /** `discard` removes what the abandoned run left. */
-export function withOmissions(run: Run, discard: (outcome: SeedOutcome) => void): Run {
+export function withOmissions(run: RunSeed, discard: (outcome: SeedOutcome) => void): RunSeed {
   return async (plan, signal) => {
     const outcome = await run(plan, signal);
     const part = outcome.kind === 'crashed' ? obstacleIn(plan, outcome.error) : undefined;

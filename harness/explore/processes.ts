@@ -33,7 +33,7 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
   const closeTracers = keepTracers();
   const covering = coveringTrials();
   let isClosed = false;
-  const discard = (outcome: SeedOutcome): void => remove(folderOf(outcome));
+  const discard = (outcome: SeedOutcome): void => removeFolder(folderOf(outcome));
   const runOnHost = withOmissions(unlessNoticed(runLimited, discard), discard);
   const runSeed = fallback === undefined ? runOnHost : withFallback(runOnHost, fallback, discard);
   return {
@@ -62,7 +62,7 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
     const isCancelled = signal.aborted || isClosed;
     // A seed that exceeded its time limit may have shown a finding before.
     if (!isCancelled && outcome.kind === 'judged' && outcome.findings.length > 0) return outcome;
-    remove(folderOf(outcome));
+    removeFolder(folderOf(outcome));
     return isCancelled ? { kind: 'aborted' } : { kind: 'hung', limit };
   }
 
@@ -73,12 +73,12 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
     const outcome = await covering(plan, { signal, keep }).then(outcomeOf).catch(crashOutcome);
     if (outcome.kind !== 'judged' || outcome.verdict !== 'valid')
       return { ...outcome, ...(folder && { folder }) };
-    remove(folder);
+    removeFolder(folder);
     return outcome;
   }
 }
 
-function remove(folder: string | undefined): void {
+function removeFolder(folder: string | undefined): void {
   if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
 }
 

@@ -19,14 +19,14 @@ export interface MarkSearchResult {
   readonly tried: number;
 }
 
-interface Change {
+interface PlanChange {
   readonly words: string;
   /** The plan with the change applied. */
   readonly plan: Plan;
 }
 
 /** Seeds tried per change, enough to find a mark that about one seed in five reaches. */
-const SEEDS = 6;
+const SEEDS_PER_CHANGE = 6;
 
 export interface ReachOptions {
   readonly runner: SeedRunner;
@@ -41,7 +41,7 @@ export async function searchForMarks(
   { runner, signal, catalogue }: ReachOptions,
 ): Promise<readonly MarkSearchResult[]> {
   const found = new Map<string, MarkSearchResult>();
-  const everyFault = (change: Change): Change => ({
+  const everyFault = (change: PlanChange): PlanChange => ({
     words: [change.words, '--set explore.faults=all --set explore.lanes=5'].filter(Boolean).join(' '),
     plan: { ...change.plan, explore: { ...change.plan.explore, faults: 'all', lanes: [5] } },
   });
@@ -52,28 +52,28 @@ export async function searchForMarks(
   for (const change of changes.slice(1)) if (helpful.has(change.words)) await attempt(everyFault(change));
   return marks.map((mark) => found.get(mark) ?? { mark, by: undefined, seeds: 0, tried: 0 });
 
-  async function attempt({ words, plan }: Change): Promise<void> {
+  async function attempt({ words, plan }: PlanChange): Promise<void> {
     if (signal.aborted || found.size === marks.length) return;
     const space = spaceOf(plan, catalogue, plan.host);
-    const seeds = Array.from({ length: SEEDS }, (_, at) => plan.seed + at);
+    const seeds = Array.from({ length: SEEDS_PER_CHANGE }, (_, at) => plan.seed + at);
     const outcomes = await Promise.all(
       seeds.map((seed) => runner.run(freshCandidate(space, seed).plan, signal)),
     );
     for (const mark of marks) {
       const reached = outcomes.filter((one) => one.kind === 'judged' && (one.marks[mark] ?? 0) > 0).length;
       if (reached > (found.get(mark)?.seeds ?? 0))
-        found.set(mark, { mark, by: words, seeds: reached, tried: SEEDS });
+        found.set(mark, { mark, by: words, seeds: reached, tried: SEEDS_PER_CHANGE });
     }
   }
 }
 
-function changesOf(plan: Plan, catalogue: Catalogue): readonly Change[] {
+function changesOf(plan: Plan, catalogue: Catalogue): readonly PlanChange[] {
   const system = systemEntryOf(plan, catalogue);
   const { explore = {} } = plan;
   return Object.entries(system.options)
     .filter(([name]) => explore.options?.[name] === undefined)
     .flatMap(([name, spec]) =>
-      othersOf(spec, plan.system.options[name]!).map((value): Change => {
+      alternativeValues(spec, plan.system.options[name]!).map((value): PlanChange => {
         const written = spec.kind === 'duration' ? formatDuration(Number(value)) : String(value);
         const changed = {
           ...plan,
@@ -85,7 +85,7 @@ function changesOf(plan: Plan, catalogue: Catalogue): readonly Change[] {
 }
 
 /** Returns values to try: much smaller and larger numbers within the limits, or all other values of a choice. */
-function othersOf(spec: OptionSpec, now: OptionValue): readonly OptionValue[] {
+function alternativeValues(spec: OptionSpec, now: OptionValue): readonly OptionValue[] {
   switch (spec.kind) {
     case 'flag':
       return [now !== true];

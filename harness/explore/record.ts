@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { signatureOf } from '../findings/finding.ts';
-import { pointLatest, RunFolder } from '../store/run-folder.ts';
+import { updateLatestLink, RunFolder } from '../store/run-folder.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 import type { RunEvent } from '../runner/events.ts';
 import type { RunOutcome } from '../runner/run.ts';
@@ -41,7 +41,7 @@ export async function recordFailures(
     if (kept !== undefined && existsSync(kept)) {
       const folder = new RunFolder(kept);
       const verdict = runVerdictSchema.parse(JSON.parse(readFileSync(folder.verdict, 'utf8')));
-      pointLatest(resolve(out), folder.path);
+      updateLatestLink(resolve(out), folder.path);
       onEvent({ kind: 'judged', folder: folder.path, verdict });
       recorded.push({ seed, signature, folder: folder.path, verdict: verdict.verdict, confirmed: true });
       continue;

@@ -4,7 +4,7 @@ import { simulatedTrial } from '../trial/simulated.ts';
 import { userErrorText } from '../user-error.ts';
 import { outcomeOf, type SeedOutcome } from './outcome.ts';
 
-export default async function run(plan: Plan): Promise<SeedOutcome> {
+export default async function runSeedInThread(plan: Plan): Promise<SeedOutcome> {
   try {
     return outcomeOf(await simulatedTrial.run(plan, { isQuick: true }));
   } catch (error) {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { has, readShard, type Shard } from './shard.ts';
+import { belongsToShard, readShard, type Shard } from './shard.ts';
 
 test('the shards cover every position exactly once', () => {
   const shards = Array.from({ length: 3 }, (_, at): Shard => ({ index: at + 1, of: 3 }));
   for (let place = 0; place < 20; place++)
-    expect(shards.filter((shard) => has(shard, place))).toHaveLength(1);
+    expect(shards.filter((shard) => belongsToShard(shard, place))).toHaveLength(1);
 });
 
 const SLURM = { SLURM_ARRAY_TASK_COUNT: '8', SLURM_ARRAY_TASK_MIN: '0', SLURM_ARRAY_TASK_MAX: '7' };

@@ -13,7 +13,7 @@ export const WHOLE_CAMPAIGN: Shard = { index: 1, of: 1 };
 const MAX_SHARDS = 100_000;
 
 /** Returns whether the campaign's item at the zero-based index `place` belongs to the shard. */
-export function has({ index, of }: Shard, place: number): boolean {
+export function belongsToShard({ index, of }: Shard, place: number): boolean {
   return place % of === index - 1;
 }
 
@@ -21,14 +21,14 @@ export function shardName({ index, of }: Shard): string {
   return `${index}/${of}`;
 }
 
-type Read = Shard | { readonly problem: string };
+type ShardOrProblem = Shard | { readonly problem: string };
 type Environment = { readonly [name: string]: string | undefined };
 
 /**
  * Parses `3/8`, or `auto`, which reads the shard from the job's environment. Kubernetes does not expose the number of
  * jobs, so it needs the form `auto/8`.
  */
-export function readShard(text: string, env: Environment): Read {
+export function readShard(text: string, env: Environment): ShardOrProblem {
   const [, index, of] = /^(auto|\d{1,6})(?:\/(\d{1,6}))?$/.exec(text) ?? [];
   if (index === undefined || (index !== 'auto' && of === undefined))
     return { problem: 'expected a shard such as 3/8, or auto to read it from the CI job' };
@@ -36,14 +36,14 @@ export function readShard(text: string, env: Environment): Read {
   return index === 'auto' ? shardFromEnvironment(env, total) : validateShard(Number(index), total!);
 }
 
-function validateShard(index: number, of: number): Read {
+function validateShard(index: number, of: number): ShardOrProblem {
   if (of < 1 || of > MAX_SHARDS) return { problem: `expected 1 to ${MAX_SHARDS} shards` };
   if (index < 1 || index > of)
     return { problem: `there is no shard ${index} of ${of}; the first is 1/${of}` };
   return { index, of };
 }
 
-interface Job {
+interface ArrayJob {
   /** Name of the environment variable that identifies the job. */
   readonly name: string;
   /** The job's number, starting at 1. */
@@ -52,11 +52,11 @@ interface Job {
   readonly of: number | undefined;
 }
 
-function shardFromEnvironment(env: Environment, total: number | undefined): Read {
-  const jobs = [gitlab(env), slurm(env), kubernetes(env)].filter((job) => job !== undefined);
+function shardFromEnvironment(env: Environment, total: number | undefined): ShardOrProblem {
+  const jobs = [gitlabJob(env), slurmJob(env), kubernetesJob(env)].filter((job) => job !== undefined);
   const wrong = jobs.find((job) => 'problem' in job);
   if (wrong !== undefined) return wrong;
-  const [job, other] = jobs as readonly Job[];
+  const [job, other] = jobs as readonly ArrayJob[];
   if (job === undefined)
     return {
       problem:
@@ -76,7 +76,7 @@ function shardFromEnvironment(env: Environment, total: number | undefined): Read
 }
 
 /** GitLab's `parallel` jobs count from 1. A job without `parallel` has only a total of 1. */
-function gitlab(env: Environment): Job | { readonly problem: string } | undefined {
+function gitlabJob(env: Environment): ArrayJob | { readonly problem: string } | undefined {
   const of = numberIn(env, 'CI_NODE_TOTAL');
   const index = numberIn(env, 'CI_NODE_INDEX');
   if (index === undefined) return of === 1 ? { name: 'CI_NODE_TOTAL', index: 1, of } : undefined;
@@ -88,7 +88,7 @@ function gitlab(env: Environment): Job | { readonly problem: string } | undefine
 }
 
 /** Supports arrays such as `--array=1-8`, `0-7` or `0-14:2`. Task ids start at the array's lower bound. */
-function slurm(env: Environment): Job | { readonly problem: string } | undefined {
+function slurmJob(env: Environment): ArrayJob | { readonly problem: string } | undefined {
   const name = 'SLURM_ARRAY_TASK_ID';
   const id = numberIn(env, name);
   if (id === undefined) return undefined;
@@ -109,7 +109,7 @@ function slurm(env: Environment): Job | { readonly problem: string } | undefined
 }
 
 /** Kubernetes counts from 0, and does not expose the total (`spec.completions`) to the pod. */
-function kubernetes(env: Environment): Job | undefined {
+function kubernetesJob(env: Environment): ArrayJob | undefined {
   const name = 'JOB_COMPLETION_INDEX';
   const index = numberIn(env, name);
   return index === undefined ? undefined : { name, index: index + 1, of: undefined };

@@ -9,7 +9,7 @@ import type { Span } from '../../nemesis/entry.ts';
 import type { OptionValue } from '../../systems/contract.ts';
 import type { HostEntry, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import type { Expectation } from '../findings/expectation.ts';
-import { usualWeights } from '../plan/offered.ts';
+import { defaultSupportedWeights } from '../plan/offered.ts';
 import { entryOfSystem } from '../plan/program.ts';
 import { entryOfPlan } from '../plan/workload-entry.ts';
 import { formatDuration, type Catalogue, type Choice, type Exploration, type Plan } from '../plan/index.ts';
@@ -57,7 +57,7 @@ export interface Space {
 }
 
 /** Cluster sizes with different majorities, including an even size. */
-const NODES = [3, 4, 5] as const;
+const CLUSTER_SIZES = [3, 4, 5] as const;
 const LANE_COUNTS: Choice<number> = [1, 2, 3, 4, 5];
 /** Probabilities of message loss, duplication and reordering. Mostly low, so that the system makes progress. */
 const MESSAGE_FAULT_RATES = [0, 0, 0.001, 0.01, 0.05] as const;
@@ -100,10 +100,10 @@ export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 
   const faults =
     families && isProgram ? { ...families, program: programFaults({ ...given, host }, system) } : families;
   const { min, max } = system.nodes;
-  const sizes = [...new Set([...NODES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
+  const sizes = [...new Set([...CLUSTER_SIZES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
     (a, b) => a - b,
   );
-  if (!faults) checkKept({ ...base, explore });
+  if (!faults) checkOwnFaultsFit({ ...base, explore });
   return {
     base,
     isProgram,
@@ -173,7 +173,7 @@ function messageCutModes({ nemesis }: Plan): FaultSpace['modes'] {
 }
 
 /** Throws if the smallest node count or time in the space is too small for the plan's own faults. */
-function checkKept({ nemesis, explore, system, time }: Plan): void {
+function checkOwnFaultsFit({ nemesis, explore, system, time }: Plan): void {
   const least = (choice: Choice<number> | undefined, own: number): number =>
     choice === undefined ? own : isRange(choice) ? choice.min : Math.min(...choice);
   const scene = { nodes: least(explore?.nodes, system.nodes), time: least(explore?.time, time) };
@@ -202,7 +202,7 @@ function opsOf(
   system: SystemEntry,
   workload: WorkloadEntry,
 ): Space['ops'] {
-  const isLeftOpen = isSame(ops, usualWeights(workload, system));
+  const isLeftOpen = haveSameWeights(ops, defaultSupportedWeights(workload, system));
   const more = (f: string): boolean =>
     isLeftOpen &&
     system.operations.includes(f) &&
@@ -213,7 +213,7 @@ function opsOf(
   );
 }
 
-function isSame(ops: Plan['workload']['ops'], others: Plan['workload']['ops']): boolean {
+function haveSameWeights(ops: Plan['workload']['ops'], others: Plan['workload']['ops']): boolean {
   const functions = Object.keys({ ...ops, ...others });
   return functions.every((f) => ops[f] === others[f]);
 }

@@ -22,7 +22,7 @@ export interface Strategy {
 }
 
 /** Number of variations to generate for a seed before giving up on a valid plan. */
-const ATTEMPTS = 50;
+const MAX_ATTEMPTS = 50;
 
 /** Returns the candidate that `seed` alone determines. `source` selects other candidates for the same seed. */
 export function freshCandidate(root: Space, seed: number, source = seed): Candidate {
@@ -45,7 +45,7 @@ export function validCandidate(space: Space, seed: number, vary: (seed: number) 
     const plan = planOf(space, variation, seed);
     const problem = space.whyInvalid?.(plan);
     if (problem === undefined) return { space, variation, plan };
-    if (attempt === ATTEMPTS)
+    if (attempt === MAX_ATTEMPTS)
       throw new UnexplorableError(`the explore section gives no valid plan: ${problem}`);
   }
 }

@@ -72,7 +72,7 @@ function run(space: Space, answer: (plan: Plan) => SeedOutcome, more: Partial<Ex
 }
 
 describe('defaults', () => {
-  test('a plan without faults gets the default faults of a durable server, at a low rate', () => {
+  test('a plan without faults gets the default faults that a durable server must survive, at a low rate', () => {
     const plans = plansOf(swarm(''));
     expect(faultsOf(plans)).toEqual(expect.arrayContaining(['crash', 'partition', 'pause', 'power-loss']));
     expect(plans.every(({ workload: { rate } }) => rate >= 10 && rate <= 50)).toBe(true);
@@ -119,7 +119,7 @@ explore:
       fast: { system.args: [--no-sync], expect: invalid }
 `;
 
-  test('a variant changes a setting together with the faults that suit it', () => {
+  test('a variant applies its setting together with its own faults', () => {
     const plans = plansOf(swarm(VARIANTS), 12);
     expect(distinct(plans.map((plan) => `${plan.system.args} ${faultsOf([plan])}`))).toEqual([
       '--no-sync pause',
@@ -127,7 +127,7 @@ explore:
     ]);
   });
 
-  test('--variant and --set leave only the choices that agree with them', () => {
+  test('--variant and --set exclude the variants that contradict them', () => {
     const pinned = swarm(VARIANTS, [], { pinned: { durability: 'fast' } });
     const set = swarm(VARIANTS, ['system.args=[--no-sync]'], { fixed: ['system.args'] });
     for (const space of [pinned, set])
@@ -137,7 +137,7 @@ explore:
     );
   });
 
-  test('--variant can name a dimension that only one choice adds', () => {
+  test('--variant can select a dimension that exists only within one choice', () => {
     const nested = '{ explore.variants.length: { short: { time: 2s }, long: { time: 9s } } }';
     const text = `explore: { variants: { a: { plain: {}, timed: ${nested} } } }`;
     const plans = plansOf(swarm(text, [], { pinned: { length: 'long' } }));
@@ -145,7 +145,7 @@ explore:
     expect(() => swarm(text, [], { pinned: { a: 'plain', length: 'long' } })).toThrow(/no dimension length/);
   });
 
-  test('the violations of a variant that expects them are known', async () => {
+  test('a violation counts as known in a variant that expects it', async () => {
     const { tally } = await run(swarm(VARIANTS), (plan) =>
       plan.onViolation === 'continue' ? invalid('lost') : judged(),
     );
@@ -162,7 +162,7 @@ explore:
     expect(plans.filter((plan) => !faultsOf([plan]).includes('do'))).toEqual([]);
   });
 
-  test('subsets are never empty, and optional faults are sometimes left out', () => {
+  test('a sampled subset is never empty, and optional faults are sometimes left out', () => {
     const plans = plansOf(
       swarm(`
 explore:
@@ -202,7 +202,7 @@ describe('findings', () => {
   });
 });
 
-test('a seed that its host cannot run is run on the fallback host, at once if the first three could not run', async () => {
+test('a seed that its host cannot run moves to the fallback host, and after three such seeds in a row all later ones do', async () => {
   const hosts: string[] = [];
   const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
   const runSeed = withFallback(
@@ -221,7 +221,7 @@ test('a seed that its host cannot run is run on the fallback host, at once if th
   expect(hosts.join(' ')).toBe(`${'netns proxies '.repeat(3)}proxies`);
 });
 
-test('a seed with a finding is not repeated on the fallback, although its host could not finish it', async () => {
+test('a seed with a finding is not repeated on the fallback host, even if its own host could not finish it', async () => {
   const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
   const found = { ...invalid('phantom'), undecided, folder: 'run' };
   const discarded: unknown[] = [];
@@ -234,7 +234,7 @@ test('a seed with a finding is not repeated on the fallback, although its host c
   expect(discarded).toEqual([]);
 });
 
-test('a host that has run one seed is tried for every later seed', async () => {
+test('once a host has completed one seed, every later seed tries it before the fallback host', async () => {
   const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
   const runSeed = withFallback(
     async ({ host, seed }) =>
@@ -260,7 +260,7 @@ test('steering tries every pair of variants early', { tags: ['deep'] }, async ()
 });
 
 test(
-  'steering gives each choice the same share, however many combinations it has',
+  'steering gives each choice the same share of seeds, however many combinations it has',
   { tags: ['deep'] },
   async () => {
     const space = swarm(`explore:

@@ -6,14 +6,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { stream, type Random } from '../../nemesis/random.ts';
 import { chance, pick } from '../faults/draw.ts';
 import type { Catalogue, Plan } from '../plan/index.ts';
-import type { Resolved } from '../plan/resolve.ts';
+import type { ResolveResult } from '../plan/resolve.ts';
 import { spaceOf, UnexplorableError, type Space } from './space.ts';
 
 export interface SwarmOptions {
   readonly catalogue: Catalogue;
   readonly host: Plan['host'];
   /** Reads the plan again with more settings, each as `path=value`. */
-  readonly resolve: (settings: readonly string[]) => Resolved;
+  readonly resolve: (settings: readonly string[]) => ResolveResult;
   /** The choices of `--variant`, by dimension. */
   readonly pinned?: PinnedChoices;
   /** The paths that the user set. Choices that would change them are left out. */
@@ -24,7 +24,7 @@ type PinnedChoices = { readonly [dimension: string]: string };
 type SpaceOrProblem = Space | { readonly problem: string };
 
 /** Number of configurations to try for a seed. Choices of different dimensions may exclude each other. */
-const ATTEMPTS = 100;
+const MAX_ATTEMPTS = 100;
 /** The prefix of the path by which a choice adds or replaces a dimension. */
 const VARIANT_PATH_PREFIX = 'explore.variants.';
 const MAX_CACHED_SPACES = 1000;
@@ -66,7 +66,7 @@ export function swarmOf(plan: Plan, options: SwarmOptions): Space {
 class Swarm {
   readonly #plan: Plan;
   readonly #options: SwarmOptions;
-  readonly #resolvedSpaces = new Map<string, Resolved>();
+  readonly #resolvedSpaces = new Map<string, ResolveResult>();
 
   constructor(plan: Plan, options: SwarmOptions) {
     this.#plan = plan;
@@ -80,12 +80,16 @@ class Swarm {
   firstValid(seed: number, pinned: PinnedChoices, isFull: boolean): SpaceOrProblem {
     for (let attempt = 0; ; attempt++) {
       const random = (part: string): Random => stream(seed, 'explore', 'swarm', attempt, part);
-      const configured = this.#configure(random, pinned, isFull);
-      if (!('problem' in configured) || attempt === ATTEMPTS) return configured;
+      const configured = this.#drawConfiguration(random, pinned, isFull);
+      if (!('problem' in configured) || attempt === MAX_ATTEMPTS) return configured;
     }
   }
 
-  #configure(random: (part: string) => Random, pinned: PinnedChoices, isFull: boolean): SpaceOrProblem {
+  #drawConfiguration(
+    random: (part: string) => Random,
+    pinned: PinnedChoices,
+    isFull: boolean,
+  ): SpaceOrProblem {
     const settings: string[] = [];
     const chosen = new Map<string, string>();
     const variants = (): string[] => [...chosen].map((pair) => pair.join('='));
@@ -106,7 +110,7 @@ class Swarm {
       if (overridden !== undefined)
         return invalid(`${overridden[0]} is also given with --set; use --variant instead`);
       settings.push(...changes.map(([path, value]) => formatOverride(path, value)));
-      const resolved = this.#resolve(settings);
+      const resolved = this.#resolveSettings(settings);
       if ('problems' in resolved) return invalid(firstProblem(resolved));
       ({ plan } = resolved);
     }
@@ -115,8 +119,8 @@ class Swarm {
     // `explore.faults` replaces the plan's own faults, but not those that a choice asks for.
     const isChosen = settings.some((one) => one.startsWith('nemesis='));
     const own = isChosen && plan.explore?.faults !== undefined ? 0 : plan.nemesis.length;
-    settings.push(...this.#subsets(plan, isFull ? undefined : random));
-    const resolved = this.#resolve(settings);
+    settings.push(...this.#subsetSettings(plan, isFull ? undefined : random));
+    const resolved = this.#resolveSettings(settings);
     if ('problems' in resolved) return invalid(firstProblem(resolved));
     const { expectedFindings, ...chosenPlan } = resolved.plan;
     const { nemesis, expect } = chosenPlan;
@@ -135,7 +139,7 @@ class Swarm {
   }
 
   /** Returns the settings for `explore.subsets` and `explore.nemesis`. Without `random`, takes every item. */
-  #subsets({ explore = {}, nemesis }: Plan, random: ((part: string) => Random) | undefined): string[] {
+  #subsetSettings({ explore = {}, nemesis }: Plan, random: ((part: string) => Random) | undefined): string[] {
     const subsets = Object.entries(explore.subsets ?? {})
       .filter(([path]) => !this.#options.fixed?.includes(path))
       .map(([path, items]) => {
@@ -157,11 +161,11 @@ class Swarm {
   /** Returns whether a setting changes a field that the user set. */
   #overridesUser(path: string, value: unknown): boolean {
     if (!this.#options.fixed?.includes(path)) return false;
-    const [before, after] = [this.#resolve([]), this.#resolve([formatOverride(path, value)])];
+    const [before, after] = [this.#resolveSettings([]), this.#resolveSettings([formatOverride(path, value)])];
     return !('plan' in before && 'plan' in after && isDeepStrictEqual(before.plan, after.plan));
   }
 
-  #resolve(settings: readonly string[]): Resolved {
+  #resolveSettings(settings: readonly string[]): ResolveResult {
     const key = settings.join('\n');
     if (this.#resolvedSpaces.size >= MAX_CACHED_SPACES) this.#resolvedSpaces.clear();
     const resolved = this.#resolvedSpaces.get(key) ?? this.#options.resolve(settings);
@@ -203,7 +207,7 @@ function formatOverride(path: string, value: unknown): string {
   return `${path}=${JSON.stringify(value)}`;
 }
 
-function firstProblem({ problems }: Extract<Resolved, { problems: unknown }>): string {
+function firstProblem({ problems }: Extract<ResolveResult, { problems: unknown }>): string {
   const { path, message, expected, option } = problems[0]!;
   const where = option === undefined ? path : option.replace(/^--set /, '');
   return `${where}: ${message}${expected === undefined || message.includes(expected) ? '' : `; expected ${expected}`}`;

@@ -43,7 +43,7 @@ test('a value that was removed from the plan is not reported as covered', () => 
 });
 
 test.each([{ host: 'process' }, { shard: '1/2' }])(
-  'a campaign with %o is compared only with matching campaigns',
+  'a campaign with %o is compared only with earlier campaigns of the same settings',
   (other) => {
     add({ crash: 1 });
     expect(add({ crash: 0 }, other).before).toBeUndefined();

@@ -2,7 +2,7 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { isSimulator } from '../hosts/registry.ts';
-import { version } from '../runner/environment.ts';
+import { packageVersion } from '../runner/environment.ts';
 import type { ExplorationReport } from './report.ts';
 
 const lineSchema = z.object({
@@ -48,7 +48,7 @@ export function addToTrend(file: string, report: ExplorationReport, now: Date, s
     plan,
     host,
     shard,
-    faultline: version(),
+    faultline: packageVersion(),
     seeds: tally.seeds,
     violations: tally.invalid,
     marks: marks.filter(({ seeds }) => seeds > 0).length,

@@ -24,7 +24,7 @@ const fault = (name: 'crash' | 'pause', at: number, until: number): RecordedFaul
   effect: { fault: name, about: name, nodes: ['n1'] },
 });
 
-test('overlapping faults count as a pair, and consecutive ones do not', () => {
+test('overlapping faults count as a covered pair, and consecutive ones do not', () => {
   expect(faultsIn([fault('crash', 0, 10), fault('pause', 10, 20)])).toEqual(['crash', 'pause']);
   expect(faultsIn([fault('crash', 0, 10), fault('pause', 9, 20)])).toEqual(['crash', 'crash+pause', 'pause']);
 });
@@ -32,7 +32,7 @@ test('overlapping faults count as a pair, and consecutive ones do not', () => {
 describe('values and faults', () => {
   const missing = (): VariationCoverage => new VariationCoverage(spaceOf(plan, catalogue));
 
-  test('each value and fault is counted by seeds, and a sampled value counts as covered', () => {
+  test('coverage counts the seeds of each value and fault, and a sampled value counts as covered', () => {
     const meetings = missing();
     const space = spaceOf(plan, catalogue);
     for (let seed = 0; seed < 200; seed++)

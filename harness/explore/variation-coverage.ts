@@ -43,7 +43,7 @@ export class VariationCoverage {
   readonly #values: readonly (ValueBucket & { seeds: number })[];
 
   constructor(space: Space) {
-    this.#values = [...partsOf(space), ...variantsOf(space)].map((part) => ({ ...part, seeds: 0 }));
+    this.#values = [...bucketsOf(space), ...variantsOf(space)].map((part) => ({ ...part, seeds: 0 }));
     const families = [
       ...(space.faults?.families ?? new Set(space.base.nemesis.map(({ fault }) => fault))),
     ].sort();
@@ -100,7 +100,7 @@ function variantsOf({ allVariants = [] }: Space): readonly ValueBucket[] {
 
 type FormatValue = (value: OptionValue) => string;
 
-interface Field {
+interface VariedField {
   readonly name: string;
   readonly choice: Choice<OptionValue>;
   readonly of: (plan: Plan) => OptionValue | undefined;
@@ -109,23 +109,23 @@ interface Field {
   readonly isWhole?: boolean;
 }
 
-function partsOf(space: Space): readonly ValueBucket[] {
+function bucketsOf(space: Space): readonly ValueBucket[] {
   const { durations } = space.base.system;
   const duration: FormatValue = (ms) => formatDuration(Number(ms));
   const perSecond: FormatValue = (rate) => formatRate(Number(rate));
-  const fields: readonly Field[] = [
+  const fields: readonly VariedField[] = [
     { name: 'nodes', choice: space.nodes, of: ({ system }) => system.nodes, isWhole: true },
     { name: 'clients', choice: space.clients, of: ({ workload }) => workload.clients, isWhole: true },
     { name: 'rate', choice: space.rate, of: ({ workload }) => workload.rate, show: perSecond },
     { name: 'keys', choice: space.keys, of: ({ workload }) => workload.keys, isWhole: true },
     { name: 'opTimeout', choice: space.opTimeout, of: ({ workload }) => workload.opTimeout, show: duration },
     { name: 'time', choice: space.time, of: ({ time }) => time, show: duration },
-    ...(['loss', 'duplicate', 'reorder'] as const).map((name): Field => ({
+    ...(['loss', 'duplicate', 'reorder'] as const).map((name): VariedField => ({
       name: `sim.${name}`,
       choice: space.sim[name],
       of: ({ sim }) => sim[name],
     })),
-    ...Object.entries(space.options).map(([name, choice]): Field => ({
+    ...Object.entries(space.options).map(([name, choice]): VariedField => ({
       name: `options.${name}`,
       choice,
       of: ({ system }) => system.options[name],
@@ -134,11 +134,14 @@ function partsOf(space: Space): readonly ValueBucket[] {
     })),
   ];
   return fields.flatMap((field) =>
-    isRange(field.choice) ? ranges(field, field.choice) : values(field, field.choice),
+    isRange(field.choice) ? rangeBuckets(field, field.choice) : valueBuckets(field, field.choice),
   );
 }
 
-function values({ name, of, show = String }: Field, choice: readonly OptionValue[]): readonly ValueBucket[] {
+function valueBuckets(
+  { name, of, show = String }: VariedField,
+  choice: readonly OptionValue[],
+): readonly ValueBucket[] {
   const all = [...new Set(choice)];
   if (all.length === 1) return []; // every seed has the same value
   return all.map((value) => ({
@@ -148,8 +151,8 @@ function values({ name, of, show = String }: Field, choice: readonly OptionValue
   }));
 }
 
-function ranges(
-  { name, of, show = String, isWhole = false }: Field,
+function rangeBuckets(
+  { name, of, show = String, isWhole = false }: VariedField,
   choice: { readonly min: OptionValue; readonly max: OptionValue },
 ): readonly ValueBucket[] {
   const [min, max] = [Number(choice.min), Number(choice.max)];

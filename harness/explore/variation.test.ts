@@ -174,7 +174,7 @@ describe('what varies', () => {
     expect(new Set(all)).toEqual(new Set(['crash']));
   });
 
-  test('a plan whose faults do not fit what it explores is refused', () => {
+  test('a plan is rejected if its own faults are invalid for some explored cluster size', () => {
     const text = `${BASES['its own faults']}explore: { nodes: [2, 5] }\n`;
     expect(() => spaceOf(planFrom(text), catalogue)).toThrow(UnexplorableError);
   });
@@ -218,7 +218,7 @@ describe('a mutation', () => {
   });
 });
 
-test('functions to which the plan gives no weight are not drawn', () => {
+test('variations never use a function to which the plan gives no weight', () => {
   const functions = (text: string): string[] => Object.keys(spaceOf(planFrom(text), catalogue).ops).sort();
   expect(functions(SMALL.replace('keys: 3', 'keys: 3, ops: { get: 2, put: 1 }'))).toEqual(['get', 'put']);
   expect(functions(SMALL)).toEqual(['append', 'cas', 'delete', 'get', 'put']);

@@ -9,10 +9,10 @@ import type { OptionValues } from '../../systems/contract.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import { canHoldThreads } from '../plan/holds-field.ts';
 import type { Choice, Plan } from '../plan/index.ts';
-import { choose, clamp, isRange, magnitude, pick, threeDigits } from '../faults/draw.ts';
+import { drawChoice, clamp, isRange, logUniform, pick, threeDigits } from '../faults/draw.ts';
 import type { RunDimensions } from '../faults/drawing.ts';
 import type { Burst } from '../plan/plan.ts';
-import type { Startup } from '../plan/startup-field.ts';
+import type { StartupFaults } from '../plan/startup-field.ts';
 import { drawBurst } from './dense/burst.ts';
 import { endingInTime } from './dense/calm.ts';
 import { drawDenseFaults } from './dense/dense-faults.ts';
@@ -33,7 +33,7 @@ export interface Variation {
   readonly nemesis: readonly NemesisEntry[];
   /** Only variations with dense faults have these parts. */
   readonly burst?: Burst | undefined;
-  readonly startup?: Startup | undefined;
+  readonly startup?: StartupFaults | undefined;
 }
 type VariationPart = keyof Variation;
 
@@ -42,18 +42,18 @@ export const MAX_LANES = 10;
 /** The share of the operations that is expected to succeed under dense faults. */
 const DENSE_AVAILABILITY = 0.25;
 /** Functions that give an empty key a value. */
-const WRITES = ['put', 'write', 'append', 'batch'];
+const WRITE_FUNCTIONS = ['put', 'write', 'append', 'batch'];
 
 /** Returns the variation that `seed` alone determines. */
 export function drawVariation(space: Space, seed: number): Variation {
   const nodes = drawInteger(space.nodes, seed, 'nodes');
   const time = drawInteger(space.time, seed, 'time');
-  const opTimeout = number(space.opTimeout, seed, 'opTimeout');
+  const opTimeout = drawNumber(space.opTimeout, seed, 'opTimeout');
   const [{ faults }, scene] = [space, { nodes, time, opTimeout }];
   return {
     nodes,
     clients: drawInteger(space.clients, seed, 'clients'),
-    rate: number(space.rate, seed, 'rate'),
+    rate: drawNumber(space.rate, seed, 'rate'),
     keys: drawInteger(space.keys, seed, 'keys'),
     opTimeout,
     time,
@@ -125,14 +125,14 @@ function drawOptions({ options, counts }: Space, seed: number): OptionValues {
   return Object.fromEntries(
     Object.entries(options).map(([name, choice]) => {
       const random = stream(seed, 'explore', 'option', name);
-      return [name, choose(choice, random, counts.includes(name) ? Math.round : threeDigits)];
+      return [name, drawChoice(choice, random, counts.includes(name) ? Math.round : threeDigits)];
     }),
   );
 }
 
 function drawOps({ ops }: Space, seed: number): Variation['ops'] {
   const drawn = Object.entries(ops).map(
-    ([f, choice]) => [f, choose(choice, stream(seed, 'explore', 'ops', f), Math.round)] as const,
+    ([f, choice]) => [f, drawChoice(choice, stream(seed, 'explore', 'ops', f), Math.round)] as const,
   );
   const only = drawn.filter(([, weight]) => weight > 0);
   // A workload with only one type of operation cannot show a violation, so add a second type.
@@ -147,20 +147,20 @@ function drawOps({ ops }: Space, seed: number): Variation['ops'] {
  * without one only reads and deletes empty keys, which wastes seconds of a program's campaign.
  */
 function withWrites({ ops, isProgram }: Space, drawn: Variation['ops']): Variation['ops'] {
-  if (!(isProgram || 'cas' in drawn) || WRITES.some((f) => f in drawn)) return drawn;
-  const write = WRITES.find((f) => ops[f] !== undefined && maxOfChoice(ops[f]) > 0);
+  if (!(isProgram || 'cas' in drawn) || WRITE_FUNCTIONS.some((f) => f in drawn)) return drawn;
+  const write = WRITE_FUNCTIONS.find((f) => ops[f] !== undefined && maxOfChoice(ops[f]) > 0);
   return write === undefined ? drawn : { ...drawn, [write]: maxOfChoice(ops[write]!) };
 }
 
 function drawSim({ sim }: Space, seed: number): SimSettings {
   const span = ({ min, max }: Span, part: string): Span => {
     const random = stream(seed, 'explore', 'sim', part);
-    const draw = (): number => clamp(threeDigits(magnitude(min, max, random)), min, max);
+    const draw = (): number => clamp(threeDigits(logUniform(min, max, random)), min, max);
     const [a, b] = [draw(), draw()];
     return { min: Math.min(a, b), max: Math.max(a, b) };
   };
   const share = (choice: Choice<number>, part: string): number =>
-    choose(choice, stream(seed, 'explore', 'sim', part), threeDigits);
+    drawChoice(choice, stream(seed, 'explore', 'sim', part), threeDigits);
   return {
     latency: span(sim.latency, 'latency'),
     loss: share(sim.loss, 'loss'),
@@ -211,11 +211,11 @@ function mixLanes(
 }
 
 function drawInteger(choice: Choice<number>, seed: number, part: string): number {
-  return choose(choice, stream(seed, 'explore', part), Math.round);
+  return drawChoice(choice, stream(seed, 'explore', part), Math.round);
 }
 
-function number(choice: Choice<number>, seed: number, part: string): number {
-  return choose(choice, stream(seed, 'explore', part), threeDigits);
+function drawNumber(choice: Choice<number>, seed: number, part: string): number {
+  return drawChoice(choice, stream(seed, 'explore', part), threeDigits);
 }
 
 function maxOfChoice(choice: Choice<number>): number {

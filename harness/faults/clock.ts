@@ -3,7 +3,7 @@ import { CLOCK_DEFAULTS, skewText } from '../../nemesis/clock-fault.ts';
 import { CLOCK_MODES } from '../../nemesis/entry.ts';
 import { faults, type EntryOf } from '../../nemesis/faults.ts';
 import { percent } from '../../nemesis/packet.ts';
-import { chance, magnitude, pick, threeDigits } from './draw.ts';
+import { chance, logUniform, pick, threeDigits } from './draw.ts';
 import { MAX_OFFSET, duration, fields, offset, share } from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
@@ -11,7 +11,7 @@ import { collapseSpan, formatDuration, formatShare, toSpan } from '../fields/uni
 import { milliseconds } from '../words/text.ts';
 import { asDuration, asShare, checkDrawn, isZero } from './amounts.ts';
 import { MANUAL_TIMING, forTargets } from './manual.ts';
-import { drawTarget, duration as drawnDuration, type DrawnFields } from './drawing.ts';
+import { drawTarget, formatRoundedDuration as drawnDuration, type DrawnFields } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import {
   belongsTo,
@@ -134,7 +134,7 @@ export const clock: FaultDefinition<
     draw(drawing): DrawnFields {
       const { random } = drawing;
       if (drawing.space.program?.isMild === true) {
-        const jump = drawnDuration(magnitude(MILD_JUMP / 10, MILD_JUMP, random));
+        const jump = drawnDuration(logUniform(MILD_JUMP / 10, MILD_JUMP, random));
         return { target: 'one', mode: 'bump', offset: chance(50, random) ? `-${jump}` : jump };
       }
       const target = drawTarget(drawing);
@@ -142,9 +142,9 @@ export const clock: FaultDefinition<
       const mode = pick(CLOCK_MODES, random);
       const sign = chance(50, random) ? '-' : '';
       if (mode === 'drift')
-        return { target, mode, drift: `${sign}${threeDigits(magnitude(0.5, 20, random))}%` };
-      const offset = `${sign}${drawnDuration(magnitude(20, 5000, random))}`;
-      const period = mode === 'strobe' && { period: drawnDuration(magnitude(20, 500, random)) };
+        return { target, mode, drift: `${sign}${threeDigits(logUniform(0.5, 20, random))}%` };
+      const offset = `${sign}${drawnDuration(logUniform(20, 5000, random))}`;
+      const period = mode === 'strobe' && { period: drawnDuration(logUniform(20, 500, random)) };
       return { target, mode, offset, ...period };
     },
   },

@@ -4,7 +4,7 @@ import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import { MANUAL_TIMING, forTargets } from './manual.ts';
 import type { FaultEvidence, FaultDefinition } from './definition.ts';
-import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { targetWords } from './words.ts';
 
@@ -14,7 +14,7 @@ const planEntrySchema = fields({
   ...timingFields('crash', {}),
 });
 
-const scheduleEntrySchema = fields({ ...when('crash', false), nodes });
+const scheduleEntrySchema = fields({ ...when('crash', false), nodes: scheduledNodesSchema });
 
 /** Describes the kind of crash and the data that was lost, on hosts that record this. */
 export function crashEvidence(evidence: FaultEvidence): string {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { LINK_SETS } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { linkSetText } from '../../nemesis/link-sets.ts';
-import { chance, magnitude } from './draw.ts';
+import { chance, logUniform } from './draw.ts';
 import { duration, fields } from '../fields/fields.ts';
 import { linksField, pairedLinks } from '../fields/links.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
@@ -10,7 +10,7 @@ import { formatDuration, nanoseconds } from '../fields/units.ts';
 import { milliseconds, plural } from '../words/text.ts';
 import { asDuration, isZero } from './amounts.ts';
 import { MANUAL_TIMING, forLinks } from './manual.ts';
-import { drawLinks, duration as drawnDuration, longestDelay } from './drawing.ts';
+import { drawLinks, formatRoundedDuration as drawnDuration, longestDelay } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { faultField, timingFields, when } from './fields.ts';
 
@@ -66,8 +66,8 @@ export const delay: FaultDefinition<
       const most = always ? Math.min(20, longestDelay(scene)) : longestDelay(scene);
       return {
         links: drawLinks(drawing),
-        delay: drawnDuration(magnitude(0.5, most, random)),
-        jitter: chance(30, random) ? '0s' : drawnDuration(magnitude(0.5, most, random)),
+        delay: drawnDuration(logUniform(0.5, most, random)),
+        jitter: chance(30, random) ? '0s' : drawnDuration(logUniform(0.5, most, random)),
       };
     },
   },

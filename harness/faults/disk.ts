@@ -4,15 +4,23 @@ import type { Json } from '../../history/op.ts';
 import { SLOW_DISK } from '../../nemesis/disk.ts';
 import { DISK_FAULT_KINDS } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
-import { magnitude, pick } from './draw.ts';
+import { logUniform, pick } from './draw.ts';
 import { duration, fields } from '../fields/fields.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration } from '../fields/units.ts';
 import { count, milliseconds } from '../words/text.ts';
 import { MANUAL_TIMING, forTargets } from './manual.ts';
-import { drawTarget, duration as drawnDuration } from './drawing.ts';
+import { drawTarget, formatRoundedDuration as drawnDuration } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { belongsTo, faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
+import {
+  belongsTo,
+  faultField,
+  scheduledNodesSchema,
+  targetSchema,
+  timingFields,
+  when,
+  TARGET_HELP,
+} from './fields.ts';
 import { targetWords } from './words.ts';
 
 const { defaults } = faults.disk;
@@ -29,7 +37,7 @@ const planEntrySchema = fields({
 
 const scheduleEntrySchema = fields({
   ...when('disk'),
-  nodes,
+  nodes: scheduledNodesSchema,
   trouble: z.enum(DISK_FAULT_KINDS).describe(KINDS),
   delay: duration({ positive: true }).optional().describe(DELAY_HELP),
 });
@@ -77,10 +85,10 @@ export const disk: FaultDefinition<
         return {
           target: drawTarget(drawing),
           trouble: 'slow',
-          delay: drawnDuration(magnitude(5, 1500, random)),
+          delay: drawnDuration(logUniform(5, 1500, random)),
         };
       const trouble = pick(DISK_FAULT_KINDS, random);
-      const delay = drawnDuration(magnitude(1, Math.min(300, scene.time / 20), random));
+      const delay = drawnDuration(logUniform(1, Math.min(300, scene.time / 20), random));
       return { target: drawTarget(drawing), trouble, ...(trouble === 'slow' && { delay }) };
     },
   },

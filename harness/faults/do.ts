@@ -3,7 +3,7 @@ import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
 import { ownProperty, unknownWord, type Diagnostic } from '../fields/diagnostic.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const planEntrySchema = fields({
@@ -17,7 +17,7 @@ const planEntrySchema = fields({
 
 const scheduleEntrySchema = fields({
   ...when('do', false),
-  nodes,
+  nodes: scheduledNodesSchema,
   run: text('the name of an action').describe('The action to run.'),
 });
 

@@ -28,7 +28,7 @@ export function chance(percent: number, random: Random): boolean {
  * Returns a log-uniform number (1 to 10 is as likely as 10 to 100), since ratios are what matters for rates, sizes and
  * times. If `min` is 0, returns 0 one time in eight and otherwise a number from `max / 1000` to `max`.
  */
-export function magnitude(min: number, max: number, random: Random): number {
+export function logUniform(min: number, max: number, random: Random): number {
   if (min >= max) return min;
   if (min === 0 && random.int(8) === 0) return 0;
   const least = min > 0 ? min : max / 1000;
@@ -37,18 +37,18 @@ export function magnitude(min: number, max: number, random: Random): number {
 
 /** Returns a log-uniform integer from `min` to `max`, inclusive. */
 export function wholeMagnitude(min: number, max: number, random: Random): number {
-  return clamp(Math.round(magnitude(min, max, random)), min, max);
+  return clamp(Math.round(logUniform(min, max, random)), min, max);
 }
 
 /** Picks an item from a list, or a log-uniform number from a range, rounded with `round`. */
-export function choose<T extends OptionValue>(
+export function drawChoice<T extends OptionValue>(
   choice: Choice<T>,
   random: Random,
   round: (value: number) => number,
 ): T | number {
   if (!isRange(choice)) return pick(choice, random);
   const [min, max] = [Number(choice.min), Number(choice.max)];
-  return clamp(round(magnitude(min, max, random)), min, max);
+  return clamp(round(logUniform(min, max, random)), min, max);
 }
 
 export function isRange<T>(choice: Choice<T>): choice is { readonly min: T; readonly max: T } {

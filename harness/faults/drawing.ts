@@ -80,6 +80,6 @@ export function longestDelay({ time }: RunDimensions): number {
   return Math.min(75, time / 32);
 }
 
-export function duration(ms: number): string {
+export function formatRoundedDuration(ms: number): string {
   return formatDuration(threeDigits(ms));
 }

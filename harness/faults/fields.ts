@@ -108,7 +108,7 @@ export function when<Name extends FaultName>(fault: Name, positive = true) {
 }
 
 /** The node names of a schedule entry. */
-export const nodes = z
+export const scheduledNodesSchema = z
   .array(z.string().regex(GROUP_NAME, { error: 'a node such as n1' }), { error: 'a list of nodes' })
   .min(1, { error: 'at least one node' })
   .describe('The nodes to affect.');

@@ -6,7 +6,7 @@ import { minorityOf } from '../../nemesis/grudge.ts';
 import { fields } from '../fields/fields.ts';
 import { plural } from '../words/text.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const POSITION_EXPECTATION = 'a number from 0 (inclusive) to 1 (exclusive)';
@@ -23,7 +23,7 @@ const planEntrySchema = fields({
 
 const scheduleEntrySchema = fields({
   ...when('flip', false),
-  nodes,
+  nodes: scheduledNodesSchema,
   where: z
     .number({ error: POSITION_EXPECTATION })
     .min(0, { error: POSITION_EXPECTATION })

@@ -3,7 +3,7 @@ import { isHarnessMoment } from '../../nemesis/moments/moment.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { fields } from '../fields/fields.ts';
 import type { FaultDefinition, ValidationContext } from './definition.ts';
-import { faultField, nodes, timingFields, when } from './fields.ts';
+import { faultField, scheduledNodesSchema, timingFields, when } from './fields.ts';
 import { operationIn } from './moment-fields.ts';
 import { nodeFaultEffect } from './node-fault.ts';
 
@@ -13,7 +13,7 @@ const planEntrySchema = fields({
   ...timingFields('hold'),
 });
 
-const scheduleEntrySchema = fields({ ...when('hold'), nodes });
+const scheduleEntrySchema = fields({ ...when('hold'), nodes: scheduledNodesSchema });
 
 function checkHoldEntry(entry: object, { path }: ValidationContext): readonly Diagnostic[] {
   const on = ownProperty(entry, 'on');

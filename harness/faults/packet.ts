@@ -3,7 +3,7 @@ import { LINK_SETS } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { linkSetText } from '../../nemesis/link-sets.ts';
 import { probabilitiesText } from '../../nemesis/packet.ts';
-import { chance, magnitude, threeDigits } from './draw.ts';
+import { chance, logUniform, threeDigits } from './draw.ts';
 import { fields, share } from '../fields/fields.ts';
 import { linksField, pairedLinks } from '../fields/links.ts';
 import { ownProperty, type Diagnostic, type Path } from '../fields/diagnostic.ts';
@@ -101,7 +101,7 @@ export const packet: FaultDefinition<
       const drawn = kinds.length > 0 ? kinds : (['loss'] as const);
       return {
         links: drawLinks(drawing),
-        ...Object.fromEntries(drawn.map((kind) => [kind, `${threeDigits(magnitude(1, 30, random))}%`])),
+        ...Object.fromEntries(drawn.map((kind) => [kind, `${threeDigits(logUniform(1, 30, random))}%`])),
       };
     },
   },

@@ -3,7 +3,7 @@ import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import { MANUAL_TIMING, forTargets } from './manual.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { targetWords } from './words.ts';
 
@@ -13,7 +13,7 @@ const planEntrySchema = fields({
   ...timingFields('pause'),
 });
 
-const scheduleEntrySchema = fields({ ...when('pause'), nodes });
+const scheduleEntrySchema = fields({ ...when('pause'), nodes: scheduledNodesSchema });
 
 export const pause: FaultDefinition<
   'pause',

@@ -7,7 +7,7 @@ import { crashEvidence } from './crash.ts';
 import { pick } from './draw.ts';
 import { drawTarget } from './drawing.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const { defaults } = faults['power-loss'];
@@ -29,7 +29,7 @@ const planEntrySchema = fields({
 
 const scheduleEntrySchema = fields({
   ...when('power-loss', false),
-  nodes,
+  nodes: scheduledNodesSchema,
   loses: lossesSchema,
   seed: z
     .int({ error: SEED_EXPECTATION })

@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { targetWords } from './words.ts';
 
@@ -12,7 +12,7 @@ const planEntrySchema = fields({
   ...timingFields('shutdown', {}),
 });
 
-const scheduleEntrySchema = fields({ ...when('shutdown', false), nodes });
+const scheduleEntrySchema = fields({ ...when('shutdown', false), nodes: scheduledNodesSchema });
 
 export const shutdown: FaultDefinition<
   'shutdown',

@@ -4,7 +4,7 @@ import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
+import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const releaseFolderSchema = text('a folder').describe(
@@ -18,7 +18,11 @@ const planEntrySchema = fields({
   ...timingFields('upgrade', {}),
 });
 
-const scheduleEntrySchema = fields({ ...when('upgrade', false), nodes, to: releaseFolderSchema });
+const scheduleEntrySchema = fields({
+  ...when('upgrade', false),
+  nodes: scheduledNodesSchema,
+  to: releaseFolderSchema,
+});
 
 export const upgrade: FaultDefinition<
   'upgrade',

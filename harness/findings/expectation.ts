@@ -28,7 +28,7 @@ export function isDocumented(finding: Finding, variant: Expectation): boolean {
 }
 
 /** Returns whether findings fulfil an expectation of `invalid`. A list of signatures allows no other finding. */
-export function fulfils(findings: readonly Finding[], expectation: Expectation): boolean {
+export function fulfilsExpectation(findings: readonly Finding[], expectation: Expectation): boolean {
   const expected = findings.filter((finding) => isExpected(finding, expectation));
   return (
     expected.length > 0 && (expectation.expectedFindings === undefined || expected.length === findings.length)

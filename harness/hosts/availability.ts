@@ -1,7 +1,7 @@
 /** What a host reports about whether it works on this machine. */
 
 /** What the plans that will run need from the machine. */
-export interface Needs {
+export interface MachineNeeds {
   readonly hasImages: boolean;
 }
 

@@ -10,7 +10,7 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { ProgramSystem } from '../../systems/program.ts';
 import type { Topology } from '../fields/topology.ts';
 import type { Channel } from '../rpc.ts';
-import type { Availability, Diagnosis, Needs } from './availability.ts';
+import type { Availability, Diagnosis, MachineNeeds } from './availability.ts';
 import type { Host, HostOptions } from './host.ts';
 import type { NodeIdentities } from './sandbox/addresses.ts';
 import type { Backend } from './program/backend.ts';
@@ -43,7 +43,7 @@ export interface HostDefinition {
   /** Whether the same plan and seed always give the same history. */
   readonly isDeterministic: boolean;
   /** Checks whether the host works on this machine. Called for each plan of its kind of system, so it must be quick. */
-  available?(needs?: Needs): Promise<Availability>;
+  available?(needs?: MachineNeeds): Promise<Availability>;
   /** Describes the host's state for `faultline doctor`. By default, `doctor` runs a small plan instead. */
   diagnose?(): Promise<Diagnosis>;
   readonly start: HostStart;

@@ -160,7 +160,7 @@ export class NodeLifecycle<P extends Incarnation> {
     if (this.#process === undefined) this.#state = 'down';
   }
 
-  /** Kills the node for good. Later changes are rejected. */
+  /** Kills the node permanently. Later changes are rejected. */
   stop(): Promise<void> {
     this.#isStopped = true;
     return this.kill();

@@ -45,14 +45,14 @@ const optionShape = z.discriminatedUnion(
 const INVARIANT_EXPECTATION = 'expected a function that makes a new { name, about, observe } each time';
 const invariantShape = z.unknown().superRefine((make, context) => {
   try {
-    if (!makesInvariants(make)) context.addIssue(INVARIANT_EXPECTATION);
+    if (!checkInvariantFactory(make)) context.addIssue(INVARIANT_EXPECTATION);
   } catch (error) {
     context.addIssue(`${INVARIANT_EXPECTATION}, but it threw: ${thrownText(error)}`);
   }
 });
 
 /** Checks that `make` returns a new invariant each time. State from another run would cause false violations. */
-function makesInvariants(make: unknown): boolean {
+function checkInvariantFactory(make: unknown): boolean {
   if (typeof make !== 'function') return false;
   const [one, other] = [make(), make()] as Partial<Invariant>[];
   const { name, about, observe } = one ?? {};
@@ -113,7 +113,7 @@ const nodesShape = traitsShape.extend({
 const programSystemShape = traitsShape.extend({ program: programShape });
 
 /** Returns a one-line description of the problems, or undefined if the system is valid. */
-export function wrongSystem(value: unknown): string | undefined {
+export function systemProblemText(value: unknown): string | undefined {
   const isProgram = typeof value === 'object' && value !== null && 'program' in value;
   const read = (isProgram ? programSystemShape : nodesShape).safeParse(value);
   if (read.success) return undefined;

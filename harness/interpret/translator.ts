@@ -61,7 +61,7 @@ export class Translator {
       return this.#check(op);
     }
     const at = this.#waiting.size === 0 ? undefined : this.#waiting.get(op.process);
-    const problem = at === undefined ? undefined : this.#completeLate(at, op);
+    const problem = at === undefined ? undefined : this.#completeBufferedInvocation(at, op);
     return problem ?? this.#complete(op);
   }
 
@@ -81,7 +81,7 @@ export class Translator {
     return needsArgument(op.f) || (this.#settings.keys === 'in values' && op.key === undefined);
   }
 
-  #completeLate(at: number, completion: Op): string | undefined {
+  #completeBufferedInvocation(at: number, completion: Op): string | undefined {
     const invocation = this.#bufferedOps[at]!;
     const { key = completion.key } = invocation;
     const value = needsArgument(invocation.f) ? (completion.value ?? invocation.value) : invocation.value;

@@ -6,7 +6,7 @@ import { workloads } from '../../workloads/index.ts';
 import { withLinearizableAnomalies } from '../explain/anomalies.ts';
 import { isListed, signatureOf } from '../findings/finding.ts';
 import { findingsOf, meetsExpectation } from './findings.ts';
-import { Judgement } from './judge.ts';
+import { RunningCheck } from './judge.ts';
 
 /** An operation that begins after the previous one has ended: function, key, argument or result, and outcome. */
 type Step = readonly [f: string, key: string, value: Json, type?: 'fail'];
@@ -18,7 +18,7 @@ async function findingsIn(check: CheckerName, steps: readonly Step[]) {
       { f, key, type, value },
     ])
     .map((op, index) => ({ ...op, index, time: index * 1e6, process: 0 }) as Op);
-  const judgement = new Judgement({
+  const judgement = new RunningCheck({
     workload: workloads['kv']!,
     checks: [check],
     require: undefined,

@@ -2,7 +2,7 @@
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { kindOfQuote } from '../../checkers/run/log-template.ts';
 import { GENERAL_PATTERNS } from '../explain/checks/cited.ts';
-import { explainsUnknown, fulfils, type Expectation } from '../findings/expectation.ts';
+import { explainsUnknown, fulfilsExpectation, type Expectation } from '../findings/expectation.ts';
 import { isListed, kindOf, signatureOf, type Finding } from '../findings/finding.ts';
 import type { KnownSignatures } from '../findings/known.ts';
 import type { RunVerdict } from '../store/verdict.ts';
@@ -27,13 +27,13 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
       const pattern = index === 0 && !QUOTING_CHECKS.includes(checker) ? explanation?.pattern : undefined;
       const anomalies = check.anomalies?.length
         ? check.anomalies
-        : [{ kind: onlyKindOf(check, pattern), summary }];
+        : [{ kind: singleKindOf(check, pattern), summary }];
       return anomalies.map((anomaly, place) => {
         const isNamed = place === 0 || summary.includes(anomaly.summary.replace(/^".*?": /, ''));
         const isPattern = place === 0 && !anomalies.some(({ kind }) => kind === pattern);
         const former = [
           ...formerGeneralKinds(check),
-          ...(isNamed ? [kindOf(releasedSummary(summary))] : []),
+          ...(isNamed ? [kindOf(summaryInReleasedWording(summary))] : []),
           ...(isPattern && pattern !== undefined ? [pattern] : []),
           ...(['watch', 'lease', 'assertions'].includes(checker) ? [kindOf(anomaly.summary)] : []),
         ];
@@ -44,14 +44,14 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
 }
 
 /** Returns a summary in the words of the releases that derived signatures from it. */
-function releasedSummary(summary: string): string {
+function summaryInReleasedWording(summary: string): string {
   return summary
     .replace(/^(not linearizable.*?): no valid order allows /s, '$1: nothing explains ')
     .replace(/( generated more than once): id (.*) was returned /s, '$1: $2 ');
 }
 
 /** Returns the kind of a check without `anomalies`: it knows only one kind, or an earlier release recorded it. */
-function onlyKindOf({ checker, summary }: CheckSummary, pattern: string | undefined): string {
+function singleKindOf({ checker, summary }: CheckSummary, pattern: string | undefined): string {
   if (QUOTING_CHECKS.includes(checker))
     return kindOfQuote(summary.replace(/(; see \S+)?(, and \d+ more.*)?$/s, ''));
   if (checker === 'linearizable' && pattern !== undefined) return pattern.replace(/^split brain: /, '');
@@ -77,7 +77,7 @@ export function meetsExpectation(
 ): boolean {
   const findings = findingsOf(run);
   const fresh = findings.filter((finding) => !isListed(finding, known));
-  if (expectation.expect === 'invalid') return fulfils(fresh, expectation);
+  if (expectation.expect === 'invalid') return fulfilsExpectation(fresh, expectation);
   const isConclusive = run.checks.every(({ verdict }) => verdict !== 'unknown') || explainsUnknown(findings);
   return run.verdict !== 'unknown' && fresh.length === 0 && isConclusive;
 }

@@ -13,7 +13,7 @@ import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { shellWord } from '../words/shell-words.ts';
 
 /** Switches to the model that checks results if the updates of a counter return numbers. */
-export function withResults(
+export function withResultCheckingModel(
   model: SourcedSetting<string>,
   { returnNumbers }: HistoryProfile,
   { map, ownModel }: UserOptions,
@@ -78,7 +78,7 @@ function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOpti
       `${AMBIGUOUS_MODEL_MESSAGE} (${listed}, with maps as values); choose one with --model register or --model multi-register`,
     );
   }
-  if (isRegister && isOtherThanWritten(functions, map)) {
+  if (isRegister && readsDifferFromWrites(functions, map)) {
     throw new AmbiguousHistoryError(
       `${AMBIGUOUS_MODEL_MESSAGE} (${listed}): the values read do not resemble the values written; choose a model, such as --model set --map add=${shellWord([...functions.keys()].find(asksForArgument) ?? 'write')} for rows that are read together, or --model register`,
     );
@@ -93,7 +93,7 @@ function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOpti
 }
 
 /** Whether reads and writes have different shapes, as with rows inserted singly and read together. */
-function isOtherThanWritten(functions: HistoryProfile['functions'], map: FunctionNames): boolean {
+function readsDifferFromWrites(functions: HistoryProfile['functions'], map: FunctionNames): boolean {
   const written = new Set<Shape>();
   const read = new Set<Shape>();
   for (const [f, { asked, answered }] of functions) {

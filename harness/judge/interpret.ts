@@ -20,7 +20,7 @@ import { isPresent } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { shellWord } from '../words/shell-words.ts';
-import { withResults, modelOf } from './interpret-model.ts';
+import { withResultCheckingModel, modelOf } from './interpret-model.ts';
 import { keysOf } from './interpret-keys.ts';
 
 /** Returns the interpretation of a history. Throws `AmbiguousHistoryError` if an option is needed to decide. */
@@ -55,7 +55,7 @@ function interpret(
   const isTransactional = checks.includes('transactions');
   const needsModel = checks.some((check) => checkersByName[check].functions === undefined);
   const model = needsModel
-    ? withResults(modelOf(profile, plan, userOptions), profile, userOptions)
+    ? withResultCheckingModel(modelOf(profile, plan, userOptions), profile, userOptions)
     : undefined;
   const known = userOptions.ownModel === undefined ? supportedFunctions(model?.value, checks) : undefined;
   const names =
@@ -85,7 +85,7 @@ function interpret(
         ? {
             value:
               isTransactional || model?.value === 'multi-register'
-                ? byKey(userOptions.init)
+                ? initialValuesByKey(userOptions.init)
                 : userOptions.init,
             from: 'option',
           }
@@ -153,7 +153,7 @@ function checksOf(
 }
 
 /** Converts an EDN map of initial values to an object. Any other value is returned as it is. */
-function byKey(init: Json): Json {
+function initialValuesByKey(init: Json): Json {
   const entries = entriesOf(init);
   return entries === undefined
     ? init

@@ -113,7 +113,7 @@ export async function judge(file: string, judgeOptions: JudgeOptions): Promise<J
   // memory.
   const maySegment = canSegment(asked.checks, asked.workload.model) && !asked.linearizable?.witness;
   if (maySegment && looksLong(file)) return judgeInSegments(file, asked);
-  const judgement = new Judgement(asked);
+  const judgement = new RunningCheck(asked);
   const notes = new ReadingNotes();
   let isLong = false;
   const format = await readTranslatedOps(file, (op) => judgement.push(op), {
@@ -132,7 +132,7 @@ async function judgeInSegments(file: string, judgeOptions: JudgeOptions): Promis
   const { reading = {}, timeout, isTimeoutDefault = false } = judgeOptions;
   const deadline = judgeOptions.supervisor?.deadline ?? judgeOptions.limits?.deadline;
   const long = new LongHistory(file, reading, timeout, isTimeoutDefault, deadline);
-  const judgement = new Judgement(judgeOptions, long);
+  const judgement = new RunningCheck(judgeOptions, long);
   const notes = new ReadingNotes();
   let isLate = false;
   const format = await long.reread(
@@ -150,7 +150,7 @@ async function judgeInSegments(file: string, judgeOptions: JudgeOptions): Promis
 }
 
 async function finishJudgement(
-  judgement: Judgement,
+  judgement: RunningCheck,
   { torn, changes }: ReadingNotes,
   format: FormatName,
   { supervisor }: Pick<JudgeOptions, 'supervisor'>,
@@ -176,7 +176,7 @@ class ReadingNotes {
 }
 
 /** Checks a history that is pushed op by op, in order. */
-export class Judgement {
+export class RunningCheck {
   readonly #checkers: CheckerSet;
   #ops = 0;
   /** Whether this is the history of a run that has not reached its final reads. */

@@ -20,7 +20,7 @@ export function* logsBeside(history: string): Generator<LogLines> {
     const files = statSync(join(folder, node)).isDirectory() ? readdirSync(join(folder, node)) : [];
     for (const file of [NODE_LOG, ...files.filter((name) => OUTPUT_FILE_NAME.test(name)).sort()]) {
       const path = join(folder, node, file);
-      if (existsSync(path)) yield { node, file, lines: linesOf(dirname(history), path) };
+      if (existsSync(path)) yield { node, file, lines: readLogLines(dirname(history), path) };
     }
   }
 }
@@ -33,12 +33,12 @@ export function sdkOutputsBeside(history: string): readonly LogLines[] {
     const files = existsSync(folder) && statSync(folder).isDirectory() ? readdirSync(folder).sort() : [];
     return files
       .filter((file) => isSafeFile(run, join(folder, file)))
-      .map((file) => ({ node, file, lines: linesOf(run, join(folder, file)) }));
+      .map((file) => ({ node, file, lines: readLogLines(run, join(folder, file)) }));
   });
 }
 
 /** Reads a file inside the folder `run`. */
-export function* linesOf(run: string, path: string): Generator<string> {
+export function* readLogLines(run: string, path: string): Generator<string> {
   const unsafe = whyUnsafe(run, path);
   if (unsafe !== undefined) throw new Error(`it ${unsafe}`);
   const fd = openSync(path, 'r');

@@ -9,7 +9,7 @@ import { writeHistory } from '../../bench/check/write-history.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { Excerpt } from '../explain/excerpt.ts';
 import { Explainer, explainFile } from '../explain/index.ts';
-import { Judgement, judge, type JudgeOptions } from './judge.ts';
+import { RunningCheck, judge, type JudgeOptions } from './judge.ts';
 import { LongHistory } from './long-history.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'long-history-'));
@@ -45,7 +45,7 @@ test.each([
   writeHistory(file, history);
   const expected = await explainFile(file, (await judge(file, judgeOptions)).checks as CheckResult[]);
   const { reread, timeLimit } = new LongHistory(file, {}, Infinity, false);
-  const judgement = new Judgement(judgeOptions, { reread, timeLimit, size: 100 });
+  const judgement = new RunningCheck(judgeOptions, { reread, timeLimit, size: 100 });
   for (const op of history) judgement.push(op);
   const checks = (await judgement.finish()).checks as CheckResult[];
   const excerpt = Excerpt.forChecks(checks, 20)!;

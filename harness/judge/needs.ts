@@ -34,7 +34,7 @@ export interface Needs {
 /** Bytes per operation, measured with `kv`: in a plain history, in a compressed one, and in a check of the whole. */
 const PLAIN_BYTES = 208;
 const COMPRESSED_BYTES = 40;
-const HELD_BYTES = 400;
+const MEMORY_BYTES_PER_OPERATION = 400;
 /** Bytes per operation during shrinking, which keeps the ops of the failing run and of one candidate as objects. */
 const SHRINKING_BYTES = 800;
 /** The approximate fraction of a check's memory that is on the JavaScript heap. */
@@ -62,7 +62,7 @@ export function needsOf(plan: Plan, available: () => AvailableResources): Needs 
   const bounded = holding.length === 0;
   // The uncompressed history stays on disk until its compressed copy is complete.
   const disk = 2 * LONG_HISTORY_BYTES + operations * COMPRESSED_BYTES;
-  const memory = bounded ? SEGMENTED_MEMORY : operations * HELD_BYTES;
+  const memory = bounded ? SEGMENTED_MEMORY : operations * MEMORY_BYTES_PER_OPERATION;
   const warnings = resourceWarnings({ disk, memory, bounded }, available());
   const amount =
     workload.rate === Infinity

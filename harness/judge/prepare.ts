@@ -68,7 +68,8 @@ export async function prepare(
   const needsModule =
     meaning.model?.from === 'plan' || (meaning.model === undefined && meaning.checks.includes('workload'));
   const module = meaning.model?.value ?? plan?.workload.name;
-  const asked = needsModule && module !== undefined ? await withoutModules(about, history, module) : about;
+  const asked =
+    needsModule && module !== undefined ? await withoutModuleChecks(about, history, module) : about;
   if (whole) await readTranslatedOps(history, () => {}, asked.reading);
   const { memory, witness, algorithm } = checkRequest;
   const room = new HeapMonitor();
@@ -128,8 +129,8 @@ async function interpretFile(
   whole: boolean,
   progress: Progress,
 ): Promise<InterpretedFile> {
-  const { format, profile, isWhole } = await surveyOf(history, checkRequest, whole, progress);
-  const isEnough = isWhole || plan !== undefined || hasAnswers(profile);
+  const { format, profile, isWhole } = await profileHistory(history, checkRequest, whole, progress);
+  const isEnough = isWhole || plan !== undefined || hasResults(profile);
   try {
     if (isEnough) return { format, isWhole, meaning: interpretationOf(profile, format, plan, checkRequest) };
   } catch (error) {
@@ -139,11 +140,11 @@ async function interpretFile(
   return interpretFile(history, plan, checkRequest, true, progress);
 }
 
-function hasAnswers({ functions }: HistoryProfile): boolean {
+function hasResults({ functions }: HistoryProfile): boolean {
   return [...functions.values()].some(({ answered }) => answered.size > 0);
 }
 
-async function surveyOf(
+async function profileHistory(
   history: string,
   { key, map }: CheckRequest,
   whole: boolean,
@@ -168,15 +169,15 @@ async function surveyOf(
 const recordedPlan = () => import('./recorded-plan.ts');
 
 /** Skips the checks that need the model of a user's workload module, which is not loaded. */
-async function withoutModules<T extends JudgeOptions>(
+async function withoutModuleChecks<T extends JudgeOptions>(
   asked: T,
   history: string,
   workload: string,
 ): Promise<T> {
-  const { isSystemPath, notCheckedAgain } = await recordedPlan();
+  const { isSystemPath, whyNotCheckedAgain } = await recordedPlan();
   const folder = findRunFolder(history);
   if (!isSystemPath(workload) || folder === undefined) return asked;
-  return { ...asked, workload: { missing: (check) => notCheckedAgain(check, workload, folder.verdict) } };
+  return { ...asked, workload: { missing: (check) => whyNotCheckedAgain(check, workload, folder.verdict) } };
 }
 
 async function invariantsOf(history: string, plan: Plan | undefined): Promise<SystemInvariants> {

@@ -21,7 +21,7 @@ export async function readPlan(
 export async function invariantsBeside(plan: Plan, verdictFile: string): Promise<SystemInvariants> {
   const { name } = plan.system;
   const ofProgram = await programInvariants(plan, (module) =>
-    notCheckedAgain('invariants', module, verdictFile),
+    whyNotCheckedAgain('invariants', module, verdictFile),
   );
   if (ofProgram !== undefined) return ofProgram;
   if (!isSystemPath(name)) {
@@ -31,12 +31,12 @@ export async function invariantsBeside(plan: Plan, verdictFile: string): Promise
   return {
     system: shownSystem(name),
     invariants: [],
-    missing: notCheckedAgain('invariants', name, verdictFile),
+    missing: whyNotCheckedAgain('invariants', name, verdictFile),
   };
 }
 
 /** Returns a message that says why `check` cannot be repeated without loading the user's module `name`. */
-export function notCheckedAgain(check: string, name: string, verdictFile: string): string {
+export function whyNotCheckedAgain(check: string, name: string, verdictFile: string): string {
   const read = readVerdict(verdictFile);
   const found = 'verdict' in read ? read.verdict.checks.find(({ checker }) => checker === check) : undefined;
   const what = check === 'invariants' ? 'them' : 'it';

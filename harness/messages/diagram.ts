@@ -37,7 +37,7 @@ export function drawTrace(way: MessageTrace, width: number): readonly DrawnLine[
   const notes = [
     ...(more > 0 ? [`and ${plural(more, 'more message')}`] : []),
     ...(missing.length > 0 ? [`It never reached ${missing.join(', ')}.`] : []),
-    ...(isSure || hops.every(isOfClient)
+    ...(isSure || hops.every(involvesClient)
       ? []
       : ['The response may depend on these messages; some may be unrelated.']),
   ];
@@ -103,7 +103,7 @@ function nameOf(name: string): string {
   return isClient(name) ? CLIENT_COLUMN : name;
 }
 
-function isOfClient({ message }: TracedMessage): boolean {
+function involvesClient({ message }: TracedMessage): boolean {
   return isClient(message.src) || isClient(message.dest);
 }
 

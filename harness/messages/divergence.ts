@@ -12,7 +12,7 @@ export interface MessageDivergence {
 }
 
 export async function firstDifferentMessage(recorded: string, now: string): Promise<MessageDivergence> {
-  const [one, other] = [sinceStart(recorded), sinceStart(now)];
+  const [one, other] = [messagesAfterStartup(recorded), messagesAfterStartup(now)];
   try {
     for (let same = 0; ; same++) {
       const [first, second] = [(await one.next()).value, (await other.next()).value];
@@ -25,7 +25,7 @@ export async function firstDifferentMessage(recorded: string, now: string): Prom
 }
 
 /** Yields the messages from the first client request on. Startup is skipped, because nodes start in real time. */
-async function* sinceStart(file: string): AsyncGenerator<RecordedMessage, undefined> {
+async function* messagesAfterStartup(file: string): AsyncGenerator<RecordedMessage, undefined> {
   let isOn = false;
   for await (const one of readMessages(file)) {
     const { src, dest } = one.message;

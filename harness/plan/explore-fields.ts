@@ -17,7 +17,7 @@ import {
   text,
 } from '../fields/fields.ts';
 import { swarmFields } from './swarm-fields.ts';
-import { durationRangeSchema, usualProbability } from './sim-fields.ts';
+import { durationRangeSchema, backgroundProbability } from './sim-fields.ts';
 
 const FAULT_NAMES = Object.values(faults).flatMap(({ name }) =>
   faultDefinitions[name].exploration.isNeverDrawn !== true ? [name] : [],
@@ -64,14 +64,18 @@ export const exploreSchema = fields({
   sim: fields({
     latency: durationRangeSchema().optional().describe('Bounds on message latency across all seeds.'),
     fsync: durationRangeSchema().optional().describe('Bounds on fsync latency across all seeds.'),
-    loss: choiceSchema(usualProbability, 'probability', 'Probability that a message is lost.').optional(),
+    loss: choiceSchema(
+      backgroundProbability,
+      'probability',
+      'Probability that a message is lost.',
+    ).optional(),
     duplicate: choiceSchema(
-      usualProbability,
+      backgroundProbability,
       'probability',
       'Probability that a message is duplicated.',
     ).optional(),
     reorder: choiceSchema(
-      usualProbability,
+      backgroundProbability,
       'probability',
       'Probability that a message is overtaken by later ones.',
     ).optional(),

@@ -13,7 +13,7 @@ import { entryOfSystem, programOf } from './program.ts';
 import { fieldsToEntry } from './fault-fields.ts';
 import { targetingTrigger } from './validate/moments.ts';
 import type { PlanOperation } from './operation-fields.ts';
-import { usualWeights } from './offered.ts';
+import { defaultSupportedWeights } from './offered.ts';
 import { optionValue } from './option-value.ts';
 import type { CheckName, Plan, PlanWorkload } from './plan.ts';
 import { faultOf } from './schedule-fields.ts';
@@ -31,7 +31,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
   const { described, extension } = programOf(plan.system, plan.system.name ?? name);
   const known = entryOfSystem(plan.system, systems[plan.system.name ?? '']);
   const layout = layoutOf(plan.system, known);
-  const system = known ?? asWritten(plan.system);
+  const system = known ?? inferredSystemEntry(plan.system);
   const ownOne = inlineWorkloadOf(plan.workload);
   const workload = ownOne
     ? workloadEntryOf(ownWorkload(ownOne))
@@ -60,7 +60,11 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
     },
     workload: {
       ...(ownOne ? { name: ownOne.model, own: ownOne } : { name: plan.workload.name! }),
-      ...workloadOf(plan.workload, workload, known ? usualWeights(workload, known) : workload.functions),
+      ...workloadOf(
+        plan.workload,
+        workload,
+        known ? defaultSupportedWeights(workload, known) : workload.functions,
+      ),
     },
     nemesis: plan.nemesis.map(fieldsToEntry),
     ...(isolation !== undefined && { isolation }),
@@ -92,7 +96,10 @@ function withImpliedChecks(
 }
 
 /** Infers node count and option types from the plan itself, for a system whose module is not loaded. */
-function asWritten({ nodes = 1, options }: WellFormed['system']): Pick<SystemEntry, 'nodes' | 'options'> {
+function inferredSystemEntry({
+  nodes = 1,
+  options,
+}: WellFormed['system']): Pick<SystemEntry, 'nodes' | 'options'> {
   const specs = Object.entries(options).map(([name, value]): [string, OptionSpec] => {
     const about = '';
     if (typeof value === 'boolean') return [name, { about, kind: 'flag', default: value }];

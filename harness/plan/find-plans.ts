@@ -5,7 +5,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ownProperty } from '../fields/diagnostic.ts';
-import { basesOf, draftOf } from './load.ts';
+import { basePlanFiles, draftOf } from './load.ts';
 import { planNames, YAML_EXTENSION, yamlBelow } from './plan-names.ts';
 import { readText } from './read-text.ts';
 import { parseYaml, toData } from './source.ts';
@@ -22,7 +22,7 @@ const IDENTIFYING_FIELDS = ['system', 'workload', 'nemesis', 'extends'];
  */
 export function findPlans(asked: readonly string[], usual: readonly string[]): readonly string[] {
   if (asked.length > 0) return asked.flatMap((one) => filesOf(one));
-  const found = usual.flatMap((name) => withEnding(name) ?? []).slice(0, 1);
+  const found = usual.flatMap((name) => findWithExtension(name) ?? []).slice(0, 1);
   return found.length > 0 || kindOf(PLANS_FOLDER) !== 'folder' ? found : plansIn(PLANS_FOLDER);
 }
 
@@ -31,7 +31,8 @@ export function findPlans(asked: readonly string[], usual: readonly string[]): r
  */
 export function swarmPlanNamed(name: string): string | undefined {
   const isUsers =
-    kindOf(name) === 'file' || (withEnding(name) ?? withEnding(join(PLANS_FOLDER, name))) !== undefined;
+    kindOf(name) === 'file' ||
+    (findWithExtension(name) ?? findWithExtension(join(PLANS_FOLDER, name))) !== undefined;
   const all = isUsers ? [] : planNames();
   // If a built-in plan has exactly this name, the name keeps referring to that plan and not to a swarm.
   return all.some((plan) => plan.name === name)
@@ -46,7 +47,9 @@ function filesOf(asked: string): readonly string[] {
     return found.length > 0 ? found : [asked];
   }
   if (kind !== undefined || YAML_EXTENSION.test(asked)) return [asked];
-  return [withEnding(asked) ?? withEnding(join(PLANS_FOLDER, asked)) ?? shippedPlan(asked) ?? asked];
+  return [
+    findWithExtension(asked) ?? findWithExtension(join(PLANS_FOLDER, asked)) ?? shippedPlan(asked) ?? asked,
+  ];
 }
 
 /**
@@ -68,12 +71,12 @@ function plansIn(folder: string): readonly string[] {
   const plans = files
     .map((name) => join(folder, name))
     .filter((file) => YAML_EXTENSION.test(file) && isPlan(file));
-  return withoutParts(plans.length > 0 ? plans : yamlBelow(folder).filter(isPlan));
+  return withoutBaseFiles(plans.length > 0 ? plans : yamlBelow(folder).filter(isPlan));
 }
 
 /** Omits the files that others extend and that are not complete plans themselves. */
-function withoutParts(files: readonly string[]): readonly string[] {
-  const bases = new Set(files.flatMap(basesOf).map((file) => resolve(file)));
+function withoutBaseFiles(files: readonly string[]): readonly string[] {
+  const bases = new Set(files.flatMap(basePlanFiles).map((file) => resolve(file)));
   const isComplete = (file: string): boolean =>
     [draftOf(file, {}).system, draftOf(file, {}).workload].every(Boolean);
   return files.filter((file) => !bases.has(resolve(file)) || isComplete(file));
@@ -89,7 +92,7 @@ function isPlan(file: string): boolean {
   return IDENTIFYING_FIELDS.some((field) => ownProperty(content.data, field) !== undefined);
 }
 
-function withEnding(path: string): string | undefined {
+function findWithExtension(path: string): string | undefined {
   return PLAN_EXTENSIONS.map((ending) => path + ending).find((file) => kindOf(file) === 'file');
 }
 

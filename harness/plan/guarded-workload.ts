@@ -4,7 +4,7 @@ import type { Invocation } from '../../systems/contract.ts';
 import type { Generator, Workload } from '../../workloads/types.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { shownSystem } from '../hosts/system.ts';
-import { nonJsonPart } from '../programs/clients/results.ts';
+import { describeNonJsonPart } from '../programs/clients/results.ts';
 import { userError } from '../programs/user-code.ts';
 
 /** Returns what is wrong with a result, or undefined. */
@@ -64,7 +64,7 @@ const checkGenerator: ResultCheck = (result) => {
 const checkInvocation: ResultCheck = (result) => {
   const { f, value } = (result ?? {}) as Partial<Invocation>;
   if (typeof f !== 'string') return 'expected an operation such as { f, key, value }';
-  const part = nonJsonPart(value);
+  const part = describeNonJsonPart(value);
   return part && `\`value\` contains ${part}, which is not a JSON value`;
 };
 

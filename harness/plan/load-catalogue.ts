@@ -7,11 +7,11 @@ import { isSqlSystem } from '../../systems/programs/sql/system.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { describesProgram } from '../programs/fields.ts';
 import { workloads } from '../../workloads/index.ts';
-import type { Needs } from '../hosts/availability.ts';
+import type { MachineNeeds } from '../hosts/availability.ts';
 import type { HostDefinition, SystemKind } from '../hosts/definition.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { HOSTS, hosts as definitions } from '../hosts/registry.ts';
-import { wrongSystem } from '../hosts/system-shape.ts';
+import { systemProblemText } from '../hosts/system-shape.ts';
 import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
 import type { Catalogue, HostEntry, ProgramShape, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { kindOf } from './host-of.ts';
@@ -94,7 +94,10 @@ function builtInSystemsUsed(plans: readonly RawSections[]): readonly string[] | 
 }
 
 /** Returns the entries of the hosts that run these kinds of systems but do not work on this machine. */
-async function unavailableHosts(kinds: readonly SystemKind[], needs: Needs): Promise<Catalogue['hosts']> {
+async function unavailableHosts(
+  kinds: readonly SystemKind[],
+  needs: MachineNeeds,
+): Promise<Catalogue['hosts']> {
   const probed = HOSTS.filter((name) => kinds.includes(definitions[name].runs)).map(async (name) => {
     const availability = await definitions[name].available?.(needs);
     return availability?.available === false ? [[name, availability] as const] : [];
@@ -138,7 +141,7 @@ async function modulesOf(plans: readonly RawSections[]): Promise<UserModules> {
 
 async function systemAt(path: string): Promise<SystemEntry> {
   const system = await systemNamed(path);
-  const wrong = wrongSystem(system);
+  const wrong = systemProblemText(system);
   if (wrong === undefined) return entryOfLoadedSystem(system);
   throw new SetupError(`${shownSystem(path)} exports an invalid \`system\`: ${wrong}`);
 }

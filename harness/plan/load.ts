@@ -7,14 +7,14 @@ import { applyBases } from './extends.ts';
 import { applyOverrides, type Overrides } from './overrides.ts';
 import { readText } from './read-text.ts';
 import { withCurrentPaths } from './recorded-paths.ts';
-import { resolvePlan, type Resolved } from './resolve.ts';
+import { resolvePlan, type ResolveResult } from './resolve.ts';
 import { parseYaml, toData, type YamlSource } from './source.ts';
 
 /** A file path, or plan text together with the path against which its relative paths are resolved. */
 export type PlanSource = string | { readonly text: string; readonly file: string };
 
 /** Reads a plan, applies overrides and validates it. A missing or invalid file is returned as problems, not thrown. */
-export function loadPlan(file: string, overrides: Overrides, catalogue: Catalogue): Resolved {
+export function loadPlan(file: string, overrides: Overrides, catalogue: Catalogue): ResolveResult {
   const read = readText(file);
   return 'text' in read
     ? resolvePlan(withCurrentPaths(read.text, file), file, overrides, catalogue)
@@ -41,7 +41,7 @@ export function draftOf(source: PlanSource, overrides: Overrides): RawSections {
 }
 
 /** Returns the files that a plan extends, directly or not. */
-export function basesOf(file: string): readonly string[] {
+export function basePlanFiles(file: string): readonly string[] {
   const plan = parseSource(file);
   return plan === undefined ? [] : applyBases(plan).sources.map((base) => base.file);
 }

@@ -22,7 +22,7 @@ const LOOK_ALIKE_AT_START = new RegExp(
 export function lookAlikeIn(text: string): SyntaxDiagnostic | undefined {
   const found = LOOK_ALIKE_IN_LINE.exec(text);
   if (found === null) return undefined;
-  return mistakeAt(found.index + found[0].length - 1, (found[2] ?? found[1])!);
+  return lookAlikeDiagnostic(found.index + found[0].length - 1, (found[2] ?? found[1])!);
 }
 
 /** Finds merge keys, and look-alike characters that the parser accepted as part of a plain scalar. */
@@ -41,12 +41,12 @@ export function lookAlikes(doc: Document, text: string): readonly SyntaxDiagnost
     if (!isScalar(node) || node.type !== 'PLAIN' || !node.range) return;
     const found = LOOK_ALIKE_AT_START.exec(text.slice(node.range[0], node.range[1]));
     if (found !== null)
-      mistakes.push(mistakeAt(node.range[0] + found[0].length - 1, (found[1] ?? found[2])!));
+      mistakes.push(lookAlikeDiagnostic(node.range[0] + found[0].length - 1, (found[1] ?? found[2])!));
   });
   return mistakes;
 }
 
-function mistakeAt(start: number, character: string): SyntaxDiagnostic {
+function lookAlikeDiagnostic(start: number, character: string): SyntaxDiagnostic {
   const code = `U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}`;
   const [name, plain] = new RegExp(`[${UNICODE_SPACES}]`, 'u').test(character)
     ? [character === '\u00a0' ? 'a non-breaking space' : 'an invisible character', 'a plain space']

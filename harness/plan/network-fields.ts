@@ -2,10 +2,10 @@
 import { z } from 'zod';
 import { PERFECT_NETWORK, LATENCY_DISTRIBUTIONS } from '../hosts/stdio/settings.ts';
 import { duration, fields } from '../fields/fields.ts';
-import { usualProbability } from './sim-fields.ts';
+import { backgroundProbability } from './sim-fields.ts';
 import { formatDuration, formatShare } from '../fields/units.ts';
 
-const probabilityWithDefault = (chance: number) => usualProbability.prefault(formatShare(chance));
+const probabilityWithDefault = (chance: number) => backgroundProbability.prefault(formatShare(chance));
 
 export const networkSchema = fields({
   latency: duration()

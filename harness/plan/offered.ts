@@ -5,7 +5,7 @@ import { lookup, oneOf, ownProperty, inBackticks, type Diagnostic } from '../fie
 type FunctionWeights = WorkloadEntry['functions'];
 
 /** Returns the workload's default weights, without the operations that the system does not support. */
-export function usualWeights(
+export function defaultSupportedWeights(
   workload: WorkloadEntry,
   system: Pick<SystemEntry, 'operations'>,
 ): FunctionWeights {
@@ -17,7 +17,7 @@ export function usualWeights(
 }
 
 /** Returns the operations that clients will invoke, given the plan's raw `workload` section. */
-export function invokedBy(workload: unknown, functions: FunctionWeights): readonly string[] {
+export function operationsInvokedBy(workload: unknown, functions: FunctionWeights): readonly string[] {
   const operations = ownProperty(workload, 'operations');
   if (Array.isArray(operations))
     return Object.keys(functions).filter((f) =>
@@ -29,7 +29,7 @@ export function invokedBy(workload: unknown, functions: FunctionWeights): readon
 }
 
 /** Checks that the system supports every operation that the plan invokes, including the final reads. */
-export function checkNeeds(
+export function checkSupportedOperations(
   given: unknown,
   workload: WorkloadEntry | undefined,
   system: SystemEntry,
@@ -45,7 +45,7 @@ export function checkNeeds(
   );
   if (lacks.length === 0) return [];
   const able = Object.entries(workloads).flatMap(([other, entry]) => (fits(entry) ? [other] : []));
-  const left = Object.entries(usualWeights(workload, system)).filter(([, weight]) => weight > 0);
+  const left = Object.entries(defaultSupportedWeights(workload, system)).filter(([, weight]) => weight > 0);
   return [
     {
       path: ['workload', ownProperty(given, 'name') === undefined ? 'model' : 'name'],
@@ -60,7 +60,9 @@ export function checkNeeds(
 
 /** Returns the client operations that a run invokes, including the final reads. */
 export function invokedOperations(given: unknown, workload: WorkloadEntry): readonly string[] {
-  const known = invokedBy(given, workload.functions).filter((f) => Object.hasOwn(workload.functions, f));
+  const known = operationsInvokedBy(given, workload.functions).filter((f) =>
+    Object.hasOwn(workload.functions, f),
+  );
   return [...new Set([...known, ...workload.finalReads].map((f) => clientFunctionName(f, workload)))];
 }
 

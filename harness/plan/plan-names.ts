@@ -19,7 +19,7 @@ export function planNames(plans = shippedPlans()): readonly PlanName[] {
   return yamlBelow(plans).map((file) => ({
     name: relative(plans, file).replace(YAML_EXTENSION, '').replaceAll(sep, '/'),
     file: shownPath(file),
-    about: remarkOf(readFileSync(file, 'utf8')),
+    about: leadingComment(readFileSync(file, 'utf8')),
   }));
 }
 
@@ -41,7 +41,7 @@ function shownPath(file: string): string {
   return path.startsWith('..') || isAbsolute(path) ? file : path;
 }
 
-function remarkOf(text: string): string {
+function leadingComment(text: string): string {
   const lines = text.split(/\r?\n/);
   const end = lines.findIndex((line) => !line.startsWith('#'));
   const remark = lines.slice(0, end).filter((line) => !line.includes('yaml-language-server'));

@@ -21,7 +21,7 @@ import type { Layout } from '../fields/topology.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import type { NetworkSettings } from '../hosts/stdio/settings.ts';
 import type { HostName } from '../hosts/registry.ts';
-import type { Startup } from './startup-field.ts';
+import type { StartupFaults } from './startup-field.ts';
 import type { SwarmFields } from './swarm-fields.ts';
 import type { PlanOperation } from './operation-fields.ts';
 import type { Choice } from '../faults/draw.ts';
@@ -48,7 +48,7 @@ export interface Plan {
   /** Faults at exact times. If present, `nemesis` is empty. */
   readonly schedule?: readonly ScheduledFault[];
   /** Faults while the nodes start and while `prepare` runs. */
-  readonly startup?: Startup | undefined;
+  readonly startup?: StartupFaults | undefined;
   /** Duration of the workload and fault injection, in ms. */
   readonly time: number;
   /** Time allowed for the final reads after all faults are healed, in ms. Defaults to `SETTLE_MS`. */

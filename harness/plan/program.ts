@@ -22,7 +22,7 @@ export function entryOfSystem(system: unknown, named: SystemEntry | undefined): 
   if (!describesProgram(system)) return named?.isProgram === true ? extendedEntry(system, named) : named;
   if (ownProperty(system, 'protocol') !== undefined) return entryOfMaelstrom(system);
   return extendedEntry(system, {
-    nodes: { ...DESCRIBED_NODES, default: namesCount(system) ?? DESCRIBED_NODES.default },
+    nodes: { ...DESCRIBED_NODES, default: countOfNames(system) ?? DESCRIBED_NODES.default },
     bugs: {},
     options: {},
     hasInvariants: false,
@@ -50,7 +50,7 @@ function extendedEntry(system: unknown, named: SystemEntry): SystemEntry {
   return {
     ...base,
     hasInvariants: base.hasInvariants || hasInvariants(system),
-    ...(!isRunning && onMachines(system, base)),
+    ...(!isRunning && withNodePerMachine(system, base)),
     ...(count !== undefined && { nodes: { default: count, min: count, max: count } }),
     ...(ownProperty(system, 'ports') !== undefined && { hasPorts: true }),
     ...(hasImages(system) && { hasImages: true }),
@@ -80,11 +80,11 @@ function extendedEntry(system: unknown, named: SystemEntry): SystemEntry {
 }
 
 /** By default, every machine runs a node. */
-function onMachines(system: unknown, { nodes }: SystemEntry): Partial<SystemEntry> {
+function withNodePerMachine(system: unknown, { nodes }: SystemEntry): Partial<SystemEntry> {
   const machines = ownProperty(system, 'machines');
   if (machines === undefined) return {};
   const count = Array.isArray(machines) ? machines.length : nodes.default;
-  const wanted = Number(ownProperty(system, 'nodes') ?? namesCount(system) ?? count);
+  const wanted = Number(ownProperty(system, 'nodes') ?? countOfNames(system) ?? count);
   // `validate/machines.ts` reports a lack of machines.
   const clamped = (number: number): number => Math.min(Math.max(number, nodes.min), nodes.max);
   return {
@@ -92,7 +92,7 @@ function onMachines(system: unknown, { nodes }: SystemEntry): Partial<SystemEntr
     nodes: {
       min: nodes.min,
       max: clamped(Math.max(count, wanted || 0)),
-      default: clamped(namesCount(system) ?? count),
+      default: clamped(countOfNames(system) ?? count),
     },
   };
 }
@@ -111,7 +111,7 @@ function shapeOf(system: unknown): ProgramShape {
   return processesOf(system).length > 0 ? { processes: processesOf(system) } : {};
 }
 
-function namesCount(system: unknown): number | undefined {
+function countOfNames(system: unknown): number | undefined {
   const names = ownProperty(system, 'names');
   return Array.isArray(names) ? names.length : undefined;
 }
@@ -120,7 +120,7 @@ function entryOfMaelstrom(system: unknown): SystemEntry {
   const protocol = ownProperty(system, 'protocol') === 'labrpc' ? 'labrpc' : 'maelstrom';
   const { nodes, operations, roles } = maelstromSystem({ name: '', folder: '/', protocol });
   return {
-    nodes: { ...nodes, default: namesCount(system) ?? nodes.default },
+    nodes: { ...nodes, default: countOfNames(system) ?? nodes.default },
     bugs: {},
     options: {},
     hasInvariants: false,

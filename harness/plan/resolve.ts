@@ -22,7 +22,7 @@ const MAX_PROBLEMS = 500;
 /** Text below this length stays within `MAX_CHARS` even after defaults and aliases are expanded. */
 const SAFE_TEXT_LENGTH = MAX_CHARS / 128;
 
-export type Resolved =
+export type ResolveResult =
   | {
       readonly plan: Plan;
       /** A notice to show to the user. */
@@ -38,7 +38,7 @@ export function resolvePlan(
   file: string,
   overrides: Overrides,
   catalogue: Catalogue,
-): Resolved {
+): ResolveResult {
   const inText = ({ start, end, ...words }: SyntaxDiagnostic): PlanProblem => ({
     file,
     path: '',

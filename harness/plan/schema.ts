@@ -59,7 +59,7 @@ const checkSchema = z.union([
   fields({ transactions: z.enum(REQUESTABLE_LEVELS).describe('The required isolation level.') }),
 ]);
 
-const ownSeed = (what: string) => count(0, MAX_SEED).optional().describe(`Seed for ${what}.`);
+const seedSchemaFor = (what: string) => count(0, MAX_SEED).optional().describe(`Seed for ${what}.`);
 
 const SIGNATURE_EXPECTATION = "a signature in quotes, such as 'set: lost element'";
 
@@ -185,11 +185,11 @@ export const planSchema = fields({
     .optional()
     .describe('Seed for operations, faults, targets and times. Random by default.'),
   seeds: fields({
-    workload: ownSeed('operations and clients'),
-    faults: ownSeed('faults and their targets and times'),
-    network: ownSeed('latency and message loss on the `sim` host'),
-    disks: ownSeed('fsync latency and the data that survives a crash on the `sim` host'),
-    nodes: ownSeed('random numbers used by the nodes'),
+    workload: seedSchemaFor('operations and clients'),
+    faults: seedSchemaFor('faults and their targets and times'),
+    network: seedSchemaFor('latency and message loss on the `sim` host'),
+    disks: seedSchemaFor('fsync latency and the data that survives a crash on the `sim` host'),
+    nodes: seedSchemaFor('random numbers used by the nodes'),
   } satisfies { [name in SeedName]: unknown })
     .prefault({})
     .describe('Overrides `seed` for one source of randomness while the others stay fixed.'),

@@ -37,7 +37,7 @@ export function checkShape(data: unknown): {
   const parsed = planSchema.safeParse(data);
   if (parsed.success) return { plan: parsed.data, mistakes: [] };
   const issues = [...parsed.error.issues, ...unknownFaultIssues(data)];
-  return { plan: undefined, mistakes: issues.flatMap((issue) => mistakesOf(issue, data)) };
+  return { plan: undefined, mistakes: issues.flatMap((issue) => diagnosticsOf(issue, data)) };
 }
 
 /** Returns the fault type of an entry, with typos corrected. */
@@ -62,7 +62,7 @@ function unknownFaultIssues(data: unknown): Issue[] {
   return [...behind('nemesis', writtenSchema), ...behind('schedule', scheduledSchema)];
 }
 
-function mistakesOf(issue: Issue, data: unknown): Diagnostic[] {
+function diagnosticsOf(issue: Issue, data: unknown): Diagnostic[] {
   const path = issue.path.map((step) => (typeof step === 'symbol' ? String(step) : step));
   const value = path.reduce<unknown>((at, step) => ownProperty(at, step), data);
   switch (issue.code) {
@@ -78,7 +78,7 @@ function mistakesOf(issue: Issue, data: unknown): Diagnostic[] {
       const branch = issue.errors.find(hasRightType) ?? issue.errors[0]!;
       // A union with a custom message needs no details from its branches.
       if (issue.message !== 'Invalid input') break;
-      return branch.flatMap((inner) => mistakesOf(prefixPath(issue.path, inner), data));
+      return branch.flatMap((inner) => diagnosticsOf(prefixPath(issue.path, inner), data));
     }
     case 'custom': {
       const { hint, words } = { ...issue.params } as { hint?: string; words?: string[] };

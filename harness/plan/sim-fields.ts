@@ -5,7 +5,7 @@ import { duration, fields, share } from '../fields/fields.ts';
 import { formatDuration, formatShare } from '../fields/units.ts';
 
 /** A probability for background faults. Capped at 90%, so that some messages always arrive. */
-export const usualProbability = share({ min: 0, max: 0.9, such: 'a probability such as 5% or 0.05' });
+export const backgroundProbability = share({ min: 0, max: 0.9, such: 'a probability such as 5% or 0.05' });
 
 /** A `{ min, max }` range of durations. */
 export function durationRangeSchema() {
@@ -17,7 +17,7 @@ export function durationRangeSchema() {
 
 const durationRangeWithDefault = ({ min, max }: Span) =>
   durationRangeSchema().prefault({ min: formatDuration(min), max: formatDuration(max) });
-const probabilityWithDefault = (chance: number) => usualProbability.prefault(formatShare(chance));
+const probabilityWithDefault = (chance: number) => backgroundProbability.prefault(formatShare(chance));
 
 export const simSchema = fields({
   latency: durationRangeWithDefault(HEALTHY_SETTINGS.latency).describe(

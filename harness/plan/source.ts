@@ -67,7 +67,7 @@ function parseOnce(text: string): YamlParseResult {
   if (fields > MAX_FIELDS)
     return { mistakes: [{ ...whole, message: `a mapping of more than ${MAX_FIELDS} fields` }] };
   const doc = documentOf(tokens, text.length);
-  const mistakes = [...doc.errors, ...doc.warnings].map((error) => syntaxMistake(error, text));
+  const mistakes = [...doc.errors, ...doc.warnings].map((error) => syntaxDiagnostic(error, text));
   // After any error other than a duplicate key, the parsed document may not be what the author intended.
   const broken = [...doc.errors, ...doc.warnings].some(({ code }) => code !== 'DUPLICATE_KEY');
   const cause = broken ? lookAlikeIn(text) : undefined;
@@ -146,7 +146,7 @@ export function toLineAndColumn(text: string, { start, end }: SourceRange) {
   };
 }
 
-function syntaxMistake({ code, message, pos: [start, end] }: YAMLError, text: string): SyntaxDiagnostic {
+function syntaxDiagnostic({ code, message, pos: [start, end] }: YAMLError, text: string): SyntaxDiagnostic {
   const place = { start, end };
   switch (code) {
     case 'DUPLICATE_KEY':

@@ -5,7 +5,7 @@ import { writtenSchema } from '../faults/index.ts';
 import { fields, MAX_LANES } from '../fields/fields.ts';
 import { STARTUP_PHASES, type StartupPhase } from '../hosts/host.ts';
 
-export type Startup<Entry = NemesisEntry> = { readonly [phase in StartupPhase]?: Entry[] | undefined };
+export type StartupFaults<Entry = NemesisEntry> = { readonly [phase in StartupPhase]?: Entry[] | undefined };
 
 /** The faults of a phase end after this many ms at the latest, so that the phase can complete. */
 export const STARTUP_MS = 10_000;
@@ -27,12 +27,15 @@ export const startupSchema = fields({
 );
 
 /** Converts each entry of each phase. */
-export function mapStartup<From, To>(startup: Startup<From>, convert: (entry: From) => To): Startup<To> {
+export function mapStartup<From, To>(
+  startup: StartupFaults<From>,
+  convert: (entry: From) => To,
+): StartupFaults<To> {
   return Object.fromEntries(
     STARTUP_PHASES.flatMap((phase) => (startup[phase] ? [[phase, startup[phase].map(convert)]] : [])),
   );
 }
 
-export function startupEntries(startup: Startup = {}): NemesisEntry[] {
+export function startupEntries(startup: StartupFaults = {}): NemesisEntry[] {
   return STARTUP_PHASES.flatMap((phase) => startup[phase] ?? []);
 }

@@ -2,7 +2,7 @@
 import { models } from 'porcupine-ts';
 import { z } from 'zod';
 import { objectTypeOf } from '../../workloads/object-type.ts';
-import { ownWorkload, usualFunctions, type OwnWorkload } from '../../workloads/own.ts';
+import { ownWorkload, defaultFunctions, type OwnWorkload } from '../../workloads/own.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Catalogue, WorkloadEntry } from '../fields/catalogue.ts';
 import { lookup, ownProperty } from '../fields/diagnostic.ts';
@@ -23,7 +23,7 @@ export function workloadEntryOf(workload: Workload): WorkloadEntry {
 export function inlineWorkloadOf(workload: unknown): OwnWorkload | undefined {
   const [model, given] = [ownProperty(workload, 'model'), ownProperty(workload, 'functions')];
   if (typeof model !== 'string' || lookup(models, model) === undefined) return undefined;
-  if (given === undefined) return { model, functions: usualFunctions(model) };
+  if (given === undefined) return { model, functions: defaultFunctions(model) };
   const read = z.safeParse(ownFunctionsSchema, given);
   if (!read.success) return undefined;
   const known = Object.entries(read.data).filter(([f]) => Object.hasOwn(models[model]!.functions, f));

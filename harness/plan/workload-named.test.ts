@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { simulate } from '../runner/run-in-memory.ts';
 import { formatProblems, loadCatalogue, stringifyPlan, type Plan } from './index.ts';
-import { resolvePlan, type Resolved } from './resolve.ts';
+import { resolvePlan, type ResolveResult } from './resolve.ts';
 
 const testing = dirname(fileURLToPath(new URL('../../dist/workloads/testing/own-stack.js', import.meta.url)));
 let folder: string;
@@ -15,7 +15,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function resolved(workload: string, bugs = ''): Promise<Resolved> {
+async function resolved(workload: string, bugs = ''): Promise<ResolveResult> {
   const text = `
 system: { name: ./one-stack, bugs: [${bugs}] }
 host: sim

@@ -6,7 +6,7 @@ import type { PlanProgramFields } from './extended.ts';
 import { definesClient } from './fields.ts';
 
 /** Keeps only a named system's client and its hooks for running nodes. The others assume servers that Faultline started. */
-export function withoutServers(system: ProgramSystem): ProgramSystem {
+export function withoutServerHooks(system: ProgramSystem): ProgramSystem {
   const { status } = system.program;
   const program = { needs: [], ...(system.attach?.hooks ?? (status && { status })) };
   if (!isSqlSystem(system)) return { ...system, program };
@@ -14,7 +14,7 @@ export function withoutServers(system: ProgramSystem): ProgramSystem {
 }
 
 /** Puts the run's prefix before every key that clients send. */
-export function withOwnData(system: ProgramSystem, fields: PlanProgramFields): ProgramSystem {
+export function withKeyPrefix(system: ProgramSystem, fields: PlanProgramFields): ProgramSystem {
   // The SQL client needs no key prefix, because it works in a schema that is named after the prefix.
   const prefixesKeys = !isSqlSystem(system) || definesClient(fields.client);
   const count = Object.keys(fields.at ?? {}).length;

@@ -6,7 +6,7 @@ export type ConsensusName = keyof typeof CONSENSUS_RULES;
 export const CONSENSUS_NAMES = Object.keys(CONSENSUS_RULES) as readonly ConsensusName[];
 
 /** Returns the `status` of the system and of each kind. */
-export function statusesOf(system: unknown): readonly unknown[] {
+export function statusSettingsOf(system: unknown): readonly unknown[] {
   const parts = [system, ...Object.values(ownProperty(system, 'kinds') ?? {})];
   return parts.flatMap((part) => ownProperty(part, 'status') ?? []);
 }
@@ -23,7 +23,7 @@ export function statusHasField(status: unknown, field: string): boolean {
  * Returns whether the status is that of a consensus protocol. A probe that has only a role and a term may read an epoch
  * that several primaries share.
  */
-function isOfConsensus(status: unknown): boolean {
+function isConsensusStatus(status: unknown): boolean {
   const hasRole =
     statusHasField(status, 'role') ||
     statusHasField(status, 'leads') ||
@@ -39,7 +39,7 @@ function isOfConsensus(status: unknown): boolean {
 export function invariantApplies(name: ConsensusName, status: unknown, system: unknown): boolean {
   const choice = ownProperty(ownProperty(system, 'invariants'), name);
   if (choice !== undefined) return choice === true;
-  if (!isOfConsensus(status)) return false;
+  if (!isConsensusStatus(status)) return false;
   if (name === 'commit-never-decreases') return statusHasField(status, 'commit');
   return (
     name !== 'committed-entries-survive' ||
@@ -49,7 +49,7 @@ export function invariantApplies(name: ConsensusName, status: unknown, system: u
 }
 
 export function consensusInvariantsOf(system: unknown): readonly ConsensusName[] {
-  const statuses = [undefined, ...statusesOf(system)];
+  const statuses = [undefined, ...statusSettingsOf(system)];
   return CONSENSUS_NAMES.filter((name) => statuses.some((status) => invariantApplies(name, status, system)));
 }
 

@@ -7,7 +7,7 @@ import { imagesOf } from './container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
 import { extendedSystem, type PlanProgramFields } from './extended.ts';
 import { fillIn } from './template-vars.ts';
-import { commandFor } from './node-templates.ts';
+import { expandCommand } from './node-templates.ts';
 
 export const DESCRIBED_NODES = { default: 3, min: 1, max: 250 };
 /** Matches shells, whose versions are not worth recording. */
@@ -63,7 +63,7 @@ export function describedSystem(
 
 function commandsOf(fields: NodeFields): NodeProgram {
   const { command = [], processes } = fields;
-  const starting = (words: readonly string[]) => (node: ProgramNode) => commandFor(node, words, fields);
+  const starting = (words: readonly string[]) => (node: ProgramNode) => expandCommand(node, words, fields);
   if (processes === undefined) return { command: starting(command) };
   return {
     processes: Object.fromEntries(Object.entries(processes).map(([name, words]) => [name, starting(words)])),

@@ -3,8 +3,8 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { Command, NodeProgram, ProgramEnv, ProgramNode, RunOn } from '../../systems/program.ts';
 import type { KindFields, ProgramFields } from './fields.ts';
 import { pathsRead } from './invariant-fields.ts';
-import { commandFor, textsFor, wordsFor, type TemplateFields } from './node-templates.ts';
-import { acceptsConnections, answerTo, matchingAnswerTo, type ProbeTarget } from './probes.ts';
+import { expandCommand, expandTexts, expandWords, type TemplateFields } from './node-templates.ts';
+import { acceptsConnections, sendProbe, requestMatching, type ProbeTarget } from './probes.ts';
 import { lineReader } from './status-lines.ts';
 import { contextOf, hasProbe, statusOf } from './status.ts';
 
@@ -33,8 +33,8 @@ export function extendedNode<Base extends NodeProgram>(
 ): Base {
   const { args = [], files, setup, ready, status, stop, user } = fields;
   const extended = (node: ProgramNode, { argv, env }: Command, isFirst: boolean): Command => ({
-    argv: isFirst ? [...argv, ...wordsFor(node, args, fields)] : argv,
-    env: { ...env, ...textsFor(node, fields.env, fields) },
+    argv: isFirst ? [...argv, ...expandWords(node, args, fields)] : argv,
+    env: { ...env, ...expandTexts(node, fields.env, fields) },
   });
   const probed = (env: ProgramEnv, node: NodeId, runOn: RunOn): ProbeTarget => ({
     node,
@@ -54,10 +54,10 @@ export function extendedNode<Base extends NodeProgram>(
         ]),
       ),
     }),
-    files: (node) => ({ ...base.files?.(node), ...textsFor(node, files, fields) }),
+    files: (node) => ({ ...base.files?.(node), ...expandTexts(node, files, fields) }),
     async setup(node, run) {
       await base.setup?.(node, (command) => run(extended(node, command, false)));
-      if (setup !== undefined) await run(commandFor(node, setup, fields));
+      if (setup !== undefined) await run(expandCommand(node, setup, fields));
     },
     async ready(env, nodes, runOn) {
       if (base.ready !== undefined && !(await base.ready(env, nodes, runOn))) return false;
@@ -87,15 +87,15 @@ export function extendedNode<Base extends NodeProgram>(
 async function checkReady({ ready = {}, status, client }: NodeFields, probed: ProbeTarget): Promise<void> {
   const { port, http, body, command, send, match, log } = ready;
   const { env, node } = probed;
-  if (send !== undefined) await matchingAnswerTo({ send, port, match }, probed);
+  if (send !== undefined) await requestMatching({ send, port, match }, probed);
   else if (port !== undefined) await acceptsConnections(env.reach(node, port));
-  if (http !== undefined) await matchingAnswerTo({ http, body, match }, probed);
-  if (command !== undefined) await matchingAnswerTo({ command, match }, probed);
+  if (http !== undefined) await requestMatching({ http, body, match }, probed);
+  if (command !== undefined) await requestMatching({ command, match }, probed);
   if ((port ?? http ?? command ?? log) !== undefined) return;
   const servesClients = [client?.to ?? node]
     .flat()
     .some((name) => name === node || env.kinds?.[name]?.includes(node));
-  if (status !== undefined && hasProbe(status)) await answerTo(status, probed);
+  if (status !== undefined && hasProbe(status)) await sendProbe(status, probed);
   else if (client?.http !== undefined && servesClients)
     await acceptsConnections(env.reach(node, client.http));
 }

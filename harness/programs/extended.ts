@@ -15,7 +15,7 @@ import { extendedNode, fieldsOfKind, type NodeFields } from './extended-node.ts'
 import { definesClient, type ProgramFields } from './fields.ts';
 import { portsOf } from './ports.ts';
 import type { PrepareStep, Probe } from './probe-fields.ts';
-import { matchingAnswerTo } from './probes.ts';
+import { requestMatching } from './probes.ts';
 
 /** Timeout in ms of an action's request. Shorter than the time for which the nemesis waits for the action. */
 const ACTION_TIMEOUT = 20_000;
@@ -126,7 +126,7 @@ async function actOn(
   runOn: RunOn,
 ): Promise<string> {
   const templates = fieldsOfKind(fields, env.describe?.(node).kind);
-  const answer = await matchingAnswerTo(probe, { node, env, runOn, templates, timeout: ACTION_TIMEOUT });
+  const answer = await requestMatching(probe, { node, env, runOn, templates, timeout: ACTION_TIMEOUT });
   return probe.http === undefined ? answer.trim() : answer;
 }
 

@@ -12,34 +12,38 @@ export interface TemplateFields extends Pick<ProgramFields, 'lists' | 'env'> {
 
 type TextsByName = { readonly [name: string]: string };
 
-export function commandFor(node: ProgramNode, words: readonly string[], templates: TemplateFields): Command {
+export function expandCommand(
+  node: ProgramNode,
+  words: readonly string[],
+  templates: TemplateFields,
+): Command {
   return {
-    argv: wordsFor(node, withAbsoluteFiles(words, templates.folder), templates),
-    env: textsFor(node, templates.env, templates),
+    argv: expandWords(node, withAbsoluteFiles(words, templates.folder), templates),
+    env: expandTexts(node, templates.env, templates),
   };
 }
 
-export function wordsFor(
+export function expandWords(
   node: ProgramNode,
   words: readonly string[],
   templates: TemplateFields,
 ): readonly string[] {
-  const fillings = fillingsFor(node, templates);
+  const fillings = templateVarsFor(node, templates);
   return words.map((word) => fillIn(word, fillings));
 }
 
-export function textsFor(
+export function expandTexts(
   node: ProgramNode,
   texts: TextsByName | undefined,
   templates: TemplateFields,
 ): TextsByName {
-  const fillings = fillingsFor(node, templates);
+  const fillings = templateVarsFor(node, templates);
   return Object.fromEntries(
     Object.entries(texts ?? {}).map(([name, text]) => [name, fillIn(text, fillings)]),
   );
 }
 
-function fillingsFor(node: ProgramNode, { lists = {}, folder }: TemplateFields): TemplateVars {
+function templateVarsFor(node: ProgramNode, { lists = {}, folder }: TemplateFields): TemplateVars {
   const kinds = Object.entries(node.kinds ?? {});
   const about = (id: NodeId): TemplateVars => {
     const [kind, peers] = kinds.find(([, nodes]) => nodes.includes(id)) ?? ['', node.nodes];

@@ -6,7 +6,7 @@ import { sendOnce, statusText } from '../../systems/programs/kit/http.ts';
 import { errorText } from '../../systems/programs/kit/outcome.ts';
 import { openSocket } from '../../systems/programs/wire/socket.ts';
 import { elided } from '../words/text.ts';
-import { commandFor, wordsFor, type TemplateFields } from './node-templates.ts';
+import { expandCommand, expandWords, type TemplateFields } from './node-templates.ts';
 import type { Probe } from './probe-fields.ts';
 
 /** Probe timeout in ms, generous for slow machines. */
@@ -26,8 +26,8 @@ export interface ProbeTarget {
 }
 
 /** Returns the node's response. Rejects with the reason if the request fails or the response does not match. */
-export async function matchingAnswerTo(probe: Probe, probed: ProbeTarget): Promise<string> {
-  const answer = await answerTo(probe, probed, probe.match);
+export async function requestMatching(probe: Probe, probed: ProbeTarget): Promise<string> {
+  const answer = await sendProbe(probe, probed, probe.match);
   if (probe.match === undefined || patternOf(probe.match).test(answer)) return answer;
   throw new Error(
     `${probed.node} answered ${elided(JSON.stringify(answer))}, which does not match /${probe.match}/`,
@@ -40,13 +40,13 @@ export function patternOf(match: string): RegExp {
 }
 
 /** Returns the node's response. A text response is read at least until it matches `awaited`. */
-export async function answerTo(probe: Probe, probed: ProbeTarget, awaited?: string): Promise<string> {
+export async function sendProbe(probe: Probe, probed: ProbeTarget, awaited?: string): Promise<string> {
   const { http, body, command, send } = probe;
   const { node, env, runOn, templates, timeout = TIMEOUT } = probed;
   const about = env.describe?.(node);
-  const filled = (text: string): string => (about ? wordsFor(about, [text], templates)[0]! : text);
+  const filled = (text: string): string => (about ? expandWords(about, [text], templates)[0]! : text);
   if (command !== undefined)
-    return runOn(node, about ? commandFor(about, command, templates) : { argv: command });
+    return runOn(node, about ? expandCommand(about, command, templates) : { argv: command });
   try {
     if (send !== undefined) {
       const line = send === '' || send.endsWith('\n') ? send : `${send}\n`;

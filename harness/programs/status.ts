@@ -6,7 +6,7 @@ import type { PrintedStatus, ProgramEnv } from '../../systems/program.ts';
 import { elided } from '../words/text.ts';
 import { parsedJson } from './json-path.ts';
 import type { StatusFields } from './probe-fields.ts';
-import { answerTo, patternOf, type ProbeTarget } from './probes.ts';
+import { sendProbe, patternOf, type ProbeTarget } from './probes.ts';
 
 type StatusField = 'role' | 'leads' | 'id' | 'term' | 'commit' | 'commitTerm' | 'commitHash' | 'group';
 
@@ -45,7 +45,7 @@ export async function statusOf(
   probed: ProbeTarget,
   reading: StatusSettings,
 ): Promise<ProgramStatus> {
-  const answer = await answerTo(fields, probed, hasGroups(fields.match) ? fields.match : undefined);
+  const answer = await sendProbe(fields, probed, hasGroups(fields.match) ? fields.match : undefined);
   return statusIn(answer, fields, contextOf(probed.env, probed.node, reading));
 }
 

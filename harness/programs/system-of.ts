@@ -4,7 +4,7 @@ import { isProgram } from '../../systems/program.ts';
 import type { Launches } from '../compose/launches.ts';
 import type { Layout } from '../fields/topology.ts';
 import { systemNamed } from '../hosts/system.ts';
-import { withoutServers, withOwnData } from './attached.ts';
+import { withoutServerHooks, withKeyPrefix } from './attached.ts';
 import { inContainers } from './contained.ts';
 import { describedSystem, type ProgramSpec } from './described.ts';
 import { extendedSystem, type PlanProgramFields } from './extended.ts';
@@ -23,16 +23,16 @@ interface NamedSystem {
 
 /** Returns the plan's system. Rejects with `SetupError` if it cannot be loaded. */
 export async function systemOf(named: NamedSystem): Promise<SystemTraits> {
-  const base = await withFields(named);
+  const base = await systemWithPlanFields(named);
   const fields = named.described ?? named.extension;
   const system = fields?.login !== undefined && isProgram(base) ? withRedactedResults(base, fields) : base;
-  if (fields?.at !== undefined && isProgram(system)) return withOwnData(system, fields);
+  if (fields?.at !== undefined && isProgram(system)) return withKeyPrefix(system, fields);
   const count = named.layout?.kinds?.flatMap(({ nodes }) => nodes).length;
   // The kinds determine the number of nodes, so exploration and shrinking must not vary it.
   return count === undefined ? system : { ...system, nodes: { default: count, min: count, max: count } };
 }
 
-async function withFields({
+async function systemWithPlanFields({
   name,
   described,
   extension,
@@ -47,6 +47,6 @@ async function withFields({
   if (!isProgram(named) || (extension ?? args) === undefined) return named;
   const fields = { folder: process.cwd(), ...extension, args };
   const system =
-    extension?.at === undefined ? inContainers(named, fields, launches, false) : withoutServers(named);
+    extension?.at === undefined ? inContainers(named, fields, launches, false) : withoutServerHooks(named);
   return extendedSystem(extension ? withPlanSql(system, extension) : system, fields);
 }

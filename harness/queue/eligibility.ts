@@ -55,7 +55,7 @@ function resolveAllowedPath(path: string, modules: string): string | undefined {
  * Validates a plan from the queue and resolves its module locally. Anyone with write access to the server controls the
  * plan, so this throws if the plan names a disallowed program or module, or a folder.
  */
-export function fittedPlan(
+export function resolveQueuedPlan(
   plan: Plan,
   { module, host, fallback, project }: CampaignNotice,
   { modules, programs }: WorkerAbilities,

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { isSystemPath, shownSystem, systemPathFor } from '../hosts/system.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
-import { version } from '../runner/environment.ts';
+import { packageVersion } from '../runner/environment.ts';
 import type { RunOutcome } from '../runner/run.ts';
-import { aboutText } from '../store/about-run.ts';
+import { metadataText } from '../store/about-run.ts';
 import { createRunFolder, type RunFolder } from '../store/run-folder.ts';
 import { followUpCommands } from '../store/follow-up-commands.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
@@ -41,7 +41,7 @@ export function fetchedRun(
   const module = isSystemPath(name)
     ? { fromFolder: systemPathFor(name, folder.path), fromProject: shownSystem(name) }
     : undefined;
-  folder.write(folder.about, aboutText(version(), module));
+  folder.write(folder.about, metadataText(packageVersion(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
   const verdict = { ...verdictIn(folder), reproduce: [...followUpCommands(folder, reproduce(folder.path))] };
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);

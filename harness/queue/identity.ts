@@ -7,7 +7,7 @@ import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { codeFolder } from '../built.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
-import { version } from '../runner/environment.ts';
+import { packageVersion } from '../runner/environment.ts';
 
 /** Files that are not published or do not affect a run. */
 const EXCLUDED_FILES = /\.test\.|\.d\.[cm]?ts$|^(fixtures|testing|bench|node_modules)$/;
@@ -19,7 +19,7 @@ let cachedVersion: string | undefined;
 
 /** Returns the version with a code digest, such as `0.1.0 (3f2a9c41)`, to distinguish builds of one version. */
 export function programVersion(): string {
-  return (cachedVersion ??= `${version()} (${digestOf(codeFolder())})`);
+  return (cachedVersion ??= `${packageVersion()} (${digestOf(codeFolder())})`);
 }
 
 /**

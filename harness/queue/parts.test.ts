@@ -7,7 +7,7 @@ import { catalogue, planFrom, SMALL } from '../explore/fixtures/plans.ts';
 import { spaceOf } from '../explore/space.ts';
 import { drawVariation, planOf } from '../explore/variation.ts';
 import type { Plan } from '../plan/index.ts';
-import { fittedPlan, whyIneligible } from './eligibility.ts';
+import { resolveQueuedPlan, whyIneligible } from './eligibility.ts';
 import { digestOf } from './identity.ts';
 import { omittedFilesMessage, packFolder, unpackFolder } from './packed-folder.ts';
 import { reasonOf } from './redis.ts';
@@ -120,10 +120,10 @@ describe('worker eligibility', () => {
     const system = { ...plan.system, program: '/srv/app/server', bin: '/srv/apple' };
     const program: Plan = { ...plan, host: 'netns', system };
     expect(whyIneligible(asked, able)).toMatch(/--allow-programs DIR/);
-    expect(() => fittedPlan({ ...plan, host: 'netns' }, asked, able)).toThrow(/invalid plan/);
+    expect(() => resolveQueuedPlan({ ...plan, host: 'netns' }, asked, able)).toThrow(/invalid plan/);
     const allowing = { ...able, programs: '/copy' };
     expect(whyIneligible(asked, allowing)).toBeUndefined();
-    expect(fittedPlan(program, asked, allowing).system).toMatchObject({
+    expect(resolveQueuedPlan(program, asked, allowing).system).toMatchObject({
       program: '/copy/server',
       bin: '/srv/apple',
     });
@@ -149,8 +149,8 @@ describe('worker eligibility', () => {
       { ...plan, system: { ...plan.system, name: '/tmp/x.js' } },
       { ...plan, system: { ...plan.system, program: '/bin/true' } },
     ];
-    expect(fittedPlan(plan, campaign, able)).toBe(plan);
-    for (const one of odd) expect(() => fittedPlan(one, campaign, able)).toThrow(/invalid plan/);
+    expect(resolveQueuedPlan(plan, campaign, able)).toBe(plan);
+    for (const one of odd) expect(() => resolveQueuedPlan(one, campaign, able)).toThrow(/invalid plan/);
   });
 });
 

@@ -18,7 +18,7 @@ import { nodeNames, type Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
 import { trialOf } from '../trial/index.ts';
 import { WorkerRegistry, sleepUnlessAborted } from './worker-registry.ts';
-import { fittedPlan, whyIneligible, type WorkerAbilities } from './eligibility.ts';
+import { resolveQueuedPlan, whyIneligible, type WorkerAbilities } from './eligibility.ts';
 import makeRunFolder, { type FolderTask } from './folder-worker.ts';
 import { packFolder } from './packed-folder.ts';
 import { QueueUnusable, type Server } from './redis.ts';
@@ -166,7 +166,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     const { data } = job;
     const fitted = (text: string): Plan => {
       try {
-        return fittedPlan(unpackedPlan(text), campaign, able);
+        return resolveQueuedPlan(unpackedPlan(text), campaign, able);
       } catch (error) {
         // Every other worker would reject the plan too, so do not retry.
         throw new server.bull.UnrecoverableError(error instanceof Error ? error.message : String(error));

@@ -21,7 +21,7 @@ const failed = (checker: string, summary: string, details: Details) => [
   { checker, verdict: 'invalid' as const, summary, details },
 ];
 
-test('an excerpt has a bounded window around the first op, and the involved operations outside it', () => {
+test('a history excerpt has a bounded window around the first involved op, plus the involved operations outside it', () => {
   const { focus, operations, involved, complete } = excerptOf({ indexes: [8001, 2] }, 10_000);
   expect(focus).toBe(8000);
   expect([operations.length, operations[0]!.id, operations.at(-1)!.id]).toEqual([500, 7502, 8500]);
@@ -29,12 +29,12 @@ test('an excerpt has a bounded window around the first op, and the involved oper
   expect(complete).toEqual({ from: 7502, until: 8500 });
 });
 
-test('an excerpt reaches back to an involved operation that is at most 2,000 operations earlier', () => {
+test('a history excerpt extends back to an involved operation that is at most 2,000 operations earlier', () => {
   const { operations, complete } = excerptOf({ indexes: [3001, 100] }, 1600);
   expect([operations.length, complete]).toEqual([1600, { from: null, until: null }]);
 });
 
-test('an excerpt finds operations by value if the check names no op', () => {
+test('a history excerpt finds operations by value if the check names no op', () => {
   const evidence = evidenceOf(failed('set', '1 lost', { lost: { count: 1, first: [700] } }), null);
   expect(excerptOf(evidence, 2000)).toMatchObject({ focus: 1400, involved: [{ id: 1400 }] });
 });

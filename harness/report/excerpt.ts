@@ -11,7 +11,7 @@ const MAX_OPERATIONS_BEFORE = 2000;
 const MAX_INVOLVED_OPERATIONS = 30;
 const MAX_TEXT_LENGTH = 160;
 
-interface Pair {
+interface PairedOperation {
   readonly invocation: Op;
   completion?: Op;
   isInvolved: boolean;
@@ -23,14 +23,14 @@ export class Excerpt {
   readonly #values: ReadonlySet<string>;
   /** The op to center on. If it is undefined, the first operation with one of the values is used. */
   #center: number | undefined;
-  readonly #open = new Map<ProcessId, Pair>();
-  readonly #involvedPairs: Pair[] = [];
-  #pairsBefore: Pair[] = [];
-  readonly #pairsAfter: Pair[] = [];
+  readonly #open = new Map<ProcessId, PairedOperation>();
+  readonly #involvedPairs: PairedOperation[] = [];
+  #pairsBefore: PairedOperation[] = [];
+  readonly #pairsAfter: PairedOperation[] = [];
   #hasTimes = false;
   /** Whether operations before `#pairsBefore` or after `#pairsAfter` were dropped. */
-  #hasEarlier = false;
-  #hasLater = false;
+  #hasDroppedEarlier = false;
+  #hasDroppedLater = false;
 
   constructor({ indexes, values }: Evidence) {
     this.#indexes = new Set(indexes);
@@ -66,33 +66,33 @@ export class Excerpt {
     );
     const involved = [...this.#involvedPairs].sort((a, b) => a.invocation.index - b.invocation.index);
     const operations = nearby.map((pair) => this.#operationOf(pair));
-    const hasEarlier = this.#hasEarlier || before.length - start < this.#pairsBefore.length;
+    const hasEarlier = this.#hasDroppedEarlier || before.length - start < this.#pairsBefore.length;
     return {
       hasTimes: this.#hasTimes,
       focus: (focus ?? this.#pairsBefore.at(-1) ?? nearby[0]!).invocation.index,
       operations,
       complete: {
         from: hasEarlier ? operations[0]!.from : null,
-        until: this.#hasLater ? operations.at(-1)!.from : null,
+        until: this.#hasDroppedLater ? operations.at(-1)!.from : null,
       },
       involved: involved.map((pair) => this.#operationOf(pair)),
     };
   }
 
-  #onInvocation(invocation: Op): Pair {
-    const pair: Pair = { invocation, isInvolved: false };
+  #onInvocation(invocation: Op): PairedOperation {
+    const pair: PairedOperation = { invocation, isInvolved: false };
     this.#open.set(invocation.process, pair);
     if (invocation.index <= (this.#center ?? Infinity)) {
       if (this.#pairsBefore.push(pair) > 2 * MAX_OPERATIONS_BEFORE) {
         this.#pairsBefore = this.#pairsBefore.slice(-MAX_OPERATIONS_BEFORE);
-        this.#hasEarlier = true;
+        this.#hasDroppedEarlier = true;
       }
     } else if (this.#pairsAfter.length < CONTEXT_OPERATIONS) this.#pairsAfter.push(pair);
-    else this.#hasLater = true;
+    else this.#hasDroppedLater = true;
     return pair;
   }
 
-  #onCompletion(completion: Op): Pair | undefined {
+  #onCompletion(completion: Op): PairedOperation | undefined {
     const pair = this.#open.get(completion.process);
     this.#open.delete(completion.process);
     if (pair !== undefined) pair.completion = completion;
@@ -103,7 +103,7 @@ export class Excerpt {
     return this.#values.size > 0 && value !== undefined && this.#values.has(JSON.stringify(value));
   }
 
-  #operationOf({ invocation, completion, isInvolved }: Pair): HistoryOperation {
+  #operationOf({ invocation, completion, isInvolved }: PairedOperation): HistoryOperation {
     const position = ({ time, index }: Op): number => (this.#hasTimes ? time / 1e6 : index);
     return {
       id: invocation.index,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FaultDescriptions, faultsOf } from './faults-of.ts';
 
-test("a fault that was never healed lasts until the last op, and has the history's description", () => {
+test('a fault that was never healed lasts until the last op, and keeps its description from the history', () => {
   const descriptions = new FaultDescriptions();
   const start = { index: 0, process: 'nemesis-0', f: 'partition.start' } as const;
   descriptions.push({ ...start, time: 1e6, type: 'invoke' });

@@ -2,7 +2,7 @@
 import type { AvailabilityDetails } from '../../checkers/run/availability.ts';
 import { memberOf } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
-import { HAND } from '../../nemesis/index.ts';
+import { MANUAL_LANE_NAME } from '../../nemesis/index.ts';
 import type { Json } from '../../systems/contract.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { truncateText } from './counterexample.ts';
@@ -14,15 +14,15 @@ export class FaultDescriptions {
   end = 0;
   readonly #byStart = new Map<string, string>();
   /** The time at which each nemesis lane last began an operation. */
-  readonly #invoked = new Map<Op['process'], number>();
+  readonly #lastInvokedAt = new Map<Op['process'], number>();
 
   push({ process, type, f, time, value }: Op): void {
     this.end = Math.max(this.end, time);
     if (typeof process !== 'string' || !f.endsWith('.start')) return;
-    if (type === 'invoke') return void this.#invoked.set(process, time);
+    if (type === 'invoke') return void this.#lastInvokedAt.set(process, time);
     const about = memberOf(value, 'about');
     if (typeof about !== 'string') return;
-    for (const start of [time, this.#invoked.get(process)])
+    for (const start of [time, this.#lastInvokedAt.get(process)])
       this.#byStart.set(`${process} ${start}`, truncateText(about));
   }
 
@@ -49,7 +49,7 @@ export function faultsOf(
       return {
         name: fault,
         targets: names,
-        about: `${about}${lane === `nemesis-${HAND}` ? ' (by hand)' : ''}`,
+        about: `${about}${lane === `nemesis-${MANUAL_LANE_NAME}` ? ' (by hand)' : ''}`,
         from: (started ?? from) / 1e6,
         until:
           (until ?? Math.max(descriptions.end, ...windows.map((other) => other.until ?? other.from))) / 1e6,

@@ -21,14 +21,14 @@ const MAX_ANNOTATIONS = 10;
 const MAX_SUMMARY_BYTES = 1_000_000;
 
 /** Returns the workflow commands, one per line. */
-export function annotations(cases: readonly TestCase[]): readonly string[] {
+export function annotationCommands(cases: readonly TestCase[]): readonly string[] {
   const red = cases.filter(({ standing }) => isRed(standing));
   const shown = red.length > MAX_ANNOTATIONS ? red.slice(0, MAX_ANNOTATIONS - 1) : red;
   const more = red.length - shown.length;
   return [
     ...shown.map(({ file, suite, headline, failure }) => {
       const title = `${suite}: ${headline}`;
-      return `::error file=${property(printableLine(file))},title=${property(printableLine(title))}::${data(printable(failureLines(failure).join('\n')))}`;
+      return `::error file=${escapeProperty(printableLine(file))},title=${escapeProperty(printableLine(title))}::${escapeData(printable(failureLines(failure).join('\n')))}`;
     }),
     ...(more > 0 ? [`::error::${more} more test cases failed; see the log and the summary`] : []),
   ];
@@ -39,7 +39,7 @@ export function stepSummary(cases: readonly TestCase[]): string {
   const met = done.filter(({ standing }) => standing === 'met').length;
   const rows = cases.map(
     ({ standing, suite, seed = '', headline, ops = '', seconds }) =>
-      `| ${OUTCOME_SYMBOLS[standing]} | ${cell(suite)} | ${seed} | ${cell(headline)} | ${ops} | ${seconds.toFixed(1)} s |`,
+      `| ${OUTCOME_SYMBOLS[standing]} | ${escapeCell(suite)} | ${seed} | ${escapeCell(headline)} | ${ops} | ${seconds.toFixed(1)} s |`,
   );
   const head = [
     `### Faultline: ${met} of ${done.length} as expected`,
@@ -74,12 +74,12 @@ function failureText({ name, failure }: TestCase): string {
   const { reasons, proof, commands, folder } = failure;
   return [
     '',
-    `#### ${cell(name)}`,
+    `#### ${escapeCell(name)}`,
     '',
-    ...reasons.map((line) => `- ${cell(line)}`),
+    ...reasons.map((line) => `- ${escapeCell(line)}`),
     ...(proof.length === 0 ? [] : ['', ...inCodeFence(proof), '']),
-    ...commands.map((command) => `- to reproduce: ${code(command)}`),
-    ...(folder === undefined ? [] : [`- everything: ${code(folder)}`]),
+    ...commands.map((command) => `- to reproduce: ${inlineCode(command)}`),
+    ...(folder === undefined ? [] : [`- everything: ${inlineCode(folder)}`]),
   ].join('\n');
 }
 
@@ -89,7 +89,7 @@ function inCodeFence(lines: readonly string[]): readonly string[] {
   return [fence, ...lines.map(printableLine), fence];
 }
 
-function code(value: string): string {
+function inlineCode(value: string): string {
   const ticks = '`'.repeat(1 + longestTicks(value));
   const blank = ticks.length > 1 ? ' ' : '';
   return `${ticks}${blank}${printableLine(value)}${blank}${ticks}`;
@@ -99,17 +99,17 @@ function longestTicks(value: string): number {
   return Math.max(0, ...(value.match(/`+/g) ?? []).map(({ length }) => length));
 }
 
-/** Escapes the message of a workflow command. `property` escapes a property value. */
-function data(value: string): string {
+/** Escapes the message of a workflow command. `escapeProperty` escapes a property value. */
+function escapeData(value: string): string {
   return value.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
 }
 
-function property(value: string): string {
-  return data(value).replaceAll(':', '%3A').replaceAll(',', '%2C');
+function escapeProperty(value: string): string {
+  return escapeData(value).replaceAll(':', '%3A').replaceAll(',', '%2C');
 }
 
 /** Escapes a string for a Markdown table cell: one line, without markup, links or HTML. */
-function cell(value: string): string {
+function escapeCell(value: string): string {
   return value
     .replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]+/g, ' ')
     .replaceAll('&', '&amp;')

@@ -7,38 +7,38 @@ import { failureLines, type TestCase } from './test-case.ts';
 /** `started` is the start time of the first run. */
 export function junitXml(cases: readonly TestCase[], started: Date): string {
   const suites = [...new Set(cases.map(({ file }) => file))].map((file) =>
-    suite(
+    testsuiteLines(
       cases.filter((one) => one.file === file),
       started,
     ),
   );
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="faultline" ${counts(cases)}>`,
+    `<testsuites name="faultline" ${countAttributes(cases)}>`,
     ...suites.flat(),
     '</testsuites>',
     '',
   ].join('\n');
 }
 
-function suite(cases: readonly TestCase[], started: Date): readonly string[] {
+function testsuiteLines(cases: readonly TestCase[], started: Date): readonly string[] {
   const timestamp = started.toISOString().slice(0, 19);
   return [
-    `  <testsuite name="${attribute(cases[0]!.suite)}" ${counts(cases)} timestamp="${timestamp}">`,
-    ...cases.flatMap(testcase),
+    `  <testsuite name="${escapeAttribute(cases[0]!.suite)}" ${countAttributes(cases)} timestamp="${timestamp}">`,
+    ...cases.flatMap(testcaseLines),
     '  </testsuite>',
   ];
 }
 
-function testcase({ file, name, standing, headline, failure, seconds }: TestCase): readonly string[] {
-  const head = `    <testcase name="${attribute(name)}" classname="${attribute(className(file))}" time="${seconds.toFixed(3)}"`;
+function testcaseLines({ file, name, standing, headline, failure, seconds }: TestCase): readonly string[] {
+  const head = `    <testcase name="${escapeAttribute(name)}" classname="${escapeAttribute(className(file))}" time="${seconds.toFixed(3)}"`;
   if (standing === 'met') return [`${head}/>`];
   if (standing === 'left out' || standing === 'allowed')
-    return [`${head}><skipped message="${attribute(headline)}"/></testcase>`];
+    return [`${head}><skipped message="${escapeAttribute(headline)}"/></testcase>`];
   const element = standing === 'violated' || standing === 'unknown' ? 'failure' : 'error';
   return [
     `${head}>`,
-    `      <${element} type="${standing}" message="${attribute(headline)}">${text(failureLines(failure).join('\n'))}</${element}>`,
+    `      <${element} type="${standing}" message="${escapeAttribute(headline)}">${escapeText(failureLines(failure).join('\n'))}</${element}>`,
     '    </testcase>',
   ];
 }
@@ -48,7 +48,7 @@ function className(file: string): string {
   return file.replace(/\.ya?ml$/i, '');
 }
 
-function counts(cases: readonly TestCase[]): string {
+function countAttributes(cases: readonly TestCase[]): string {
   const standings = cases.map(({ standing }) => standing);
   const failures = standings.filter((one) => one === 'violated' || one === 'unknown').length;
   const errors = standings.filter((one) => one === 'failed' || one === 'not run').length;
@@ -57,12 +57,12 @@ function counts(cases: readonly TestCase[]): string {
   return `tests="${cases.length}" failures="${failures}" errors="${errors}" skipped="${skipped}" time="${time.toFixed(3)}"`;
 }
 
-function text(value: string): string {
+function escapeText(value: string): string {
   return sanitizeXml(value).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
 
-function attribute(value: string): string {
-  return text(value).replaceAll('"', '&quot;').replaceAll('\n', '&#10;').replaceAll('\t', '&#9;');
+function escapeAttribute(value: string): string {
+  return escapeText(value).replaceAll('"', '&quot;').replaceAll('\n', '&#10;').replaceAll('\t', '&#9;');
 }
 
 /** Replaces what XML cannot represent: most control characters and lone surrogates (XML 1.0, §2.2). */

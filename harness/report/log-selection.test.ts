@@ -18,7 +18,7 @@ function nodesWith(logs: { readonly [node: string]: readonly number[] }): string
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 
-test('short logs are merged completely, even if no line is near the violation', () => {
+test('short node logs are included completely, even if no line is near the violation', () => {
   expect(selectLogs(nodesWith({ n1: [101, 103], n2: [102] }), 100, [60_000])).toEqual({
     nodes: ['n1', 'n2'],
     lines: [
@@ -40,10 +40,10 @@ test('a long log keeps the lines closest to each time of interest, and records i
   ]);
 });
 
-test('lines with equal times do not exceed the limit', () => {
+test('the selected log lines stay within the limit even if many have the same time', () => {
   expect(selectLogs(nodesWith({ n1: range(7000).fill(5) }), 0, [5])!.lines).toHaveLength(6000);
 });
 
-test('a run without node logs has no selection', () => {
+test('a run without node logs has no selected log lines', () => {
   expect(selectLogs(nodesWith({}), 0, [0])).toBeNull();
 });

@@ -1,7 +1,7 @@
 /** Reads the node logs of a run folder for a time range. Skips missing or unsafe files. */
 import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
-import { plainChunks } from '../../history/chunks.ts';
+import { readChunksSync } from '../../history/chunks.ts';
 import { nodesIn, timedLogIn } from '../store/node-logs.ts';
 import { isSafeFile } from '../store/run-files.ts';
 import type { LogLine } from './page/data.ts';
@@ -42,7 +42,7 @@ export function logFilesIn(folder: string): readonly { readonly node: string; re
 export function* logLines(file: string, epoch: number): Generator<LogLine> {
   const decoder = new StringDecoder();
   let rest = '';
-  for (const chunk of plainChunks(file)) {
+  for (const chunk of readChunksSync(file)) {
     const lines = (rest + decoder.write(chunk)).split('\n');
     rest = lines.pop()!.slice(0, MAX_RECORD);
     for (const line of lines) yield* parseLogLine(line, epoch);

@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Explanation } from '../explain/index.ts';
-import { hasOnlyKnown, type RunVerdict } from '../store/verdict.ts';
+import { hasOnlyKnownFindings, type RunVerdict } from '../store/verdict.ts';
 import { repeatsProof } from './proofs.ts';
 import { isRed, NO_FAILURE, type FailureSummary, type RunStatus, type TestCase } from './test-case.ts';
 import { proofLines } from './terminal/verdict.ts';
@@ -27,14 +27,14 @@ export function runStatusOf({ verdict, wasRun, round }: ReportedRun): RunStatus 
   if (!wasRun) return round === 0 ? 'not run' : 'left out';
   if (verdict === undefined) return 'failed';
   if (verdict.met) return verdict.verdict === verdict.expect ? 'met' : 'allowed';
-  return verdict.verdict === 'unknown' || hasOnlyKnown(verdict) ? 'unknown' : 'violated';
+  return verdict.verdict === 'unknown' || hasOnlyKnownFindings(verdict) ? 'unknown' : 'violated';
 }
 
 /** Returns a one-line result, such as `invalid, expected valid: stale read`. */
 export function headlineOf(run: ReportedRun): string {
   const { verdict, failure } = run;
   if (verdict === undefined) return failure ?? 'no verdict';
-  const why = hasOnlyKnown(verdict) ? ', with only known findings' : ', which the plan allows';
+  const why = hasOnlyKnownFindings(verdict) ? ', with only known findings' : ', which the plan allows';
   const allowed = runStatusOf(run) === 'allowed' ? why : '';
   const said = `${verdict.verdict}, expected ${verdict.expect}${allowed}`;
   const pattern = (verdict.explanation as Explanation | null)?.pattern;

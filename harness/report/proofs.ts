@@ -1,8 +1,8 @@
 /** Extracts proofs of isolation violations from a run's checks, one for each of the weakest violated levels. */
-import { originOf, titleOf } from '../../checkers/transactions/explain.ts';
+import { describeOrigin, titleOf } from '../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
-import { circleLines } from '../words/circle.ts';
+import { cycleDrawing } from '../words/circle.ts';
 import { count } from '../words/text.ts';
 import type { TransactionProof } from './page/data.ts';
 
@@ -37,10 +37,10 @@ export function drawnProofs(checks: Parameters<typeof proofsIn>[0]): readonly Tr
     transactions: proof.transactions.map((row) => ({
       process: row.process,
       steps: row.steps,
-      origin: originOf(row),
+      origin: describeOrigin(row),
     })),
     sentences: proof.sentences,
-    picture: [...circleLines(proof), ...(proof.statements?.length ? ['', ...proof.statements] : [])],
+    picture: [...cycleDrawing(proof), ...(proof.statements?.length ? ['', ...proof.statements] : [])],
   }));
 }
 

@@ -8,7 +8,7 @@ import * as junit from './junit.ts';
 import { runCase, runStatusOf, type ReportedRun } from './outcome.ts';
 import { isRed } from './test-case.ts';
 
-const annotations = (runs: readonly ReportedRun[]) => github.annotations(runs.map(runCase));
+const annotations = (runs: readonly ReportedRun[]) => github.annotationCommands(runs.map(runCase));
 const stepSummary = (runs: readonly ReportedRun[]) => github.stepSummary(runs.map(runCase));
 const junitXml = (runs: readonly ReportedRun[], started: Date) => junit.junitXml(runs.map(runCase), started);
 

@@ -15,7 +15,7 @@ import { diagramsOf } from './diagrams.ts';
 import { evidenceOf } from './evidence.ts';
 import { Excerpt } from './excerpt.ts';
 import { FaultDescriptions, faultsOf } from './faults-of.ts';
-import { utc } from './html/components.ts';
+import { formatUtc } from './html/components.ts';
 import { filesSection } from './html/files-section.ts';
 import { REPORT_FILE, savedLinks, type Links } from './html/links.ts';
 import { runPageHtml, type RunPage } from './html/run-page.ts';
@@ -63,7 +63,7 @@ export async function reportOf(
       ['Host', verdict.host],
       ['Operations', count(verdict.ops)],
       ['Expected', verdict.expect],
-      ['Started (UTC)', [utc(new Date(verdict.started)), verdict.interrupted && ', interrupted']],
+      ['Started (UTC)', [formatUtc(new Date(verdict.started)), verdict.interrupted && ', interrupted']],
     ],
     explanation: verdict.explanation,
     checks: checksOf(verdict, invoked),

@@ -17,7 +17,7 @@ function operation(
   ];
 }
 
-test('a series has the counts and latencies of each bucket', () => {
+test('a time series has the operation counts and latencies of each bucket', () => {
   const series = new Series();
   for (const op of operation(0, 1, 2, 'ok')) series.push(op);
   for (const op of operation(1, 2, 7, 'ok')) series.push(op);
@@ -38,12 +38,15 @@ test('a series has the counts and latencies of each bucket', () => {
 test.each([
   [1000, 200],
   [100_000, 25],
-])('a run of %i operations in 5 s gets buckets of %i ms, so that each has enough of them', (total, width) => {
-  const series = new Series();
-  for (let index = 0; index < total; index++)
-    for (const op of operation(0, (4999 * index) / total, 0.01, 'ok')) series.push(op);
-  expect(series.finish().width).toBe(width);
-});
+])(
+  'a run of %i operations in 5 s gets buckets of %i ms, so that each has enough operations',
+  (total, width) => {
+    const series = new Series();
+    for (let index = 0; index < total; index++)
+      for (const op of operation(0, (4999 * index) / total, 0.01, 'ok')) series.push(op);
+    expect(series.finish().width).toBe(width);
+  },
+);
 
 test('a very short last bucket is merged into the previous one', () => {
   const series = new Series();

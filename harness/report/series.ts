@@ -26,7 +26,7 @@ export class Series {
   #width = MIN_WIDTH;
   #buckets: OpenBucket[] = [];
   /** The time of the last completion. */
-  #end = 0;
+  #lastCompletionTime = 0;
   readonly #invocationTimes = new Map<ProcessId, number>();
 
   push(op: Op): void {
@@ -36,8 +36,8 @@ export class Series {
       return;
     }
     const ms = op.time / 1e6;
-    this.#end = Math.max(this.#end, ms);
-    while (ms >= this.#width * MAX_BUCKETS) this.#widen();
+    this.#lastCompletionTime = Math.max(this.#lastCompletionTime, ms);
+    while (ms >= this.#width * MAX_BUCKETS) this.#widenBuckets();
     const bucket = this.#bucketAt(Math.floor(ms / this.#width));
     bucket[op.type]++;
     const invoked = this.#invocationTimes.get(op.process);
@@ -47,25 +47,25 @@ export class Series {
 
   /** Returns no buckets for a history without timestamps, which cannot be charted. */
   finish(): TimeSeries {
-    while (this.#isNoisy) this.#widen();
+    while (this.#hasSparseBuckets) this.#widenBuckets();
     // The rate of a very short last bucket would be far from the others by chance.
-    const isShort = this.#end - (this.#buckets.length - 1) * this.#width < this.#width / 2;
-    if (isShort && this.#buckets.length > 1) merge(this.#buckets.at(-2)!, this.#buckets.pop()!);
+    const isShort = this.#lastCompletionTime - (this.#buckets.length - 1) * this.#width < this.#width / 2;
+    if (isShort && this.#buckets.length > 1) mergeBuckets(this.#buckets.at(-2)!, this.#buckets.pop()!);
     return {
       width: this.#width,
-      end: this.#end,
-      buckets: (this.#end > 0 ? this.#buckets : []).map(({ ok, fail, info, latencies }) => {
+      end: this.#lastCompletionTime,
+      buckets: (this.#lastCompletionTime > 0 ? this.#buckets : []).map(({ ok, fail, info, latencies }) => {
         const sorted = Float64Array.from(latencies).sort();
         const quantile = (q: number): number | null =>
           sorted.length === 0
             ? null
-            : round(sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))]!);
+            : roundLatency(sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))]!);
         return { ok, fail, info, p50: quantile(0.5), p99: quantile(0.99) };
       }),
     };
   }
 
-  get #isNoisy(): boolean {
+  get #hasSparseBuckets(): boolean {
     const counts = this.#buckets.map(({ ok, fail, info }) => ok + fail + info).filter((count) => count > 0);
     const total = counts.reduce((sum, count) => sum + count, 0);
     return this.#buckets.length >= 2 * MIN_BUCKETS && total < MIN_OPERATIONS * counts.length;
@@ -79,19 +79,19 @@ export class Series {
   }
 
   /** Merges adjacent buckets in pairs, doubling their width. */
-  #widen(): void {
+  #widenBuckets(): void {
     this.#width *= 2;
     const joined: OpenBucket[] = [];
     for (let at = 0; at < this.#buckets.length; at += 2) {
       const [a, b] = [this.#buckets[at]!, this.#buckets[at + 1]];
-      if (b !== undefined) merge(a, b);
+      if (b !== undefined) mergeBuckets(a, b);
       joined.push(a);
     }
     this.#buckets = joined;
   }
 }
 
-function merge(target: OpenBucket, source: OpenBucket): void {
+function mergeBuckets(target: OpenBucket, source: OpenBucket): void {
   target.ok += source.ok;
   target.fail += source.fail;
   target.info += source.info;
@@ -106,6 +106,6 @@ function addSample(bucket: OpenBucket, latency: number): void {
   bucket.stride *= 2;
 }
 
-function round(ms: number): number {
+function roundLatency(ms: number): number {
   return Number(ms.toPrecision(4));
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { LinearizableDetails, OperationDetails } from '../../checkers/linearizable/linearizable.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Op } from '../../history/op.ts';
-import { Judgement } from '../judge/judge.ts';
+import { RunningCheck } from '../judge/judge.ts';
 import { ordersOf } from './steps.ts';
 
 const { model } = workloads['register']!;
@@ -24,8 +24,8 @@ const ops = (
   return { index, time: index * 1e6, process, type, f, ...(value !== undefined && { value }) };
 });
 
-test('an order lists each state from the start, and why each remaining operation cannot come next', async () => {
-  const judgement = new Judgement({
+test('an attempted linearization lists each state from the start, and why each remaining operation cannot come next', async () => {
+  const judgement = new RunningCheck({
     workload: { model: model! },
     checks: ['linearizable'],
     require: undefined,
@@ -56,7 +56,7 @@ test('an order lists each state from the start, and why each remaining operation
   });
 });
 
-test('each step lists the states that other orders of that length reach', () => {
+test('each step of a linearization lists the states that other orders of the same length reach', () => {
   const operation = (
     invoke: number,
     complete: number | null,

@@ -6,10 +6,10 @@
 import { ILLEGAL, type Model } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
 import type { CounterexampleDetails, OperationDetails } from '../../checkers/linearizable/linearizable.ts';
-import type { Order, Step } from './page/data.ts';
+import type { LinearizationOrder, OrderStep } from './page/data.ts';
 
 /** Operations for which null is a result. */
-const READS = ['read', 'get'];
+const READ_FUNCTIONS = ['read', 'get'];
 const MAX_ORDERS = 4;
 /** Limits on the order prefixes searched per step, and on the states listed. */
 const MAX_PREFIXES = 500;
@@ -18,10 +18,10 @@ const MAX_STATES = 8;
 export function ordersOf(
   { operations, configurations }: CounterexampleDetails,
   model: Model,
-): readonly Order[] {
+): readonly LinearizationOrder[] {
   const reachable = reachableStates(operations, model);
   return configurations.slice(0, MAX_ORDERS).map(({ linearized }) => {
-    const steps: Step[] = [];
+    const steps: OrderStep[] = [];
     let state: unknown = model.init();
     let left = [...operations];
     const add = (operation: number | undefined): void => {
@@ -33,7 +33,7 @@ export function ordersOf(
     for (const id of linearized) {
       const operation = left.find(({ invoke }) => invoke === id);
       if (operation === undefined) break;
-      const next = apply(model, state, operation);
+      const next = applyOperation(model, state, operation);
       if (next === ILLEGAL) break;
       state = next;
       left = left.filter((other) => other !== operation);
@@ -48,8 +48,8 @@ function stepOf(
   state: unknown,
   left: readonly OperationDetails[],
   model: Model,
-  reachable: Step['reachable'],
-): Step {
+  reachable: OrderStep['reachable'],
+): OrderStep {
   return {
     ...(operation !== undefined && { operation }),
     state: describeState(model, state),
@@ -63,7 +63,7 @@ function stepOf(
           why: `op ${first.invoke} completed before this operation began and must come first`,
         };
       }
-      if (apply(model, state, one) === ILLEGAL) {
+      if (applyOperation(model, state, one) === ILLEGAL) {
         return {
           operation: one.invoke,
           possible: false,
@@ -93,8 +93,8 @@ function mustComeBefore(
 function reachableStates(
   operations: readonly OperationDetails[],
   model: Model,
-): readonly Step['reachable'][] {
-  const layers: Step['reachable'][] = [];
+): readonly OrderStep['reachable'][] {
+  const layers: OrderStep['reachable'][] = [];
   let beginnings: readonly OrderPrefix[] = [{ state: model.init(), left: operations }];
   let more = false;
   const isSame = model.equal?.bind(model) ?? Object.is;
@@ -106,7 +106,7 @@ function reachableStates(
     for (const { state, left } of beginnings) {
       for (const one of left) {
         if (mustComeBefore(one, left) !== undefined) continue;
-        const after = apply(model, state, one);
+        const after = applyOperation(model, state, one);
         if (after === ILLEGAL) continue;
         const rest = left.filter((other) => other !== one);
         const name = rest.map(({ invoke }) => invoke).join(' ');
@@ -134,14 +134,14 @@ function describeState(model: Model, state: unknown): string {
 }
 
 /** Applies an operation to the model in the same way as `checkers/linearizable/operations.ts`. */
-function apply(model: Model, state: unknown, op: OperationDetails): unknown {
+function applyOperation(model: Model, state: unknown, op: OperationDetails): unknown {
   const { f, value, result, outcome, process } = op;
   const input = { f, process, ...(value !== null && { value }) };
   if (outcome === 'unknown') return model.step(state, input, undefined);
   const output =
     f === 'cas' && typeof result === 'boolean'
       ? { ok: result }
-      : READS.includes(op.f) || result !== null
+      : READ_FUNCTIONS.includes(op.f) || result !== null
         ? { value: result }
         : {};
   return model.step(state, input, output);

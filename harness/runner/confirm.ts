@@ -15,11 +15,11 @@ export function withOnlineConfirmation<T extends Pick<RunVerdict, 'verdict' | 'c
   const whole = judged.checks.find(({ checker }) => checker === seen?.checker);
   if (seen === undefined || whole?.verdict !== 'valid') return judged;
   const summary = `op ${seen.index}, ${seen.description}, was reported as a violation during the run, but the full check does not confirm it; this is a bug in Faultline, please report it`;
-  return withUnknown(judged, 'online', summary);
+  return withUnknownResult(judged, 'online', summary);
 }
 
 /** Adds an `unknown` check result if there is a `summary`. */
-export function withUnknown<T extends Pick<RunVerdict, 'verdict' | 'checks'>>(
+export function withUnknownResult<T extends Pick<RunVerdict, 'verdict' | 'checks'>>(
   judged: T,
   checker: string,
   summary: string | undefined,

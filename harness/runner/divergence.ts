@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
-import { runChunks } from '../../history/chunks.ts';
+import { readRunChunksSync } from '../../history/chunks.ts';
 
 export interface Divergence {
   /** 1-based line number. */
@@ -42,9 +42,9 @@ function readLines(file: string): AsyncIterator<string, undefined> {
   ]() as AsyncIterator<string, undefined>;
 }
 
-/** Copies each chunk, because a stream reads ahead and `runChunks` reuses its buffer. */
+/** Copies each chunk, because a stream reads ahead and `readRunChunksSync` reuses its buffer. */
 function* copiesOf(file: string): Generator<Buffer> {
-  for (const chunk of runChunks(file)) yield Buffer.from(chunk);
+  for (const chunk of readRunChunksSync(file)) yield Buffer.from(chunk);
 }
 
 async function nextLine(lines: AsyncIterator<string, undefined>): Promise<string | undefined> {

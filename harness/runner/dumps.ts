@@ -5,7 +5,7 @@ import { readSurroundings } from '../store/surroundings.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 /** Removes the dumps that explain nothing, such as that of a node that halted as expected after a disk fault. */
-export function dropNeedlessDumps(
+export function dropIrrelevantDumps(
   folder: string,
   { verdict, checks }: Pick<RunVerdict, 'verdict' | 'checks'>,
 ): void {

@@ -4,7 +4,7 @@ import { arch, availableParallelism, release, totalmem, type } from 'node:os';
 import type { ProgramVersion } from '../../systems/program.ts';
 
 /** Returns the version in Faultline's `package.json`. Works both from source and from the build. */
-export function version(): string {
+export function packageVersion(): string {
   for (const up of ['../../package.json', '../../../package.json']) {
     try {
       const { name, version } = JSON.parse(readFileSync(new URL(up, import.meta.url), 'utf8')) as {
@@ -21,7 +21,7 @@ export function version(): string {
 
 export function environment(programs: readonly ProgramVersion[] = []): Record<string, string> {
   const machine: Record<string, string> = {
-    faultline: version(),
+    faultline: packageVersion(),
     node: process.version,
     os: `${type()} ${release()} ${arch()}`,
     cores: String(availableParallelism()),

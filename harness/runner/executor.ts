@@ -11,14 +11,14 @@ import type { LiveControl } from './live.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 import type { SqlTask } from '../sql/task.ts';
 
-export interface Replaying {
+export interface ReplaySettings {
   /** The folder of the run that this one repeats exactly. Programs get its environment and paths. */
   readonly recording?: string | undefined;
   /** Gives programs this machine's variables where they differ from the recorded ones, instead of stand-ins. */
   readonly usesOwnVariables?: boolean | undefined;
 }
 
-export interface RunOptions extends Replaying {
+export interface RunOptions extends ReplaySettings {
   /** Parent directory of run folders. */
   readonly out: string;
   /** Whether `<out>/latest` points to this run. Defaults to true. */

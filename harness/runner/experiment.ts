@@ -14,7 +14,7 @@ import {
   type ManualFaults,
   type RecordedFault,
 } from '../../nemesis/index.ts';
-import type { Setting } from '../../nemesis/nemesis.ts';
+import type { NemesisContext } from '../../nemesis/nemesis.ts';
 import { Occurrences } from '../../nemesis/moments/occurrences.ts';
 import type { Invocation, SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
@@ -133,7 +133,7 @@ export async function experiment(
     const [happened] = await Promise.all([breaking, timeline.sleepUntil(start + plan.time, sooner)]);
     // Final reads are skipped if all nodes have ended, except in a simulation, where waiting is free and shows that the
     // system is stuck.
-    if (!signal.aborted && (timeline.isVirtual || !haveAllEnded(host))) {
+    if (!signal.aborted && (timeline.isVirtual || !haveAllNodesEnded(host))) {
       await untilAborted(load.drain(), signal, timeline);
       host.calm?.();
       if (host.hasExitedInRestart !== undefined)
@@ -173,7 +173,7 @@ function isWrite(request: Invocation): boolean {
   return !isRead(request) && !(request.object === 'stream' && ['open', 'poll', 'close'].includes(request.f));
 }
 
-function haveAllEnded(host: Host): boolean {
+function haveAllNodesEnded(host: Host): boolean {
   return host.nodes.every((node) => ['halted', 'exited'].includes(host.state(node)));
 }
 
@@ -187,7 +187,7 @@ function injectFaults(
     live,
     schedule = plan.schedule && inLanes(plan.schedule),
   }: ExperimentOptions & EventReporter,
-  { replies, clients }: Pick<Setting, 'replies' | 'clients'>,
+  { replies, clients }: Pick<NemesisContext, 'replies' | 'clients'>,
   onHand: (hand: ManualFaults) => void,
 ): Promise<readonly RecordedFault[]> {
   const start = timeline.now();
@@ -261,7 +261,7 @@ function createRunHandle(
  * Returns undefined for simulations, which must reproduce the unscattered runs of earlier releases and get their
  * variation elsewhere.
  */
-function scatterOf(plan: Plan, branching: Branching | undefined): Random | undefined {
+function scatterRandomOf(plan: Plan, branching: Branching | undefined): Random | undefined {
   return isSimulator(plan.host) ? undefined : randomOf(seedOf(plan, 'workload', 'times'), branching);
 }
 
@@ -269,7 +269,7 @@ function scatterOf(plan: Plan, branching: Branching | undefined): Random | undef
  * Returns whether final reads are retried until they contain all acknowledged appends. At a real-time isolation level,
  * a missing append is already a violation, so the read is not retried.
  */
-function awaitsAppends({ checks, isolation = 'strict-serializable' }: Plan): boolean {
+function retriesFinalReadsForAppends({ checks, isolation = 'strict-serializable' }: Plan): boolean {
   return checks.includes('durability') && !(checks.includes('transactions') && isRealTime(isolation));
 }
 
@@ -286,7 +286,7 @@ function makeLoad(
   const clientSeed = seedOf(plan, 'workload', CLIENTS);
   const branching = branchingOf(plan.branches, () => timeline.now());
   const drawn = workload.generator(plan.workload, randomOf(seedOf(plan, 'workload', 'workload'), branching));
-  const generator = awaitsAppends(plan) ? awaitingAppends(drawn) : drawn;
+  const generator = retriesFinalReadsForAppends(plan) ? awaitingAppends(drawn) : drawn;
   for (const { f, key, value } of operations ?? []) {
     generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
   }
@@ -297,7 +297,7 @@ function makeLoad(
     workload,
     source: operations
       ? new ScriptedSource(operations, generator.final(), generator)
-      : new GeneratedSource(generator, rate, scatterOf(plan, branching), burst),
+      : new GeneratedSource(generator, rate, scatterRandomOf(plan, branching), burst),
     clients,
     opTimeout,
     timeline,

@@ -97,7 +97,7 @@ async function finalReads(
   const read = async (): Promise<readonly Invocation[]> =>
     (await untilAborted(load.finalReads(settle, limit), signal, timeline)) ?? [];
   let unanswered = await read();
-  const { after, times } = readsAgain(plan);
+  const { after, times } = extraReadRounds(plan);
   if (unanswered.length === 0 && times > 0) await timeline.sleepUntil(timeline.now() + after, signal);
   for (let time = 0; time < times && unanswered.length === 0 && !signal.aborted; time++)
     unanswered = await read();
@@ -121,12 +121,12 @@ function stuckEntry(unanswered: readonly Invocation[], within: number): Entry {
 /** Returns how long the experiment can take if every final operation uses all its time, ms. */
 export function longestDuration(plan: Plan): number {
   const { time, workload } = plan;
-  const { after, times } = readsAgain(plan);
+  const { after, times } = extraReadRounds(plan);
   return time + workload.opTimeout + after + (2 + times) * (retryLimit(plan) + 2 * workload.opTimeout);
 }
 
 /** Returns the delay and the number of extra rounds of final reads that the plan's checks require. */
-function readsAgain({ checks }: Plan): { readonly after: number; readonly times: number } {
+function extraReadRounds({ checks }: Plan): { readonly after: number; readonly times: number } {
   const asked = checks.flatMap((check) => checkersByName[check].readsAgain ?? []);
   return {
     after: Math.max(0, ...asked.map(({ after }) => after)),

@@ -19,7 +19,7 @@ import { watchMachine } from './machine-load.ts';
 import { messageLine } from './message-line.ts';
 import { OnlineRecorder } from './online-recorder.ts';
 import { RealTime } from './real-time.ts';
-import { recordReached } from './reached.ts';
+import { recordMark } from './reached.ts';
 import type { ExecutionResult, RunOptions } from './executor.ts';
 import { seedOf } from './seeds.ts';
 import { OnlineThread } from '../judge/online-thread.ts';
@@ -30,7 +30,7 @@ import { StatementLog } from './statement-log.ts';
 
 type StartHost = (system: SystemTraits, options: HostOptions, plan: Plan) => Promise<Host>;
 
-export async function realRun(
+export async function runInRealTime(
   startHost: StartHost,
   plan: Plan,
   folder: RunFolder,
@@ -126,7 +126,7 @@ export async function realRun(
       },
       signal: options.signal,
       marks: plan.require.marks ?? [],
-      onMark: (mark, node) => recordReached(history, mark, node),
+      onMark: (mark, node) => recordMark(history, mark, node),
       onStatus: (node, status) => {
         if (recordsStatuses(plan)) history.record(statusEntry(node, 'up', status));
       },

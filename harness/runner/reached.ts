@@ -6,12 +6,12 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { Recorder } from '../../history/recorder.ts';
 import type { Host } from '../hosts/host.ts';
 
-export function recordReached(history: Recorder, mark: string, node: NodeId): void {
+export function recordMark(history: Recorder, mark: string, node: NodeId): void {
   history.record({ process: 'host', type: 'info', f: 'reached', node, value: mark });
 }
 
 /** Records each required mark when it is first reached. Only for hosts that are idle until the experiment starts. */
-export function watchRequired(
+export function watchRequiredMarks(
   marks: readonly string[],
   host: Pick<Host, 'reached'>,
   history: Recorder,
@@ -19,7 +19,7 @@ export function watchRequired(
 ): void {
   for (const mark of marks) {
     void host.reached(mark, signal).then((node) => {
-      if (node !== undefined) recordReached(history, mark, node);
+      if (node !== undefined) recordMark(history, mark, node);
     });
   }
 }

@@ -8,7 +8,7 @@ import type { TraceListener } from '../hosts/sim/draws.ts';
 import { workloadNamed, type Plan } from '../plan/index.ts';
 import { systemOf } from '../programs/system-of.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { Judgement } from '../judge/judge.ts';
+import { RunningCheck } from '../judge/judge.ts';
 import { CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { planJudgeOptions } from '../judge/plan-options.ts';
 import { withOnlineConfirmation } from './confirm.ts';
@@ -62,7 +62,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     onEvent: undefined,
   });
   const ops = history?.ops ?? [];
-  const judgement = new Judgement({
+  const judgement = new RunningCheck({
     ...planJudgeOptions(plan, await systemOf(plan.system), await workloadNamed(plan.workload)),
     timeout: checkTimeout,
     measured,

@@ -12,13 +12,13 @@ import type { ProgramVersion } from '../../systems/program.ts';
 import { isSystemPath, shownSystem, systemPathFor } from '../hosts/system.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { nodeNames, runsPrograms, stringifyPlan, workloadNamed, type Plan } from '../plan/index.ts';
-import { aboutText } from '../store/about-run.ts';
+import { metadataText } from '../store/about-run.ts';
 import { createRunFolder, type RunFolder } from '../store/run-folder.ts';
 import { followUpCommands } from '../store/follow-up-commands.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { environment, version } from './environment.ts';
-import { withOnlineConfirmation, withUnknown } from './confirm.ts';
-import { dropNeedlessDumps, unwindRun } from './dumps.ts';
+import { environment, packageVersion } from './environment.ts';
+import { withOnlineConfirmation, withUnknownResult } from './confirm.ts';
+import { dropIrrelevantDumps, unwindRun } from './dumps.ts';
 import { recordInputs } from './inputs.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
@@ -41,7 +41,7 @@ async function executorOf(start: HostStart): Promise<RunExecutor> {
     case 'sandbox':
       return (await import('./sandboxed-run.ts')).inSandbox;
     case 'direct': {
-      const { realRun } = await import('./process-run.ts');
+      const { runInRealTime: realRun } = await import('./process-run.ts');
       return (...run) => realRun((_system, options) => start.host(options), ...run);
     }
   }
@@ -78,7 +78,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     format: __,
     changes: ___,
     ...judged
-  } = withUnknown(withOnlineConfirmation(seen, checked), 'lockstep', abandoned);
+  } = withUnknownResult(withOnlineConfirmation(seen, checked), 'lockstep', abandoned);
   const explanation = await explainFile(
     folder.history,
     judged.checks as readonly CheckResult[],
@@ -98,18 +98,18 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     ...judged,
     checks: await withStatements(checks, folder.history),
     findings: storedFindings(result, options.known),
-    rate: paceOf(plan),
+    rate: plannedRateOf(plan),
     expect: plan.expect,
-    met: meetsExpectation(result, plan, options.known) || isAllowed(judged.verdict, interrupted, plan),
+    met: meetsExpectation(result, plan, options.known) || isUnknownAllowed(judged.verdict, interrupted, plan),
     interrupted,
-    seen: seen === undefined ? null : recordedAs(seen),
+    seen: seen === undefined ? null : recordedViolation(seen),
     explanation: explanation === undefined ? null : { ...explanation, sentences: [...explanation.sentences] },
     environment: environment(programs),
     reproduce: [...followUpCommands(folder, options.reproduce(folder.path))],
   };
   // Delete the nodes' data after a valid run of a program: it is large, and useful only for explaining a failure.
   if (runsPrograms(plan.host) && judged.verdict === 'valid') folder.dropData(nodeNames(plan));
-  dropNeedlessDumps(folder.path, verdict);
+  dropIrrelevantDumps(folder.path, verdict);
   if (options.unwinds !== false) await unwindRun(folder.path);
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   options.onEvent({ kind: 'judged', verdict, folder: folder.path });
@@ -131,7 +131,7 @@ export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recor
   const module = isSystemPath(name)
     ? { fromFolder: systemPathFor(name, folder.path), fromProject: shownSystem(name) }
     : undefined;
-  folder.write(folder.about, aboutText(version(), module));
+  folder.write(folder.about, metadataText(packageVersion(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
   recordProject(plan, folder.path);
   const nodes = nodeNames(plan);
@@ -154,16 +154,25 @@ export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recor
 }
 
 /** Returns the requested rate, or null if the rate is unlimited or the plan lists operations with their times. */
-function paceOf({ workload }: Plan): number | null {
+function plannedRateOf({ workload }: Plan): number | null {
   return workload.operations === undefined && workload.rate !== Infinity ? workload.rate : null;
 }
 
 /** Returns whether the plan accepts an `unknown` verdict. An interrupted run proves nothing and is never accepted. */
-function isAllowed(verdict: RunVerdict['verdict'], interrupted: boolean, { onUnknown }: Plan): boolean {
+function isUnknownAllowed(
+  verdict: RunVerdict['verdict'],
+  interrupted: boolean,
+  { onUnknown }: Plan,
+): boolean {
   return verdict === 'unknown' && onUnknown === 'pass' && !interrupted;
 }
 
 /** Omits the explanation, which the check of the full history supplies. */
-function recordedAs({ checker, key, index, description }: SeenViolation): NonNullable<RunVerdict['seen']> {
+function recordedViolation({
+  checker,
+  key,
+  index,
+  description,
+}: SeenViolation): NonNullable<RunVerdict['seen']> {
   return { checker, key, index, description };
 }

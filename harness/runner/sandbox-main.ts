@@ -16,7 +16,7 @@ import { RunFolder } from '../store/run-folder.ts';
 import type { LiveControl, RunHandle } from './live.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { RunExecutor, RunOptions } from './executor.ts';
-import { realRun } from './process-run.ts';
+import { runInRealTime } from './process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { sandboxRunOf, sandboxStartOf, upgradesIn } from './sandbox-run-of.ts';
 
@@ -79,9 +79,9 @@ async function startHost(
   });
 }
 
-const onPrograms: RunExecutor = (plan, folder, options) => {
+const programExecutor: RunExecutor = (plan, folder, options) => {
   const run = sandboxRunOf(plan, folder.path, options);
-  return realRun((...given) => startHost(...given, run, options), plan, folder, options);
+  return runInRealTime((...given) => startHost(...given, run, options), plan, folder, options);
 };
 
 async function executeRequest({
@@ -105,7 +105,9 @@ async function executeRequest({
   };
   try {
     const running =
-      hosts[plan.host].runs === 'maelstrom' ? (await import('./stdio-run.ts')).onTracedStdio : onPrograms;
+      hosts[plan.host].runs === 'maelstrom'
+        ? (await import('./stdio-run.ts')).onTracedStdio
+        : programExecutor;
     const ending = await running(plan, new RunFolder(folder), {
       out: folder,
       signal: stopController.signal,

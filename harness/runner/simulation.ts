@@ -15,7 +15,7 @@ import { workloadNamed, type Plan } from '../plan/index.ts';
 import type { RunEvent } from './events.ts';
 import { experiment, hostEntry, type RunContext } from './experiment.ts';
 import { longestDuration } from './final-phase.ts';
-import { watchRequired } from './reached.ts';
+import { watchRequiredMarks } from './reached.ts';
 import { seedOf } from './seeds.ts';
 import { OnlineRecorder } from './online-recorder.ts';
 
@@ -134,7 +134,7 @@ export async function runInVirtualTime(
 ): Promise<Pick<SimulationEnding, 'schedule' | 'virtual' | 'seen'>> {
   const { host, timeline, history } = stage;
   const over = new AbortController();
-  watchRequired(plan.require.marks ?? [], host, history, AbortSignal.any([signal, over.signal]));
+  watchRequiredMarks(plan.require.marks ?? [], host, history, AbortSignal.any([signal, over.signal]));
   onEvent?.({ kind: 'up', ms: timeline.now() });
   const limit = longestDuration(plan) + MARGIN_MS;
   try {

@@ -10,7 +10,7 @@ import type { NodeId, ProgramStatus } from '../../systems/contract.ts';
 import type { Entry, Recorder } from '../../history/recorder.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import type { Plan } from '../plan/index.ts';
-import { statusesOf } from '../programs/chosen-invariants.ts';
+import { statusSettingsOf } from '../programs/chosen-invariants.ts';
 import type { Host } from '../hosts/host.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 
@@ -54,7 +54,7 @@ export function recordsStatuses({ checks, traceStatus }: Plan): boolean {
 
 /** Returns whether invariants depend on frequent requests. They do not if the nodes print every change. */
 export function needsFrequentPolls({ checks, system }: Plan): boolean {
-  const statuses = statusesOf(system.described ?? system.extension);
+  const statuses = statusSettingsOf(system.described ?? system.extension);
   const isPrinted =
     statuses.length > 0 && statuses.every((status) => ownProperty(status, 'log') !== undefined);
   return checks.includes('invariants') && !isPrinted;

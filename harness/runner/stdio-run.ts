@@ -5,7 +5,7 @@ import { startStdioHost } from '../hosts/stdio/host.ts';
 import { LineFile } from './line-file.ts';
 import { recordedInLockstep } from './lockstep-run.ts';
 import { messageLine } from './message-line.ts';
-import { realRun } from './process-run.ts';
+import { runInRealTime } from './process-run.ts';
 import type { ExecutionResult, RunExecutor } from './executor.ts';
 import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 
@@ -43,7 +43,7 @@ async function withNodes(
   };
   try {
     if (mode === 'lockstep messages') return await recordedInLockstep(plan, folder, options, listeners);
-    return await realRun(
+    return await runInRealTime(
       (_system, { now = () => performance.now(), ...host }) =>
         startStdioHost({
           ...host,

@@ -9,7 +9,7 @@ import type { Plan } from '../plan/index.ts';
 import { inheritedBy } from '../plan/inherit-field.ts';
 import { isWithin, locateProject, projectOf, withFolderReplaced } from '../store/project.ts';
 import { readSurroundings, writeSurroundings, type Surroundings } from '../store/surroundings.ts';
-import type { Replaying } from './executor.ts';
+import type { ReplaySettings } from './executor.ts';
 
 type EnvironmentVariables = Readonly<Record<string, string>>;
 
@@ -18,7 +18,7 @@ interface PlanAndEnvironment {
   readonly env: EnvironmentVariables;
 }
 
-interface RunLocation extends Replaying {
+interface RunLocation extends ReplaySettings {
   /** The new run's folder. */
   readonly folder: string;
   /** Whether the programs run under the tracer. */
@@ -38,7 +38,7 @@ export function recordSurroundings(
   place: RunLocation,
 ): PlanAndEnvironment & { readonly alias?: FolderAlias } {
   const { folder, isTraced, usesOwnVariables } = place;
-  const { recorded, project, alias } = placeProject(planFolderOf(plan), place);
+  const { recorded, project, alias } = locateProjectFor(planFolderOf(plan), place);
   const shown = replaceFolder({ plan, env }, alias);
   // A recording lists its variables, also if it was made before plans could.
   const inherited = recorded?.environment ? shown.env : variablesMatching(shown.env, inheritedBy(plan));
@@ -51,13 +51,17 @@ export function recordSurroundings(
 
 /** For a run outside a sandbox, records only where the project is. */
 export function recordProject(plan: Plan, folder: string): void {
-  const { project } = placeProject(planFolderOf(plan), { folder, isTraced: false });
+  const { project } = locateProjectFor(planFolderOf(plan), { folder, isTraced: false });
   if (project !== undefined) writeSurroundings(folder, { project });
 }
 
 /** Like `recordSurroundings`, for the seeds of a command that runs in `cwd`, and whose results are in `folder`. */
-export function surroundCommand(cwd: string, folder: string, replaying: Replaying): CommandSurroundings {
-  const { recorded, project, alias } = placeProject(cwd, { ...replaying, folder, isTraced: true });
+export function recordCommandSurroundings(
+  cwd: string,
+  folder: string,
+  replaying: ReplaySettings,
+): CommandSurroundings {
+  const { recorded, project, alias } = locateProjectFor(cwd, { ...replaying, folder, isTraced: true });
   const { env, record } = tracedEnvironment(replaceFolder(sandboxEnvironment(), alias), {
     recorded: recorded?.environment,
     usesOwnVariables: replaying.usesOwnVariables,
@@ -72,7 +76,7 @@ export function surroundCommand(cwd: string, folder: string, replaying: Replayin
 }
 
 /** Returns whether a replay of `recording` on this machine gets a stand-in for some variable. */
-export function hasStandIns(recording: string): boolean {
+export function usesPlaceholderValues(recording: string): boolean {
   const recorded = readSurroundings(recording)?.environment;
   const [usual, own] = [false, true].map((usesOwnVariables) =>
     JSON.stringify(tracedEnvironment(sandboxEnvironment(), { recorded, usesOwnVariables }).env),
@@ -80,7 +84,7 @@ export function hasStandIns(recording: string): boolean {
   return usual !== own;
 }
 
-function placeProject(
+function locateProjectFor(
   inside: string | undefined,
   { folder, isTraced, recording }: RunLocation,
 ): Pick<Surroundings, 'project'> & { recorded: Surroundings | undefined; alias: FolderAlias | undefined } {
@@ -89,7 +93,7 @@ function placeProject(
   const project = inside === undefined ? undefined : projectOf(inside, realpathSync(folder), root);
   const shownAs = recorded?.project?.shownAs;
   const alias =
-    isTraced && project !== undefined && shownAs !== undefined && canShow(project.path, shownAs, folder)
+    isTraced && project !== undefined && shownAs !== undefined && isAliasSafe(project.path, shownAs, folder)
       ? { path: project.path, shownAs }
       : undefined;
   return { recorded, project: project && { ...project, ...alias }, alias };
@@ -103,7 +107,7 @@ function planFolderOf({ system, workload }: Plan): string | undefined {
 }
 
 /** The alias must not hide anything that the run needs. */
-function canShow(path: string, shownAs: string, folder: string): boolean {
+function isAliasSafe(path: string, shownAs: string, folder: string): boolean {
   const needed = [path, folder, process.execPath, fileURLToPath(import.meta.url)];
   return !isWithin(shownAs, path) && !needed.some((each) => isWithin(each, shownAs));
 }

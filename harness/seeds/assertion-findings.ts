@@ -4,7 +4,7 @@ import { kindOfQuote } from '../../checkers/run/log-template.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ASSERTIONS_FILE } from '../hosts/lockstep/protocol.ts';
-import { linesOf } from '../judge/logs.ts';
+import { readLogLines } from '../judge/logs.ts';
 import type { SeedFinding } from './engine.ts';
 
 /** `lines` is the SDK's output. */
@@ -21,5 +21,5 @@ export function assertionFindings(lines: Iterable<string>): readonly SeedFinding
 /** `folder` is that of a run under the tracer. */
 export function assertionFindingsIn(folder: string): readonly SeedFinding[] {
   const file = join(folder, ASSERTIONS_FILE);
-  return existsSync(file) ? assertionFindings(linesOf(folder, file)) : [];
+  return existsSync(file) ? assertionFindings(readLogLines(folder, file)) : [];
 }

@@ -112,7 +112,7 @@ test.each<[string, TracerEnd | number, string, string[]]>([
   expect(signatures(end, output)).toEqual(expected);
 });
 
-test('a command that passes has no finding, whatever it prints, unless crashes are asked to fail it', () => {
+test('a command that passes has no finding, whatever it prints, unless printed crashes are set to fail it', () => {
   const output = `${TRACEBACK}${PANIC}--- FAIL: TestExpected (0.00s)\nok\n`;
   expect(signatures(0, output)).toEqual([]);
   expect(signatures(0, output, true)).toEqual(['crash: panic: index out of range [#]']);

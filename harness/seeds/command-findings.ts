@@ -4,7 +4,7 @@ import { crashReportsIn, type CrashReport } from '../../checkers/run/crash-repor
 import { shownLine } from '../../checkers/run/log-lines.ts';
 import { kindOfQuote } from '../../checkers/run/log-template.ts';
 import type { TracerEnd } from '../hosts/lockstep/protocol.ts';
-import { linesOf } from '../judge/logs.ts';
+import { readLogLines } from '../judge/logs.ts';
 import { milliseconds } from '../words/text.ts';
 import { assertionFindingsIn } from './assertion-findings.ts';
 import type { SeedFinding } from './engine.ts';
@@ -25,7 +25,7 @@ export interface CommandOutcome {
 }
 
 /** Returns the lines of the output. It is called for each pass. */
-type Output = () => Iterable<string>;
+type OutputLines = () => Iterable<string>;
 
 /** Matches a line that may say why a program exits with an error, but not a frame of a stack trace. */
 const ERROR_LINE = /^(?!\s|\S+\(.*\)$|SUMMARY: |==\d+==).*(?:error|exception|fatal|fail|assert|panic|abort)/i;
@@ -40,7 +40,7 @@ export function outcomeOf(
   timeout: number,
   failOnCrash: boolean,
 ): CommandOutcome {
-  const output = (): Iterable<string> => linesOf(folder, outputFile);
+  const output = (): Iterable<string> => readLogLines(folder, outputFile);
   const reason = describeEnd(end, timeout);
   const assertions = assertionFindingsIn(folder);
   // A crash in this output may be the result of a refused system call.
@@ -82,7 +82,7 @@ function crashFinding({ text, template }: CrashReport): SeedFinding {
 }
 
 /** Returns at least one finding for a command that has failed. */
-function failureFindings(end: TracerEnd, timeout: number, output: Output): readonly SeedFinding[] {
+function failureFindings(end: TracerEnd, timeout: number, output: OutputLines): readonly SeedFinding[] {
   const failed = failedTestsIn(withoutColors(output()));
   const tests = failed.tests.map(testFinding);
   const crashes = crashReportsIn(output());
@@ -94,7 +94,7 @@ function failureFindings(end: TracerEnd, timeout: number, output: Output): reado
   // Failed tests explain an exit code, but not a signal.
   if (end.kind === 'exited' && end.code < 128 && tests.length > 0 && failed.isComplete)
     return [...tests, ...crashes.map(crashFinding)];
-  const { last, complaint, count } = endOf(withoutColors(output()));
+  const { last, complaint, count } = lastAndErrorLines(withoutColors(output()));
   const crash = crashes.at(-1);
   const isFatal =
     crash !== undefined &&
@@ -128,22 +128,22 @@ function callsIn(reason: string): string {
   return calls.length === 0 ? kindOfQuote(reason) : [...new Set(calls)].sort().join(', ');
 }
 
-interface Line {
+interface NumberedLine {
   readonly text: string;
   readonly number: number;
 }
 
 /** Whether a complaint precedes a crash report or is a part of it. */
-function belongsTo({ text, number }: Line, crash: CrashReport): boolean {
+function belongsTo({ text, number }: NumberedLine, crash: CrashReport): boolean {
   return number <= crash.line + 1 || crash.text.includes(text);
 }
 
-function endOf(lines: Iterable<string>): {
+function lastAndErrorLines(lines: Iterable<string>): {
   last: string | undefined;
-  complaint: Line | undefined;
+  complaint: NumberedLine | undefined;
   count: number;
 } {
-  const tail: Line[] = [];
+  const tail: NumberedLine[] = [];
   let count = 0;
   for (const text of lines) {
     count++;

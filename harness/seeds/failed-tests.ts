@@ -7,7 +7,7 @@ export interface FailedTest {
   cause: string | undefined;
 }
 
-interface Runner {
+interface RunnerFormat {
   /** Matches the line that reports a failure. The groups are the test's name and, optionally, the cause. */
   readonly failure: RegExp;
   /** Matches the line with the cause, if it comes shortly before or after. The first group is the cause. */
@@ -26,7 +26,7 @@ export interface FailedTests {
 const GO_LOG = /^ +([\w.-]+\.go:\d+: .*)/;
 const EXCEPTION_LINE = /^\s*((?:[\w.$]*(?:Error|Exception|Failure)\b|panic: ).*)/;
 
-const RUNNERS: readonly Runner[] = [
+const RUNNER_FORMATS: readonly RunnerFormat[] = [
   // Go prints a test's log before the result with -v, and otherwise after it.
   { failure: /--- FAIL: (\S+) \(/, before: GO_LOG, after: GO_LOG, end: /^FAIL$/ },
   // unittest, pytest
@@ -60,7 +60,7 @@ const RUNNERS: readonly Runner[] = [
   { failure: /^\t *\d+ - (.+?) \((?!Disabled\)|Skipped\))([A-Za-z_ ]+)\)(?: [^(]*)?$/, end: /^/ },
 ];
 
-const ANY_FAILURE = new RegExp(RUNNERS.map(({ failure }) => failure.source).join('|'));
+const ANY_FAILURE = new RegExp(RUNNER_FORMATS.map(({ failure }) => failure.source).join('|'));
 /** Matches the start of a test or the result of a successful one, which end the previous test's lines. */
 const TEST_BOUNDARY = /^(?:=== (?:RUN|CONT|NAME) |\s*--- (?:PASS|SKIP): |\[ RUN {6}\] |\s*ok\b)/;
 /** Printed for each test program that fails, when `go test` or `cargo test` has built several. */
@@ -74,12 +74,14 @@ export function failedTestsIn(output: Iterable<string>): FailedTests {
   let recent: string[] = [];
   let open: { readonly test: FailedTest; readonly after: RegExp } | undefined;
   /** The runner that has reported a failure and not yet ended. */
-  let running: Runner | undefined;
+  let running: RunnerFormat | undefined;
   let hasEnded = false;
   let isComplete = true;
   for (const whole of output) {
     const line = whole.slice(0, MAX_LINE_LENGTH).trimEnd();
-    const runner = ANY_FAILURE.test(line) ? RUNNERS.find(({ failure }) => failure.test(line)) : undefined;
+    const runner = ANY_FAILURE.test(line)
+      ? RUNNER_FORMATS.find(({ failure }) => failure.test(line))
+      : undefined;
     const [, name = '', given] = runner?.failure.exec(line) ?? [];
     // Some runners list the failures again after their end.
     if (runner !== undefined && !(hasEnded && tests.has(name))) running = runner;

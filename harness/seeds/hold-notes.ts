@@ -5,10 +5,10 @@ import { plural } from '../words/text.ts';
 import { DROP_REASONS, type HoldsDropped } from './sound-run.ts';
 
 export class HoldNotes {
-  readonly #dropped = new Map<HoldsDropped, number>();
+  readonly #droppedCounts = new Map<HoldsDropped, number>();
   readonly #compilers = new Set<string>();
   readonly #isListed: boolean;
-  #unmatched: readonly string[] | undefined;
+  #unmatchedNames: readonly string[] | undefined;
   #hasHeld = false;
 
   constructor(options: HoldOptions | undefined) {
@@ -16,24 +16,24 @@ export class HoldNotes {
   }
 
   add(summary: HoldSummary | undefined, dropped: HoldsDropped | undefined): void {
-    if (dropped !== undefined) this.#dropped.set(dropped, (this.#dropped.get(dropped) ?? 0) + 1);
+    if (dropped !== undefined) this.#droppedCounts.set(dropped, (this.#droppedCounts.get(dropped) ?? 0) + 1);
     for (const compiler of summary?.compilers ?? []) this.#compilers.add(compiler);
     this.#hasHeld ||= (summary?.count ?? 0) > 0 || dropped !== undefined;
     const unmatched = summary?.unmatched;
     if (unmatched !== undefined)
-      this.#unmatched = unmatched.filter((name) => this.#unmatched?.includes(name) ?? true);
+      this.#unmatchedNames = unmatched.filter((name) => this.#unmatchedNames?.includes(name) ?? true);
   }
 
   /** Set if `--holds-in` or `--holds-from` had no effect in any seed, so that the seeds have not tested what was meant. */
   get mistake(): string | undefined {
-    if (!this.#isListed || this.#hasHeld) return unmatchedText('--holds-in', this.#unmatched);
+    if (!this.#isListed || this.#hasHeld) return unmatchedText('--holds-in', this.#unmatchedNames);
     return '--holds-from: none of the holds took place; they apply only to the binary for which they were saved';
   }
 
   get lines(): string[] {
     const compilers = [...this.#compilers].sort().join(', ');
     return [
-      ...[...this.#dropped].map(
+      ...[...this.#droppedCounts].map(
         ([why, seeds]) => `${plural(seeds, 'seed')} ran without holds, because ${DROP_REASONS[why]}.`,
       ),
       ...(compilers === ''

@@ -68,7 +68,7 @@ test('a known finding stops neither the campaign nor its test', async () => {
   });
 });
 
-test('unknown runs stop the loop only when no verdict is possible any more', async () => {
+test('unknown runs stop the seed loop only when no other verdict is possible any more', async () => {
   const firstSeeds =
     (count: number) =>
     ({ seed }: TestCase) =>
@@ -109,7 +109,7 @@ test('for any mix of results, a valid verdict means that every finding is known 
   );
 });
 
-test('an error of the engine rejects the loop', async () => {
+test('an error in the engine rejects the promise of the seed loop', async () => {
   await expect(
     loop(() => {
       throw new Error('the tracer failed');

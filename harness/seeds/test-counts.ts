@@ -5,7 +5,7 @@ export interface TestCounts {
   readonly skipped: number;
 }
 
-interface Report {
+interface SummaryFormat {
   readonly line: RegExp;
   counts(match: RegExpExecArray): Partial<TestCounts>;
 }
@@ -19,7 +19,7 @@ const fromWords = ([text]: RegExpExecArray): TestCounts => ({
 const passedIn = ([, number]: RegExpExecArray): Partial<TestCounts> => ({ passed: Number(number) });
 const skippedIn = ([, number]: RegExpExecArray): Partial<TestCounts> => ({ skipped: Number(number) });
 
-const REPORTS: readonly Report[] = [
+const SUMMARY_FORMATS: readonly SummaryFormat[] = [
   // Rust, pytest, Jest and Vitest
   { line: /^test result: ok\. \d+ passed;.*/, counts: fromWords },
   { line: /^(?:=+ )?\d+ (?:passed|skipped|xfailed|xpassed|deselected)\b.* in [\d.]+s\b/, counts: fromWords },
@@ -80,7 +80,7 @@ export function testCountsIn(output: Iterable<string>): TestCounts | undefined {
       [unittest, hasUnittestPass] = [undefined, false];
     } else {
       hasUnittestPass ||= UNITTEST_PASS.test(line);
-      for (const report of REPORTS) if ((match = report.line.exec(line))) add(report.counts(match));
+      for (const report of SUMMARY_FORMATS) if ((match = report.line.exec(line))) add(report.counts(match));
     }
   }
   return total;

@@ -22,7 +22,7 @@ export class BuildError extends Error {
   override readonly name = 'BuildError';
 }
 
-interface Runner {
+interface TestRunner {
   /** Returns the command that makes the tool start `recorder` with each program and its arguments. */
   withRecorder(argv: readonly string[], recorder: string): readonly string[];
   /** The variables that the tool sets for its programs. */
@@ -31,7 +31,7 @@ interface Runner {
   readonly reportingSkips: (args: readonly string[]) => readonly string[];
 }
 
-const GO_RUNNER: Runner = {
+const GO_RUNNER: TestRunner = {
   withRecorder([go, verb, ...rest], recorder) {
     // `-C` must come first.
     const first = rest[0] === '-C' ? 2 : rest[0]?.startsWith('-C=') === true ? 1 : 0;
@@ -45,7 +45,7 @@ const GO_RUNNER: Runner = {
       ? ['-test.v=true', ...args.filter((arg) => arg !== '-test.v=test2json')]
       : args,
 };
-const CARGO_RUNNER: Runner = {
+const CARGO_RUNNER: TestRunner = {
   withRecorder(argv, recorder) {
     const setting = `target.'cfg(all())'.runner = ${JSON.stringify(['sh', recorder])}`;
     return argv.toSpliced(verbIndex(argv) + 1, 0, '--config', setting);
@@ -66,7 +66,7 @@ const TEMPORARY_ARGUMENT = /^-test\.(?:gocoverdir|coverprofile|testlogfile)=/;
 
 const verbIndex = (argv: readonly string[]): number => (argv[1]?.startsWith('+') === true ? 2 : 1);
 
-function runnerOf(argv: readonly string[]): Runner | undefined {
+function runnerOf(argv: readonly string[]): TestRunner | undefined {
   const [tool, verb] = [basename(argv[0]!), argv[verbIndex(argv)]];
   if (verb !== 'test' && verb !== 'run') return undefined;
   return tool === 'go' ? GO_RUNNER : tool === 'cargo' ? CARGO_RUNNER : undefined;
@@ -119,7 +119,7 @@ export async function buildTests(
   }
 }
 
-function readRecord(folder: string, { variables, reportingSkips }: Runner) {
+function readRecord(folder: string, { variables, reportingSkips }: TestRunner) {
   const read = (name: string): string[] => readFileSync(join(folder, name), 'utf8').split('\0').slice(0, -1);
   const [cwd = '', path = '', ...args] = read('command');
   const program = join(folder, 'program');

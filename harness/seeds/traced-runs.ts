@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import type { CommandOptions } from '../hosts/lockstep/command.ts';
 import { keepTracers, OUTPUT_FILE, runInLockstep, type TracerSummary } from '../hosts/lockstep/index.ts';
-import type { Replaying } from '../runner/executor.ts';
-import { surroundCommand, type CommandSurroundings } from '../runner/surroundings.ts';
+import type { ReplaySettings } from '../runner/executor.ts';
+import { recordCommandSurroundings, type CommandSurroundings } from '../runner/surroundings.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { describeFailure } from '../words/failure-cause.ts';
 import type { RunSettings } from './engine.ts';
@@ -25,7 +25,7 @@ export interface TracedRun extends TracerSummary {
   readonly dropped?: HoldsDropped | undefined;
 }
 
-export interface TracedOptions extends Replaying {
+export interface TracedOptions extends ReplaySettings {
   /** The folder in which each run gets a temporary one. */
   readonly parent: string;
   /** The working directory. Defaults to that of the harness. */
@@ -42,7 +42,7 @@ type RunCallback<T> = (run: TracedRun) => T | Promise<T>;
 type RunOnce = (holds: HoldOptions | undefined, isShown: boolean, dumps?: boolean) => Promise<TracedRun>;
 
 /** What one run does differently from the others of its seed. */
-type Variation = Pick<CommandOptions, 'branches' | 'coverage' | 'timeout' | 'tools'>;
+type RunVariation = Pick<CommandOptions, 'branches' | 'coverage' | 'timeout' | 'tools'>;
 
 export interface TracedRuns {
   /** What the user should know about the holds of the seeds so far. */
@@ -62,7 +62,7 @@ export interface TracedRuns {
     holds: HoldOptions | undefined,
     signal: AbortSignal | undefined,
     use: RunCallback<T>,
-    variation?: Variation,
+    variation?: RunVariation,
   ): Promise<T>;
   close(): Promise<void>;
 }
@@ -72,7 +72,7 @@ export function tracedRuns(
   { parent, cwd, onOutput, dumps, ...replaying }: TracedOptions,
 ): TracedRuns {
   makeFolder(parent);
-  const surroundings = surroundCommand(cwd ?? process.cwd(), parent, replaying);
+  const surroundings = recordCommandSurroundings(cwd ?? process.cwd(), parent, replaying);
   const { env, alias } = surroundings;
   const options = {
     timeout: settings.timeout,
@@ -91,7 +91,7 @@ export function tracedRuns(
     seed: number,
     signal: AbortSignal | undefined,
     work: (once: RunOnce) => Promise<T>,
-    variation?: Variation,
+    variation?: RunVariation,
   ): Promise<T> {
     const folders: string[] = [];
     try {

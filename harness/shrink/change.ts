@@ -131,7 +131,7 @@ export function withTimes(plan: Plan, moved: (time: number) => number): Plan {
 }
 
 /** Returns the sorted, distinct times of the listed operations and of fault starts and ends. */
-export function momentsOf({ workload, schedule }: Plan): readonly number[] {
+export function eventTimesOf({ workload, schedule }: Plan): readonly number[] {
   const times = [
     ...(workload.operations ?? []).map(({ at }) => at),
     ...(schedule ?? []).flatMap(({ at, until }) => [at, until]),

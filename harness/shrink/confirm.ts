@@ -5,7 +5,7 @@ import { defaultHost } from '../plan/host-of.ts';
 import type { Catalogue } from '../plan/index.ts';
 import { trialOf } from '../trial/index.ts';
 import type { ShrinkResult } from './shrink.ts';
-import { findingLike } from './violation.ts';
+import { matchingFinding } from './violation.ts';
 
 export interface RealTimeConfirmation {
   readonly host: string;
@@ -31,7 +31,7 @@ export async function confirmInRealTime(
     const run = await trialOf(real).run(real, { signal });
     if (signal.aborted) break;
     runs++;
-    if (findingLike(run, violation) !== undefined) shown++;
+    if (matchingFinding(run, violation) !== undefined) shown++;
   }
   return runs === 0 ? undefined : { host, runs, shown };
 }

@@ -9,12 +9,12 @@ import { formatProblems, loadCatalogue, loadPlan, type Catalogue } from '../plan
 import type { Op } from '../../history/op.ts';
 import { readHistory } from '../../history/reader.ts';
 import { runPlan, type RunOutcome } from '../runner/run.ts';
-import { pointLatest, RunFolder } from '../store/run-folder.ts';
+import { updateLatestLink, RunFolder } from '../store/run-folder.ts';
 import { trialOf } from '../trial/index.ts';
 import { confirmInRealTime } from './confirm.ts';
 import { reportOf, type ShrinkReport } from './report.ts';
 import type { ShrinkResult } from './shrink.ts';
-import { findingLike, violationText } from './violation.ts';
+import { matchingFinding, violationText } from './violation.ts';
 
 export interface RecordOptions {
   /** The parent directory of run folders. */
@@ -37,7 +37,7 @@ export async function recordShrunk(shrunk: ShrinkResult, options: RecordOptions)
   const { recording } = shrunk.smallest.run;
   if (recording === undefined || !existsSync(recording.folder)) return recordAgain(shrunk, options, signal);
   const folder = new RunFolder(recording.folder);
-  pointLatest(resolve(out), folder.path);
+  updateLatestLink(resolve(out), folder.path);
   const confirmation = await confirmInRealTime(shrunk, confirmations, catalogue, signal);
   const report = { ...reportOf(shrunk), ...(confirmation && { confirmation }) };
   folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
@@ -61,7 +61,7 @@ async function recordAgain(
   folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
   if (outcome.verdict.interrupted) return { ...outcome, report };
   const history = [...readHistory(folder.history)];
-  if (findingLike(outcome.verdict, shrunk.violation) === undefined) {
+  if (matchingFinding(outcome.verdict, shrunk.violation) === undefined) {
     throw new Error(
       `the shrunk plan failed during shrinking, but not when it was recorded: no ${violationText(shrunk.violation)} in ${outcome.folder}`,
     );

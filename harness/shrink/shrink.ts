@@ -11,7 +11,7 @@ import type { FailingRun } from './failing.ts';
 import { KeptRuns } from './kept-runs.ts';
 import { passesFor } from './passes/index.ts';
 import { search, type SearchResult, type Progress } from './search.ts';
-import { findingLike, findingNamed } from './violation.ts';
+import { matchingFinding, findingNamed } from './violation.ts';
 
 /** Limits for shrinking each kind of violation that an exploration finds. */
 export const FINDING_LIMITS = { budget: { thread: 60_000, processes: 120_000 }, confirmations: 3 } as const;
@@ -71,7 +71,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     const { finding, ...start } = first;
     // In real time, the operation that first observes a wrong order varies from run to run.
     const shown = (tried: TrialRun): Finding | undefined =>
-      trial.isDeterministic ? findingNamed(tried, signatureOf(finding)) : findingLike(tried, finding);
+      trial.isDeterministic ? findingNamed(tried, signatureOf(finding)) : matchingFinding(tried, finding);
     kept.keepRun(start);
     const found = await search(start, (tried) => shown(tried) !== undefined, {
       run: async (candidate) =>
@@ -123,7 +123,7 @@ async function firstFailure(
       return { plan: withExpectedFinding(plan, finding, findings), run: result, finding };
     if (findings[0] === undefined) continue;
     const [checker = '', kind = ''] = named!.split(/: (.*)/s);
-    const alike = findingLike(result, { checker, kind });
+    const alike = matchingFinding(result, { checker, kind });
     if (alike !== undefined || (other === undefined && !isStrict))
       other = {
         plan: withExpectedFinding(plan, alike ?? findings[0], findings),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findingLike, findingNamed } from './violation.ts';
+import { matchingFinding, findingNamed } from './violation.ts';
 
 const run = (checker: string, ...kinds: string[]) => ({
   checks: [
@@ -33,6 +33,6 @@ test.each([
 ])(
   'in real time, a %s finding of the kind "%s" is reproduced by one of the kind "%s": %s',
   (checker, kind, shown, expected) => {
-    expect(findingLike(run(checker, shown), { checker, kind }) !== undefined).toBe(expected);
+    expect(matchingFinding(run(checker, shown), { checker, kind }) !== undefined).toBe(expected);
   },
 );

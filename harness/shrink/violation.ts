@@ -22,7 +22,10 @@ export function findingNamed(run: CheckedRun, signature: string): Finding | unde
  * read, a lost write or a failed compare-and-set, depending on which operation observes it first. These correspond to
  * each other, but an equal kind is preferred.
  */
-export function findingLike(run: CheckedRun, sought: Pick<Finding, 'checker' | 'kind'>): Finding | undefined {
+export function matchingFinding(
+  run: CheckedRun,
+  sought: Pick<Finding, 'checker' | 'kind'>,
+): Finding | undefined {
   const alike = findingsOf(run).filter(({ checker }) => checker === sought.checker);
   const isOrder = ({ kind }: Pick<Finding, 'kind'>): boolean =>
     sought.checker === 'linearizable' && !WRONG_VALUE.test(kind);

@@ -4,7 +4,7 @@ import { errorText } from '../../systems/programs/kit/outcome.ts';
 import type { Connection, Dialect } from '../../systems/programs/sql/dialect.ts';
 import { rollBackPrepared } from '../../systems/programs/sql/prepared.ts';
 import { answerOf } from '../../systems/programs/sql/trace.ts';
-import { within } from '../../systems/programs/wire/within.ts';
+import { withTimeout } from '../../systems/programs/wire/within.ts';
 import type { ScriptStep } from './script.ts';
 
 /** How long a statement may run without a visible lock wait before the script continues, ms. */
@@ -85,7 +85,7 @@ export async function playScript<Step extends ScriptStep>(
   async function settle(session: Session<Step>): Promise<void> {
     const deadline = performance.now() + SLOW_STATEMENT_MS;
     const idle = session.queue.then(() => true);
-    while ((await within(scripts.pollInterval, idle)) === undefined) {
+    while ((await withTimeout(scripts.pollInterval, idle)) === undefined) {
       const { current } = session;
       const { count } = await observer.query(session.connection.isWaiting).catch(() => ({ count: 0 }));
       if (current === undefined || current !== session.current) continue;
@@ -117,7 +117,7 @@ export async function playScript<Step extends ScriptStep>(
     }
     // Closing the idle sessions releases their locks.
     const drained = [...sessions.values()].map((session) => session.queue.then(() => close(session)));
-    await within(DRAIN_MS, Promise.all(drained));
+    await withTimeout(DRAIN_MS, Promise.all(drained));
   } finally {
     for (const session of sessions.values()) close(session);
     observer.close();

@@ -20,12 +20,12 @@ interface RunMetadata {
   readonly module: { readonly fromFolder: string; readonly fromProject: string } | undefined;
 }
 
-export function aboutText(faultline: string, module: RunMetadata['module']): string {
+export function metadataText(faultline: string, module: RunMetadata['module']): string {
   return `${JSON.stringify({ format: FORMAT_VERSION, faultline, module }, null, 2)}\n`;
 }
 
 /** Throws `SetupError` if a newer Faultline wrote the run folder in a format that this one cannot read. */
-export function refuseNewer(folder: string): void {
+export function rejectNewerFormat(folder: string): void {
   const format = readRunMetadata(folder)?.format ?? FORMAT_VERSION;
   if (format <= FORMAT_VERSION) return;
   throw new SetupError(

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { aboutText } from './about-run.ts';
+import { metadataText } from './about-run.ts';
 import { findRunFolder, RunFolder } from './run-folder.ts';
 import { followUpCommands } from './follow-up-commands.ts';
 
@@ -15,11 +15,11 @@ afterEach(() => rmSync(out, { recursive: true }));
 const shown = (path: string): string => relative(process.cwd(), path);
 
 /** Creates a folder with the files of a finished run. */
-function run(name: string, module?: Parameters<typeof aboutText>[1]): RunFolder {
+function run(name: string, module?: Parameters<typeof metadataText>[1]): RunFolder {
   const folder = new RunFolder(join(out, name));
   mkdirSync(folder.path);
   for (const file of [folder.plan, folder.history, folder.schedule]) writeFileSync(file, '');
-  writeFileSync(folder.about, aboutText('0.1.0', module));
+  writeFileSync(folder.about, metadataText('0.1.0', module));
   return folder;
 }
 

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { SetupError } from '../hosts/prepare.ts';
-import { METADATA_FILE, refuseNewer } from './about-run.ts';
+import { METADATA_FILE, rejectNewerFormat } from './about-run.ts';
 import { makeFolder } from './make-folder.ts';
 import { replaceFileAtomically, whyUnsafe } from './run-files.ts';
 import { STATEMENTS } from './statements.ts';
@@ -98,13 +98,13 @@ export function createRunFolder(
       if ((error as NodeJS.ErrnoException).code === 'EEXIST' && n < 1000) continue;
       throw error;
     }
-    if (isLatest) pointLatest(resolve(out), path);
+    if (isLatest) updateLatestLink(resolve(out), path);
     return new RunFolder(path);
   }
 }
 
 /** Points `<out>/latest` at a run. Replaces the link atomically, so that concurrent runs always leave a valid link. */
-export function pointLatest(out: string, path: string): void {
+export function updateLatestLink(out: string, path: string): void {
   const link = join(out, 'latest');
   const draft = join(out, `.latest-${process.pid}-${basename(path)}`);
   symlinkSync(relative(out, path), draft, 'dir');
@@ -134,7 +134,7 @@ export function findRunFolder(path: string): RunFolder | undefined {
           `${join(candidate, basename(file))} ${why}; a run folder must hold the file itself`,
         );
     }
-    refuseNewer(folder.path);
+    rejectNewerFormat(folder.path);
     return folder;
   }
   return undefined;

@@ -1,7 +1,7 @@
 /** Schema of `verdict.json`: a run's verdict and the reasons for it. Every display of a verdict uses this data. */
 import { z } from 'zod';
 
-const verdictWord = z.enum(['valid', 'invalid', 'unknown']);
+const verdictNameSchema = z.enum(['valid', 'invalid', 'unknown']);
 
 export const runVerdictSchema = z.strictObject({
   format: z.literal(1).describe('Version of this format.'),
@@ -9,7 +9,7 @@ export const runVerdictSchema = z.strictObject({
   seed: z.number().int().describe('Determines the operations, faults, targets and times of the run.'),
   host: z.string(),
   started: z.iso.datetime().describe('When the run started.'),
-  verdict: verdictWord.describe('The worst result of all checks: invalid, then unknown, then valid.'),
+  verdict: verdictNameSchema.describe('The worst result of all checks: invalid, then unknown, then valid.'),
   expect: z.enum(['valid', 'invalid']).describe('The verdict that the plan expects.'),
   met: z.boolean().describe('Whether the verdict is the expected one, or an unknown that the plan allows.'),
   interrupted: z.boolean().describe('Whether the run was ended early.'),
@@ -30,7 +30,7 @@ export const runVerdictSchema = z.strictObject({
   checks: z.array(
     z.strictObject({
       checker: z.string(),
-      verdict: verdictWord,
+      verdict: verdictNameSchema,
       summary: z.string().describe('A one-line summary.'),
       warnings: z.array(z.string()).optional().describe('Limits of what the verdict covers.'),
       anomalies: z
@@ -68,7 +68,7 @@ export const runVerdictSchema = z.strictObject({
 export type RunVerdict = z.infer<typeof runVerdictSchema>;
 
 /** Returns whether a run that should be valid has findings, all of which `--known` lists. */
-export function hasOnlyKnown({
+export function hasOnlyKnownFindings({
   findings = [],
   expect,
 }: Partial<Pick<RunVerdict, 'findings' | 'expect'>>): boolean {

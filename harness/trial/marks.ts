@@ -13,7 +13,7 @@ import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 /** Returns how often each mark was reached: those of the plan, and those of the program's own assertions. */
-export async function marksIn(
+export async function markCountsIn(
   folder: RunFolder,
   plan: Plan,
   checks: RunVerdict['checks'],

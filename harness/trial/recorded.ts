@@ -9,9 +9,9 @@ import { readHolds } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
 import { unwindIfNew } from '../runner/dumps.ts';
 import { runPlan } from '../runner/run.ts';
-import type { Replaying, RunOptions } from '../runner/executor.ts';
+import type { ReplaySettings, RunOptions } from '../runner/executor.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import { marksIn } from './marks.ts';
+import { markCountsIn } from './marks.ts';
 import type { Trial, TrialOptions, TrialRun } from './trial.ts';
 
 export function recordedTrial(isDeterministic: boolean): Trial {
@@ -25,7 +25,7 @@ export function recordedTrial(isDeterministic: boolean): Trial {
   };
 }
 
-type Options = Pick<RunOptions, 'signal' | 'coverage' | keyof Replaying>;
+type Options = Pick<RunOptions, 'signal' | 'coverage' | keyof ReplaySettings>;
 
 async function runInScratch(plan: Plan, options: Options): Promise<TrialRun> {
   const out = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
@@ -66,7 +66,7 @@ async function runAndRecord(
     schedule: scheduleIn(folder),
     held: readHolds(folder.path)?.held,
     code: options.coverage && readCoverage(folder.path),
-    marks: await marksIn(folder, plan, checks),
+    marks: await markCountsIn(folder, plan, checks),
     virtual: (history.at(-1)?.time ?? 0) / 1e6,
     events: 0,
     recording,

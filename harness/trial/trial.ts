@@ -5,7 +5,7 @@ import type { CoverageOptions, RunCoverage } from '../hosts/lockstep/coverage/ru
 import type { HeldThread } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunOutcome } from '../runner/run.ts';
-import type { Replaying, RunOptions } from '../runner/executor.ts';
+import type { ReplaySettings, RunOptions } from '../runner/executor.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 export interface Trial {
@@ -24,7 +24,7 @@ export interface TrialOptions {
   readonly isQuick?: boolean;
   /** Records the code that programs execute, if the host can. */
   readonly coverage?: CoverageOptions | undefined;
-  readonly replaying?: Replaying;
+  readonly replaying?: ReplaySettings;
   /** Keeps the run folder, if the trial writes one. The caller removes the folder. */
   readonly keep?: Pick<RunOptions, 'out' | 'reproduce'> & {
     /** Called with the folder before the run starts. */

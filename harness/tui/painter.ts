@@ -21,7 +21,7 @@ const END_FRAME = '\x1b[?2026l';
 export class Painter {
   readonly #output: TerminalOutput;
   #shownLines: readonly string[] = [];
-  #isOn = false;
+  #isActive = false;
   readonly #onExit = (): void => this.leave();
 
   constructor(out: TerminalOutput) {
@@ -29,8 +29,8 @@ export class Painter {
   }
 
   enter(): void {
-    if (this.#isOn) return;
-    this.#isOn = true;
+    if (this.#isActive) return;
+    this.#isActive = true;
     process.on('exit', this.#onExit);
     this.#output.write(ENTER_FULL_SCREEN);
   }
@@ -38,12 +38,12 @@ export class Painter {
   /** Clears the screen so that the next frame is drawn in full, for example after a resize. */
   clear(): void {
     this.#shownLines = [];
-    if (this.#isOn) this.#output.write('\x1b[2J');
+    if (this.#isActive) this.#output.write('\x1b[2J');
   }
 
   /** Draws a frame, which the caller must pad to the terminal's full width and height. */
   draw(lines: readonly string[]): void {
-    if (!this.#isOn) return;
+    if (!this.#isActive) return;
     let changes = '';
     for (const [row, text] of lines.entries()) {
       if (text !== this.#shownLines[row]) changes += `\x1b[${row + 1};1H${text}`;
@@ -53,8 +53,8 @@ export class Painter {
   }
 
   leave(): void {
-    if (!this.#isOn) return;
-    this.#isOn = false;
+    if (!this.#isActive) return;
+    this.#isActive = false;
     process.off('exit', this.#onExit);
     this.#shownLines = [];
     this.#output.write(LEAVE_FULL_SCREEN);

@@ -82,7 +82,7 @@ test("Fisher's exact test gives the textbook values", () => {
 });
 
 test.each([true, false])(
-  'the interval closes in on a step of the probability (cheap runs: %s)',
+  '`why` narrows its interval to the time at which the failure probability jumps (cheap runs: %s)',
   async (isCheap) => {
     const { timeline } = await analyzed({ isCheap, chance: (_, kept) => (kept > 400 ? 1 : 0.05) });
     const { from, to } = timeline!.interval!;
@@ -94,14 +94,17 @@ test.each([true, false])(
 test.each([
   ['at a fault', [400], 20, 1],
   ['between faults', [], 36, 130],
-])('with few runs, the interval around a step %s is still narrow', async (_, faultTimes, runs, width) => {
-  const chance = (_: unknown, kept: number): number => (kept > 400 ? 1 : 0);
-  const { from, to } = (await analyzed({ isCheap: false, faultTimes, runs, chance })).timeline!.interval!;
-  expect([from.at <= 400, to.at > 400]).toEqual([true, true]);
-  expect(to.at - from.at).toBeLessThanOrEqual(width);
-});
+])(
+  'with few runs, `why` still finds a narrow interval for a jump in the failure probability %s',
+  async (_, faultTimes, runs, width) => {
+    const chance = (_: unknown, kept: number): number => (kept > 400 ? 1 : 0);
+    const { from, to } = (await analyzed({ isCheap: false, faultTimes, runs, chance })).timeline!.interval!;
+    expect([from.at <= 400, to.at > 400]).toEqual([true, true]);
+    expect(to.at - from.at).toBeLessThanOrEqual(width);
+  },
+);
 
-test('an earlier step that does not make the failure certain is reported as a rise', async () => {
+test('an earlier increase of the failure probability is reported separately from the interval that makes it certain', async () => {
   const { timeline } = await analyzed({ chance: (_, kept) => (kept > 700 ? 1 : kept > 200 ? 0.6 : 0) });
   const contains = (at: number) => (span: { from: { at: number }; to: { at: number } }) =>
     span.from.at <= at && at < span.to.at;
@@ -109,11 +112,11 @@ test('an earlier step that does not make the failure certain is reported as a ri
   expect(timeline!.rises).toEqual([expect.toSatisfy(contains(200))]);
 });
 
-test('a failure that nearly every run has gets no interval', async () => {
+test('`why` reports no interval for a failure that nearly every run has', async () => {
   expect((await analyzed({ chance: () => 0.97 })).timeline!.interval).toBeNull();
 });
 
-test('runs that do not repeat their prefix give no timeline', async () => {
+test('`why` reports no timeline if branched runs do not repeat their prefix', async () => {
   const { timeline, notes } = await analyzed({
     keepsPrefix: false,
     chance: (_, kept) => (kept > 400 ? 1 : 0),
@@ -122,7 +125,7 @@ test('runs that do not repeat their prefix give no timeline', async () => {
   expect(notes).toEqual([expect.stringContaining('did not repeat its prefix')]);
 });
 
-test('only the parts without which no run fails are necessary', async () => {
+test('`why` calls a factor necessary only if no run fails without it', async () => {
   const chance = (parts: readonly string[]): number => (parts.includes('a') && parts.includes('c') ? 0.5 : 0);
   expect(conclusions(await analyzed({ parts: ['a', 'b', 'c'], chance }))).toEqual({
     a: 'necessary',
@@ -131,7 +134,7 @@ test('only the parts without which no run fails are necessary', async () => {
   });
 });
 
-test('a part is not necessary if its removal only loses the lucky schedule', async () => {
+test('`why` leaves a factor undecided if removing it only changes the schedule', async () => {
   const chance = (_: unknown, kept: number): number => (kept > 100 ? 1 : 0);
   const why = await analyzed({ parts: ['a'], partsAt: 500, disturbs: 0, isCheap: false, chance });
   expect(conclusions(why)).toEqual({ a: 'undecided' });

@@ -3,7 +3,7 @@ import { signatureOf } from '../findings/finding.ts';
 import type { Why, WhySpan, WhyTimeline } from '../store/why.ts';
 import { milliseconds } from '../words/text.ts';
 import { Curve, DivergedError } from './curve.ts';
-import { spanOf } from './events.ts';
+import { spanWithEvents } from './events.ts';
 import { Experiments, type ExperimentOptions } from './experiments.ts';
 import { failingFunctions } from './functions.ts';
 import { necessaryFactors } from './necessity.ts';
@@ -58,7 +58,7 @@ export async function analyze<Case extends Branchable>(
     experiments.notes.add('A larger --budget may narrow the interval.');
 
   const spanIn = async ({ from, to }: Interval): Promise<WhySpan> =>
-    spanOf(await subject.events(from.at, to.at), from.at);
+    spanWithEvents(await subject.events(from.at, to.at), from.at);
   const timelineOf = async (interval: Interval | undefined): Promise<WhyTimeline> => ({
     end,
     ...(curve.horizon < Infinity && { horizon: curve.horizon }),

@@ -20,7 +20,7 @@ export class Curve<Case extends Branchable> {
   readonly #original: Failure<Case>;
   /** For each run of a point, the time of its failure or Infinity. */
   readonly #failures = new Map<number, number[]>();
-  readonly #undecided = new Map<number, number>();
+  readonly #undecidedCounts = new Map<number, number>();
 
   constructor(experiments: Experiments<Case>, original: Failure<Case>) {
     [this.#experiments, this.#original] = [experiments, original];
@@ -37,7 +37,7 @@ export class Curve<Case extends Branchable> {
   }
 
   isGivenUp(at: number): boolean {
-    return (this.#undecided.get(at) ?? 0) >= MAX_UNDECIDED + 2 * this.at(at).runs;
+    return (this.#undecidedCounts.get(at) ?? 0) >= MAX_UNDECIDED + 2 * this.at(at).runs;
   }
 
   /** Adds runs to a point until it has `runs`, or `isEnough`. Throws `DivergedError` if a run does not keep the prefix. */
@@ -48,7 +48,7 @@ export class Curve<Case extends Branchable> {
     while (wantsMore(this.at(at)) && !experiments.isOver && !this.isGivenUp(at)) {
       const run = await experiments.run(branched(kept, { at, seed: experiments.newSeed(), faults: false }));
       if (run === undefined) {
-        this.#undecided.set(at, (this.#undecided.get(at) ?? 0) + 1);
+        this.#undecidedCounts.set(at, (this.#undecidedCounts.get(at) ?? 0) + 1);
         continue;
       }
       if (run.prefixUntil(at) !== this.#original.observation.prefixUntil(at)) throw new DivergedError();

@@ -1,5 +1,5 @@
 /** What a recorded run did in a span of time. */
-import { describeUndone, hasUndone, lossesIn } from '../../checkers/run/data-losses.ts';
+import { describeUndone, hasLostData, lossesIn } from '../../checkers/run/data-losses.ts';
 import { memberOf } from '../../history/json.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
@@ -36,7 +36,7 @@ function lossEvents(history: readonly Op[], start: Op, at: number): WhyEvent[] {
     ({ index, process, type }) => index > start.index && process === start.process && type !== 'invoke',
   );
   return lossesIn(memberOf(end?.value, 'evidence') ?? null)
-    .filter(hasUndone)
+    .filter(hasLostData)
     .map((loss) => ({
       at,
       kind: 'fault',
@@ -71,17 +71,20 @@ export function holdEvents(held: readonly HeldThread[], from: number, to: number
 }
 
 /** `events` are in order of time, and may begin before `from`. */
-export function spanOf(events: readonly WhyEvent[], from: number): WhySpan {
+export function spanWithEvents(events: readonly WhyEvent[], from: number): WhySpan {
   const within = events.filter(({ at }) => at >= from);
-  const kept = lastOf(within, MAX_EVENTS);
-  const preceding = lastOf(
+  const kept = lastEventsByKind(within, MAX_EVENTS);
+  const preceding = lastEventsByKind(
     events.filter(({ at }) => at < from),
     MAX_PRECEDING_EVENTS,
   );
   return { events: kept, omitted: within.length - kept.length, preceding };
 }
 
-function lastOf(events: readonly WhyEvent[], limits: Readonly<Record<WhyEvent['kind'], number>>): WhyEvent[] {
+function lastEventsByKind(
+  events: readonly WhyEvent[],
+  limits: Readonly<Record<WhyEvent['kind'], number>>,
+): WhyEvent[] {
   const left = { ...limits };
   return events
     .toReversed()

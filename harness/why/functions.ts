@@ -6,7 +6,7 @@ import type { WhyFunctions } from '../store/why.ts';
 import type { Experiments } from './experiments.ts';
 import type { Branchable, EnteredFunction, Failure } from './subject.ts';
 
-const NEIGHBOURS = { cheap: 20, costly: 6 } as const;
+const NEARBY_RUN_COUNTS = { cheap: 20, costly: 6 } as const;
 const ATTEMPTS_PER_NEIGHBOUR = 4;
 
 /** A neighbour keeps the run until `from` or less. Resolves with undefined if none passed. */
@@ -16,7 +16,7 @@ export async function failingFunctions<Case extends Branchable>(
   from: number,
 ): Promise<WhyFunctions | undefined> {
   const { subject } = experiments;
-  const wanted = subject.isCheap ? NEIGHBOURS.cheap : NEIGHBOURS.costly;
+  const wanted = subject.isCheap ? NEARBY_RUN_COUNTS.cheap : NEARBY_RUN_COUNTS.costly;
   const failing = experiments.isOver ? undefined : await experiments.run(original.case, true);
   if (failing?.outcome !== 'failed' || failing.functions === undefined) return undefined;
   const keyOf = ({ file, name }: EnteredFunction): string => `${file} ${name}`;

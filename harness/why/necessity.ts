@@ -20,7 +20,7 @@ const MAX_TESTED_FACTORS = 8;
 const MOMENT_LEAD_MS = 10;
 const ONE_FAILURE: Tally = { runs: 1, failed: 1 };
 
-interface Test<Case> {
+interface FactorTest<Case> {
   readonly factor: Factor<Case>;
   readonly context: Case;
   /** The times at which the pairs may branch, the best first. Both runs must be the same until then. */
@@ -46,7 +46,7 @@ export async function necessaryFactors<Case extends Branchable>(
     if (kept.length <= MAX_TESTED_FACTORS) tested.push(...kept);
     else results.push(...kept.map((factor) => resultOf(factor, NO_RUNS, NO_RUNS)));
   }
-  const testOf = (factor: Factor<Case>, context: Case): Test<Case> => {
+  const testOf = (factor: Factor<Case>, context: Case): FactorTest<Case> => {
     const { at = 0 } = factor;
     const times = isDeterministic ? [...new Set([at, Math.max(0, at - MOMENT_LEAD_MS), 0])] : [0];
     return { factor, context, times, pairs: 0, with: NO_RUNS, without: NO_RUNS };
@@ -81,10 +81,10 @@ function attemptOf<Case extends Branchable>(experiments: Experiments<Case>): Att
 /** Gives each open test one pair of runs in turn. Tests of one context that branch at the same time share a run. */
 async function runTests<Case extends Branchable>(
   experiments: Experiments<Case>,
-  tests: readonly Test<Case>[],
+  tests: readonly FactorTest<Case>[],
 ): Promise<void> {
   const { failures, pairs } = experiments.subject.isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly;
-  const isOpen = (test: Test<Case>): boolean =>
+  const isOpen = (test: FactorTest<Case>): boolean =>
     test.without.failed === 0 &&
     test.pairs < pairs &&
     !(test.with.failed >= failures && failsMoreOften(test.with, test.without));
@@ -103,7 +103,7 @@ async function runTests<Case extends Branchable>(
 }
 
 function addPair<Case>(
-  test: Test<Case>,
+  test: FactorTest<Case>,
   withIt: Observation | undefined,
   without: Observation | undefined,
 ): void {

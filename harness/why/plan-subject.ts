@@ -15,7 +15,7 @@ import { findingsOf } from '../judge/findings.ts';
 import type { Catalogue, Plan } from '../plan/index.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { logsAround } from '../report/node-logs.ts';
-import { findingLike } from '../shrink/violation.ts';
+import { matchingFinding } from '../shrink/violation.ts';
 import { logEpochOf } from '../store/log-epoch.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
@@ -59,7 +59,7 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
   const plan: Plan = isDeterministic ? recorded.plan : { ...recorded.plan, onViolation: 'continue' };
   const system = await systemOf(plan.system);
   const history = [...readHistory(folder.history)];
-  const end = endOf(history);
+  const end = endTimeOf(history);
   const hasStopped = !isComplete(history);
   const out = mkdtempSync(join(tmpdir(), 'faultline-why-'));
   // A program that runs as another user needs permission to reach its data folder.
@@ -70,9 +70,9 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
   async function run(candidate: Plan, { signal, wantsFunctions = false }: RunRequest): Promise<Observation> {
     if (trial.cost === 'thread') {
       const simulate = (): Promise<TrialRun> => trial.run(candidate, { signal });
-      if (!wantsFunctions) return observe(await simulate(), finding);
+      if (!wantsFunctions) return observeRun(await simulate(), finding);
       const { result, functions } = await withFunctions(plan.system.name, simulate);
-      return { ...observe(result, finding), functions };
+      return { ...observeRun(result, finding), functions };
     }
     let scratch: string | undefined;
     try {
@@ -82,7 +82,7 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
         replaying: isDeterministic ? { recording: folder.path, usesOwnVariables } : {},
         keep: { out, reproduce: () => [], onFolder: (path) => void (scratch = path) },
       });
-      return { ...observe(result, finding, stepsIn(scratch!)), functions: enteredIn(result.code) };
+      return { ...observeRun(result, finding, stepsIn(scratch!)), functions: enteredIn(result.code) };
     } finally {
       if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
     }
@@ -144,11 +144,11 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
   };
 }
 
-function observe(run: TrialRun, finding: Finding, steps?: Buffer): Observation {
+function observeRun(run: TrialRun, finding: Finding, steps?: Buffer): Observation {
   const { history, held = [] } = run;
   return {
     outcome: planOutcome(run, finding),
-    end: endOf(history),
+    end: endTimeOf(history),
     prefixUntil: (at) => prefixOf(history, steps, at),
     held,
   };
@@ -159,7 +159,7 @@ export function planOutcome(
   run: Pick<TrialRun, 'checks' | 'history'>,
   finding: Finding,
 ): Observation['outcome'] {
-  if (findingLike(run, finding) !== undefined) return 'failed';
+  if (matchingFinding(run, finding) !== undefined) return 'failed';
   const isClean = run.checks.every(
     ({ checker, verdict }) => verdict === 'valid' || ![finding.checker, 'lockstep'].includes(checker),
   );
@@ -178,6 +178,6 @@ function stepsIn(folder: string): Buffer | undefined {
   return existsSync(join(folder, STEPS_FILE)) ? readFileSync(join(folder, STEPS_FILE)) : undefined;
 }
 
-const endOf = (history: readonly Op[]): number => (history.at(-1)?.time ?? 0) / 1e6;
+const endTimeOf = (history: readonly Op[]): number => (history.at(-1)?.time ?? 0) / 1e6;
 const isComplete = (history: readonly Op[]): boolean =>
   history.some(({ process, f }) => process === 'runner' && f === 'final-reads');

@@ -7,7 +7,7 @@ const SIGNIFICANCE_LEVEL = 0.005;
 
 export const NO_RUNS: Tally = { runs: 0, failed: 0 };
 
-export const shareOf = ({ runs, failed }: Tally): number => (runs === 0 ? 0 : failed / runs);
+export const failureRate = ({ runs, failed }: Tally): number => (runs === 0 ? 0 : failed / runs);
 
 export function addToTally({ runs, failed }: Tally, hasFailed: boolean): Tally {
   return { runs: runs + 1, failed: failed + Number(hasFailed) };

@@ -2,7 +2,7 @@
 import type { WhyPoint } from '../store/why.ts';
 import type { Curve } from './curve.ts';
 import type { Experiments } from './experiments.ts';
-import { failsMoreOften, shareOf } from './significance.ts';
+import { failsMoreOften, failureRate } from './significance.ts';
 import type { Branchable } from './subject.ts';
 
 export interface Interval {
@@ -24,7 +24,7 @@ export class TimelineSearch<Case extends Branchable> {
   readonly #curve: Curve<Case>;
   readonly #runs: { readonly search: number; readonly final: number };
   /** A time after the last event of the run. */
-  readonly #end: number;
+  readonly #endTime: number;
   /** Narrower spans are not split, in ms. */
   readonly #resolution: number;
   /** The times just before and after the start of each fault, where the curve is most likely to step. */
@@ -39,7 +39,7 @@ export class TimelineSearch<Case extends Branchable> {
       isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly,
     ];
     this.#resolution = Math.min(isCheap ? 5 : 10, Math.max(0.01, end / 400));
-    this.#end = microseconds(end) + 0.001;
+    this.#endTime = microseconds(end) + 0.001;
     this.#landmarks = faultTimes.flatMap((at) => [microseconds(at), microseconds(at + 1)]);
   }
 
@@ -73,14 +73,14 @@ export class TimelineSearch<Case extends Branchable> {
     while (!experiments.isOver) {
       const low = curve.points.findLast(hasPassed);
       if (low === undefined) return;
-      const high = curve.points.find(({ at }) => at > low.at && !curve.isGivenUp(at))?.at ?? this.#end;
+      const high = curve.points.find(({ at }) => at > low.at && !curve.isGivenUp(at))?.at ?? this.#endTime;
       // The last runs of the phase must confirm the interval. But that a run fails when it is kept to its end says
       // nothing, and the few splits at faults narrow the interval most.
-      const isCoarse = high === this.#end || this.#landmarks.some((at) => at > low.at && at < high);
+      const isCoarse = high === this.#endTime || this.#landmarks.some((at) => at > low.at && at < high);
       const middle =
         isCoarse || experiments.runsLeft > 2 * MIN_RUNS ? this.#splitPoint(low.at, high) : undefined;
       if (middle !== undefined) await curve.sample(middle, this.#searchRuns(), hasPassed);
-      else if (high <= low.at || !hasPassed(await curve.sample(high, this.#affordable(), hasPassed)))
+      else if (high <= low.at || !hasPassed(await curve.sample(high, this.#affordableRuns(), hasPassed)))
         return this.#confirmStart(curve.at(high));
     }
   }
@@ -101,9 +101,10 @@ export class TimelineSearch<Case extends Branchable> {
   /** If most runs fail sooner or later, only a failure at about the original's time tells anything about it. */
   async #measureStart(): Promise<void> {
     const { hasStopped, end } = this.#experiments.subject;
-    const isLow = (point: WhyPoint): boolean => point.runs >= this.#searchRuns() && shareOf(point) <= 0.25;
+    const isLow = (point: WhyPoint): boolean =>
+      point.runs >= this.#searchRuns() && failureRate(point) <= 0.25;
     const start = await this.#curve.sample(0, Math.max(3, 2 * this.#searchRuns()), isLow);
-    if (hasStopped && shareOf(start) > 0.25) this.#curve.horizon = Math.ceil(end * 1.05 + 50);
+    if (hasStopped && failureRate(start) > 0.25) this.#curve.horizon = Math.ceil(end * 1.05 + 50);
   }
 
   /** Goes back from `to` until a point fails significantly less often. */
@@ -118,15 +119,16 @@ export class TimelineSearch<Case extends Branchable> {
   async #narrowInterval(start: number, end: number): Promise<Interval | undefined> {
     const sample = (at: number): Promise<WhyPoint> => this.#curve.sample(at, this.#runs.final);
     const rises = ({ from, to }: Interval): boolean =>
-      shareOf(to) - shareOf(from) >= MIN_RISE.least && failsMoreOften(to, from, MIN_RISE.level);
-    if (start >= end || shareOf(this.#curve.at(end)) < MIN_RISE.least) return undefined;
+      failureRate(to) - failureRate(from) >= MIN_RISE.least && failsMoreOften(to, from, MIN_RISE.level);
+    if (start >= end || failureRate(this.#curve.at(end)) < MIN_RISE.least) return undefined;
     let span: Interval = { from: await sample(start), to: await sample(end) };
     if (!rises(span)) return undefined;
     for (;;) {
       const at = this.#splitPoint(span.from.at, span.to.at);
       if (at === undefined || this.#experiments.isOver) return span;
       const middle = await sample(at);
-      const isEarly = shareOf(middle) - shareOf(span.from) > shareOf(span.to) - shareOf(middle);
+      const isEarly =
+        failureRate(middle) - failureRate(span.from) > failureRate(span.to) - failureRate(middle);
       const half = isEarly ? { ...span, to: middle } : { ...span, from: middle };
       if (!rises(half)) return span;
       span = half;
@@ -139,7 +141,7 @@ export class TimelineSearch<Case extends Branchable> {
   }
 
   /** Leaves half of the remaining runs for the start of the interval. */
-  #affordable(): number {
+  #affordableRuns(): number {
     return Math.max(MIN_RUNS, Math.min(this.#runs.final, Math.floor(this.#experiments.runsLeft / 2)));
   }
 

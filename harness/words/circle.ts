@@ -9,7 +9,7 @@ import type { Anomaly } from '../../checkers/transactions/explain.ts';
  *     │  T2
  *     └───┘ read y without 1 of
  */
-export function circleLines({ circle = [] }: Pick<Anomaly, 'circle'>): readonly string[] {
+export function cycleDrawing({ circle = [] }: Pick<Anomaly, 'circle'>): readonly string[] {
   return circle.flatMap(({ transaction, before }, at) => {
     const isLast = at === circle.length - 1;
     return [`${at === 0 ? '┌▶' : '│ '} T${transaction + 1}`, `${isLast ? '└───┘' : '│   │'} ${before}`];

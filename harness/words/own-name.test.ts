@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ownName, typeable } from './own-name.ts';
+import { executableName, typeable } from './own-name.ts';
 
 test('printed commands start with a name of the executable that the shell can find', () => {
   const here = mkdtempSync(join(tmpdir(), 'faultline-name-'));
@@ -14,14 +14,14 @@ test('printed commands start with a name of the executable that the shell can fi
       chmodSync(join(folder, 'faultline'), 0o755);
     }
     const main = join(here, 'dist', 'main.js');
-    expect(ownName({ file: main, path: join(here, 'bin'), here })).toBe('faultline');
-    expect(ownName({ file: join(bin, 'faultline'), path: bin, here })).toBe('npx faultline');
-    expect(ownName({ file: main, path: bin, here })).toBe('node dist/main.js');
-    expect(ownName({ file: main, path: '', here: join(here, 'bin') })).toBe(`node ${main}`);
+    expect(executableName({ file: main, path: join(here, 'bin'), here })).toBe('faultline');
+    expect(executableName({ file: join(bin, 'faultline'), path: bin, here })).toBe('npx faultline');
+    expect(executableName({ file: main, path: bin, here })).toBe('node dist/main.js');
+    expect(executableName({ file: main, path: '', here: join(here, 'bin') })).toBe(`node ${main}`);
     // In a checkout, npx runs the binary that package.json declares, also from subfolders.
     writeFileSync(join(here, 'package.json'), '{ "bin": { "faultline": "dist/main.js" } }');
-    expect(ownName({ file: main, path: '', here: join(here, 'bin') })).toBe('npx faultline');
-    expect(ownName({ file: join(here, 'other.js'), path: '', here })).toBe('node other.js');
+    expect(executableName({ file: main, path: '', here: join(here, 'bin') })).toBe('npx faultline');
+    expect(executableName({ file: join(here, 'other.js'), path: '', here })).toBe('node other.js');
   } finally {
     rmSync(here, { recursive: true });
   }

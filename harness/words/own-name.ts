@@ -19,17 +19,17 @@ export interface ProcessStart {
 }
 
 /** Returns `faultline` if it is on `PATH`, and otherwise `npx faultline` or `node PATH`. */
-export function ownName({ file, path, here }: ProcessStart): string {
+export function executableName({ file, path, here }: ProcessStart): string {
   const folders = path.split(delimiter).filter((folder) => folder !== '' && !folder.endsWith(NPM_BIN_FOLDER));
   if (folders.some((folder) => existsSync(join(folder, 'faultline')))) return 'faultline';
   if (basename(file) === 'faultline' || file.includes(`${sep}node_modules${sep}`)) return 'npx faultline';
-  if (isOfPackage(file, here)) return 'npx faultline';
+  if (isPackageBinary(file, here)) return 'npx faultline';
   const near = relative(here, file);
   return `node ${shellWord(near.startsWith('..') ? file : near)}`;
 }
 
 /** Returns whether the nearest package.json above `here` declares `file` as its `faultline` binary. */
-function isOfPackage(file: string, here: string): boolean {
+function isPackageBinary(file: string, here: string): boolean {
   for (let folder = here; ; folder = dirname(folder)) {
     const manifest = join(folder, 'package.json');
     if (existsSync(manifest)) {
@@ -49,6 +49,7 @@ export function typeable(line: string): string {
   const { argv, env } = process;
   return line.replace(
     COMMAND_PATTERN,
-    () => `${ownName({ file: argv[1] ?? 'faultline', path: env['PATH'] ?? '', here: process.cwd() })} `,
+    () =>
+      `${executableName({ file: argv[1] ?? 'faultline', path: env['PATH'] ?? '', here: process.cwd() })} `,
   );
 }

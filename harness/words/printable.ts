@@ -45,16 +45,16 @@ export function programLine(line: string): string {
 export function printableJson(json: string): string {
   return json
     .replace(/[\u007f-\u009f\u2028\u2029]|\p{Cf}/gu, (char) =>
-      Array.from({ length: char.length }, (_, at) => byNumber(char.charCodeAt(at))).join(''),
+      Array.from({ length: char.length }, (_, at) => unicodeEscape(char.charCodeAt(at))).join(''),
     )
-    .replace(BRACKET_COMMAND, `#${byNumber(0x23)}`);
+    .replace(BRACKET_COMMAND, `#${unicodeEscape(0x23)}`);
 }
 
 function withoutCommands(line: string): string {
   return line.replace(BRACKET_COMMAND, '#\\x23').replace(COLON_COMMAND, '$1\\x3a');
 }
 
-function byNumber(unit: number): string {
+function unicodeEscape(unit: number): string {
   return `\\u${unit.toString(16).padStart(4, '0')}`;
 }
 

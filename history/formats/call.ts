@@ -4,7 +4,7 @@ import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
 import { FieldError } from './field-error.ts';
 import { functionKind, type FunctionKind } from './function-kind.ts';
-import { isBookkeeping, Members, type RecordField } from './members.ts';
+import { isMetadataField, Members, type RecordField } from './members.ts';
 import { isOutcomeName } from './outcome-names.ts';
 import type { ParserOptions } from './parser.ts';
 
@@ -76,7 +76,7 @@ export function callOf(record: Members, { key, aliases }: ParserOptions): Call {
     // Treat an update's result of 0 as missing, because Go writes 0 for a struct field that was never set.
     value: kind === 'update' ? returned || undefined : response === undefined ? flatValue : returned,
     others: [...outer.rest(), ...(response?.rest('response') ?? [])].filter(
-      ({ name, plain }) => name !== keyName && !isBookkeeping(plain),
+      ({ name, plain }) => name !== keyName && !isMetadataField(plain),
     ),
   };
 }

@@ -17,7 +17,7 @@ export class Clients {
   readonly #open = new Map<ProcessId, number[]>();
   #highest = -1;
   /** Whether any client continued after an unknown outcome. */
-  #hasGoneOn = false;
+  #hasContinuedAfterUnknown = false;
 
   /** Returns whether the op can keep its process, and if so records the op. */
   tryKeepProcess({ process, type }: Pick<Op, 'process' | 'type'>): boolean {
@@ -40,7 +40,9 @@ export class Clients {
     const more = named.length > MAX_LISTED ? `, and ${named.length - MAX_LISTED} more` : '';
     return [
       ...(named.length > 0 ? [`clients were numbered: ${listed.join(', ')}${more}`] : []),
-      ...(this.#hasGoneOn ? ['a client that continued after an unknown outcome got a new number'] : []),
+      ...(this.#hasContinuedAfterUnknown
+        ? ['a client that continued after an unknown outcome got a new number']
+        : []),
     ];
   }
 
@@ -54,7 +56,7 @@ export class Clients {
     if (typeof process === 'string' && NON_CLIENT_PROCESS.test(process)) return process;
     let number = apart ? undefined : (this.#numbers.get(process) ?? process);
     if (typeof number !== 'number' || this.#ended.has(number)) {
-      this.#hasGoneOn ||= number !== undefined && this.#ended.has(number);
+      this.#hasContinuedAfterUnknown ||= number !== undefined && this.#ended.has(number);
       number = ++this.#highest;
       if (!apart) this.#numbers.set(process, number);
     }

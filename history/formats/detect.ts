@@ -32,7 +32,7 @@ const LOG_LINE = /\b(?:TRACE|DEBUG|INFO|WARN|ERROR)\b.*\bjepsen\b|\bjepsen\b.*"l
 /** `head` is the first chunk of the file. */
 export function detectFormat(head: Buffer, file: string): FormatName {
   const text = head.toString().trimStart(); // `trimStart` also removes a byte order mark
-  const start = withoutRemarks(text);
+  const start = withoutLeadingComments(text);
   const line = start.slice(0, start.indexOf('\n') + 1 || undefined).trim();
   if (start === '') return 'jsonl';
   if (LOG_LINE.test(line) || LOGGED_OP.test(line) || PRINTED_OP.test(line)) return 'jepsen-log';
@@ -58,7 +58,7 @@ export function detectFormat(head: Buffer, file: string): FormatName {
 }
 
 /** Strips leading comment lines if JSON lines follow. The same characters mean other things in EDN and CSV. */
-function withoutRemarks(text: string): string {
+function withoutLeadingComments(text: string): string {
   let rest = text;
   while (COMMENT_LINE.test(rest) && rest.includes('\n'))
     rest = rest.slice(rest.indexOf('\n') + 1).trimStart();

@@ -39,7 +39,7 @@ export class JepsenTextParser implements Parser {
   #line = 0;
   #ops = 0;
   /** Whether the file is a `history.txt`, in which every line is an op. Determined from the first line. */
-  #isBare: boolean | undefined;
+  #isHistoryTxt: boolean | undefined;
   /** Whether the last op had an error message, which may span several lines. */
   #hadError = false;
 
@@ -87,8 +87,8 @@ export class JepsenTextParser implements Parser {
     if (line.trim() === '') return;
     const plain = line.includes(ANSI_ESCAPE) ? stripVTControlCharacters(line) : line;
     const text = plain.startsWith('{') ? fromJsonLogLine(plain) : plain;
-    this.#isBare ??= PRINTED_OP.test(text);
-    const at = this.#isBare ? this.#opOffset(text) : this.#loggedOp(text);
+    this.#isHistoryTxt ??= PRINTED_OP.test(text);
+    const at = this.#isHistoryTxt ? this.#opOffset(text) : this.#loggedOp(text);
     if (at === undefined) return;
     try {
       const [process, type, f, value, error] = this.#parseFields(text, at);

@@ -61,7 +61,7 @@ export class JsonLinesParser implements Parser {
     this.#restBytes += chunk.length - from;
     if (this.#restBytes > MAX_OP_BYTES) {
       this.#line++;
-      throw this.#tooLong();
+      throw this.#lineTooLongError();
     }
   }
 
@@ -75,7 +75,7 @@ export class JsonLinesParser implements Parser {
   #parseLines(chunk: Buffer, from: number): number {
     this.#fastParser?.open(chunk);
     for (;;) {
-      if (this.#fastParser !== undefined) from = this.#fastLines(this.#fastParser, from);
+      if (this.#fastParser !== undefined) from = this.#parseFastLines(this.#fastParser, from);
       const to = chunk.indexOf(NEWLINE, from);
       if (to < 0) return from;
       this.#read(chunk.subarray(from, to), true);
@@ -84,7 +84,7 @@ export class JsonLinesParser implements Parser {
   }
 
   /** Returns the offset of the first line that needs the full parser. */
-  #fastLines(fast: FastLine, from: number): number {
+  #parseFastLines(fast: FastLine, from: number): number {
     const records = this.#records;
     for (let op = fast.read(from); op !== undefined; op = fast.read((from = fast.end))) {
       if (records !== undefined) {
@@ -107,7 +107,7 @@ export class JsonLinesParser implements Parser {
 
   #read(bytes: Buffer, complete: boolean): void {
     this.#line++;
-    if (bytes.length > MAX_OP_BYTES) throw this.#tooLong();
+    if (bytes.length > MAX_OP_BYTES) throw this.#lineTooLongError();
     const text = bytes.toString();
     if (text.trim() === '' || (this.#records !== undefined && COMMENT_LINE.test(text))) return;
     // An invalid line counts as truncated only if it is the last one and lacks a newline. Otherwise it is an error.
@@ -141,7 +141,7 @@ export class JsonLinesParser implements Parser {
     }
   }
 
-  #tooLong(): HistoryFormatError {
+  #lineTooLongError(): HistoryFormatError {
     return this.#formatError(1, `expected an op, but this line is longer than ${MAX_OP_BYTES} bytes`);
   }
 

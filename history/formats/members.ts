@@ -66,7 +66,7 @@ const VALUE_LIKE_NAMES = new Set(
 );
 
 /** Whether a field is metadata: the process, time, index, node or key. */
-export function isBookkeeping(plain: string): boolean {
+export function isMetadataField(plain: string): boolean {
   return METADATA_FIELDS.has(plain);
 }
 

@@ -47,7 +47,7 @@ export class Operations {
   readonly #rows: Row[] = [];
   /** The requests of an etcd report. They become calls at the end, because their form depends on all of them. */
   readonly #etcdRequests: (Omit<Row, 'call'> & { readonly exchange: RequestWithResponse })[] = [];
-  #hasEnds = false;
+  #hasEndTimes = false;
   /** The field of the first record that holds a duration. */
   #duration: string | undefined;
 
@@ -64,7 +64,7 @@ export class Operations {
     const call = isEtcd ? undefined : callOf(members, this.#options);
     const started = momentOf(from);
     if (started === undefined) throw this.#formatError(line, 'expected the time of this call');
-    this.#hasEnds ||= until !== undefined;
+    this.#hasEndTimes ||= until !== undefined;
     if (this.#rows.length === 0) this.#duration = members.duration;
     const end = momentOf(until);
     const ended = end === undefined || end === NEVER_RETURNED || (end <= 0 && started > 0) ? undefined : end;
@@ -103,7 +103,7 @@ export class Operations {
     if (this.#etcdRequests.length > 0) this.#addEtcd();
     const unused = this.#outcomes.unusedAlias();
     if (unused !== undefined) throw this.#formatError(1, unused);
-    if (!this.#hasEnds && this.#duration !== undefined)
+    if (!this.#hasEndTimes && this.#duration !== undefined)
       throw this.#formatError(
         this.#rows[0]!.line,
         `expected the time at which each operation ended, but found only ${this.#duration}, whose unit is unknown: add a field named end`,

@@ -7,7 +7,7 @@ export class Utf8 {
   readonly #decoder = new TextDecoder('utf-8', { fatal: true });
 
   /** Whether the last chunk ended on a character boundary. */
-  #isBetween = true;
+  #isAtCharacterBoundary = true;
 
   constructor(file: string) {
     this.#file = file;
@@ -16,12 +16,12 @@ export class Utf8 {
   /** `line` is the line on which the chunk starts, for error messages. Pass undefined at the end of the input. */
   decode(bytes: Buffer | undefined, line: number): string {
     // Most input is ASCII, which decodes ten times faster.
-    if (bytes !== undefined && this.#isBetween && isAscii(bytes)) return bytes.toString('latin1');
-    this.#isBetween = bytes === undefined || (bytes.at(-1) ?? 0) < 0x80;
+    if (bytes !== undefined && this.#isAtCharacterBoundary && isAscii(bytes)) return bytes.toString('latin1');
+    this.#isAtCharacterBoundary = bytes === undefined || (bytes.at(-1) ?? 0) < 0x80;
     try {
       return bytes === undefined ? this.#decoder.decode() : this.#decoder.decode(bytes, { stream: true });
     } catch {
-      const where = bytes === undefined ? line : line + firstBad(bytes);
+      const where = bytes === undefined ? line : line + linesBeforeInvalidByte(bytes);
       throw new HistoryFormatError(
         this.#file,
         where,
@@ -33,7 +33,7 @@ export class Utf8 {
 }
 
 /** Counts the lines before the first invalid byte. Approximate, since a sequence may start in the previous chunk. */
-function firstBad(bytes: Buffer): number {
+function linesBeforeInvalidByte(bytes: Buffer): number {
   let line = 0;
   let from = 0;
   for (let to = bytes.indexOf(10); to >= 0; to = bytes.indexOf(10, from)) {

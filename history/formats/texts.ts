@@ -55,7 +55,7 @@ export class Texts {
     else {
       high = view.getInt32(from + 4, true);
       quotes = quotesIn(high);
-      if (quotes === 0) return this.#readLong(buffer, from);
+      if (quotes === 0) return this.#readLongText(buffer, from);
       high &= quotes ^ (quotes - 1);
       length = 4;
     }
@@ -88,7 +88,7 @@ export class Texts {
     return this.#addToCache(text, slot, low, high);
   }
 
-  #readLong(buffer: Buffer, from: number): string | undefined {
+  #readLongText(buffer: Buffer, from: number): string | undefined {
     let at = from;
     let hash = 0;
     for (; IS_PLAIN_BYTE[buffer[at]!] === 1; at++) hash = addToHash(hash, buffer[at]!);

@@ -21,7 +21,7 @@ test.each([
   ['snap/tmp4711', 'snap/tmp#'],
   ['db.tmp.123', 'db.tmp.#'],
   ['cafe/db', 'cafe/db'],
-])('the file name %s is masked as %s, which matches it as a pattern', (path, masked) => {
+])('the file name %s is generalized to the pattern %s, which matches it', (path, masked) => {
   expect(maskNumbers(path)).toBe(masked);
   expect(filePattern(masked)(path)).toBe(true);
 });
@@ -39,7 +39,7 @@ test.each([
   expect(filePattern(pattern)(path)).toBe(expected);
 });
 
-test('a moment is reached once, at the nth matching operation', () => {
+test('a moment triggers once, at the nth matching file operation', () => {
   const operations = ['sync a.wal', 'write a.wal', 'sync db', 'sync b.wal', 'sync b.wal'];
   expect(hits({ operation: 'sync', file: '*.wal', nth: 2 }, operations)).toEqual([3]);
   expect(hits({ operation: 'sync', file: '*.wal', nth: 4 }, operations)).toEqual([]);
@@ -58,7 +58,7 @@ test('`following` requires the immediately preceding operations and ignores writ
   expect(hits(moment, [...operations, 'sync a', 'write b', 'sync b', 'create c'])).toEqual([9]);
 });
 
-test('a trace groups operations that differ only in numbers', () => {
+test('a trace of file operations groups those whose names differ only in numbers', () => {
   const [first, second] = [new FileTracer(), new FileTracer()];
   for (const [ms, text] of ['sync 1.wal', 'rename t7 to db', 'sync 2.wal'].entries())
     first.add(parseOperation(text)!, ms);

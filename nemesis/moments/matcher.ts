@@ -5,16 +5,16 @@
 import { filePattern } from './file-pattern.ts';
 import { parseOperation, type FileOperation, type Moment } from './moment.ts';
 
-type Predicate = (operation: FileOperation) => boolean;
+type OperationPredicate = (operation: FileOperation) => boolean;
 
 /** Create one matcher for each node and each wait. The caller handles `moment.node`. */
 export class MomentMatcher {
   readonly #when: Moment['when'];
-  readonly #matches: Predicate;
-  readonly #following: readonly Predicate[];
+  readonly #matches: OperationPredicate;
+  readonly #following: readonly OperationPredicate[];
   /** The latest operations other than writes, oldest first. */
   readonly #recent: FileOperation[] = [];
-  #remaining: number;
+  #remainingMatches: number;
 
   constructor(moment: Moment) {
     this.#when = moment.when;
@@ -23,7 +23,7 @@ export class MomentMatcher {
       const step = parseOperation(text);
       return step === undefined ? () => false : predicateOf(step);
     });
-    this.#remaining = moment.nth ?? 1;
+    this.#remainingMatches = moment.nth ?? 1;
   }
 
   /**
@@ -40,11 +40,11 @@ export class MomentMatcher {
       this.#recent.push(operation);
       if (this.#recent.length > this.#following.length) this.#recent.shift();
     }
-    return isMatch && --this.#remaining === 0;
+    return isMatch && --this.#remainingMatches === 0;
   }
 }
 
-function predicateOf(wanted: Pick<Moment, 'operation' | 'file' | 'to'>): Predicate {
+function predicateOf(wanted: Pick<Moment, 'operation' | 'file' | 'to'>): OperationPredicate {
   const isFile = filePattern(wanted.file ?? '*');
   const isDestination = wanted.to === undefined ? undefined : filePattern(wanted.to);
   return ({ operation, file, to }) => {

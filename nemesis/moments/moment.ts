@@ -59,7 +59,7 @@ export interface HeldNode {
 }
 
 /** Returns a node that has reached a moment but does not wait there. */
-export const unheld = (node: NodeId): HeldNode => ({ node, release: () => Promise.resolve() });
+export const withoutHolding = (node: NodeId): HeldNode => ({ node, release: () => Promise.resolve() });
 
 /** Formats an operation as `sync wal/0.wal` or `rename db.tmp to db`. */
 export function operationText({ operation, file, to }: Pick<Moment, 'operation' | 'file' | 'to'>): string {

@@ -2,10 +2,10 @@
 import type { NodeId, ProgramStatus } from '../../systems/contract.ts';
 import type { Clock } from '../clock.ts';
 import type { NemesisHost } from '../host.ts';
-import { unheld, type HeldNode, type Moment } from './moment.ts';
+import { withoutHolding, type HeldNode, type Moment } from './moment.ts';
 
 /** Polling intervals in ms. While no node leads, an election is about to change roles. */
-const INTERVAL = { led: 120, leaderless: 40 } as const;
+const POLL_INTERVALS_MS = { led: 120, leaderless: 40 } as const;
 
 export interface StatusSource {
   readonly host: NemesisHost;
@@ -25,17 +25,17 @@ export async function nextStatusChange(
   while (!signal.aborted) {
     const start = clock.now();
     const nodes = host.nodes.filter((node) => host.state(node) === 'up');
-    const statuses = await Promise.all(nodes.map((node) => host.status(node, INTERVAL.led)));
+    const statuses = await Promise.all(nodes.map((node) => host.status(node, POLL_INTERVALS_MS.led)));
     for (const [index, node] of nodes.entries()) {
       const [before, status] = [latest.get(node), statuses[index]];
       if (status === undefined) continue;
       latest.set(node, status);
       if (before === undefined || (wanted ?? node) !== node || !isChange(moment, before, status)) continue;
       changes.set(node, (changes.get(node) ?? 0) + 1);
-      if (changes.get(node) === nth && !signal.aborted) return unheld(node);
+      if (changes.get(node) === nth && !signal.aborted) return withoutHolding(node);
     }
     const isLed = statuses.some((status) => status?.role === leaderRole);
-    await clock.sleepUntil(start + (isLed ? INTERVAL.led : INTERVAL.leaderless), signal);
+    await clock.sleepUntil(start + (isLed ? POLL_INTERVALS_MS.led : POLL_INTERVALS_MS.leaderless), signal);
   }
   return undefined;
 }

@@ -19,7 +19,7 @@ import {
 } from '../host.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 
-type Change =
+type HostChange =
   | 'cut'
   | 'heal'
   | 'shape'
@@ -63,15 +63,15 @@ export class MemoryHost implements NemesisHost {
   /** Changes that never settle. */
   readonly hanging = new Set<string>();
   /** If true, cut links still deliver bytes. */
-  leaky = false;
+  leaksCutLinks = false;
   /** If true, paused nodes still respond. */
-  undead = false;
+  answersWhilePaused = false;
   /** If true, clock, disk and packet faults have no effect. */
-  incorruptible = false;
+  ignoresFaults = false;
   /** If true, nodes keep running despite a failing disk or corrupt data. */
-  careless = false;
+  survivesDiskFaults = false;
   /** If true, nodes ignore a graceful shutdown and have to be killed. */
-  stubborn = false;
+  ignoresShutdown = false;
   /** If true, nodes do not use their disks. */
   quiet = false;
   /** Nodes that have stored nothing. */
@@ -116,7 +116,7 @@ export class MemoryHost implements NemesisHost {
   }
 
   cut(links: readonly Link[], mode: CutMode): Promise<void> {
-    return this.#change('cut', `${textOf(links)} ${mode}`, () => {
+    return this.#applyChange('cut', `${textOf(links)} ${mode}`, () => {
       for (const state of this.#statesOf(links)) {
         if (state.cut === undefined) state.cutSince = this.#clock.now();
         state.cut = mode;
@@ -125,7 +125,7 @@ export class MemoryHost implements NemesisHost {
   }
 
   heal(links: readonly Link[]): Promise<void> {
-    return this.#change('heal', textOf(links), () => {
+    return this.#applyChange('heal', textOf(links), () => {
       for (const state of this.#statesOf(links)) {
         if (state.cut === undefined) continue;
         state.cutFor += this.#clock.now() - state.cutSince;
@@ -135,7 +135,7 @@ export class MemoryHost implements NemesisHost {
   }
 
   shape(links: readonly Link[], shape: Shape | null): Promise<void> {
-    return this.#change('shape', `${links.length} ${JSON.stringify(shape)}`, () => {
+    return this.#applyChange('shape', `${links.length} ${JSON.stringify(shape)}`, () => {
       const now = this.#clock.now();
       for (const state of this.#statesOf(links)) {
         state.shape = shape;
@@ -150,35 +150,35 @@ export class MemoryHost implements NemesisHost {
     this.#refuse('counters', '');
     const now = this.#clock.now();
     return this.#statesOf(links).map(({ cut, cutSince, cutFor, mangledSince, mangledFor }) => {
-      const lost = this.leaky ? 0 : cutFor + (cut === undefined ? 0 : now - cutSince);
+      const lost = this.leaksCutLinks ? 0 : cutFor + (cut === undefined ? 0 : now - cutSince);
       const mangled = mangledFor + (mangledSince === undefined ? 0 : now - mangledSince);
-      return { offered: now, delivered: now - lost, mangled: this.incorruptible ? 0 : mangled };
+      return { offered: now, delivered: now - lost, mangled: this.ignoresFaults ? 0 : mangled };
     });
   }
 
   pause(node: NodeId): Promise<void> {
-    return this.#move('pause', node, ['up'], 'paused');
+    return this.#transition('pause', node, ['up'], 'paused');
   }
 
   resume(node: NodeId): Promise<void> {
-    return this.#move('resume', node, ['paused'], 'up');
+    return this.#transition('resume', node, ['paused'], 'up');
   }
 
   crash(node: NodeId): Promise<void> {
-    return this.#move('crash', node, ['up', 'paused'], 'down');
+    return this.#transition('crash', node, ['up', 'paused'], 'down');
   }
 
   async shutdown(node: NodeId): Promise<ShutdownResult> {
-    await this.#move('shutdown', node, ['up', 'paused'], 'down');
-    return { how: 'it exited with code 0', isKilled: this.stubborn };
+    await this.#transition('shutdown', node, ['up', 'paused'], 'down');
+    return { how: 'it exited with code 0', isKilled: this.ignoresShutdown };
   }
 
   restart(node: NodeId): Promise<void> {
-    return this.#change('restart', node, () => {
+    return this.#applyChange('restart', node, () => {
       const state = this.state(node);
       if (state !== 'down' && state !== 'halted') throw new Error(`can't restart ${node}: it is ${state}`);
-      this.#count(node);
-      this.#states.set(node, this.#disks.get(node)!.damaged && !this.careless ? 'halted' : 'up');
+      this.#countSyncs(node);
+      this.#states.set(node, this.#disks.get(node)!.damaged && !this.survivesDiskFaults ? 'halted' : 'up');
       if (this.state(node) === 'halted') throw new Error(`${node} failed to start`);
       this.#sync(node);
     });
@@ -189,34 +189,34 @@ export class MemoryHost implements NemesisHost {
       if (skew === null) this.#skews.delete(node);
       else this.#skews.set(node, { ...skew, since: this.#clock.now() });
     };
-    return this.#change('skew', node, set, ` ${JSON.stringify(skew)}`);
+    return this.#applyChange('skew', node, set, ` ${JSON.stringify(skew)}`);
   }
 
   async clockError(node: NodeId): Promise<number | undefined> {
     this.#refuse('clock-error', node);
     if (this.state(node) !== 'up') return undefined;
     const skew = this.#skews.get(node);
-    if (skew === undefined || this.incorruptible) return 0;
+    if (skew === undefined || this.ignoresFaults) return 0;
     return skew.offset + (skew.rate - 1) * (this.#clock.now() - skew.since);
   }
 
   trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
     const set = (): void => {
-      this.#count(node);
+      this.#countSyncs(node);
       this.#disks.get(node)!.trouble = trouble;
       this.#sync(node);
     };
-    return this.#change('trouble', node, set, ` ${trouble?.kind ?? 'none'}`);
+    return this.#applyChange('trouble', node, set, ` ${trouble?.kind ?? 'none'}`);
   }
 
   async diskCounters(node: NodeId): Promise<DiskCounters> {
     this.#refuse('disk-counters', node);
-    this.#count(node);
+    this.#countSyncs(node);
     return this.#disks.get(node)!.counters;
   }
 
   async flip(node: NodeId, where: number): Promise<{ file: string; offset: number } | undefined> {
-    await this.#change('flip', node, () => {
+    await this.#applyChange('flip', node, () => {
       const state = this.state(node);
       if (state !== 'down' && state !== 'halted')
         throw new Error(`can't flip a bit of ${node}: it is ${state}`);
@@ -232,7 +232,7 @@ export class MemoryHost implements NemesisHost {
 
   async status(node: NodeId, timeout = 500): Promise<NodeStatus | undefined> {
     const state = this.state(node);
-    if (state !== 'up' && !(this.undead && state === 'paused')) {
+    if (state !== 'up' && !(this.answersWhilePaused && state === 'paused')) {
       await this.#clock.sleep(timeout);
       return undefined;
     }
@@ -296,17 +296,17 @@ export class MemoryHost implements NemesisHost {
     return [...this.#links].filter(([, { cut }]) => cut !== undefined).map(([link]) => link);
   }
 
-  #move(change: Change, node: NodeId, from: readonly NodeState[], to: NodeState): Promise<void> {
-    return this.#change(change, node, () => {
+  #transition(change: HostChange, node: NodeId, from: readonly NodeState[], to: NodeState): Promise<void> {
+    return this.#applyChange(change, node, () => {
       const state = this.state(node);
       if (!from.includes(state)) throw new Error(`can't ${change} ${node}: it is ${state}`);
-      this.#count(node);
+      this.#countSyncs(node);
       this.#states.set(node, to);
     });
   }
 
   /** Adds the syncs since the last update. Call this before changing the node's state. */
-  #count(node: NodeId): void {
+  #countSyncs(node: NodeId): void {
     const disk = this.#disks.get(node)!;
     const passed = this.state(node) === 'up' && !this.quiet ? this.#clock.now() - disk.counted : 0;
     disk.counted = this.#clock.now();
@@ -318,12 +318,12 @@ export class MemoryHost implements NemesisHost {
     const disk = this.#disks.get(node)!;
     if (this.state(node) !== 'up' || this.quiet) return;
     this.#add(disk, 1);
-    const fails = disk.trouble !== null && disk.trouble.kind !== 'slow' && !this.incorruptible;
-    if (fails && !this.careless) this.#states.set(node, 'halted');
+    const fails = disk.trouble !== null && disk.trouble.kind !== 'slow' && !this.ignoresFaults;
+    if (fails && !this.survivesDiskFaults) this.#states.set(node, 'halted');
   }
 
   #add(disk: DiskState, syncs: number): void {
-    const { kind } = (this.incorruptible ? null : disk.trouble) ?? {};
+    const { kind } = (this.ignoresFaults ? null : disk.trouble) ?? {};
     disk.counters = {
       syncs: disk.counters.syncs + syncs,
       slowed: disk.counters.slowed + (kind === 'slow' ? syncs : 0),
@@ -331,7 +331,7 @@ export class MemoryHost implements NemesisHost {
     };
   }
 
-  async #change(change: Change, what: string, make: () => void, more = ''): Promise<void> {
+  async #applyChange(change: HostChange, what: string, make: () => void, more = ''): Promise<void> {
     await this.#clock.sleep(1);
     this.#refuse(change, what);
     if (this.hanging.has(change)) await new Promise(() => undefined);
@@ -339,7 +339,7 @@ export class MemoryHost implements NemesisHost {
     this.log.push(`${this.#clock.now()} ${change} ${what}${more}`);
   }
 
-  #refuse(change: Change, what: string): void {
+  #refuse(change: HostChange, what: string): void {
     for (const name of [change, `${change} ${what}`]) {
       const left = this.failing.get(name) ?? 0;
       if (left === 0) continue;

@@ -3,7 +3,7 @@ import type { NemesisEntry } from '../faults.ts';
 import { expect } from 'vitest';
 import type { Json } from '../../systems/contract.ts';
 import type { Span, Target, Timing } from '../entry.ts';
-import { runNemesis, runSchedule, type Setting } from '../nemesis.ts';
+import { runNemesis, runSchedule, type NemesisContext } from '../nemesis.ts';
 import type { NemesisRecord } from '../lane.ts';
 import type { RecordedFault } from '../recorded.ts';
 import { MemoryHost } from './memory-host.ts';
@@ -27,7 +27,8 @@ export const partitionEntry = (
   timing,
   ...more,
 });
-export const halves = (timing: Timing): NemesisEntry => partitionEntry(timing, { shape: 'random-halves' });
+export const halvesPartition = (timing: Timing): NemesisEntry =>
+  partitionEntry(timing, { shape: 'random-halves' });
 export const pauseOf = (node: string, timing: Timing): NemesisEntry => ({
   fault: 'pause',
   target: { node },
@@ -64,7 +65,7 @@ export class NemesisFixture {
     this.host = new MemoryHost(this.clock, count);
   }
 
-  get setting(): Setting {
+  get setting(): NemesisContext {
     return {
       host: this.host,
       clients: { count: 0, hold: () => expect.unreachable('a scene has no clients') },
@@ -107,5 +108,5 @@ export class NemesisFixture {
   }
 }
 
-export const field = (value: Json | undefined, name: string): Json | undefined =>
+export const memberNamed = (value: Json | undefined, name: string): Json | undefined =>
   (value as { readonly [name: string]: Json } | undefined)?.[name];

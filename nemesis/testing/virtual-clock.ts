@@ -2,14 +2,14 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Clock } from '../clock.ts';
 
-interface Sleeper {
+interface PendingSleep {
   readonly at: number;
   readonly wake: () => void;
 }
 
 export class VirtualClock implements Clock {
   #now = 0;
-  readonly #sleepers = new Set<Sleeper>();
+  readonly #sleepers = new Set<PendingSleep>();
 
   now(): number {
     return this.#now;
@@ -46,7 +46,7 @@ export class VirtualClock implements Clock {
     for (;;) {
       await setImmediate();
       if (end.reached) return work;
-      const first = [...this.#sleepers].reduce<Sleeper | undefined>(
+      const first = [...this.#sleepers].reduce<PendingSleep | undefined>(
         (first, sleeper) => (first === undefined || sleeper.at < first.at ? sleeper : first),
         undefined,
       );

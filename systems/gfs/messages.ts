@@ -7,7 +7,7 @@
 import { extendObject } from '../../history/extend-object.ts';
 import { bytesOf, type Json, type Message as AnyMessage, type NodeId } from '../contract.ts';
 import { concatenate } from './bytes.ts';
-import { isPieceOf } from './pieces.ts';
+import { isValidPiece } from './pieces.ts';
 import { isCount, isList, isObject, isText } from '../../history/json.ts';
 
 export type Handle = number;
@@ -191,7 +191,7 @@ const tupleOf =
   (...checks: readonly JsonPredicate[]): JsonPredicate =>
   (json) =>
     isList(json) && json.length === checks.length && checks.every((check, at) => check(json[at]));
-const isAnnounced = tupleOf(
+const isMutationHeader = tupleOf(
   isCount,
   oneOf('write', 'append', 'pad'),
   isCount,
@@ -221,15 +221,15 @@ const fieldChecksByType: { readonly [type in Message['type']]: { readonly [field
     raised: { ...chunkFields, sentAt: isTime, ok: isFlag, whole: isFlag },
     'given-up': chunkFields,
     drop: { ...chunkFields, failed: listOf(isNode) },
-    begin: { ...chunkFields, commit: isCount, last: isCount, tail: listOf(isAnnounced) },
-    prepare: { ...chunkFields, commit: isCount, mutations: listOf(isAnnounced) },
+    begin: { ...chunkFields, commit: isCount, last: isCount, tail: listOf(isMutationHeader) },
+    prepare: { ...chunkFields, commit: isCount, mutations: listOf(isMutationHeader) },
     install: {
       ...chunkFields,
       commit: isCount,
       size: isCount,
       offset: isCount,
       sessions: listOf(isSession),
-      tail: listOf(isAnnounced),
+      tail: listOf(isMutationHeader),
     },
     prepared: { ...chunkFields, serial: isCount },
     lacks: { ...chunkFields, serial: isCount },
@@ -256,7 +256,7 @@ export function parseMessage(json: AnyMessage): Message | undefined {
   const message = ((): Message | undefined => {
     switch (json.type) {
       case 'push':
-        if (!isPieceOf(json.size, json.offset, beside.length)) return undefined;
+        if (!isValidPiece(json.size, json.offset, beside.length)) return undefined;
         return extendObject(json, { data: take(beside.length) });
       case 'begin':
         return { ...json, tail: mutationsOf(json.tail) };

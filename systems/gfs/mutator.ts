@@ -155,7 +155,7 @@ export class Mutator {
         const body = { f, handle, version, offset, sizes, client: this.#id, seq, attempt };
         operation.request(primary, body, { matters: true }, (response) => {
           if (response !== undefined && 'ok' in response) {
-            const [first, ...rest] = skippedParts(order, Number(response.ok));
+            const [first, ...rest] = partsAfterSequence(order, Number(response.ok));
             if (first === undefined) return then(Number(response.ok), primary);
             operation.isInDoubt = true;
             order.parts = [first, ...rest];
@@ -195,7 +195,7 @@ export class Mutator {
 }
 
 /** Returns the parts of a write after sequence number `last`, which the primary skipped because data was missing. */
-function skippedParts({ f, parts }: MutationOrder, last: number): readonly MutationData[] {
+function partsAfterSequence({ f, parts }: MutationOrder, last: number): readonly MutationData[] {
   const isPartly = f === 'write' && parts.some(({ seq }) => seq === last);
   return isPartly ? parts.filter(({ seq }) => seq > last) : [];
 }

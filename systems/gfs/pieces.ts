@@ -4,6 +4,6 @@
 export const PIECE_BYTES = 262_144;
 
 /** Returns whether `offset` and `length` describe a valid piece of a push of `size` bytes. */
-export function isPieceOf(size: number, offset: number, length: number): boolean {
+export function isValidPiece(size: number, offset: number, length: number): boolean {
   return offset % PIECE_BYTES === 0 && offset <= size && length === Math.min(PIECE_BYTES, size - offset);
 }

@@ -2,7 +2,7 @@
 import { extendObject } from '../../history/extend-object.ts';
 import { bytesOf, type Json, type Message, type NodeId } from '../contract.ts';
 import { areCounts, isCount, isList, isObject, isText } from '../../history/json.ts';
-import { isPieceOf } from './pieces.ts';
+import { isValidPiece } from './pieces.ts';
 import type { ClientId, Handle, Version } from './messages.ts';
 
 /** Longer paths are refused. */
@@ -182,7 +182,7 @@ export function chunkRequestIn(body: Message): ChunkRequest | undefined {
   if (!isWireRequest(body)) return undefined;
   if (body.f !== 'push') return body;
   const data = bytesOf(body);
-  if (data === undefined || !isPieceOf(body.size, body.offset, data.length)) return undefined;
+  if (data === undefined || !isValidPiece(body.size, body.offset, data.length)) return undefined;
   return extendObject(body, { data });
 }
 

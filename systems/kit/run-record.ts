@@ -16,18 +16,18 @@ const recordCache: {
 
 export function recordOf(from: number, entries: readonly Json[]): Uint8Array {
   const last = recordCache[from % CACHE_SIZE];
-  if (last !== undefined && last.from === from && areSame(last.entries, entries)) return last.record;
+  if (last !== undefined && last.from === from && areDeeplyEqual(last.entries, entries)) return last.record;
   const record = encodeJson({ from, entries });
   recordCache[from % CACHE_SIZE] = { from, entries, record };
   return record;
 }
 
 /** Deep equality for arrays. Other objects are compared by identity. */
-function areSame(a: readonly Json[], b: readonly Json[]): boolean {
+function areDeeplyEqual(a: readonly Json[], b: readonly Json[]): boolean {
   if (a.length !== b.length) return false;
   for (let at = 0; at < a.length; at++) {
     const [one, other] = [a[at]!, b[at]!];
-    if (one !== other && !(isList(one) && isList(other) && areSame(one, other))) return false;
+    if (one !== other && !(isList(one) && isList(other) && areDeeplyEqual(one, other))) return false;
   }
   return true;
 }

@@ -27,14 +27,14 @@ interface Chunk {
 
 export class Snapshots<State extends Json> {
   readonly #disk: Disk;
-  readonly #isState: (json: Json | undefined) => json is State;
+  readonly #isValidState: (json: Json | undefined) => json is State;
   #newest: Snapshot | undefined;
   #pendingWrite: (PendingSnapshot<State> & { readonly token: DiskToken }) | undefined;
   #inbox: PartialSnapshot | undefined;
 
   constructor(disk: Disk, isState: (json: Json | undefined) => json is State) {
     this.#disk = disk;
-    this.#isState = isState;
+    this.#isValidState = isState;
   }
 
   /** The newest durable snapshot. */
@@ -55,7 +55,7 @@ export class Snapshots<State extends Json> {
     if (ending !== 'clean' || records.length !== 1)
       throw new CorruptFile(SNAPSHOT_FILE, end, 'damaged record');
     const text = decodeText(records[0]!.payload) ?? '';
-    const content = decodeSnapshot(text, this.#isState);
+    const content = decodeSnapshot(text, this.#isValidState);
     if (content === undefined) throw new CorruptFile(SNAPSHOT_FILE, 0, 'not a snapshot');
     this.#newest = { position: content.position, text };
     return content;
@@ -97,7 +97,7 @@ export class Snapshots<State extends Json> {
   writeReceived(): void {
     if (this.busy || this.#inbox === undefined || this.#inbox.text.length < this.#inbox.size) return;
     const { text, index } = this.#inbox;
-    const content = decodeSnapshot(text, this.#isState);
+    const content = decodeSnapshot(text, this.#isValidState);
     if (content?.position.index === index) {
       this.write({ snapshot: { position: content.position, text }, install: content.state });
     } else this.#inbox = undefined;

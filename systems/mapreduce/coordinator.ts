@@ -208,14 +208,14 @@ export class Coordinator implements Node {
     const job = this.#jobOf(task);
     if (job !== undefined && commitCounts(job, attempt, task, this.#bugs)) {
       this.#send(worker, { type: 'wrote', attempt, size: this.#store.write(attempt, task, offset, text) });
-    } else this.#tooLate(worker, attempt, task);
+    } else this.#rejectLateCommit(worker, attempt, task);
   }
 
   #onReduced(worker: NodeId, message: ReduceDoneMessage): void {
     const { attempt, task } = message;
     const job = this.#jobOf(task);
     if (job === undefined || !commitCounts(job, attempt, task, this.#bugs)) {
-      this.#tooLate(worker, attempt, task);
+      this.#rejectLateCommit(worker, attempt, task);
     } else if (this.#committingAttempts.has(attempt)) return;
     else if (!this.#store.isWhole(attempt, task, message)) {
       // The temporary file is incomplete, for example after a coordinator restart. Tell the worker where to resume.
@@ -226,7 +226,7 @@ export class Coordinator implements Node {
         this.#committingAttempts.delete(attempt);
         // Another attempt may have committed during the rename.
         if (commitCounts(job, attempt, task, this.#bugs)) this.#publishOutput(job, worker, message);
-        else this.#tooLate(worker, attempt, task);
+        else this.#rejectLateCommit(worker, attempt, task);
       });
     }
   }
@@ -269,7 +269,7 @@ export class Coordinator implements Node {
     this.#ledger.append({ type: 'lost', job: job.number, map });
   }
 
-  #tooLate(worker: NodeId, attempt: number, task: TaskName): void {
+  #rejectLateCommit(worker: NodeId, attempt: number, task: TaskName): void {
     this.#env.reached('late-commit');
     this.#store.drop(attempt, task);
     this.#scheduler.end(attempt);

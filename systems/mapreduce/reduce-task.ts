@@ -104,7 +104,7 @@ export class ReduceTask implements RunningTask {
         return false;
       } else {
         const own = env.disk.read(bucketFile(this.name.job, source.map, source.attempt, this.name.task));
-        if (own === undefined ? !this.#takeMissing() : !this.#takeFile(own)) return false;
+        if (own === undefined ? !this.#handleMissingFile() : !this.#takeFile(own)) return false;
       }
     }
   }
@@ -127,7 +127,7 @@ export class ReduceTask implements RunningTask {
   }
 
   #onGone(): boolean {
-    return this.#takeMissing() && this.#fetchInputs();
+    return this.#handleMissingFile() && this.#fetchInputs();
   }
 
   /** Accepts a fetched file. Gives up and returns false if the length or checksum is wrong. */
@@ -146,7 +146,7 @@ export class ReduceTask implements RunningTask {
   }
 
   /** Handles a missing intermediate file. Returns false if the attempt gave up. */
-  #takeMissing(): boolean {
+  #handleMissingFile(): boolean {
     if (this.#context.bugs.has('lost-map-output-not-rerun')) {
       this.#files.push('');
       return true;

@@ -1,6 +1,6 @@
 /** Fuzzes the correct system. No run may show a violation (`systems/testing/fuzz-tests.ts`). */
 import { expect, test } from 'vitest';
-import { expectNothing, seedsToRun } from '../testing/fuzz-tests.ts';
+import { expectNoProblem, seedsToRun } from '../testing/fuzz-tests.ts';
 import { marks } from './marks.ts';
 import { fuzz } from './testing/fuzz.ts';
 
@@ -14,7 +14,7 @@ test(
     let operations = 0;
     for (const seed of all) {
       const result = fuzz({ seed: `primary-backup ${seed}` });
-      expectNothing(seed, result);
+      expectNoProblem(seed, result);
       for (const mark of Object.keys(result.marks)) reached.add(mark);
       operations += result.completed;
     }

@@ -1,7 +1,7 @@
 /** Fuzzes the correct system. No run may show a violation (`systems/testing/fuzz-tests.ts`). */
 import { expect, test } from 'vitest';
 import type { FuzzResult } from '../testing/fuzz.ts';
-import { expectNothing, seedsToRun } from '../testing/fuzz-tests.ts';
+import { expectNoProblem, seedsToRun } from '../testing/fuzz-tests.ts';
 import { marks } from './marks.ts';
 import { fuzz, NO_FAULTS, type FuzzOptions } from './testing/fuzz.ts';
 
@@ -17,7 +17,7 @@ test(
     let operations = 0;
     for (const seed of all) {
       const result = fuzz({ seed: `raft ${seed}` });
-      expectNothing(seed, result);
+      expectNoProblem(seed, result);
       for (const mark of Object.keys(result.marks)) reached.add(mark);
       operations += result.completed;
     }
@@ -34,7 +34,7 @@ test('the Raft properties hold during membership changes', { tags: ['deep'], tim
   for (const seed of all) {
     const options = { members: 3 };
     const result = fuzz({ seed: `members ${seed}`, nodes: 5, options, troubles: { changeMembers: 12 } });
-    expectNothing(seed, result);
+    expectNoProblem(seed, result);
     changes += result.log.filter((line) => /"(added|removed)"/.test(line)).length;
   }
   expect(changes / all.length).toBeGreaterThan(1);
@@ -68,7 +68,7 @@ test(
     const counts = new Map<string, number>();
     for (const seed of all) {
       const result = withLeases(seed, { clockBound: 110, clockError: 110 });
-      expectNothing(seed, result);
+      expectNoProblem(seed, result);
       for (const mark of WITH_LEASES) counts.set(mark, (counts.get(mark) ?? 0) + (result.marks[mark] ?? 0));
     }
     if (all.length < 100) return;

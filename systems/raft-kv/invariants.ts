@@ -47,11 +47,11 @@ class LogsMatch implements Invariant {
   }
 
   observe({ node, status }: NodeSample): Broken | undefined {
-    for (const [index, term, hash] of claimsIn(status?.facts)) {
+    for (const [index, term, hash] of committedPrefixesIn(status?.facts)) {
       const first = this.#hashes.earlierReport(`${index} ${term}`, node, hash);
       if (first === undefined || first.value === hash) continue;
       return {
-        what: `${nameNodes(first.node, node)} have entry ${index} of term ${term}, and differ before it`,
+        what: `${describeConflictingNodes(first.node, node)} have entry ${index} of term ${term}, and differ before it`,
         nodes: nodesOf(first.node, node),
         evidence: { index, term, hashes: [first.value, hash] },
       };
@@ -70,13 +70,13 @@ class CommittedEntriesSurvive implements Invariant {
   }
 
   observe({ node, status }: NodeSample): Broken | undefined {
-    for (const claim of claimsIn(status?.facts)) {
+    for (const claim of committedPrefixesIn(status?.facts)) {
       const [index, term, hash] = claim;
       const first = this.#claims.earlierReport(index, node, claim);
       if (first === undefined || (first.value[1] === term && first.value[2] === hash)) continue;
       const what =
         first.value[1] === term
-          ? `${nameNodes(first.node, node)} have committed different entries up to ${index}`
+          ? `${describeConflictingNodes(first.node, node)} have committed different entries up to ${index}`
           : `${first.node} has committed an entry of term ${first.value[1]} at ${index}, and ${node === first.node ? 'later' : node} one of term ${term}`;
       return { what, nodes: nodesOf(first.node, node), evidence: { index, claims: [first.value, claim] } };
     }
@@ -95,12 +95,12 @@ function nodesOf(first: string, second: string): readonly string[] {
 }
 
 /** Names the conflicting nodes. A node can also contradict its own report from before a restart. */
-function nameNodes(first: string, second: string): string {
+function describeConflictingNodes(first: string, second: string): string {
   return first === second ? `the logs of ${first}, earlier and now,` : `${first} and ${second}`;
 }
 
 /** Returns the committed positions, including the snapshot's: a snapshot contains only committed entries. */
-function claimsIn(json: Json | undefined): readonly PrefixSummary[] {
+function committedPrefixesIn(json: Json | undefined): readonly PrefixSummary[] {
   const { committed, snapshot } = factsIn(json);
   return snapshot === null ? committed : [...committed, snapshot];
 }

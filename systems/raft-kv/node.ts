@@ -80,7 +80,8 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
       this.env.reached('candidate-ignored');
       return;
     }
-    if (message.term > this.member.term && !isHypothetical(message)) this.#becomeFollower(message.term, null);
+    if (message.term > this.member.term && !hasProposedTerm(message))
+      this.#becomeFollower(message.term, null);
     this.#dispatch(from, message);
   }
 
@@ -247,6 +248,6 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
 }
 
 /** Whether the message carries a proposed term that has not started: a pre-vote request or a granted pre-vote. */
-function isHypothetical(message: Message): boolean {
+function hasProposedTerm(message: Message): boolean {
   return (message.type === 'ask-vote' || (message.type === 'vote' && message.granted)) && message.pre;
 }

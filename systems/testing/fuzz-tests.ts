@@ -14,7 +14,7 @@ export function seedsToRun(usually: number): readonly number[] {
 }
 
 /** Asserts that a fuzz run found no problem. */
-export function expectNothing(seed: number, { violations, broken, live, halted, log }: FuzzResult): void {
+export function expectNoProblem(seed: number, { violations, broken, live, halted, log }: FuzzResult): void {
   const shown = selectedSeed === undefined ? log.slice(-30) : log;
   const account = `SEED=${seed} shows all of it:\n${shown.join('\n')}`;
   expect({ violations, broken, live, halted }, account).toEqual({

@@ -30,7 +30,7 @@ const MAX_STATES = 300_000;
 export function isLinearizable(operations: readonly ObservedOperation[]): boolean {
   const all = operations.flatMap(stepOf);
   // Sort completed operations first, so that operations of unknown outcome are tried only if needed.
-  const steps = withoutUnseen(all).sort((a, b) => a.to - b.to);
+  const steps = withoutUnobservedWrites(all).sort((a, b) => a.to - b.to);
   const taken = new Uint8Array(steps.length);
   const tried = new Set<string>();
 
@@ -59,7 +59,7 @@ export function isLinearizable(operations: readonly ObservedOperation[]): boolea
  * Removes the writes of unknown outcome whose unique value was never read. That preserves linearizability unless a cas
  * failed, in which case nothing is removed.
  */
-function withoutUnseen(steps: readonly TimedOperation[]): TimedOperation[] {
+function withoutUnobservedWrites(steps: readonly TimedOperation[]): TimedOperation[] {
   if (steps.some(({ observed }) => observed.completion?.type === 'fail')) return [...steps];
   // Collect the values that were read, and the expected value of each cas that may have succeeded.
   const seen: string[] = [];

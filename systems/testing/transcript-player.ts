@@ -18,7 +18,7 @@ import type { Player } from './transcripts.ts';
 export abstract class TranscriptPlayer implements Player {
   readonly #options: Pick<ClusterOptions, 'system' | 'handTimers'>;
   #cluster: Cluster | undefined;
-  #isLoud = true;
+  #isVerbose = true;
   #lines: string[] = [];
 
   constructor(system: System, options: Pick<ClusterOptions, 'handTimers'> = {}) {
@@ -52,7 +52,7 @@ export abstract class TranscriptPlayer implements Player {
         return this.cluster.queue.run(Number(id));
       case 'quiet':
       case 'loud':
-        this.#isLoud = command === 'loud';
+        this.#isVerbose = command === 'loud';
         return;
       case 'cut':
         return this.cluster.partition([id], rest.length > 0 ? rest : this.cluster.nodes);
@@ -99,7 +99,7 @@ export abstract class TranscriptPlayer implements Player {
       onMark: (node, mark) => this.onMark(node, mark),
     });
     this.#cluster.onArriving = ({ link: { from, to, cut }, parcel }) => {
-      const text = this.#isLoud ? this.describeMessage(parcel.message.json) : undefined;
+      const text = this.#isVerbose ? this.describeMessage(parcel.message.json) : undefined;
       if (text !== undefined) this.onMessage(`${from}>${to} ${text}${cut === undefined ? '' : '  (lost)'}`);
     };
     this.#cluster.start();

@@ -71,7 +71,7 @@ class Server implements Node {
       case 'kv put': {
         const before = this.#values.get(key);
         this.#values.set(key, String(value));
-        this.#mayForget(() => {
+        this.#maybeLoseWrite(() => {
           if (before === undefined) this.#values.delete(key);
           else this.#values.set(key, before);
         });
@@ -83,7 +83,7 @@ class Server implements Node {
       case 'queue enqueue': {
         const list = this.#listOf(key);
         list.push(value!);
-        this.#mayForget(() => {
+        this.#maybeLoseWrite(() => {
           if (list.includes(value!)) list.splice(list.indexOf(value!), 1);
         });
         return ok();
@@ -94,7 +94,7 @@ class Server implements Node {
         return ok(this.#totals.get(key) ?? 0);
       case 'counter add':
         this.#addToTotal(key, Number(value));
-        this.#mayForget(() => this.#addToTotal(key, -Number(value)));
+        this.#maybeLoseWrite(() => this.#addToTotal(key, -Number(value)));
         return ok();
       case 'bank read':
         return ok(Object.fromEntries(this.#totals));
@@ -108,7 +108,7 @@ class Server implements Node {
       case 'lock acquire':
         if (this.#locks.has(key)) return { type: 'fail', error: 'held' };
         this.#locks.set(key, String(value));
-        this.#mayForget(() => this.#locks.delete(key));
+        this.#maybeLoseWrite(() => this.#locks.delete(key));
         return ok(++this.#tokens);
       case 'lock release':
         if (this.#locks.get(key) !== value) return { type: 'fail', error: 'not-held' };
@@ -131,7 +131,7 @@ class Server implements Node {
     this.#totals.set(key, (this.#totals.get(key) ?? 0) + by);
   }
 
-  #mayForget(undo: () => void): void {
+  #maybeLoseWrite(undo: () => void): void {
     if (++this.#writes % 10 === 0 && this.#bugs.includes('forgets')) this.#runLater(undo);
   }
 

@@ -42,7 +42,7 @@ abstract class FieldRule implements GroupRule {
   readonly about: string;
   protected readonly field: string;
   readonly #scope: RuleScope;
-  #hasSeen = false;
+  #hasSeenStatus = false;
 
   constructor(field: string, scope: RuleScope, about: string) {
     const conditions = Object.entries(scope.when).map(([name, value]) => `\`${name}\` is ${value}`);
@@ -58,7 +58,7 @@ abstract class FieldRule implements GroupRule {
     if (value === undefined || keys.includes(undefined) || !this.accepts(value)) return undefined;
     for (const [name, wanted] of Object.entries(when))
       if (textOf(fieldOf(observation, name) ?? null) !== String(wanted)) return undefined;
-    this.#hasSeen = true;
+    this.#hasSeenStatus = true;
     const shown = [...Object.keys(when), ...per, this.field].map((name) => [
       name,
       fieldOf(observation, name),
@@ -76,7 +76,7 @@ abstract class FieldRule implements GroupRule {
     const { per, when } = this.#scope;
     const conditions = Object.entries(when).map(([name, value]) => `\`${name}: ${value}\``);
     const needed = [this.expectedFields(), ...per.map((name) => `\`${name}\``), ...conditions];
-    return this.#hasSeen ? undefined : `no status had ${needed.join(' and ')}`;
+    return this.#hasSeenStatus ? undefined : `no status had ${needed.join(' and ')}`;
   }
 
   protected accepts(_value: Json): boolean {

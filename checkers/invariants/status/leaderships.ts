@@ -38,11 +38,11 @@ export class Leaderships {
     const claim = leads ? (same?.claim ?? observation) : undefined;
     this.#responses.set(node, { last: observation, claim, hasFollowed });
     if (claim === undefined || claim === observation) return undefined;
-    return !hasFollowed || this.#hasLasted(claim, observation) ? term : undefined;
+    return !hasFollowed || this.#isClaimLasting(claim, observation) ? term : undefined;
   }
 
   /** A term that only lags behind catches up once the leader commits, and its real leader steps down before long. */
-  #hasLasted(claim: Observation, now: Observation): boolean {
+  #isClaimLasting(claim: Observation, now: Observation): boolean {
     const due = claim.time + LONG_CLAIM;
     if (now.time < due) return false;
     if ((now.status.commit ?? 0) > (claim.status.commit ?? 0)) return true;

@@ -12,7 +12,7 @@ import { checkInParallel, type ParallelOptions } from '../parallel.ts';
 import { RecordedOperations } from '../recorded-operations.ts';
 import type { KeyProgress } from './segments.ts';
 import type { KeyModel } from './tail.ts';
-import { Window } from './window.ts';
+import { CounterexampleWindow } from './window.ts';
 
 /** Passes the history's ops to `push` again, in order. May stop early once `isDone` returns true. */
 export type RereadHistory = (push: (op: Op) => void, isDone: () => boolean) => Promise<unknown>;
@@ -32,7 +32,7 @@ export interface CheckedWindows {
 }
 
 interface OpenWindow {
-  readonly window: Window;
+  readonly window: CounterexampleWindow;
   /** Index of the last op that belongs in the window. */
   readonly until: number;
   readonly open: Set<Op>;
@@ -48,12 +48,12 @@ export async function checkWindows(
   const reader = new OperationReader(model, options.modelOptions?.nullReads);
   const share = Math.max(MIN_WINDOW, Math.floor(size / keys.length));
   const whole = new Set(keys.filter(({ operations }) => operations <= 2 * share).map(({ label }) => label));
-  const windows = new Map<string, Window>();
+  const windows = new Map<string, CounterexampleWindow>();
   const filling = new Map<string, OpenWindow>();
   for (const { label, failure } of keys) {
     const until = whole.has(label) ? Infinity : failure?.blocked?.return;
     if (until === undefined) continue;
-    const window = new Window(model as KeyModel, reader, share, failure?.blocked);
+    const window = new CounterexampleWindow(model as KeyModel, reader, share, failure?.blocked);
     windows.set(label, window);
     filling.set(label, { window, until, open: new Set() });
   }

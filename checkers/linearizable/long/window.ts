@@ -17,7 +17,7 @@ export interface WindowEntry {
   readonly output: Output | undefined;
 }
 
-export class Window {
+export class CounterexampleWindow {
   readonly #model: KeyModel;
   readonly #reader: OperationReader;
   readonly #size: number;

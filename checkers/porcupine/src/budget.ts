@@ -24,7 +24,7 @@ export class Budget {
   readonly #onLook: (now: number) => void;
   #ticks = 0;
   #ticksLeft: number;
-  #isLifted = false;
+  #areLimitsDisabled = false;
 
   /** `ticks` limits the units of work. `onLook` is called with the current time on each budget check. */
   constructor(
@@ -78,11 +78,11 @@ export class Budget {
 
   /** Disables the time, work and abort checks. Used after the search, for the bounded work of reporting. */
   disableLimits(): void {
-    this.#isLifted = true;
+    this.#areLimitsDisabled = true;
   }
 
   checkLimits(): void {
-    if (this.#isLifted) return;
+    if (this.#areLimitsDisabled) return;
     if (this.#options.signal?.aborted) throw new OutOfBudget('aborted', 'the check was aborted');
     const now = performance.now();
     this.#onLook(now);

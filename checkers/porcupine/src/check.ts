@@ -11,7 +11,7 @@ import { rowsWithCapacity, ROW_BYTES, rowsOf, MAX_EAGER_PARTITIONS, type Rows } 
 import { Scratch, withScratch } from './scratch.ts';
 import { inMemoryOrder, split, splitBefore, type LazyPartition, type Split } from './split.ts';
 import { STATE_BYTES } from './states.ts';
-import { inTurns } from './turns.ts';
+import { decideInTimeSlices } from './turns.ts';
 import { BYTES_PER_OPERATION } from './zones/history.ts';
 import { checkPartition } from './check-partition.ts';
 import { ProgressReporter } from './progress-reporter.ts';
@@ -135,7 +135,7 @@ function checkWithScratch<S, I, O>(
   });
   progress.decided = partitions.length - open.length;
   const bySize = open.sort((a, b) => partitions[a]!.length - partitions[b]!.length);
-  inTurns(bySize, budget, (i, share) => {
+  decideInTimeSlices(bySize, budget, (i, share) => {
     const part = partitions[i]!;
     progress.label = part.label;
     const result = checkPartition(model, part, rowsOfPart(i), options, share, scratch);

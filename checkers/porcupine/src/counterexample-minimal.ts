@@ -9,8 +9,8 @@
  */
 import { OutOfBudget, type Budget } from './budget.ts';
 import { helperOperationsFor } from './counterexample-elements.ts';
-import { rejectsAmong } from './counterexample-rejects.ts';
-import { explainedWith } from './counterexample-search.ts';
+import { rejectedOperationsAmong } from './counterexample-rejects.ts';
+import { fewestExplainingOperations } from './counterexample-search.ts';
 import { isUnknown } from './jit/compile.ts';
 import type { Collection, ElementKey, Model, Operation } from './model.ts';
 import { reducedHistory } from './observed.ts';
@@ -76,7 +76,7 @@ class MinimalSearch<S, I, O> {
     const { blocked } = this.#violation;
     return {
       needed: [...needed, blocked],
-      others: this.#othersOf([...needed, blocked]),
+      others: this.#contextOperations([...needed, blocked]),
       minimal: this.#complete,
     };
   }
@@ -118,10 +118,16 @@ class MinimalSearch<S, I, O> {
       if (this.#remainingWork < 0) throw new OutOfBudget('timeout', 'too many checks');
       const { collection } = this.#model;
       const helpful = collection && helperOperationsFor(collection, operations, kept);
-      if (helpful) return explainedWith(this.#model, helpful.operations, kept, budget, helpful.given);
-      const { rejects, changes } = rejectsAmong(this.#model, operations, kept);
+      if (helpful)
+        return fewestExplainingOperations(this.#model, helpful.operations, kept, budget, helpful.given);
+      const { rejects, changes } = rejectedOperationsAmong(this.#model, operations, kept);
       const explainedBy = (some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | undefined =>
-        explainedWith(this.#model, this.#keepRelevant(kept, rejects, some, budget), kept, budget);
+        fewestExplainingOperations(
+          this.#model,
+          this.#keepRelevant(kept, rejects, some, budget),
+          kept,
+          budget,
+        );
       // Search with only the most recent state changes first. If those make the candidate counterexample legal, so does
       // the full set, which is much slower to search.
       const quick =
@@ -160,7 +166,7 @@ class MinimalSearch<S, I, O> {
    * those that make everything legal except the operation at which the check failed. That operation is then the only
    * illegal one among the displayed operations.
    */
-  #othersOf(needed: readonly Operation<I, O>[]): readonly Operation<I, O>[] {
+  #contextOperations(needed: readonly Operation<I, O>[]): readonly Operation<I, O>[] {
     if (needed.length < 2 || needed.length > MAX_CONTEXT_OPERATIONS) return [];
     const { blocked } = this.#violation;
     const others = new Set<Operation<I, O>>();

@@ -15,7 +15,7 @@ export interface RejectedOperations<I, O> {
   readonly changes: readonly Operation<I, O>[];
 }
 
-export function rejectsAmong<S, I, O>(
+export function rejectedOperationsAmong<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   kept: ReadonlySet<number>,
@@ -35,13 +35,13 @@ export function rejectsAmong<S, I, O>(
         one.call <= reject.return &&
         withUnknownOutcome(model, one).length > 0,
     );
-    return fixed === undefined ? between : possibleAfter(model, fixed, between);
+    return fixed === undefined ? between : withoutImpossibleCas(model, fixed, between);
   });
   return { rejects, changes: [...new Set(changes)].sort((a, b) => b.call - a.call) };
 }
 
 /** Removes from `changes` each cas whose expected state cannot occur after the operation `fixed`. */
-function possibleAfter<S, I, O>(
+function withoutImpossibleCas<S, I, O>(
   model: Model<S, I, O>,
   fixed: Operation<I, O>,
   changes: readonly Operation<I, O>[],

@@ -31,7 +31,7 @@ interface Configuration<I, O> {
  * Returns the fewest additional operations that make the candidate counterexample linearizable, or undefined if no
  * additional operations can. Throws `OutOfBudget`.
  */
-export function explainedWith<S, I, O>(
+export function fewestExplainingOperations<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   kept: ReadonlySet<number>,

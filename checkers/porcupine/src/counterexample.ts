@@ -52,7 +52,7 @@ export function buildCounterexample<S, I, O>(
   budget: Budget,
 ): Counterexample {
   const blocked = violation.blocked.id;
-  const least = minimalWithin(model, violation, budget);
+  const least = minimalWithinBudget(model, violation, budget);
   if (least !== undefined) {
     const { needed, others, minimal } = least;
     try {
@@ -70,7 +70,7 @@ export function buildCounterexample<S, I, O>(
   return describeCounterexample(model, operations, new Set(known), blocked, minimal, budget);
 }
 
-function minimalWithin<S, I, O>(
+function minimalWithinBudget<S, I, O>(
   model: Model<S, I, O>,
   violation: FirstViolation<I, O>,
   budget: Budget,
@@ -217,12 +217,12 @@ function describeCounterexample<S, I, O>(
   minimal: boolean,
   budget: Budget,
 ): Counterexample {
-  const plain = searchAgain(model, operations, budget, false);
-  const again = plain ?? searchAgain(model, operations, budget, true);
+  const plain = recheckCounterexample(model, operations, budget, false);
+  const again = plain ?? recheckCounterexample(model, operations, budget, true);
   const found = again && configurationsOf(model, again, blocked);
   const ordered = [...operations].sort((a, b) => a.call - b.call);
   return {
-    operations: ordered.map((operation) => keptOperation(model, operation, needed.has(operation))),
+    operations: ordered.map((operation) => toKeptOperation(model, operation, needed.has(operation))),
     configurations: found?.configurations ?? [],
     more: found?.more ?? true,
     minimal,
@@ -231,7 +231,7 @@ function describeCounterexample<S, I, O>(
 }
 
 /** Searches the counterexample again. Returns undefined if the budget runs out. */
-function searchAgain<S, I, O>(
+function recheckCounterexample<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   whole: Budget,
@@ -252,7 +252,7 @@ function searchAgain<S, I, O>(
   }
 }
 
-function keptOperation<S, I, O>(
+function toKeptOperation<S, I, O>(
   model: Model<S, I, O>,
   operation: Operation<I, O>,
   needed: boolean,

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Budget } from './budget.ts';
-import { inTurns } from './turns.ts';
+import { decideInTimeSlices } from './turns.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => void vi.useRealTimers());
@@ -8,7 +8,7 @@ afterEach(() => void vi.useRealTimers());
 /** Returns which partitions are decided within `timeout`, if each needs the given number of ms. */
 function decidedOf(needs: readonly number[], timeout: number): number[] {
   const decided: number[] = [];
-  inTurns([...needs.keys()], new Budget({ timeout }), (part, share) => {
+  decideInTimeSlices([...needs.keys()], new Budget({ timeout }), (part, share) => {
     const isEnough = needs[part]! <= share.remainingMs;
     vi.advanceTimersByTime(isEnough ? needs[part]! : share.remainingMs);
     if (!isEnough) return 'late';
@@ -39,7 +39,7 @@ test('partitions that are too hard to decide do not block the verdicts of others
 test('the check stops at the deadline, after every partition has had some search time', () => {
   const turns = new Set<number>();
   const budget = new Budget({ timeout: 10 });
-  inTurns([0, 1, 2], budget, (part, share) => {
+  decideInTimeSlices([0, 1, 2], budget, (part, share) => {
     turns.add(part);
     vi.advanceTimersByTime(share.remainingMs + 1);
     return 'late';

@@ -17,7 +17,7 @@ const MIN_SHARE_MS = 1;
 export type Turn = 'decided' | 'late' | 'enough';
 
 /** Calls `decide` at least once per part, even if the time is already up, unless a call returns `enough`. */
-export function inTurns<Part>(
+export function decideInTimeSlices<Part>(
   parts: readonly Part[],
   budget: Budget,
   decide: (part: Part, share: Budget) => Turn,

@@ -1,7 +1,7 @@
 /** Names a dependency cycle by the kinds of its steps, following Adya and Elle. */
 import { SESSION_EDGE, TIME_EDGE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import type { AnomalyText } from './anomaly-text.ts';
-import { isMiss, type CycleStep } from './cycle-steps.ts';
+import { isAntiDependency, type CycleStep } from './cycle-steps.ts';
 
 export function cycleName(
   steps: readonly Pick<CycleStep, 'kind' | 'key'>[],
@@ -16,7 +16,7 @@ export function cycleName(
     name: `${name}${suffix}`,
     adya: `${adya}${variant}`,
   });
-  const misses = steps.filter(isMiss);
+  const misses = steps.filter(isAntiDependency);
   if (misses.length === 0)
     return has(WRITE_READ) ? named('circular information flow', 'G1c') : named('write cycle', 'G0');
   if (misses.length === 1) {
@@ -25,6 +25,8 @@ export function cycleName(
     if (isUpdate) return named('lost update', 'P4');
     return named(suffix === '' ? 'read skew' : 'stale read', 'G-single');
   }
-  const isAdjacent = steps.some((step, at) => isMiss(step) && isMiss(steps[(at + 1) % steps.length]!));
+  const isAdjacent = steps.some(
+    (step, at) => isAntiDependency(step) && isAntiDependency(steps[(at + 1) % steps.length]!),
+  );
   return named(isAdjacent ? 'write skew' : 'long fork', 'G2-item');
 }

@@ -15,7 +15,7 @@ export interface CycleStep {
 }
 
 /** Returns whether the step is an anti-dependency: `from` read a key without an append of `to`. */
-export function isMiss({ kind }: Pick<CycleStep, 'kind'>): boolean {
+export function isAntiDependency({ kind }: Pick<CycleStep, 'kind'>): boolean {
   return (kind & (READ_WRITE | GATE_EDGE)) !== 0;
 }
 
@@ -54,7 +54,8 @@ export function mergeSteps(
   steps: readonly CycleStep[],
 ): readonly CycleStep[] {
   const all = [...steps];
-  const areMisses = (one: CycleStep, next: CycleStep): boolean => isMiss(one) && isMiss(next);
+  const areMisses = (one: CycleStep, next: CycleStep): boolean =>
+    isAntiDependency(one) && isAntiDependency(next);
   const isAdjacent = steps.some((step, at) => areMisses(step, steps[(at + 1) % steps.length]!));
   for (let at = 0; at + 1 < all.length && all.length > 2;) {
     const step = mergeTwoSteps(recording, lines, all[at]!, all[at + 1]!);
@@ -80,7 +81,7 @@ function mergeTwoSteps(
     const element = elements.findLast((element) => writers.at(element) === one.from)!;
     return { ...next, from: one.from, element };
   }
-  if (next.kind !== WRITE_WRITE || !(one.kind === WRITE_WRITE || isMiss(one))) return undefined;
+  if (next.kind !== WRITE_WRITE || !(one.kind === WRITE_WRITE || isAntiDependency(one))) return undefined;
   const start = elements.findIndex((element) => writers.at(element) === one.from);
   const end = elements.findLastIndex((element) => writers.at(element) === next.to);
   // In a write cycle, the middle transaction's appends may come both before and after those of the other two.

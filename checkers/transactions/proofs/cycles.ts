@@ -1,5 +1,5 @@
 /** Describes a cycle of dependencies between transactions on lists, one sentence per step. */
-import { stopBetween } from '../../run/fault-sentences.ts';
+import { firstStopBetween } from '../../run/fault-sentences.ts';
 import type { Dependencies } from '../dependencies.ts';
 import { READ_WRITE, SESSION_EDGE, TIME_EDGE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import type { Proof } from '../judge.ts';
@@ -7,7 +7,7 @@ import { CYCLE_SENTENCE } from '../words.ts';
 import { LOST_APPEND, type AnomalyText } from './anomaly-text.ts';
 import type { ProofLabels } from './labels.ts';
 import { cycleName } from './cycle-names.ts';
-import { isMiss, mergeSteps, stepsOf, type CycleStep } from './cycle-steps.ts';
+import { isAntiDependency, mergeSteps, stepsOf, type CycleStep } from './cycle-steps.ts';
 import { lossIn, lossSentences, type LostElements } from './lost.ts';
 
 type CycleProof = Extract<Proof, { kind: 'cycle' | 'lack' }>;
@@ -22,14 +22,14 @@ export function cycleSteps(cast: ProofLabels, proof: CycleProof): readonly Cycle
     path.push({ from: reader, to: path[0]!.from, kind: READ_WRITE, element, key });
   }
   const steps = mergeSteps(recording, dependencies, path).map((step) =>
-    isMiss(step) ? withMissedElement(cast, dependencies, step) : step,
+    isAntiDependency(step) ? withMissedElement(cast, dependencies, step) : step,
   );
   // Label the cycle first, so that the reads which show the order of appends come last in the table.
   for (const { from } of steps) cast.label(from);
   return steps;
 }
 
-export function cycleAccount(cast: ProofLabels, proof: CycleProof): AnomalyText {
+export function describeCycle(cast: ProofLabels, proof: CycleProof): AnomalyText {
   const steps = cycleSteps(cast, proof);
   const described = steps.map((step) => describeStep(cast, proof.dependencies, step));
   const lost = underlyingLoss(cast, steps);
@@ -123,14 +123,14 @@ function underlyingLoss(
   cast: ProofLabels,
   steps: readonly CycleStep[],
 ): { loss: LostElements; element: number } | undefined {
-  const [miss, ...others] = steps.filter(isMiss);
+  const [miss, ...others] = steps.filter(isAntiDependency);
   if (miss === undefined || others.length > 0) return undefined;
   const { begins, ends } = cast.recording;
   const loss = lossIn(cast, miss.key);
   if (!loss?.elements.includes(miss.element) || ends.at(miss.to) > begins.at(miss.from)) return undefined;
   const { faults, finalReads = Infinity } = cast.evidence;
   const node = cast.timing(miss.to).node ?? undefined;
-  const crash = stopBetween(faults, node, ends.at(miss.to), ends.at(miss.from));
+  const crash = firstStopBetween(faults, node, ends.at(miss.to), ends.at(miss.from));
   const isLost = crash !== undefined || begins.at(loss.last.reader) > finalReads;
   const seenLater = (): boolean =>
     cast.findRead(

@@ -8,13 +8,13 @@ import { displayValue } from '../words.ts';
 import { LOST_APPEND, type AnomalyText } from './anomaly-text.ts';
 import type { ProofLabels, ListRead } from './labels.ts';
 import { lossIn, lossSentences } from './lost.ts';
-import { ownAccount } from './own.ts';
+import { describeInternalAnomaly } from './own.ts';
 
 type UnnamedAnomalyText = Omit<AnomalyText, 'name'>;
 
 const TIMEOUT_HINT = 'If a transaction that timed out was recorded as fail, record it as info.';
 
-export function misreadAccount(cast: ProofLabels, misread: ReadAnomaly): AnomalyText {
+export function describeMisread(cast: ProofLabels, misread: ReadAnomaly): AnomalyText {
   return { name: misread.name, ...DESCRIBE_BY_ANOMALY[misread.name](cast, misread) };
 }
 
@@ -74,7 +74,7 @@ const DESCRIBE_BY_ANOMALY: {
     ],
   }),
 
-  internal: ownAccount,
+  internal: describeInternalAnomaly,
 
   'fractured read'(cast, { reader, key, element, other }) {
     const { writers, elementKeys } = cast.recording;

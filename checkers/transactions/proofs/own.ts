@@ -8,16 +8,21 @@ type UnnamedAnomalyText = Omit<AnomalyText, 'name'>;
 const OWN_WRITE_NOT_SEEN = 'own write not seen';
 const NON_REPEATABLE = 'non-repeatable read';
 
-export function ownAccount(
+export function describeInternalAnomaly(
   cast: ProofLabels,
   { reader, key, isOwnWrite = false }: ReadAnomaly,
 ): UnnamedAnomalyText {
-  const words = (cast.recording.isOfRegisters ? inRegister : inList)(cast, reader, key, isOwnWrite);
+  const words = (cast.recording.isOfRegisters ? describeRegisterAnomaly : describeListAnomaly)(
+    cast,
+    reader,
+    key,
+    isOwnWrite,
+  );
   if (words === undefined) throw new Error(`the reads of ${cast.key(key)} agree with their own transaction`);
   return words;
 }
 
-function inRegister(
+function describeRegisterAnomaly(
   cast: ProofLabels,
   reader: number,
   key: number,
@@ -42,7 +47,7 @@ function inRegister(
   return undefined;
 }
 
-function inList(
+function describeListAnomaly(
   cast: ProofLabels,
   reader: number,
   key: number,
@@ -64,7 +69,9 @@ function inList(
       const sentence = `${who} appended ${cast.value(missing)} to ${at} and then read ${at} without it.`;
       return { title: OWN_WRITE_NOT_SEEN, sentences: [sentence] };
     }
-    const changed = isOwnWrite ? undefined : expected && changeBetween(cast, reader, key, expected, list);
+    const changed = isOwnWrite
+      ? undefined
+      : expected && describeChangeBetweenReads(cast, reader, key, expected, list);
     if (changed !== undefined) return { title: NON_REPEATABLE, sentences: changed };
     const tail = list.slice(-own.length || list.length);
     if (own.some((element, place) => tail[place] !== element)) {
@@ -76,7 +83,7 @@ function inList(
   return undefined;
 }
 
-function changeBetween(
+function describeChangeBetweenReads(
   cast: ProofLabels,
   reader: number,
   key: number,

@@ -10,8 +10,9 @@ import { cycleName } from './cycle-names.ts';
 import { cycleSteps, describeStep } from './cycles.ts';
 import { formatTimes } from '../../wording.ts';
 
-export function predicateAccount(cast: ProofLabels, proof: Proof): AnomalyText {
-  if (proof.kind === 'misread') return { name: proof.misread.name, ...misreadWords(cast, proof.misread) };
+export function describePredicateProof(cast: ProofLabels, proof: Proof): AnomalyText {
+  if (proof.kind === 'misread')
+    return { name: proof.misread.name, ...describePredicateMisread(cast, proof.misread) };
   if (proof.kind !== 'cycle' && proof.kind !== 'lack')
     throw new Error(`predicates have no proof of kind ${proof.kind}`);
   const steps = cycleSteps(cast, proof);
@@ -45,7 +46,7 @@ function describeSelect(cast: ProofLabels, reader: number, key: number, how: 'wi
   return `${cast.label(reader)} selected ${group} ${how} row ${row}`;
 }
 
-function misreadWords(
+function describePredicateMisread(
   cast: ProofLabels,
   { name, key, element, other, ...misread }: ReadAnomaly,
 ): Omit<AnomalyText, 'name'> {

@@ -27,7 +27,7 @@ export function decideBySources(
   const { ambiguous } = history.versions;
   const isExhaustive =
     ambiguous.reduce((count, { candidates }) => count * candidates.length, 1) <= MAX_COMBINATIONS;
-  const lists = likelySources(history).map((likely, at) => {
+  const lists = likelyWriters(history).map((likely, at) => {
     const { candidates, reader } = ambiguous[at]!;
     const others = isExhaustive ? candidates.filter((one) => one !== likely && writers[one] !== reader) : [];
     return [likely, ...others];
@@ -48,7 +48,7 @@ export function decideBySources(
 }
 
 /** For each ambiguous read: the candidate that completed last before the reader did, or else the first to complete. */
-function likelySources({ recording, versions, writers }: RegisterHistory): readonly number[] {
+function likelyWriters({ recording, versions, writers }: RegisterHistory): readonly number[] {
   const { outcomes, ends } = recording;
   const endOf = (version: number): number => {
     const writer = writers[version]!;

@@ -5,7 +5,7 @@
  * Under snapshot isolation a transaction has two nodes, its begin and its commit; at other levels it has one. Each
  * version has a node that follows all its readers, so that one edge orders all of them before a later write.
  */
-import { addSessions, addTime } from '../edges.ts';
+import { addSessions, addRealTimeEdges } from '../edges.ts';
 import { GATE_EDGE, Graph, READ_WRITE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import { Integers } from '../integers.ts';
 import type { RegisterHistory } from './history.ts';
@@ -72,7 +72,7 @@ export class Constraints {
     this.#addReads();
     const ends = { from: (one: number) => this.commit(one), to: (one: number) => this.begin(one) };
     if (order === 'session') addSessions(recording, versions.live, this.graph, ends);
-    if (order === 'time') addTime(recording, versions.live, this.graph, ends);
+    if (order === 'time') addRealTimeEdges(recording, versions.live, this.graph, ends);
     this.givenEdgeCount = this.graph.edges;
   }
 

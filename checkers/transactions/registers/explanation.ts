@@ -30,7 +30,7 @@ export function explainRegisterProof(
   proof: Extract<Proof, { kind: 'forced' | 'cases' | 'exhausted' }>,
   naming: TransactionNamer,
 ): AnomalyText {
-  if (proof.kind === 'exhausted') return exhaustedAccount(recording, proof, naming);
+  if (proof.kind === 'exhausted') return describeExhaustedSearch(recording, proof, naming);
   const sentences = sentencesOf(recording, proof, naming);
   const left = sentences.length - MAX_DEDUCTIONS;
   return {
@@ -39,7 +39,7 @@ export function explainRegisterProof(
   };
 }
 
-function exhaustedAccount(
+function describeExhaustedSearch(
   recording: Recording,
   { keys, transactions, isAboutRepeats }: Extract<Proof, { kind: 'exhausted' }>,
   naming: TransactionNamer,

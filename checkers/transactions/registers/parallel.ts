@@ -1,7 +1,7 @@
 /** Verifies an order of writes under parallel snapshot isolation, with the check for lists. */
 import type { Budget } from '../../budget.ts';
 import type { Dependencies } from '../dependencies.ts';
-import { addLines, addMisses, edgesOf, type OutsideRead } from '../edges.ts';
+import { addWriteOrderEdges, addAntiDependencies, edgesOf, type OutsideRead } from '../edges.ts';
 import { Graph, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import { findMissedAppend } from '../missed-appends.ts';
 import type { Constraints } from './constraints.ts';
@@ -23,7 +23,7 @@ export function suspectPairs(
   budget.spend(size * (30 + transactions / 128));
   const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
   const writes = ofKey.map((list) => list.toSorted((a, b) => positionOf(a) - positionOf(b)));
-  const lists = asLists(constraints, writes);
+  const lists = toListHistory(constraints, writes);
   const lack = findMissedAppend(history.recording, lists, WRITE_READ | WRITE_WRITE);
   if (lack === undefined) return undefined;
   const versionOf = (element: number, offset = 0): number =>
@@ -39,7 +39,10 @@ export function suspectPairs(
 }
 
 /** Once the order of writes is fixed, reading a version is like reading the list of all writes up to it. */
-function asLists({ history, versions }: Constraints, writes: readonly (readonly number[])[]): Dependencies {
+function toListHistory(
+  { history, versions }: Constraints,
+  writes: readonly (readonly number[])[],
+): Dependencies {
   const { recording } = history;
   const { all, live, read } = versions;
   const graph = new Graph(recording.length, edgesOf(recording));
@@ -57,7 +60,7 @@ function asLists({ history, versions }: Constraints, writes: readonly (readonly 
       if (writer >= 0) graph.add(writer, reader, WRITE_READ, element);
     }
   }
-  addLines(recording, lines, graph);
-  addMisses(recording, lines, outside, graph, []);
+  addWriteOrderEdges(recording, lines, graph);
+  addAntiDependencies(recording, lines, outside, graph, []);
   return { graph, misreads: [], lines, outside, places, live };
 }

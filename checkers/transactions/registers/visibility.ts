@@ -32,17 +32,17 @@ export function deduceFromVisibility(
   ordering: NodeOrder,
   budget: Budget,
 ): DeductionStatus {
-  if (constraints.isolation === 'atomic') return fromSources(constraints, budget);
+  if (constraints.isolation === 'atomic') return deduceFromReads(constraints, budget);
   const paths = new Reachability(constraints, ordering, visibleKinds(constraints) | READ_WRITE, budget);
   const observations = observationsOf(constraints, ordering, budget);
   const sessions = constraints.order === 'session' ? sessionsOf(constraints) : undefined;
   return sessions !== undefined && sessions.length <= MAX_CLOCK_SESSIONS
-    ? fromClocks(constraints, ordering, paths, observations, sessions, budget)
-    : fromViolations(constraints, ordering, paths, observations, budget);
+    ? deduceFromVectorClocks(constraints, ordering, paths, observations, sessions, budget)
+    : deduceFromViolations(constraints, ordering, paths, observations, budget);
 }
 
 /** Read atomic: a transaction sees the transactions that it read from. */
-function fromSources(constraints: Constraints, budget: Budget): DeductionStatus {
+function deduceFromReads(constraints: Constraints, budget: Budget): DeductionStatus {
   const { all, ofKey, read, written } = constraints.versions;
   const readBy = new Int32Array(ofKey.length).fill(-1);
   const readVersion = new Int32Array(ofKey.length);
@@ -115,7 +115,7 @@ function observationsOf(constraints: Constraints, { positions }: NodeOrder, budg
 }
 
 /** Causal consistency with sessions: for each read and each session, only the last visible write of the key matters. */
-function fromClocks(
+function deduceFromVectorClocks(
   constraints: Constraints,
   { positions }: NodeOrder,
   paths: Reachability,
@@ -154,7 +154,7 @@ function fromClocks(
 }
 
 /** Applies the rule only to writes that the order places between a version and one of its readers. */
-function fromViolations(
+function deduceFromViolations(
   constraints: Constraints,
   { positions }: NodeOrder,
   paths: Reachability,

@@ -35,7 +35,7 @@ export function holdsInSomeOrder(ops: readonly Op[], limit: number): ReadonlyMap
     for (const op of ops) {
       const isAsked = op.type === 'invoke';
       const end = isAsked ? ops.find((other) => other.index > op.index && other.process === op.process) : op;
-      const steps = asLists(end ?? op, order).map(([f, key, value]) =>
+      const steps = toListSteps(end ?? op, order).map(([f, key, value]) =>
         isAsked && f === 'r' ? [f, key, null] : [f, key, value],
       );
       checker.push({ ...op, value: steps });
@@ -57,7 +57,7 @@ function permutations<T>(items: readonly T[]): readonly (readonly T[])[] {
   );
 }
 
-function asLists(op: Op, order: ReadonlyMap<string, readonly number[]>): readonly MicroOp[] {
+function toListSteps(op: Op, order: ReadonlyMap<string, readonly number[]>): readonly MicroOp[] {
   const own = new Map<string, Json>();
   return (op.value as unknown as readonly MicroOp[]).map(([f, key, value]): MicroOp => {
     if (f === 'w') {

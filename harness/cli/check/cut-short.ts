@@ -6,7 +6,7 @@ import { count } from '../../words/text.ts';
 import type { PartialReport } from './protocol.ts';
 import type { Report } from './report.ts';
 
-export interface CutShort {
+export interface InterruptedCheck {
   readonly limit: 'timeout' | 'memory';
   /** The results so far. Undefined if the history had not yet been interpreted. */
   readonly partial: PartialReport | undefined;
@@ -16,7 +16,7 @@ export interface CutShort {
 
 export function reportAtLimit(
   history: string,
-  { limit, partial, bytes }: CutShort,
+  { limit, partial, bytes }: InterruptedCheck,
   checkRequest: CheckRequest,
 ): Report {
   const { prepared, explanation, judged, pending = [checkRequest.checker ?? 'reading'] } = partial ?? {};

@@ -11,7 +11,7 @@ import { isReadOnce, keptCopy } from '../../../history/read-once.ts';
 import { builtModule } from '../../built.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';
-import { reportAtLimit, type CutShort } from './cut-short.ts';
+import { reportAtLimit, type InterruptedCheck } from './cut-short.ts';
 import type { HistoryChecks } from './local.ts';
 import type { PartialReport, CheckTask, WorkerMessage, WorkerSetup } from './protocol.ts';
 import type { Report } from './report.ts';
@@ -132,7 +132,11 @@ export class SupervisedChecks implements HistoryChecks {
   }
 
   /** Resolves when a limit is reached. */
-  #awaitLimit(deadline: number, known: CheckProgress, signal: AbortSignal): Promise<CutShort['limit']> {
+  #awaitLimit(
+    deadline: number,
+    known: CheckProgress,
+    signal: AbortSignal,
+  ): Promise<InterruptedCheck['limit']> {
     const end = deadline + Math.max(GRACE_MS, GRACE_SHARE * this.#options.checkRequest.timeout);
     const memory = this.#memory;
     return new Promise((resolve) => {
@@ -150,7 +154,7 @@ export class SupervisedChecks implements HistoryChecks {
 }
 
 interface CheckProgress {
-  partial: CutShort['partial'];
+  partial: InterruptedCheck['partial'];
   bytes: number;
   /** When the worker last reported that it was reading. */
   lastRead: number;

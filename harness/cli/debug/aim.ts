@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { readHistory } from '../../../history/reader.ts';
 import type { Recording } from '../../debug/recording.ts';
-import { AT_END, START } from '../../debug/session.ts';
+import { AT_END, START_MOMENT } from '../../debug/session.ts';
 import type { Moment, Target } from '../../hosts/lockstep/debug-protocol.ts';
 import { STEPS_FILE } from '../../hosts/lockstep/protocol.ts';
 import { readDumps, type Dump } from '../../hosts/lockstep/stacks/dump.ts';
@@ -46,7 +46,7 @@ export function aimOf(recording: Recording, options: AimOptions): Aim {
         `a seed of exec has no ${options.op === undefined ? 'nodes; --program selects a program' : 'operations; use --at or --step'}`,
       );
     return {
-      ...(askedPlace(recording, options) ?? { moment: START, about: 'the start' }),
+      ...(askedPlace(recording, options) ?? { moment: START_MOMENT, about: 'the start' }),
       target: { program: options.program ?? dump?.executable },
     };
   }
@@ -80,7 +80,8 @@ function askedPlace({ folder, summary }: Recording, { at, step, op }: AimOptions
     const node = storedStep({ file: join(folder, STEPS_FILE), groups: summary.groups }, step)?.group;
     return { moment: { step }, about: `step ${count(step)}`, node };
   }
-  if (typeof at !== 'number') return at && { moment: at === 'start' ? START : AT_END, about: `the ${at}` };
+  if (typeof at !== 'number')
+    return at && { moment: at === 'start' ? START_MOMENT : AT_END, about: `the ${at}` };
   if (at > summary.virtualMs)
     throw new SetupError(`the run ends at ${timeText(summary.virtualMs)}; --at end stops there`);
   return { moment: { time: at }, about: timeText(at) };

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Session } from '../../debug/session.ts';
-import type { Queries } from '../../hosts/lockstep/debug-protocol.ts';
+import type { DebugQueries } from '../../hosts/lockstep/debug-protocol.ts';
 import { writeGoSymbols } from '../../hosts/lockstep/go-symbols/symbol-file.ts';
 import { readSurroundings } from '../../store/surroundings.ts';
 import { locateProject } from '../../store/project.ts';
@@ -39,7 +39,7 @@ export async function gdbSettings({ replay, stop, recording }: Session): Promise
 /** Returns the commands that must follow `target remote`. */
 export async function symbolCommands({ replay, stop, folder }: Session): Promise<readonly string[]> {
   const [copy, symbols] = [join(folder, 'executable'), join(folder, 'symbols')];
-  const read = (length: number): Promise<ReturnType<Queries['file']>> =>
+  const read = (length: number): Promise<ReturnType<DebugQueries['file']>> =>
     replay.query('file', stop.tid, stop.executable, 0, length);
   const file = await read(0);
   const isOwn = file === null || isLocal(stop.executable, file);
@@ -49,7 +49,7 @@ export async function symbolCommands({ replay, stop, folder }: Session): Promise
     : [];
 }
 
-function isLocal(path: string, file: ReturnType<Queries['file']>): boolean {
+function isLocal(path: string, file: ReturnType<DebugQueries['file']>): boolean {
   const local = statSync(path, { throwIfNoEntry: false });
   return file?.id === `${local?.dev} ${local?.ino}`;
 }

@@ -7,7 +7,7 @@ import { machine } from '../../doctor/machine.ts';
 import { network } from '../../doctor/network.ts';
 import { results } from '../../doctor/results.ts';
 import { terminal } from '../../doctor/terminal.ts';
-import { version } from '../../runner/environment.ts';
+import { packageVersion } from '../../runner/environment.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
 
@@ -34,7 +34,7 @@ export async function doctor({
     ['hosts', hosts, true],
   ] as const;
   const sections: Section[] = [];
-  if (!json) stdout.line(`faultline ${version()} on ${process.platform} ${process.arch}`);
+  if (!json) stdout.line(`faultline ${packageVersion()} on ${process.platform} ${process.arch}`);
   for (const [title, look, needed] of looks) {
     const section = { title, findings: await runDiagnostic(title, look, needed) };
     sections.push(section);

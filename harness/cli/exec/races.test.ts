@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { built, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
+import { buildFixtures, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
 import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
@@ -12,7 +12,7 @@ const WORKERS = 'cc -O2 -pthread -o workers workers.c counter.c';
 
 describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   test('exec names the line of a lost update, and the shrunk holds reproduce the failure', async () => {
-    const cwd = await built(`${WORKERS} -g`);
+    const cwd = await buildFixtures(`${WORKERS} -g`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH, '--json', '--', './workers', 'threads');
     expect(found.stderr).toMatch(
       /The failure needs 1 hold:\n {2}thread [23] was held for [\d.]+ ms in increment \(counter\.c:7\), while thread/,
@@ -21,7 +21,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
 
     const again = ['exec', '--seed', String(seed), '--holds-from', shrunk.file, '--', './workers', 'threads'];
     expect((await faultlineIn(cwd, ...again)).stdout).toMatch(/FAILED[^]*The run has 1 hold[^]*counter\.c:7/);
-    const rebuilt = await built(`${WORKERS} -DFIXED`);
+    const rebuilt = await buildFixtures(`${WORKERS} -DFIXED`);
     const stale = await faultlineIn(rebuilt, ...again.with(4, join(cwd, shrunk.file)));
     expect([stale.exitCode, stale.stderr]).toEqual([
       254,
@@ -32,7 +32,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   });
 
   test('exec names the file and address in a stripped program, and finds nothing with --no-holds', async () => {
-    const cwd = await built(`${WORKERS} -s`);
+    const cwd = await buildFixtures(`${WORKERS} -s`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH, '--', './workers', 'forks');
     expect(found.stdout).toMatch(/ms at workers\+0x[\da-f]+, while (another process|other processes) ran/);
     const plain = await faultlineIn(cwd, 'exec', '--seeds', '30', '--no-holds', '--', './workers', 'forks');
@@ -40,13 +40,13 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   });
 
   test('exec passes the program once its race is fixed', async () => {
-    const cwd = await built(`${WORKERS} -DFIXED`);
+    const cwd = await buildFixtures(`${WORKERS} -DFIXED`);
     const { stdout } = await faultlineIn(cwd, 'exec', '--seeds', '60', '--', './workers', 'threads');
     expect(stdout).toMatch(/^PASSED 60 seeds[^\n]*$/);
   });
 
   test('exec holds threads only in the code that --holds-in names, and rejects a name that matches nothing', async () => {
-    const cwd = await built(WORKERS);
+    const cwd = await buildFixtures(WORKERS);
     const exec = (name: string) =>
       faultlineIn(
         cwd,
@@ -70,7 +70,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     ['own-code', 'the program notices breakpoints'],
     ['counting-spin-lock', 'a thread waited for a held thread in a loop'],
   ])('exec passes the correct program "%s" without holds, and gives the reason', async (name, reason) => {
-    const cwd = await built('cc -O2 -pthread -o correct correct.c');
+    const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
     const { stdout, exitCode } = await faultlineIn(
       cwd,
       'exec',
@@ -86,7 +86,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   });
 
   test('exec slows down a loop that polls the clock, unless that makes the seed fail', async () => {
-    const cwd = await built('cc -O2 -pthread -o correct correct.c');
+    const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
     const polling = await faultlineIn(cwd, 'exec', '--', './correct', 'polling');
     expect(polling.stdout).toMatch(/^\nPASSED seed 1 .*, \d{1,3} steps/);
     const timed = await faultlineIn(cwd, 'exec', '--', './correct', 'long-loop');
@@ -96,7 +96,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   test.runIf(isInstalled('go'))(
     'exec builds Go tests once, and runs each package in its folder',
     async () => {
-      const cwd = join(await built(), 'go');
+      const cwd = join(await buildFixtures(), 'go');
       const { stdout, exitCode } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', 'go', 'test', './...');
       expect(stdout).toMatch(
         /sold twice[^]*FAIL ticket.test in ticket[^]* ms in .*ticket\..*\(ticket_test\.go:\d+\)/,
@@ -110,7 +110,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   );
 
   test.runIf(isInstalled('go'))('go-test finds a race with --holds', async () => {
-    const cwd = join(await built(), 'go');
+    const cwd = join(await buildFixtures(), 'go');
     const { stdout, exitCode } = await faultlineIn(
       cwd,
       'go-test',
@@ -127,7 +127,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   test.runIf(isInstalled('c++')).each(['-O0', '-O2'])(
     'exec names the line in a C++ lambda, not one in the standard library, with %s',
     async (level) => {
-      const cwd = await built(`c++ ${level} -g -pthread -o lambda lambda.cc`);
+      const cwd = await buildFixtures(`c++ ${level} -g -pthread -o lambda lambda.cc`);
       const { stdout } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', './lambda');
       expect(stdout).toMatch(/The failure needs[^]* ms in a lambda of main \(lambda\.cc:1[01]\)/);
     },
@@ -136,7 +136,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   test.runIf(isInstalled('cargo'))(
     'exec builds Rust tests once, and names the line of the race',
     async () => {
-      const cwd = join(await built(), 'rust');
+      const cwd = join(await buildFixtures(), 'rust');
       const { stdout } = await faultlineIn(
         cwd,
         'exec',
@@ -157,7 +157,7 @@ describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, ()
     flags: string,
     plan: object,
   ): Promise<(...args: string[]) => ReturnType<typeof faultlineIn>> {
-    const cwd = await built(`chmod 755 . && cc -O2 -g -pthread ${flags} -o server server.c`);
+    const cwd = await buildFixtures(`chmod 755 . && cc -O2 -g -pthread ${flags} -o server server.c`);
     const client = {
       http: 8080,
       get: { do: 'GET /', ok: { 200: 'text', 404: null } },

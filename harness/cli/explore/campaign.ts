@@ -9,7 +9,7 @@ import { swarmPlanNamed } from '../../plan/find-plans.ts';
 import type { Plan } from '../../plan/index.ts';
 import { trialOf, type Trial } from '../../trial/index.ts';
 import { overridesOf } from '../options/overrides.ts';
-import { pastKnownFindings } from '../shared/known-findings.ts';
+import { withContinueOnViolation } from '../shared/known-findings.ts';
 import { whyUnwritable } from '../shared/reporters.ts';
 import { checkSharedSeed } from '../options/shard-option.ts';
 import { printError } from '../output.ts';
@@ -35,7 +35,7 @@ export async function loadCampaign(
   asked: string | undefined,
   options: ExploreCliOptions,
 ): Promise<Campaign | undefined> {
-  const wrong = wrongOptions(options);
+  const wrong = whyOptionsConflict(options);
   if (wrong !== undefined) return void printError(wrong);
   const known = knownFindings(options);
   if ('problem' in known) return void printError(`--known: ${known.problem}`);
@@ -45,7 +45,7 @@ export async function loadCampaign(
   const given = overridesOf({ ...options, set });
   const overrides = await preferringLockstep(
     file,
-    options.known === undefined ? given : pastKnownFindings(given),
+    options.known === undefined ? given : withContinueOnViolation(given),
   );
   const hosted = await loadOnBestHost(file, overrides, (plan, catalogue) => {
     const space = swarmOfFile(file, plan, catalogue, overrides, options.variant);
@@ -68,11 +68,11 @@ export async function loadCampaign(
     space,
     trial,
     seeds: options.seeds ?? (options.for === undefined && !options.moments ? defaults.seeds : Infinity),
-    limit: options.limit ?? defaults.limit + (trial.cost === 'processes' ? longestTime(space) : 0),
+    limit: options.limit ?? defaults.limit + (trial.cost === 'processes' ? maxRunTime(space) : 0),
   };
 }
 
-function wrongOptions({
+function whyOptionsConflict({
   queue,
   resume,
   moments,
@@ -92,7 +92,7 @@ function knownFindings({ known, updateKnown }: ExploreCliOptions): ReturnType<ty
   return known === undefined || (updateKnown && !existsSync(known)) ? { known: new Set() } : readKnown(known);
 }
 
-function longestTime({ time }: Space): number {
+function maxRunTime({ time }: Space): number {
   return 'max' in time ? time.max : Math.max(...time);
 }
 

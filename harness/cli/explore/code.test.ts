@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { ExplorationReport } from '../../explore/report.ts';
-import { built, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
+import { buildFixtures, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
 import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
@@ -13,7 +13,7 @@ const EXPLORE = ['explore', 'plan.yaml', '--jobs', '1'];
 
 /** The plan never writes, so the server never calls `put` and `persist`. */
 async function project(): Promise<string> {
-  const cwd = await built('chmod 755 . && cc -g -DFIXED -pthread -o server server.c');
+  const cwd = await buildFixtures('chmod 755 . && cc -g -DFIXED -pthread -o server server.c');
   const client = { http: 8080, get: { do: 'GET /', ok: { 404: null } } };
   const system = { nodes: 1, command: './server {data}', client };
   const workload = { name: 'kv', rate: '50/s', ops: { get: 1 } };

@@ -47,7 +47,7 @@ export function explorationLines(
           chalk.dim(`… and ${plural(failures.length - MAX_GROUPS, 'more kind')} of failure, in report.json`),
         ]
       : []),
-    ...(verbose && failures.length > 0 ? ['', ...howToRepeat(report)] : []),
+    ...(verbose && failures.length > 0 ? ['', ...repeatHintLines(report)] : []),
     ...(folder === undefined
       ? []
       : [chalk.dim(`full report:   faultline report ${printableLine(shellWord(folder))} --open`)]),
@@ -166,7 +166,7 @@ function groupLines(group: FailureGroup, maxSeeds: number): readonly string[] {
   ];
 }
 
-function howToRepeat({ file, host, steered }: ExplorationReport): readonly string[] {
+function repeatHintLines({ file, host, steered }: ExplorationReport): readonly string[] {
   if (hostNamed(host)?.isDeterministic !== true)
     return [chalk.dim('a saved plan repeats operations and faults, not the timing of real processes')];
   const alone = `faultline explore ${printableLine(shellWord(file))} --no-steer --seeds 1 --seed SEED`;

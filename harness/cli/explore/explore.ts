@@ -24,7 +24,7 @@ import { exploreExit } from './explore-exit.ts';
 import { explorationLines } from './explore-lines.ts';
 import { exploreProgress } from './explore-progress.ts';
 import { interruption } from '../interruption.ts';
-import { newKinds } from './new-kinds.ts';
+import { newKindListener } from './new-kinds.ts';
 import type { ExploreCliOptions } from './options.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { recordExploration } from '../shared/shard-records.ts';
@@ -88,14 +88,14 @@ export async function exploreFile(
     const { workerStatus, broken, shrink, explain } = executor;
     const signal = AbortSignal.any([interrupt.signal, broken]);
     // Print each new kind of failure immediately, because the report may be hours away.
-    const tellFailures = newKinds(({ checker, summary }, { seed, plan: saved, withoutRestart }) => {
+    const tellFailures = newKindListener(({ checker, summary }, { seed, plan: saved, withoutRestart }) => {
       const how = withoutRestart === undefined ? '' : ', without a restart';
       write(
         `${chalk.red('✗')} seed ${seed}${how}, ${printableLine(checker)}: ${printableLine(elidedSummary(withoutRestart ?? summary))}`,
       );
       if (saved !== undefined && hasVerdict(checker)) explain?.(loadSavedPlan(saved, catalogue));
     });
-    const tellKnown = newKinds(({ checker, summary }, { seed }) =>
+    const tellKnown = newKindListener(({ checker, summary }, { seed }) =>
       write(chalk.dim(printableLine(`· seed ${seed}, known, ${checker}: ${elidedSummary(summary)}`))),
     );
     let hasFallenBack = false;

@@ -6,18 +6,18 @@ import { planFrom, SMALL } from '../../explore/fixtures/plans.ts';
 import { Journal } from '../../explore/journal.ts';
 import type { Plan } from '../../plan/index.ts';
 import { campaignMismatch, journalHeaderOf } from './journal-head.ts';
-import { howToJoin } from './queue-executor.ts';
+import { workerInstructions } from './queue-executor.ts';
 
 test.each(['redis://queue:6379', 'rediss://queue:6380/2'])(
   'the printed worker command keeps the scheme and database of the queue URL %s',
-  (url) => expect(howToJoin(url)).toBe(`faultline worker --queue ${url}`),
+  (url) => expect(workerInstructions(url)).toBe(`faultline worker --queue ${url}`),
 );
 
 test.each(['redis://:secret@queue', 'redis://ci:secret@queue', 'redis://queue?password=secret'])(
   'the password of the queue URL %s is not printed',
   (url) => {
-    expect(howToJoin(url)).toContain('FAULTLINE_QUEUE');
-    expect(howToJoin(url)).not.toContain('secret');
+    expect(workerInstructions(url)).toContain('FAULTLINE_QUEUE');
+    expect(workerInstructions(url)).not.toContain('secret');
   },
 );
 

@@ -165,7 +165,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
       server.silence() >= SILENCE_MS
         ? `Redis at ${server.shown} is not responding`
         : queueClient.workers.count === 0
-          ? `no worker: ${howToJoin(queue)}`
+          ? `no worker: ${workerInstructions(queue)}`
           : `${plural(queueClient.workers.count, 'worker')} (${plural(queueClient.workers.cores, 'core')})`,
     withdraw: () => queueClient.withdraw(),
     broken: queueClient.broken,
@@ -180,7 +180,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
  * Returns instructions for starting a worker. Omits a URL that may contain a password, because progress output is often
  * logged.
  */
-export function howToJoin(queue: string): string {
+export function workerInstructions(queue: string): string {
   return /[@?]/.test(queue)
     ? 'start faultline worker with the same address in FAULTLINE_QUEUE'
     : `faultline worker --queue ${shellWord(queue)}`;

@@ -5,7 +5,7 @@ import { models } from 'porcupine-ts';
 import { checkersByName } from '../../../checkers/catalogue.ts';
 import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.ts';
 import { SetupError } from '../../hosts/prepare.ts';
-import { wrongSystem } from '../../hosts/system-shape.ts';
+import { systemProblemText } from '../../hosts/system-shape.ts';
 import { absoluteSystem, systemNamed } from '../../hosts/system.ts';
 import { bugPlan } from '../../plan/bug-plans.ts';
 import { loadCatalogue, planNames } from '../../plan/index.ts';
@@ -58,7 +58,7 @@ export async function list(what: Kind | undefined, options: ListCliOptions): Pro
 async function ownSystem(path: string): Promise<SystemTraits | 'none'> {
   try {
     const system = await systemNamed(absoluteSystem(`./${path}`.replace(/^\.\/(?=[./\\])/, ''), '.'));
-    const wrong = wrongSystem(system);
+    const wrong = systemProblemText(system);
     if (wrong === undefined) return system;
     printError(`--system ${path}: ${wrong}`);
   } catch (error) {

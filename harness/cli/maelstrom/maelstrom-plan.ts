@@ -34,7 +34,7 @@ export interface MaelstromOptions {
 }
 
 /** Maelstrom's default node names. */
-const USUAL_NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
+const DEFAULT_NODE_NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
 /** Client timeout in ms. */
 const CLIENT_TIMEOUT_MS = 5000;
@@ -42,7 +42,8 @@ const CLIENT_TIMEOUT_MS = 5000;
 /** `args` are the arguments after `--`, which are passed to the node. */
 export function planOf(options: MaelstromOptions, args: readonly string[]): object {
   const { workload, nodeCount, latency, latencyDist, rate, timeLimit, topology, keyCount } = options;
-  const names = options.nodes?.trim().split(/\s*,\s*/) ?? (nodeCount === undefined ? USUAL_NAMES : undefined);
+  const names =
+    options.nodes?.trim().split(/\s*,\s*/) ?? (nodeCount === undefined ? DEFAULT_NODE_NAMES : undefined);
   const count = names?.length ?? nodeCount!;
   const clients = clientsIn(options.concurrency, count);
   const keys = keyCount ?? keysFor(workload, clients / count);

@@ -6,7 +6,7 @@ import { chmodSync, existsSync, mkdtempSync, realpathSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { runChunks } from '../../../history/chunks.ts';
+import { readRunChunksSync } from '../../../history/chunks.ts';
 import { builtModule } from '../../built.ts';
 import { compareRuns, type Comparison } from '../../hosts/lockstep/index.ts';
 import { isSimulator } from '../../hosts/registry.ts';
@@ -83,7 +83,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
       const folder = new RunFolder(realpathSync(join(out, 'latest')));
       const hash = createHash('sha256');
       let bytes = 0;
-      for (const chunk of runChunks(folder.history)) {
+      for (const chunk of readRunChunksSync(folder.history)) {
         hash.update(chunk);
         bytes += chunk.length;
       }

@@ -17,7 +17,7 @@ export interface ReplayComparison {
   readonly finding: { readonly signature: string; readonly outcome: Observation['outcome'] } | null;
 }
 
-export function aftermathOf(
+export function comparisonOf(
   changed: readonly ChangedInput[],
   [finding]: readonly Finding[],
   outcomeOf: (finding: Finding) => Observation['outcome'],
@@ -40,7 +40,7 @@ export function changedLines(changed: readonly ChangedInput[]): readonly string[
 }
 
 /** For a replay that is not identical. `known` are the changes that were shown before it. */
-export function aftermathLines(
+export function comparisonResultLines(
   { changed, finding }: ReplayComparison,
   known: readonly ChangedInput[],
   command: readonly string[],

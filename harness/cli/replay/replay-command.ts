@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { compareRuns, OUTPUT_FILE } from '../../hosts/lockstep/index.ts';
-import { hasStandIns } from '../../runner/surroundings.ts';
+import { usesPlaceholderValues } from '../../runner/surroundings.ts';
 import { commandFolder } from '../../seeds/command-engine.ts';
 import { outcomeOf } from '../../seeds/command-findings.ts';
 import { saveCommand, type SavedCommand } from '../../seeds/saved-command.ts';
@@ -15,7 +15,7 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { humanOutput, stdout } from '../output.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import type { OpenedCommand } from '../shared/recording.ts';
-import { aftermathLines, aftermathOf, changedLines } from './change-lines.ts';
+import { comparisonResultLines, comparisonOf, changedLines } from './change-lines.ts';
 import type { ExactOptions } from './replay-exact.ts';
 
 export interface SeedRerun {
@@ -56,12 +56,16 @@ export async function replaySeed(opened: OpenedCommand, options: ExactOptions): 
   const rerun = (usesOwnVariables: boolean): Promise<TracedRun> =>
     rerunSeed({ recording, command, usesOwnVariables, suffix: 'replay' }, options);
   let run = await rerun(known.length > 0);
-  if (known.length === 0 && compareRuns(recording, run.folder)?.isExact !== true && hasStandIns(recording))
+  if (
+    known.length === 0 &&
+    compareRuns(recording, run.folder)?.isExact !== true &&
+    usesPlaceholderValues(recording)
+  )
     run = await rerun(true);
   const schedule = compareRuns(recording, run.folder)!;
   const identical = schedule.isExact;
   const changed = changedBetween(recording, run.folder);
-  const aftermath = aftermathOf(changed, findings, (finding) => commandOutcome(run, finding));
+  const aftermath = comparisonOf(changed, findings, (finding) => commandOutcome(run, finding));
   const { status, reason } = outcomeOf(
     run,
     command.settings.timeout,
@@ -73,7 +77,7 @@ export async function replaySeed(opened: OpenedCommand, options: ExactOptions): 
   const lines = [
     `seed ${command.seed} ${status === 'unknown' ? 'is unknown' : status}: ${elided(reason)} · ${relative(process.cwd(), run.folder)}`,
     ...(identical || changed.length === 0 ? comparisonLines(schedule, 'the recording') : []),
-    ...(identical ? ['identical, byte for byte'] : aftermathLines(aftermath, known, options.words)),
+    ...(identical ? ['identical, byte for byte'] : comparisonResultLines(aftermath, known, options.words)),
   ];
   lines.forEach((line) => write(line));
   return identical ? EXIT.met : EXIT.unknown;

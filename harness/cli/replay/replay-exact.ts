@@ -7,18 +7,18 @@ import { readHistory } from '../../../history/reader.ts';
 import { compareRuns, readSummary, type Comparison } from '../../hosts/lockstep/index.ts';
 import { SUMMARY_FILE } from '../../hosts/lockstep/protocol.ts';
 import { firstDivergence } from '../../runner/divergence.ts';
-import { version } from '../../runner/environment.ts';
+import { packageVersion } from '../../runner/environment.ts';
 import { runPlan, type RunOutcome } from '../../runner/run.ts';
-import { hasStandIns } from '../../runner/surroundings.ts';
+import { usesPlaceholderValues } from '../../runner/surroundings.ts';
 import { changedBetween, changedOnDisk } from '../../store/inputs.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { planOutcome } from '../../why/plan-subject.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { rememberingFolder } from '../failure.ts';
+import { withFolderTracking } from '../failure.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { OpenedPlan } from '../shared/recording.ts';
-import { aftermathLines, aftermathOf, changedLines, type ReplayComparison } from './change-lines.ts';
+import { comparisonResultLines, comparisonOf, changedLines, type ReplayComparison } from './change-lines.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elided } from '../../words/text.ts';
 import { stdout } from '../output.ts';
@@ -49,11 +49,11 @@ interface ReplayOutcome extends RunOutcome {
   readonly identical: boolean;
 }
 
-export function planAftermath(
+export function planComparison(
   { run, findings }: OpenedPlan,
   { folder, verdict }: RunOutcome,
 ): ReplayComparison {
-  return aftermathOf(changedBetween(run.path, folder), findings, (finding) =>
+  return comparisonOf(changedBetween(run.path, folder), findings, (finding) =>
     planOutcome({ ...verdict, history: [...readHistory(new RunFolder(folder).history)] }, finding),
   );
 }
@@ -68,7 +68,7 @@ async function replayAndCompare(
     signal: options.signal,
     recording: run.path,
     usesOwnVariables,
-    onEvent: rememberingFolder(plainPrinter(options.write, options)),
+    onEvent: withFolderTracking(plainPrinter(options.write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
   const difference = await firstDifference(run.history, new RunFolder(folder).history);
@@ -79,7 +79,7 @@ async function replayAndCompare(
 }
 
 /** Stand-ins for variables keep a run exact, unless a program reads one. It then needs this machine's values. */
-async function withStandInsFirst(opened: OpenedPlan, options: ExactOptions): Promise<ReplayOutcome> {
+async function retryWithoutPlaceholders(opened: OpenedPlan, options: ExactOptions): Promise<ReplayOutcome> {
   const first = await replayAndCompare(opened, false, options).catch((error: unknown) => {
     if (!(error instanceof Error) || error.name !== 'SetupError') throw error;
   });
@@ -94,13 +94,13 @@ export async function replayExactly(opened: OpenedPlan, options: ExactOptions): 
   const { signal, json, write } = options;
   const known = changedOnDisk(opened.run.path);
   for (const line of changedLines(known)) write(line);
-  const result = await (known.length === 0 && hasStandIns(opened.run.path)
-    ? withStandInsFirst(opened, options)
+  const result = await (known.length === 0 && usesPlaceholderValues(opened.run.path)
+    ? retryWithoutPlaceholders(opened, options)
     : replayAndCompare(opened, true, options));
   if (signal.aborted) return EXIT.interrupted;
   const { folder, verdict, difference, schedule, isPartial, identical } = result;
-  const aftermath = planAftermath(opened, result);
-  const [made, now] = [opened.verdict?.environment['faultline'], version()];
+  const aftermath = planComparison(opened, result);
+  const [made, now] = [opened.verdict?.environment['faultline'], packageVersion()];
   if (json)
     stdout.json({
       folder,
@@ -119,7 +119,7 @@ export async function replayExactly(opened: OpenedPlan, options: ExactOptions): 
     return EXIT.met;
   }
   if (!hasChanged) for (const line of differenceLines(difference)) write(line);
-  for (const line of aftermathLines(aftermath, known, options.words)) write(line);
+  for (const line of comparisonResultLines(aftermath, known, options.words)) write(line);
   if (hasChanged) return EXIT.unknown;
   if (isPartial)
     write(

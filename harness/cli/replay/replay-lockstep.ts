@@ -11,7 +11,7 @@ import { RunFolder } from '../../store/run-folder.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elided, moment, plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { rememberingFolder } from '../failure.ts';
+import { withFolderTracking } from '../failure.ts';
 import { stdout } from '../output.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { ExactOptions } from './replay-exact.ts';
@@ -30,7 +30,7 @@ export async function replayInLockstep(
     avoidsTracer: isComparable,
     out,
     signal,
-    onEvent: rememberingFolder(plainPrinter(write, options)),
+    onEvent: withFolderTracking(plainPrinter(write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
   const parting = isComparable

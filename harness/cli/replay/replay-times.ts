@@ -9,7 +9,7 @@ import type { Plan } from '../../plan/index.ts';
 import { runPlan, type RunOutcome } from '../../runner/run.ts';
 import type { Finding } from '../../findings/finding.ts';
 import { findingsOf } from '../../judge/findings.ts';
-import { findingLike, violationText } from '../../shrink/violation.ts';
+import { matchingFinding, violationText } from '../../shrink/violation.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
@@ -85,7 +85,8 @@ function classifyRun({ folder, verdict }: RunOutcome, sought: Finding | undefine
   return {
     folder,
     verdict: verdict.verdict,
-    shown: sought === undefined ? verdict.verdict === 'invalid' : findingLike(verdict, sought) !== undefined,
+    shown:
+      sought === undefined ? verdict.verdict === 'invalid' : matchingFinding(verdict, sought) !== undefined,
     summary: found?.summary ?? '',
   };
 }

@@ -11,7 +11,7 @@ import { runPlan } from '../../runner/run.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
-import { rememberingFolder } from '../failure.ts';
+import { withFolderTracking } from '../failure.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import {
   chosenFinding,
@@ -21,9 +21,9 @@ import {
   type OpenOptions,
 } from '../shared/recording.ts';
 import { humanOutput, printError, stdout } from '../output.ts';
-import { aftermathLines } from './change-lines.ts';
+import { comparisonResultLines } from './change-lines.ts';
 import { replaySeed } from './replay-command.ts';
-import { planAftermath, replayExactly, type ExactOptions } from './replay-exact.ts';
+import { planComparison, replayExactly, type ExactOptions } from './replay-exact.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { replayInLockstep } from './replay-lockstep.ts';
 import { planNeighbourhood, replayNearby, seedNeighbourhood } from './replay-nearby.ts';
@@ -97,13 +97,14 @@ async function replayOnce(
   const outcome = await runPlan(opened.plan, {
     out,
     signal,
-    onEvent: rememberingFolder(plainPrinter(write, { verbose })),
+    onEvent: withFolderTracking(plainPrinter(write, { verbose })),
     ...(schedule && { schedule }),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
-  const aftermath = planAftermath(opened, outcome);
+  const aftermath = planComparison(opened, outcome);
   if (json) stdout.json({ ...outcome, ...aftermath });
   if (signal.aborted) return EXIT.interrupted;
-  if (aftermath.changed.length > 0) for (const line of aftermathLines(aftermath, [], words)) write(line);
+  if (aftermath.changed.length > 0)
+    for (const line of comparisonResultLines(aftermath, [], words)) write(line);
   return exitOf(outcome.verdict);
 }

@@ -17,7 +17,7 @@ import {
   hasBrowser,
   hasColour,
   HOSTILE_MARKUP,
-  PHONE,
+  PHONE_CONTEXT,
   useBrowser,
 } from '../../report/testing/browser.ts';
 import { whyExample } from '../../report/testing/examples.ts';
@@ -159,7 +159,7 @@ describe.runIf(hasBrowser)('in a browser', () => {
       writeFileSync(join(run, 'why.json'), JSON.stringify(why));
     }
     await pageOf(folder);
-    const page = await open(urlOf(folder), PHONE);
+    const page = await open(urlOf(folder), PHONE_CONTEXT);
     const titles = await page.locator('h2').allTextContents();
     expect(titles.slice(1, 5).map((title) => title.slice(0, 32))).toEqual([
       '2 findings need statement: merge',
@@ -179,7 +179,7 @@ describe.runIf(hasBrowser)('in a browser', () => {
     const server = resultsServer(join(root, 'results')).listen(0, '127.0.0.1');
     onTestFinished(() => void server.close().closeAllConnections());
     await once(server, 'listening');
-    const page = await open(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, PHONE);
+    const page = await open(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, PHONE_CONTEXT);
     const names = (): Promise<string[]> => page.locator('tbody tr:visible td:first-child').allTextContents();
     await expectToFit(page);
     await page.selectOption('[name=result]', 'expected violation');

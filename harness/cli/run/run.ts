@@ -1,11 +1,11 @@
 /** Implements `faultline run`. */
 import { relative } from 'node:path';
-import { has, shardName, type Shard } from '../../explore/shard.ts';
+import { belongsToShard, shardName, type Shard } from '../../explore/shard.ts';
 import type { Plan } from '../../plan/index.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { readKnown, type KnownSignatures } from '../../findings/known.ts';
 import { NO_FAILURE, type TestCase } from '../../report/test-case.ts';
-import { pastKnownFindings } from '../shared/known-findings.ts';
+import { withContinueOnViolation } from '../shared/known-findings.ts';
 import { needsOf, availableAt } from '../../judge/needs.ts';
 import type { LogSource } from '../../runner/events.ts';
 import { runPlan } from '../../runner/run.ts';
@@ -16,7 +16,7 @@ import { overridesOf, overrideWords, type OverrideOptions } from '../options/ove
 import { printableLine } from '../../words/printable.ts';
 import { filesOfPlans, loadPlans, type LoadedPlan } from '../shared/plans.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
-import { failureOf, rememberingFolder } from '../failure.ts';
+import { failureOf, withFolderTracking } from '../failure.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
 import { recordRuns } from '../shared/shard-records.ts';
@@ -56,16 +56,16 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
   if (options.job === true) (await import('./job.ts')).endWithParent();
   const files = filesOfPlans(asked);
   const overrides =
-    options.known === undefined ? overridesOf(options) : pastKnownFindings(overridesOf(options));
+    options.known === undefined ? overridesOf(options) : withContinueOnViolation(overridesOf(options));
   const loaded = files && (await loadPlans(files, overrides));
   if (loaded !== undefined) return runLoaded(loaded.plans, options);
   // Without a report, a CI server would show the previous results, or none.
   if (whyUnwritable(options.reporter) === undefined)
-    report(options.reporter, (files ?? asked).map(notLoaded), new Date(), humanOutput(options.json));
+    report(options.reporter, (files ?? asked).map(unloadedPlanCase), new Date(), humanOutput(options.json));
   return EXIT.usage;
 }
 
-function notLoaded(file: string): TestCase {
+function unloadedPlanCase(file: string): TestCase {
   const headline = 'not run: a plan is missing or invalid';
   const failure = { ...NO_FAILURE, reasons: [headline], commands: [`faultline validate ${shellWord(file)}`] };
   return { file, suite: file, name: file, standing: 'not run', headline, failure, seconds: 0 };
@@ -100,7 +100,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
 
   const started = new Date();
   const all = scheduleRuns(plans, options.repeat);
-  const turns = shard === undefined ? all : all.filter((_, place) => has(shard, place));
+  const turns = shard === undefined ? all : all.filter((_, place) => belongsToShard(shard, place));
   if (shard !== undefined)
     write(
       `shard ${shardName(shard)}: ${turns.length === 0 ? 'none' : turns.length} of ${plural(all.length, 'run')}`,
@@ -134,7 +134,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
       view = undefined;
       return outcome;
     },
-    notRun,
+    notRun: skippedRunOutcome,
   });
   interrupt.dispose();
   if (turns.length > 1) for (const line of ['', ...summaryLines(outcomes, isQuiet)]) write(line);
@@ -156,7 +156,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
 }
 
 /** Returns the outcome of a skipped run: unknown if it was the plan's first run, and a pass if it was a repetition. */
-function notRun({ file, plan, round }: ScheduledRun, failure: string): PlanOutcome {
+function skippedRunOutcome({ file, plan, round }: ScheduledRun, failure: string): PlanOutcome {
   const exit = round === 0 ? EXIT.unknown : EXIT.met;
   return {
     file,
@@ -187,7 +187,7 @@ async function runOne(
       out: options.out,
       known,
       signal,
-      onEvent: rememberingFolder(view.onEvent),
+      onEvent: withFolderTracking(view.onEvent),
       ...(view.live && { live: view.live }),
       trace: options.trace === true,
       log: options.log ?? [],

@@ -1,7 +1,7 @@
 /** Finds the files that `--watch` monitors: the plans and the sources of their systems and workloads. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
-import { basesOf, draftOf, type Overrides } from '../../plan/index.ts';
+import { basePlanFiles, draftOf, type Overrides } from '../../plan/index.ts';
 
 /** Directories of dependencies and generated files. */
 const NO_SOURCES = ['node_modules', 'results', '__pycache__'];
@@ -17,7 +17,7 @@ export function watchedFiles(plans: readonly string[], overrides: Overrides): re
     const texts = [...textsIn(draftOf(plan, overrides).system), ...workloadNameIn(plan, overrides)];
     const named = texts.flatMap((text) => text.split(/\s+/));
     const found = named.flatMap((word) => sourcesAt(word, dirname(plan)));
-    return [...[plan, ...basesOf(plan)].map((file) => resolve(file)), ...found];
+    return [...[plan, ...basePlanFiles(plan)].map((file) => resolve(file)), ...found];
   });
   return [...new Set(files)];
 }

@@ -1,5 +1,5 @@
 /** Formats the comparison of a deterministic run (host `lockstep`) with an earlier run of the same seed. */
-import type { Comparison, Step } from '../../hosts/lockstep/index.ts';
+import type { Comparison, LoggedStep } from '../../hosts/lockstep/index.ts';
 import { count, elided, moment, plural } from '../../words/text.ts';
 
 /** `earlier` names the other run, such as "the recording". */
@@ -23,7 +23,7 @@ export function comparisonLines(
   return [...where, cause];
 }
 
-function stepText(step: Step | null): string {
+function stepText(step: LoggedStep | null): string {
   if (step === null) return 'the run has ended';
   return `${moment(step.ms)}  ${step.group}  ${step.syscall ?? 'starts or continues a thread'}`;
 }

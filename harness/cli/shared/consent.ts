@@ -9,10 +9,10 @@ import { printableLine } from '../../words/printable.ts';
 import { printError, stderr } from '../output.ts';
 
 /** Returns false after printing why the run must not start. */
-export async function mayConnect({ system }: Plan, isAllowed: boolean | undefined): Promise<boolean> {
+export async function confirmConnection({ system }: Plan, isAllowed: boolean | undefined): Promise<boolean> {
   const fields = system.described ?? system.extension;
   if (fields === undefined || (fields.at ?? fields.machines) === undefined || isAllowed === true) return true;
-  for (const line of effectsOf(fields)) stderr.line(printableLine(line));
+  for (const line of describeRunEffects(fields)) stderr.line(printableLine(line));
   if (process.stdin.isTTY) {
     stderr.line('continue? [y/N]');
     const answer = await new Promise((resolve) => process.stdin.once('data', resolve).once('end', resolve));
@@ -23,7 +23,7 @@ export async function mayConnect({ system }: Plan, isAllowed: boolean | undefine
   return false;
 }
 
-function effectsOf(fields: PlanProgramFields): readonly string[] {
+function describeRunEffects(fields: PlanProgramFields): readonly string[] {
   const { at, login = {}, faults = {}, client = {}, ssh, upload = [] } = fields;
   const variables = Object.values(login).filter((text) => text?.startsWith('${'));
   const nodes = [fields, ...Object.values(fields.kinds ?? {})];

@@ -5,7 +5,7 @@ import { isObject } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
 import { executionOf } from '../../hosts/execution.ts';
 import { shownSystem } from '../../hosts/system.ts';
-import { version } from '../../runner/environment.ts';
+import { packageVersion } from '../../runner/environment.ts';
 import type { RunEvent, SecondStats } from '../../runner/events.ts';
 import { describeFault, describeNemesis } from '../../faults/describe.ts';
 import { printableLine } from '../../words/printable.ts';
@@ -129,7 +129,7 @@ function shortHeader({ plan, nodes }: StartedEvent): readonly string[] {
       ? chalk.yellow(` · seeded bug${system.bugs.length > 1 ? 's' : ''}: ${system.bugs.join(', ')}`)
       : '';
   return [
-    `${chalk.bold(`faultline ${version()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))} · ${milliseconds(plan.time)}`,
+    `${chalk.bold(`faultline ${packageVersion()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))} · ${milliseconds(plan.time)}`,
     `${printableLine(shownSystem(system.name))}, ${plural(nodes.length, 'node')} on host ${plan.host}${bugs}`,
   ];
 }

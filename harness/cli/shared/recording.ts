@@ -16,7 +16,7 @@ import type { RecordedCommand } from '../../why/command-subject.ts';
 import type { RecordedPlan } from '../../why/plan-subject.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { printError, stderr } from '../output.ts';
-import { mayConnect } from './consent.ts';
+import { confirmConnection } from './consent.ts';
 
 export interface OpenOptions {
   readonly yes?: boolean;
@@ -60,7 +60,7 @@ export async function openPlanRun(path: string, options: OpenOptions): Promise<O
   }
   const recorded = parseSchedule(readFileSync(found.schedule, 'utf8'));
   if ('problem' in recorded) return printRefusal(`${found.schedule}: ${recorded.problem}`);
-  if (!(await mayConnect(loaded.plan, options.yes))) return undefined;
+  if (!(await confirmConnection(loaded.plan, options.yes))) return undefined;
   // The path may be the link `latest`, which will point to the next run.
   const run = new RunFolder(realpathSync(found.path));
   const verdict = verdictOf(run);

@@ -1,7 +1,7 @@
 /** An additional output for results: `--reporter junit=FILE` or `--reporter github`. */
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { annotations, stepSummary } from '../../report/github.ts';
+import { annotationCommands, stepSummary } from '../../report/github.ts';
 import { junitXml } from '../../report/junit.ts';
 import type { TestCase } from '../../report/test-case.ts';
 import { makeFolder } from '../../store/make-folder.ts';
@@ -39,7 +39,7 @@ export function report(
       writeFileSync(reporter.file, junitXml(cases, started));
       continue;
     }
-    out.commands(annotations(cases));
+    out.commands(annotationCommands(cases));
     // GitHub Actions sets this variable for each step.
     const file = process.env['GITHUB_STEP_SUMMARY'];
     if (file !== undefined && file !== '') appendFileSync(file, stepSummary(cases));

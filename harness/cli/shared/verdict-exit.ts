@@ -1,7 +1,7 @@
 /** Maps a verdict to an exit code. */
 import type { CheckResult } from '../../../checkers/types.ts';
 import { firstCheckCrash } from '../../judge/failed-check.ts';
-import { hasOnlyKnown, type RunVerdict } from '../../store/verdict.ts';
+import { hasOnlyKnownFindings, type RunVerdict } from '../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { failureOf } from '../failure.ts';
 import { stderr } from '../output.ts';
@@ -22,5 +22,9 @@ export function exitOf(decided: VerdictWithFindings): ExitCode {
     stderr.line(line);
     return exit;
   }
-  return met ? EXIT.met : verdict === 'unknown' || hasOnlyKnown(decided) ? EXIT.unknown : EXIT.violated;
+  return met
+    ? EXIT.met
+    : verdict === 'unknown' || hasOnlyKnownFindings(decided)
+      ? EXIT.unknown
+      : EXIT.violated;
 }

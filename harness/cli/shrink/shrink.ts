@@ -14,7 +14,7 @@ import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import type { ShrinkRun as ShrinkFound } from '../explore/executor.ts';
 import { interruption } from '../interruption.ts';
-import { mayConnect } from '../shared/consent.ts';
+import { confirmConnection } from '../shared/consent.ts';
 import { loadOnBestHost, withLockstepMessages, type HostedPlan } from '../shared/load-on-host.ts';
 import { overridesOf } from '../options/overrides.ts';
 import { loadPlans } from '../shared/plans.ts';
@@ -90,7 +90,7 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
   const plans = hosted && (await plansToTry(hosted, overrides, findRunFolder(path) !== undefined));
   if (hosted === undefined || plans === undefined) return EXIT.usage;
   const { plan, catalogue, whyRealTime } = hosted;
-  if (findRunFolder(path) !== undefined && !(await mayConnect(plan, options.yes))) return EXIT.usage;
+  if (findRunFolder(path) !== undefined && !(await confirmConnection(plan, options.yes))) return EXIT.usage;
   if (whyRealTime !== undefined) stderr.line(`shrinking in real time, because ${whyRealTime}`);
   const interrupt = interruption(stderr.line);
   const progress = progressPrinter();

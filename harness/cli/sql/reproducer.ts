@@ -11,7 +11,7 @@ import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
 import type { OverrideOptions } from '../options/overrides.ts';
-import { mayConnect } from '../shared/consent.ts';
+import { confirmConnection } from '../shared/consent.ts';
 import { planOfDatabase } from './database.ts';
 
 export interface Reproducer {
@@ -40,7 +40,7 @@ export async function shrinkToScript(
   const evidence = 'verdict' in read ? await evidenceOf(folder.history, read.verdict, budget) : undefined;
   const plan = evidence && (await planOfDatabase(folder.plan, options));
   if (evidence === undefined || plan === undefined) return undefined;
-  if (!(await mayConnect(plan, options.yes))) return undefined;
+  if (!(await confirmConnection(plan, options.yes))) return undefined;
   const { anomaly, level, transactions } = evidence;
   const statements = plural(transactions.flatMap((one) => one.statements).length, 'statement');
   write(`looking for a script among ${statements} of ${plural(transactions.length, 'transaction')} …`);

@@ -16,7 +16,7 @@ import { stderr, stdout } from '../output.ts';
 import { systemEntryOf } from '../../explore/space.ts';
 import { hasChoices } from '../../explore/swarm.ts';
 import { swarmOfFile } from '../../explore/swarm-file.ts';
-import type { Resolved } from '../../plan/resolve.ts';
+import type { ResolveResult } from '../../plan/resolve.ts';
 import { filesOfPlans } from '../shared/plans.ts';
 import { checkFailpoints } from './failpoints.ts';
 
@@ -55,7 +55,7 @@ export async function validate(asked: readonly string[], options: ValidateCliOpt
   return problems.length > 0 ? EXIT.usage : EXIT.met;
 }
 
-async function withFailpoints(file: string, loaded: Resolved): Promise<Resolved> {
+async function withFailpoints(file: string, loaded: ResolveResult): Promise<ResolveResult> {
   if (!('plan' in loaded)) return loaded;
   const found = await checkFailpoints(loaded.plan);
   if (found === undefined) return loaded;
@@ -70,7 +70,7 @@ function swarmProblems(
   plan: Plan,
   catalogue: Catalogue,
   overrides: Overrides,
-): Resolved | undefined {
+): ResolveResult | undefined {
   if (!hasChoices(plan)) return undefined;
   const host = systemEntryOf(plan, catalogue).isProgram === true ? plan.host : 'sim';
   const space = swarmOfFile(file, { ...plan, host }, catalogue, overrides);

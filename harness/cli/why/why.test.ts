@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
-import { built, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
+import { buildFixtures, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
 import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
 import { readWhy, type Why } from '../../store/why.ts';
 import { faultlineIn } from '../testing/in-process.ts';
@@ -100,7 +100,7 @@ test.runIf(canHold)(
   '`why` names the function in which holding a thread causes a lost update',
   { tags: ['deep'] },
   async () => {
-    const folder = await built('cc -g -O1 -pthread -o workers workers.c counter.c');
+    const folder = await buildFixtures('cc -g -O1 -pthread -o workers workers.c counter.c');
     const seeds = await faultlineIn(
       folder,
       'exec',

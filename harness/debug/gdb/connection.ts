@@ -1,9 +1,9 @@
 /** The framing of gdb's remote protocol: `$packet#checksum`. Strings hold one byte in each character. */
 import type { Socket } from 'node:net';
 
-const INTERRUPT = '\u0003';
+const INTERRUPT_BYTE = '\u0003';
 /** A packet, or a single byte outside one: an acknowledgement or an interrupt. */
-const TOKEN = /^(?:\$([^#]*)#..|[^$])/s;
+const PACKET_OR_BYTE = /^(?:\$([^#]*)#..|[^$])/s;
 
 export const toHex = (bytes: string | Buffer): string => Buffer.from(bytes).toString('hex');
 export const fromHex = (hex: string): string => Buffer.from(hex, 'hex').toString();
@@ -11,7 +11,7 @@ export const fromHex = (hex: string): string => Buffer.from(hex, 'hex').toString
 export const hexNumbers = (text: string): number[] => text.split(',').map((part) => parseInt(part, 16));
 
 /** Encodes binary data for a reply. */
-export function escaped(bytes: Buffer): string {
+export function escapeBinary(bytes: Buffer): string {
   return bytes
     .toString('latin1')
     .replaceAll(/[#$}*]/g, (byte) => `}${String.fromCharCode(byte.charCodeAt(0) ^ 0x20)}`);
@@ -22,7 +22,7 @@ export class Connection {
   acknowledges = true;
   readonly #socket: Socket;
   readonly #packets: string[] = [];
-  #wake = (): void => undefined;
+  #wakeReader = (): void => undefined;
 
   constructor(socket: Socket, onInterrupt: () => void) {
     this.#socket = socket;
@@ -30,24 +30,28 @@ export class Connection {
     socket.setEncoding('latin1').on('error', () => undefined);
     socket.on('data', (text: string) => {
       unread += text;
-      for (let token; (token = TOKEN.exec(unread)) !== null; unread = unread.slice(token[0].length)) {
-        if (token[0] === INTERRUPT) onInterrupt();
+      for (
+        let token;
+        (token = PACKET_OR_BYTE.exec(unread)) !== null;
+        unread = unread.slice(token[0].length)
+      ) {
+        if (token[0] === INTERRUPT_BYTE) onInterrupt();
         if (token[1] === undefined) continue;
         if (this.acknowledges) socket.write('+');
         this.#packets.push(token[1]);
       }
-      this.#wake();
+      this.#wakeReader();
     });
     socket.on('close', () => {
       onInterrupt();
-      this.#wake();
+      this.#wakeReader();
     });
   }
 
   /** Resolves with undefined once gdb has disconnected. */
   async receive(): Promise<string | undefined> {
     while (this.#packets.length === 0 && !this.#socket.destroyed)
-      await new Promise<void>((resolve) => (this.#wake = resolve));
+      await new Promise<void>((resolve) => (this.#wakeReader = resolve));
     return this.#packets.shift();
   }
 

@@ -6,13 +6,13 @@ export const TARGET_DESCRIPTION =
   '<?xml version="1.0"?><target><architecture>i386:x86-64</architecture><osabi>GNU/Linux</osabi></target>';
 
 /** Indices in `user_regs_struct`, in gdb's order: rax to r15 and rip, then the flags and segments, then the rest. */
-const WIDE = [10, 5, 11, 12, 13, 14, 4, 19, 9, 8, 7, 6, 3, 2, 1, 0, 16];
-const NARROW = [18, 17, 20, 23, 24, 25, 26];
-const LAST = [15, 21, 22];
+const REGISTERS_64_BIT = [10, 5, 11, 12, 13, 14, 4, 19, 9, 8, 7, 6, 3, 2, 1, 0, 16];
+const REGISTERS_32_BIT = [18, 17, 20, 23, 24, 25, 26];
+const TRAILING_REGISTERS = [15, 21, 22];
 export const FS_BASE = 21 * 8;
 /** Offsets in `user_fpregs_struct`, which follows. */
-const FLOATS = 216;
-const FXSAVE = {
+const FLOAT_REGISTER_OFFSETS = 216;
+const FXSAVE_OFFSETS = {
   control: 0,
   status: 2,
   tags: 4,
@@ -28,22 +28,23 @@ const FXSAVE = {
 export function registerFile(registers: Buffer): Buffer {
   const general = (indices: readonly number[], size: number): Buffer[] =>
     indices.map((index) => registers.subarray(index * 8, index * 8 + size));
-  const float = (at: number, size: number): Buffer => registers.subarray(FLOATS + at, FLOATS + at + size);
+  const float = (at: number, size: number): Buffer =>
+    registers.subarray(FLOAT_REGISTER_OFFSETS + at, FLOAT_REGISTER_OFFSETS + at + size);
   const control = [
-    float(FXSAVE.control, 2),
-    float(FXSAVE.status, 2),
-    tagWord(float(FXSAVE.tags, 1)[0]!),
-    ...[FXSAVE.instruction, FXSAVE.operand].flatMap((at) => [float(at + 4, 4), float(at, 4)]),
-    float(FXSAVE.opcode, 2),
+    float(FXSAVE_OFFSETS.control, 2),
+    float(FXSAVE_OFFSETS.status, 2),
+    tagWord(float(FXSAVE_OFFSETS.tags, 1)[0]!),
+    ...[FXSAVE_OFFSETS.instruction, FXSAVE_OFFSETS.operand].flatMap((at) => [float(at + 4, 4), float(at, 4)]),
+    float(FXSAVE_OFFSETS.opcode, 2),
   ];
   return Buffer.concat([
-    ...general(WIDE, 8),
-    ...general(NARROW, 4),
-    ...Array.from({ length: 8 }, (_, index) => float(FXSAVE.stack + index * 16, 10)),
+    ...general(REGISTERS_64_BIT, 8),
+    ...general(REGISTERS_32_BIT, 4),
+    ...Array.from({ length: 8 }, (_, index) => float(FXSAVE_OFFSETS.stack + index * 16, 10)),
     ...control.map((bytes) => Buffer.concat([bytes], 4)),
-    float(FXSAVE.xmm, 256),
-    float(FXSAVE.mxcsr, 4),
-    ...general(LAST, 8),
+    float(FXSAVE_OFFSETS.xmm, 256),
+    float(FXSAVE_OFFSETS.mxcsr, 4),
+    ...general(TRAILING_REGISTERS, 8),
   ]);
 }
 

@@ -1,13 +1,13 @@
 /** Serves `vFile` packets, with which gdb reads the executable and the libraries as the program sees them. */
-import type { Queries } from '../../hosts/lockstep/debug-protocol.ts';
-import { escaped, fromHex, hexNumbers } from './connection.ts';
+import type { DebugQueries } from '../../hosts/lockstep/debug-protocol.ts';
+import { escapeBinary, fromHex, hexNumbers } from './connection.ts';
 
 const [NO_FILE, BAD_DESCRIPTOR, READ_ONLY] = ['F-1,2', 'F-1,9', 'F-1,1e'];
 /** Offsets in the protocol's `struct stat`, and its size. */
-const STAT = { inode: 4, mode: 8, size: 28, length: 64 } as const;
+const STAT_LAYOUT = { inode: 4, mode: 8, size: 28, length: 64 } as const;
 const READABLE_FILE = 0o100444;
 
-type ReadFile = (path: string, offset: number, length: number) => Promise<ReturnType<Queries['file']>>;
+type ReadFile = (path: string, offset: number, length: number) => Promise<ReturnType<DebugQueries['file']>>;
 
 /** A descriptor stands for a path, so that it stays valid in the next replay. */
 export class RemoteFiles {
@@ -27,7 +27,7 @@ export class RemoteFiles {
     const file = path === undefined ? null : await this.#read(path, offset, length);
     if (file === null) return BAD_DESCRIPTOR;
     const bytes = operation === 'pread' ? Buffer.from(file.bytes, 'base64') : statusOf(fd, file.size);
-    return `F${bytes.length.toString(16)};${escaped(bytes)}`;
+    return `F${bytes.length.toString(16)};${escapeBinary(bytes)}`;
   }
 
   async #open(args: string): Promise<string> {
@@ -41,9 +41,9 @@ export class RemoteFiles {
 }
 
 function statusOf(inode: number, size: number): Buffer {
-  const status = Buffer.alloc(STAT.length);
-  status.writeUInt32BE(inode, STAT.inode);
-  status.writeUInt32BE(READABLE_FILE, STAT.mode);
-  status.writeBigUInt64BE(BigInt(size), STAT.size);
+  const status = Buffer.alloc(STAT_LAYOUT.length);
+  status.writeUInt32BE(inode, STAT_LAYOUT.inode);
+  status.writeUInt32BE(READABLE_FILE, STAT_LAYOUT.mode);
+  status.writeBigUInt64BE(BigInt(size), STAT_LAYOUT.size);
   return status;
 }

@@ -1,16 +1,16 @@
 /** Answers the packets with which gdb reads a stopped program. Writing is refused, because it would change the run. */
 import type { Session } from '../session.ts';
-import { escaped, hexNumbers, toHex } from './connection.ts';
+import { escapeBinary, hexNumbers, toHex } from './connection.ts';
 import { FS_BASE, registerFile, TARGET_DESCRIPTION, threadList } from './encoding.ts';
 import { RemoteFiles } from './files.ts';
 
-export const ERROR = 'E01';
+export const ERROR_REPLY = 'E01';
 /** glibc describes here where a library's entry in the link map has the number of its block of thread-local storage. */
 const MODULE_FIELD = '_thread_db_link_map_l_tls_modid';
 const MAX_AUXV = 4096;
 
 /** Each entry has a pattern, and a function that receives its groups and returns the reply. */
-export type Routes = readonly (readonly [
+export type PacketHandlers = readonly (readonly [
   RegExp,
   (...groups: string[]) => string | undefined | Promise<string | undefined>,
 ])[];
@@ -38,64 +38,71 @@ export class Inspection {
     return `p${this.process}.${tid.toString(16)}`;
   }
 
-  readonly routes: Routes = [
-    [/^Hg(.*)/, (id) => this.#select(tidOf(id) ?? this.#session.stop.tid)],
-    [/^T(.*)/, async (id) => ((await this.#registers(tidOf(id) ?? 0)) === undefined ? ERROR : 'OK')],
+  readonly routes: PacketHandlers = [
+    [/^Hg(.*)/, (id) => this.#selectThread(tidOf(id) ?? this.#session.stop.tid)],
+    [
+      /^T(.*)/,
+      async (id) => ((await this.#readRegisters(tidOf(id) ?? 0)) === undefined ? ERROR_REPLY : 'OK'),
+    ],
     [/^qC$/, () => `QC${this.idOf(this.#session.stop.tid)}`],
     [
       /^g$/,
-      async () => this.#registers(this.tid).then((bytes) => (bytes ? toHex(registerFile(bytes)) : ERROR)),
+      async () =>
+        this.#readRegisters(this.tid).then((bytes) => (bytes ? toHex(registerFile(bytes)) : ERROR_REPLY)),
     ],
     [
       /^m(.*)/,
-      async (range) => toHex(await this.#memory(...(hexNumbers(range) as [number, number]))) || ERROR,
+      async (range) =>
+        toHex(await this.#readMemory(...(hexNumbers(range) as [number, number]))) || ERROR_REPLY,
     ],
-    [/^[GPMX]/, () => ERROR],
-    [/^qXfer:([\w-]+):read:[^:]*:(.*)/, (object, range) => this.#transfer(object, range)],
+    [/^[GPMX]/, () => ERROR_REPLY],
+    [/^qXfer:([\w-]+):read:[^:]*:(.*)/, (object, range) => this.#transferObject(object, range)],
     [/^vFile:(\w+):(.*)/s, (operation, args) => this.#files.answer(operation, args)],
-    [/^qSymbol:(\w*):(\w*)/, (value, name) => this.#symbol(value, name)],
+    [/^qSymbol:(\w*):(\w*)/, (value, name) => this.#onSymbolLookup(value, name)],
     [/^qGetTLSAddr:([^,]*),(.*)/, (id, place) => this.#threadLocal(tidOf(id) ?? this.tid, place)],
   ];
 
-  async #select(tid: number): Promise<string> {
+  async #selectThread(tid: number): Promise<string> {
     // gdb still selects a thread that has ended, to read memory that all threads share.
-    this.tid = (await this.#registers(tid)) === undefined ? this.#session.stop.tid : tid;
+    this.tid = (await this.#readRegisters(tid)) === undefined ? this.#session.stop.tid : tid;
     return 'OK';
   }
 
-  async #registers(tid: number): Promise<Buffer | undefined> {
-    return decoded(await this.#session.replay.query('registers', tid));
+  async #readRegisters(tid: number): Promise<Buffer | undefined> {
+    return decodeBase64(await this.#session.replay.query('registers', tid));
   }
 
-  async #memory(address: number, length: number, tid = this.tid): Promise<Buffer> {
+  async #readMemory(address: number, length: number, tid = this.tid): Promise<Buffer> {
     const isValid = Number.isSafeInteger(address + length);
     return (
-      (isValid && decoded(await this.#session.replay.query('memory', tid, address, length))) ||
+      (isValid && decodeBase64(await this.#session.replay.query('memory', tid, address, length))) ||
       Buffer.alloc(0)
     );
   }
 
-  async #transfer(object: string, range: string): Promise<string> {
+  async #transferObject(object: string, range: string): Promise<string> {
     const [offset = 0, length = 0] = hexNumbers(range);
-    const bytes = await this.#object(object);
-    if (bytes === undefined) return ERROR;
-    return (offset + length < bytes.length ? 'm' : 'l') + escaped(bytes.subarray(offset, offset + length));
+    const bytes = await this.#readObject(object);
+    if (bytes === undefined) return ERROR_REPLY;
+    return (
+      (offset + length < bytes.length ? 'm' : 'l') + escapeBinary(bytes.subarray(offset, offset + length))
+    );
   }
 
-  async #object(name: string): Promise<Buffer | undefined> {
+  async #readObject(name: string): Promise<Buffer | undefined> {
     const { replay, stop } = this.#session;
     if (name === 'features') return Buffer.from(TARGET_DESCRIPTION);
     if (name === 'exec-file') return Buffer.from(stop.executable);
     if (name === 'threads')
       return Buffer.from(threadList(await replay.query('threads'), (tid) => this.idOf(tid)));
-    if (name === 'siginfo') return decoded(await replay.query('signalInfo', this.tid));
+    if (name === 'siginfo') return decodeBase64(await replay.query('signalInfo', this.tid));
     return name === 'auxv'
-      ? decoded((await replay.query('file', this.tid, '/proc/self/auxv', 0, MAX_AUXV))?.bytes)
+      ? decodeBase64((await replay.query('file', this.tid, '/proc/self/auxv', 0, MAX_AUXV))?.bytes)
       : undefined;
   }
 
   /** gdb offers to look up symbols whenever it has loaded a library. */
-  #symbol(value: string, name: string): string {
+  #onSymbolLookup(value: string, name: string): string {
     if (name === '') return `qSymbol:${toHex(MODULE_FIELD)}`;
     if (value !== '') this.#moduleField = parseInt(value, 16);
     return 'OK';
@@ -104,15 +111,15 @@ export class Inspection {
   async #threadLocal(tid: number, place: string): Promise<string> {
     const [offset = 0, linkMap = 0] = hexNumbers(place);
     const word = async (address: number, size = 6): Promise<number> => {
-      const bytes = await this.#memory(address, size, tid);
+      const bytes = await this.#readMemory(address, size, tid);
       return bytes.length === size ? bytes.readUIntLE(0, size) : NaN;
     };
     // The executable's block is the first.
     const module = linkMap === 0 ? 1 : await word(linkMap + (await word((this.#moduleField ?? NaN) + 8, 4)));
-    const blocks = await word(((await this.#registers(tid))?.readUIntLE(FS_BASE, 6) ?? NaN) + 8);
+    const blocks = await word(((await this.#readRegisters(tid))?.readUIntLE(FS_BASE, 6) ?? NaN) + 8);
     const block = await word(blocks + module * 16);
     // All bits are set until the thread has used the block.
-    return block > 0 && block < 2 ** 47 ? (block + offset).toString(16) : ERROR;
+    return block > 0 && block < 2 ** 47 ? (block + offset).toString(16) : ERROR_REPLY;
   }
 }
 
@@ -122,5 +129,5 @@ export function tidOf(id: string | undefined): number | undefined {
   return tid === 0 ? undefined : tid;
 }
 
-const decoded = (base64: string | null | undefined): Buffer | undefined =>
+const decodeBase64 = (base64: string | null | undefined): Buffer | undefined =>
   base64 == null ? undefined : Buffer.from(base64, 'base64');

@@ -1,16 +1,16 @@
 /** Serves one connection of gdb's remote protocol, in all-stop mode. This file has the packets that move the run. */
 import type { Socket } from 'node:net';
 import { constants } from 'node:os';
-import type { Resume, Watch } from '../../hosts/lockstep/debug-protocol.ts';
-import { Reverse, type Return } from '../reverse.ts';
+import type { ResumeOrder, WatchedRange } from '../../hosts/lockstep/debug-protocol.ts';
+import { Reverse, type ReverseStop } from '../reverse.ts';
 import type { Session } from '../session.ts';
 import { endText, whereText } from '../stop-text.ts';
 import { Connection, fromHex, hexNumbers } from './connection.ts';
 import { gdbSignal } from './encoding.ts';
-import { ERROR, Inspection, tidOf, type Routes } from './inspection.ts';
+import { ERROR_REPLY, Inspection, tidOf, type PacketHandlers } from './inspection.ts';
 import { InsertedTraps } from './traps.ts';
 
-const FEATURES = [
+const SUPPORTED_FEATURES = [
   'PacketSize=40000',
   ...[
     'QStartNoAckMode',
@@ -29,7 +29,7 @@ const DYNAMIC_LOADER = /\/ld-[^/]*\.so[.\d]*$/;
 const TOO_FAR =
   'The previous instruction is too far back to step to. Set a breakpoint, and use reverse-continue.';
 
-const byte = (value: number): string => value.toString(16).padStart(2, '0');
+const hexByte = (value: number): string => value.toString(16).padStart(2, '0');
 
 /** Resolves when gdb has left the run. */
 export function serveGdb(socket: Socket, session: Session): Promise<void> {
@@ -41,11 +41,11 @@ class Stub {
   readonly #connection: Connection;
   readonly #inspection: Inspection;
   readonly #reverse: Reverse;
-  readonly #inserted = new InsertedTraps();
-  #passed: readonly number[] = [];
+  readonly #insertedTraps = new InsertedTraps();
+  #passedSignals: readonly number[] = [];
   /** The thread that `bs` steps back. */
-  #stepped: number | undefined;
-  #hasLeft = false;
+  #steppedThread: number | undefined;
+  #isDetached = false;
 
   constructor(socket: Socket, session: Session) {
     this.#session = session;
@@ -58,24 +58,24 @@ class Stub {
     const routes = [...this.#routes, ...this.#inspection.routes];
     for (
       let packet: string | undefined;
-      !this.#hasLeft && (packet = await this.#connection.receive()) !== undefined;
+      !this.#isDetached && (packet = await this.#connection.receive()) !== undefined;
     ) {
       const [pattern, answer] = routes.find(([each]) => each.test(packet!)) ?? [];
       const isOver = this.#session.end !== undefined && !/^(vKill|D|k)/.test(packet);
       // An empty reply says that the packet is not supported.
       const reply =
-        answer === undefined ? '' : isOver ? ERROR : await answer(...pattern!.exec(packet)!.slice(1));
+        answer === undefined ? '' : isOver ? ERROR_REPLY : await answer(...pattern!.exec(packet)!.slice(1));
       if (reply !== undefined) this.#connection.send(reply);
     }
   }
 
-  readonly #routes: Routes = [
-    [/^qSupported/, () => FEATURES],
-    [/^QStartNoAckMode$/, () => this.#confirm(() => (this.#connection.acknowledges = false))],
-    [/^QPassSignals:(.*)/, (list) => this.#confirm(() => (this.#passed = linuxSignals(list)))],
-    [/^Hc(.*)/, (id) => this.#confirm(() => (this.#stepped = tidOf(id)))],
-    [/^(?:D|vKill)/, () => this.#confirm(() => (this.#hasLeft = true))],
-    [/^k$/, () => void (this.#hasLeft = true)],
+  readonly #routes: PacketHandlers = [
+    [/^qSupported/, () => SUPPORTED_FEATURES],
+    [/^QStartNoAckMode$/, () => this.#runAndConfirm(() => (this.#connection.acknowledges = false))],
+    [/^QPassSignals:(.*)/, (list) => this.#runAndConfirm(() => (this.#passedSignals = linuxSignals(list)))],
+    [/^Hc(.*)/, (id) => this.#runAndConfirm(() => (this.#steppedThread = tidOf(id)))],
+    [/^(?:D|vKill)/, () => this.#runAndConfirm(() => (this.#isDetached = true))],
+    [/^k$/, () => void (this.#isDetached = true)],
     [/^!$/, () => 'OK'],
     [/^qAttached/, () => '1'],
     [/^\?$/, () => this.#stopReply(this.#session.stop.signal ?? SIGTRAP)],
@@ -83,32 +83,34 @@ class Stub {
     [/^vCont\?$/, () => 'vCont;c;C;s;S'],
     [/^vCont;(.*)/, (actions) => this.#resume(threadsIn(actions))],
     [/^[cC]\w*$/, () => this.#resume({})],
-    [/^[sS]\w*$/, () => this.#resume({ stepped: this.#stepped ?? this.#session.stop.tid })],
+    [/^[sS]\w*$/, () => this.#resume({ stepped: this.#steppedThread ?? this.#session.stop.tid })],
     [/^bc$/, () => this.#reverseContinue()],
     [
       /^bs$/,
       async () =>
-        this.#returned(await this.#reverse.toPreviousInstruction(this.#stepped ?? this.#session.stop.tid)),
+        this.#reverseStopReply(
+          await this.#reverse.toPreviousInstruction(this.#steppedThread ?? this.#session.stop.tid),
+        ),
     ],
-    [/^qRcmd,(.*)/, (command) => this.#monitor(fromHex(command).trim())],
+    [/^qRcmd,(.*)/, (command) => this.#runMonitorCommand(fromHex(command).trim())],
   ];
 
-  #confirm(action: () => unknown): string {
+  #runAndConfirm(action: () => unknown): string {
     action();
     return 'OK';
   }
 
   #changeTrap(isInserted: boolean, trap: string): string {
-    const isDone = this.#inserted.change(isInserted, ...(hexNumbers(trap) as [number, number, number]));
-    return isDone === undefined ? '' : isDone ? 'OK' : ERROR;
+    const isDone = this.#insertedTraps.change(isInserted, ...(hexNumbers(trap) as [number, number, number]));
+    return isDone === undefined ? '' : isDone ? 'OK' : ERROR_REPLY;
   }
 
   /** The signal of a `C` or `S` is ignored: the program gets the one that it got in the recording. */
-  async #resume(threads: Pick<Resume, 'stepped' | 'only'>): Promise<string> {
+  async #resume(threads: Pick<ResumeOrder, 'stepped' | 'only'>): Promise<string> {
     const stop = await this.#session.resume({
       kind: 'resume',
-      traps: this.#inserted.traps,
-      passed: this.#passed,
+      traps: this.#insertedTraps.traps,
+      passed: this.#passedSignals,
       ...threads,
     });
     if (stop === undefined) return this.#exitReply();
@@ -122,14 +124,14 @@ class Stub {
   async #reverseContinue(): Promise<string> {
     const { replay, stop } = this.#session;
     const loader = (await replay.query('code', stop.tid))?.find(({ path }) => DYNAMIC_LOADER.test(path));
-    const { breakpoints, watches } = this.#inserted.traps;
+    const { breakpoints, watches } = this.#insertedTraps.traps;
     const own = breakpoints.filter(
       (address) => loader === undefined || address < loader.start || address >= loader.end,
     );
-    return this.#returned(await this.#reverse.toPreviousHit({ breakpoints: own, watches }));
+    return this.#reverseStopReply(await this.#reverse.toPreviousHit({ breakpoints: own, watches }));
   }
 
-  #returned({ reason, watch }: Return): string {
+  #reverseStopReply({ reason, watch }: ReverseStop): string {
     if (reason === 'too far') this.#connection.print(TOO_FAR);
     if (reason === 'start' || reason === 'too far') return this.#stopReply(SIGTRAP, 'replaylog:begin;');
     return this.#stopReply(
@@ -141,7 +143,7 @@ class Stub {
   #stopReply(signal: number, reason = ''): string {
     const { tid } = this.#session.stop;
     this.#inspection.tid = tid;
-    return `T${byte(signal === 0 ? 0 : gdbSignal(signal))}${reason}thread:${this.#inspection.idOf(tid)};`;
+    return `T${hexByte(signal === 0 ? 0 : gdbSignal(signal))}${reason}thread:${this.#inspection.idOf(tid)};`;
   }
 
   #exitReply(): string {
@@ -149,12 +151,12 @@ class Stub {
     const isFailure = end.kind !== 'exited' && end.kind !== 'killed';
     const status =
       end.kind === 'exited'
-        ? `W${byte(end.code)}`
-        : `X${byte(gdbSignal(isFailure ? 'SIGKILL' : end.signal))}`;
+        ? `W${hexByte(end.code)}`
+        : `X${hexByte(gdbSignal(isFailure ? 'SIGKILL' : end.signal))}`;
     return `${status};process:${this.#inspection.process}`;
   }
 
-  #monitor(command: string): string {
+  #runMonitorCommand(command: string): string {
     this.#connection.print(
       command === 'when'
         ? whereText(this.#session.stop)
@@ -164,14 +166,14 @@ class Stub {
   }
 }
 
-function watchReason(watch: Watch | undefined): string {
+function watchReason(watch: WatchedRange | undefined): string {
   return watch === undefined
     ? ''
     : `${watch.includesReads ? 'awatch' : 'watch'}:${watch.address.toString(16)};`;
 }
 
 /** Parses the actions of `vCont`, such as `s:p64.65;c`. */
-function threadsIn(actions: string): Pick<Resume, 'stepped' | 'only'> {
+function threadsIn(actions: string): Pick<ResumeOrder, 'stepped' | 'only'> {
   const parsed = actions
     .split(';')
     .map((action) => ({ steps: /^s/i.test(action), tid: tidOf(action.split(':')[1]) }));

@@ -1,13 +1,13 @@
 /** The breakpoints and watchpoints that gdb has inserted. */
-import type { Traps, Watch } from '../../hosts/lockstep/debug-protocol.ts';
+import type { Traps, WatchedRange } from '../../hosts/lockstep/debug-protocol.ts';
 
 /** The processor has this many debug registers. */
 const MAX_WATCHES = 4;
-const TYPE = { write: 2, read: 3 } as const;
+const WATCHPOINT_TYPES = { write: 2, read: 3 } as const;
 
 export class InsertedTraps {
   readonly #breakpoints = new Map<string, number>();
-  readonly #watches = new Map<string, readonly Watch[]>();
+  readonly #watches = new Map<string, readonly WatchedRange[]>();
 
   get traps(): Traps {
     return {
@@ -19,23 +19,27 @@ export class InsertedTraps {
   /** Serves `Z` and `z`. Returns false if the trap cannot be inserted, and undefined if its type is not supported. */
   change(isInserted: boolean, type: number, address: number, length: number): boolean | undefined {
     // gdb emulates a watchpoint for reads with one for all accesses.
-    if (type === TYPE.read) return undefined;
+    if (type === WATCHPOINT_TYPES.read) return undefined;
     const key = [type, address, length].join();
     this.#breakpoints.delete(key);
     this.#watches.delete(key);
     if (!isInserted) return true;
     if (!Number.isSafeInteger(address) || length > 8 * MAX_WATCHES) return false;
-    const pieces = type < TYPE.write ? [] : piecesOf(address, length, type !== TYPE.write);
+    const pieces =
+      type < WATCHPOINT_TYPES.write ? [] : alignedWatches(address, length, type !== WATCHPOINT_TYPES.write);
     if (this.traps.watches.length + pieces.length > MAX_WATCHES) return false;
-    if (type < TYPE.write) this.#breakpoints.set(key, address);
+    if (type < WATCHPOINT_TYPES.write) this.#breakpoints.set(key, address);
     else this.#watches.set(key, pieces);
     return true;
   }
 }
 
-function piecesOf(address: number, length: number, includesReads: boolean): Watch[] {
+function alignedWatches(address: number, length: number, includesReads: boolean): WatchedRange[] {
   const size = [8, 4, 2, 1].find((each) => each <= length && address % each === 0);
   return size === undefined
     ? []
-    : [{ address, length: size, includesReads }, ...piecesOf(address + size, length - size, includesReads)];
+    : [
+        { address, length: size, includesReads },
+        ...alignedWatches(address + size, length - size, includesReads),
+      ];
 }

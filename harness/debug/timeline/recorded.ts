@@ -8,7 +8,7 @@ import { describeFault } from '../../faults/describe.ts';
 import { holdText } from '../../hosts/lockstep/holds/hold-text.ts';
 import { readHolds } from '../../hosts/lockstep/holds/hold.ts';
 import { readDumps } from '../../hosts/lockstep/stacks/dump.ts';
-import { linesOf } from '../../judge/logs.ts';
+import { readLogLines } from '../../judge/logs.ts';
 import { timedLogIn } from '../../store/node-logs.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { TraceEvent } from './event.ts';
@@ -35,7 +35,7 @@ export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
         time,
         kind: op.f === 'node.status' ? 'status' : 'event',
         nodes,
-        text: joined(op.f, valueText(op), op.error),
+        text: joinParts(op.f, valueText(op), op.error),
         op,
       };
   }
@@ -64,17 +64,17 @@ const isFault = ({ process }: Op): boolean => String(process).startsWith('nemesi
 
 function operationText(op: Op): string {
   const { index, process, type, f, key, error } = op;
-  return joined(`op ${index}, process ${process}:`, type, f, key, valueText(op), error && `(${error})`);
+  return joinParts(`op ${index}, process ${process}:`, type, f, key, valueText(op), error && `(${error})`);
 }
 
 const valueText = ({ value }: Op): string | undefined =>
   value === undefined ? undefined : formatValue(value);
-const joined = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(' ');
+const joinParts = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(' ');
 
 /** `epoch` is the logs' time at the start of the run, in ms. */
 export function* logEvents(run: RunFolder, node: string, epoch: number): Generator<TraceEvent> {
-  for (const line of linesOf(run.path, timedLogIn(join(run.nodes, node)))) {
-    const entry = parsed(line);
+  for (const line of readLogLines(run.path, timedLogIn(join(run.nodes, node)))) {
+    const entry = parseLogLine(line);
     const [time, event, data] = ['time', 'event', 'data'].map((name) => memberOf(entry, name));
     if (typeof time !== 'number' || typeof event !== 'string') continue;
     const text = data === undefined ? event : `${event} ${JSON.stringify(data)}`;
@@ -83,7 +83,7 @@ export function* logEvents(run: RunFolder, node: string, epoch: number): Generat
   }
 }
 
-function parsed(line: string): Json {
+function parseLogLine(line: string): Json {
   try {
     return JSON.parse(line) as Json;
   } catch {

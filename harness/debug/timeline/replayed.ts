@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { OUTPUT_FILE } from '../../hosts/lockstep/protocol.ts';
 import { TIMELINE_FILE, type EntryOrigin, type TimelineEntry } from '../../hosts/lockstep/timeline-entry.ts';
-import { linesOf } from '../../judge/logs.ts';
+import { readLogLines } from '../../judge/logs.ts';
 import { milliseconds } from '../../words/text.ts';
 import type { TraceEvent } from './event.ts';
 
@@ -15,7 +15,7 @@ const RETURNS_ADDRESS = ['mmap', 'mremap', 'brk', 'shmat'];
 /** `folder` is that of the replay. */
 export function* replayedEvents(folder: string): Generator<TraceEvent> {
   let output: OutputLines | undefined;
-  for (const line of linesOf(folder, join(folder, TIMELINE_FILE))) {
+  for (const line of readLogLines(folder, join(folder, TIMELINE_FILE))) {
     if (line === '') continue;
     const entry = JSON.parse(line) as TimelineEntry;
     if (entry.kind === 'output') yield* (output ??= new OutputLines(join(folder, OUTPUT_FILE))).upTo(entry);
@@ -46,25 +46,25 @@ function callText(entry: Exclude<TimelineEntry, { readonly kind: 'output' }>): s
   return `${call}(${args.join(', ')}) = ${value}${time - began < LONG_WAIT ? '' : `, after ${milliseconds((time - began) / 1e6)}`}`;
 }
 
-type Growth = TimelineEntry & { readonly kind: 'output' };
+type OutputEntry = TimelineEntry & { readonly kind: 'output' };
 
 /** A line belongs to the thread that completes it. */
 class OutputLines {
   readonly #fd: number;
   readonly #decoder = new TextDecoder();
-  #last: Growth | undefined;
+  #lastEntry: OutputEntry | undefined;
   #partial = '';
 
   constructor(file: string) {
     this.#fd = openSync(file, 'r');
   }
 
-  upTo(growth: Growth): TraceEvent[] {
-    const offset = this.#last?.size ?? 0;
+  upTo(growth: OutputEntry): TraceEvent[] {
+    const offset = this.#lastEntry?.size ?? 0;
     const bytes = Buffer.alloc(Math.max(0, growth.size - offset));
     readSync(this.#fd, bytes, 0, bytes.length, offset);
     const lines = (this.#partial + this.#decoder.decode(bytes, { stream: true })).split('\n');
-    [this.#last, this.#partial] = [growth, lines.pop()!];
+    [this.#lastEntry, this.#partial] = [growth, lines.pop()!];
     return lines.map((line) => this.#eventOf(line));
   }
 
@@ -75,7 +75,7 @@ class OutputLines {
 
   #eventOf(raw: string): TraceEvent {
     const line = stripVTControlCharacters(raw).trimEnd();
-    const { size: _, ...event } = eventOf(this.#last!, 'log', line);
+    const { size: _, ...event } = eventOf(this.#lastEntry!, 'log', line);
     return { ...event, line };
   }
 }

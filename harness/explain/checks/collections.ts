@@ -62,7 +62,7 @@ export function setTopic(check: CheckResult): Topic {
       );
       if (lost.length > 0) {
         const closing = `The last read${key && ` of key ${displayValue(key)}`} lacks ${lost.length === 1 ? displayValue(lost[0]!.value) : 'all of them'}: ${describeResponse(read)}.`;
-        return lossAccount(lost, closing, read);
+        return explainLostElements(lost, closing, read);
       }
       // The element's add was never acknowledged, so cite an earlier read as proof that the element was present.
       if (vanished !== undefined && witness && isBefore(witness, read) && !present.has(identity(vanished))) {
@@ -77,7 +77,7 @@ export function setTopic(check: CheckResult): Topic {
       const copies = elementsOf(most).length;
       const sentence = `${capitalize(describeResponse(most))}, contains ${displayValue(suspect)} ${formatTimes(copies)}, but a set cannot contain duplicates.`;
       return (
-        wrongOrigin(suspect, holders[0]!, adds, 'added') ??
+        explainImpossibleElement(suspect, holders[0]!, adds, 'added') ??
         (copies > 1 ? { pattern: 'duplicate element', sentences: [sentence], cited: [most] } : undefined)
       );
     },
@@ -92,7 +92,7 @@ export function queueTopic(check: CheckResult): Topic {
       const enqueues = acts.filter(({ f }) => f === 'enqueue');
       const drain = acts.find(({ op }) => op === details.drained);
       if (drain !== undefined && check.summary.includes('lost element'))
-        return lostInQueue(acts, drain, details.excused);
+        return explainLostInQueue(acts, drain, details.excused);
       const suspect = firstSuspectElement(details, check.summary);
       if (suspect === undefined) return undefined;
       const takes = acts
@@ -104,7 +104,7 @@ export function queueTopic(check: CheckResult): Topic {
         ...takes.slice(0, 3).map((take) => `It was returned to ${describeResponse(take)}.`),
       ];
       return (
-        wrongOrigin(suspect, takes[0]!, enqueues, 'enqueued') ?? {
+        explainImpossibleElement(suspect, takes[0]!, enqueues, 'enqueued') ?? {
           pattern: 'duplicate element',
           sentences,
           cited: [...puts, ...takes],
@@ -114,7 +114,7 @@ export function queueTopic(check: CheckResult): Topic {
   };
 }
 
-function lostInQueue(
+function explainLostInQueue(
   acts: readonly ObservedOperation[],
   drain: ObservedOperation,
   excused: number | null,
@@ -129,10 +129,10 @@ function lostInQueue(
     return left <= 0;
   });
   const unseen = excused ? ` Dequeues of unknown outcome can account for at most ${excused} of them.` : '';
-  return lossAccount(lost, `The queue was empty after ${describeResponse(drain)}.${unseen}`, drain);
+  return explainLostElements(lost, `The queue was empty after ${describeResponse(drain)}.${unseen}`, drain);
 }
 
-function lossAccount(
+function explainLostElements(
   writes: readonly ObservedOperation[],
   closing: string,
   read: ObservedOperation,
@@ -147,7 +147,7 @@ function lossAccount(
 }
 
 /** Returns undefined if some write may have put `element` there before `read` ended. */
-function wrongOrigin(
+function explainImpossibleElement(
   element: Json,
   read: ObservedOperation,
   writes: readonly ObservedOperation[],

@@ -15,7 +15,7 @@ const WRITE_FUNCTIONS = ['write', 'put', 'cas'];
 
 const valueWrittenBy = ({ f, value }: ObservedOperation): Json =>
   f === 'cas' && isList(value) ? value[1]! : value;
-const onKey = ({ key }: ObservedOperation): string =>
+const keySuffix = ({ key }: ObservedOperation): string =>
   key === undefined ? '' : ` to key ${displayValue(key)}`;
 
 export function sequentialTopic({ details }: CheckResult): Topic {
@@ -43,7 +43,7 @@ export function sequentialTopic({ details }: CheckResult): Topic {
           ...(earlier === undefined ? [] : [`It comes after op ${earlier.op} of the same process.`]),
           ...(ownWrite === undefined || ownWrite.op < (earlier?.op ?? -1)
             ? []
-            : [`It comes after ${describeOperation(ownWrite)}${onKey(ownWrite)}.`]),
+            : [`It comes after ${describeOperation(ownWrite)}${keySuffix(ownWrite)}.`]),
         ];
       });
       const these = results.length === 1 ? 'this result' : 'all of these results';
@@ -62,7 +62,7 @@ function describeWriteOfRead(
   const [write, ...more] = writes.filter(
     (one) => one.key === read.key && isSameValue(valueWrittenBy(one), read.result),
   );
-  const value = `${displayValue(read.result)}${onKey(read)}`;
+  const value = `${displayValue(read.result)}${keySuffix(read)}`;
   if (write === undefined) return [`No operation wrote ${value}.`];
   return more.length === 0 ? [`Only ${describeOperation(write)} wrote ${value}.`] : [];
 }

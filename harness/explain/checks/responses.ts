@@ -4,7 +4,7 @@ import type { TicksDetails } from '../../../checkers/objects/ticks.ts';
 import type { UniqueIdsDetails } from '../../../checkers/objects/unique-ids.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isBefore, type ObservedOperation } from '../operation.ts';
-import { isAlike, kindOf, displayValue } from '../value.ts';
+import { differsOnlyInType, kindOf, displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
 import { capitalize, outcomeSentence, firstInvalidObject, type Topic } from './topic.ts';
 
@@ -51,6 +51,8 @@ export function echoTopic(check: CheckResult): Topic {
   const { index, said, answered: got } = firstInvalidObject<EchoDetails>(check).details.wrong.first[0]!;
   return topicForOperations('wrong echo', [index], ([act]) => [
     `${capitalize(describeResponse(act!))}, returned ${displayValue(got)} instead of its argument.`,
-    ...(isAlike(said, got) ? [`The argument was ${kindOf(said)}, and the result is ${kindOf(got)}.`] : []),
+    ...(differsOnlyInType(said, got)
+      ? [`The argument was ${kindOf(said)}, and the result is ${kindOf(got)}.`]
+      : []),
   ]);
 }

@@ -4,8 +4,13 @@
  */
 import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
 import { stream, type Random } from '../../../nemesis/random.ts';
-import { chance, magnitude, pick, threeDigits } from '../../faults/draw.ts';
-import { duration, type DrawnFields, type FaultSpace, type RunDimensions } from '../../faults/drawing.ts';
+import { chance, logUniform, pick, threeDigits } from '../../faults/draw.ts';
+import {
+  formatRoundedDuration,
+  type DrawnFields,
+  type FaultSpace,
+  type RunDimensions,
+} from '../../faults/drawing.ts';
 import { nemesisEntry } from '../../plan/index.ts';
 import { drawCatchUp, drawFaults, drawParameters, isRestart } from '../draw-faults.ts';
 import { faultEndTime } from './calm.ts';
@@ -97,7 +102,7 @@ function drawPeriodic(
   random: Random,
 ): NemesisEntry {
   const window = faultEndTime(scene.time) - start;
-  const every = Math.min(window, mean * magnitude(0.7, 1.5, random));
+  const every = Math.min(window, mean * logUniform(0.7, 1.5, random));
   // Short faults break connections and lose messages. Long ones outlast election timeouts.
   const longest = every * pick([0.1, 0.65, 0.65, 0.65], random);
   const draw = (): DrawnFields =>
@@ -110,10 +115,12 @@ function drawPeriodic(
   return nemesisEntry({
     fault,
     ...parameters,
-    after: duration(start + (every * random.int(60)) / 100),
-    every: { min: duration(0.7 * every), max: duration(1.3 * every) },
+    after: formatRoundedDuration(start + (every * random.int(60)) / 100),
+    every: { min: formatRoundedDuration(0.7 * every), max: formatRoundedDuration(1.3 * every) },
     for:
-      isRestart(fault) && chance(30, random) ? '0s' : { min: duration(longest / 5), max: duration(longest) },
+      isRestart(fault) && chance(30, random)
+        ? '0s'
+        : { min: formatRoundedDuration(longest / 5), max: formatRoundedDuration(longest) },
   });
 }
 
@@ -127,8 +134,8 @@ function drawAbsence(
   if (nodes < 3 || able.length === 0 || !chance(20, random)) return [];
   const fault = pick(able, random);
   const share = (least: number, most: number): string =>
-    duration(faultEndTime(time) * magnitude(least, most, random));
-  const timing = { after: share(0.1, 0.2), for: share(0.35, 0.6), every: duration(2 * time) };
+    formatRoundedDuration(faultEndTime(time) * logUniform(least, most, random));
+  const timing = { after: share(0.1, 0.2), for: share(0.35, 0.6), every: formatRoundedDuration(2 * time) };
   return [nemesisEntry({ fault, ...(fault === 'partition' && { shape: 'one' }), target: 'one', ...timing })];
 }
 
@@ -141,10 +148,10 @@ function drawSlowLinks(
   if (nodes === 1) return [];
   // An operation needs several messages in a row within its timeout.
   const most = Math.min(160, opTimeout / 6);
-  const share = (limit: number): string => `${threeDigits(magnitude(limit / 10, limit, random))}%`;
+  const share = (limit: number): string => `${threeDigits(logUniform(limit / 10, limit, random))}%`;
   const delay = {
-    delay: duration(magnitude(most / 100, most / 8, random)),
-    jitter: duration(magnitude(most / 16, most, random)),
+    delay: formatRoundedDuration(logUniform(most / 100, most / 8, random)),
+    jitter: formatRoundedDuration(logUniform(most / 16, most, random)),
   };
   const packet = { loss: share(10), duplicate: share(15), reorder: share(30) };
   return [
@@ -156,7 +163,9 @@ function drawSlowLinks(
 function drawAction({ program }: FaultSpace, { time }: RunDimensions, random: Random): NemesisEntry[] {
   const actions = program?.dense?.actions ?? [];
   if (actions.length === 0 || !chance(50, random)) return [];
-  const every = faultEndTime(time) * magnitude(0.15, 0.6, random);
+  const every = faultEndTime(time) * logUniform(0.15, 0.6, random);
   const target = program?.hasRoles === true && chance(40, random) ? 'leader' : 'one';
-  return [nemesisEntry({ fault: 'do', run: pick(actions, random), target, every: duration(every) })];
+  return [
+    nemesisEntry({ fault: 'do', run: pick(actions, random), target, every: formatRoundedDuration(every) }),
+  ];
 }

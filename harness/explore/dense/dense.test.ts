@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
 import { stream } from '../../../nemesis/random.ts';
-import { slots } from '../../../nemesis/schedule.ts';
+import { timeSlots } from '../../../nemesis/schedule.ts';
 import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { onFallback } from '../fallback.ts';
@@ -43,15 +43,16 @@ const momentsOf = (some: readonly Plan[]): string =>
 test('generated seeds range from one fault to more than one a second, and all end with a fault-free period', () => {
   const counts = plans.map(
     ({ nemesis }) =>
-      nemesis.flatMap(({ timing }) => (timing.kind === 'clock' ? [...slots(timing, 15_000, stream(1))] : []))
-        .length,
+      nemesis.flatMap(({ timing }) =>
+        timing.kind === 'clock' ? [...timeSlots(timing, 15_000, stream(1))] : [],
+      ).length,
   );
   expect(Math.min(...counts)).toBeLessThanOrEqual(1);
   expect(Math.max(...counts)).toBeGreaterThan(15);
   expect(distinct(entriesOf(plans).map(({ timing }) => String(timing.until)))).toBe('15000');
 });
 
-test('seeds include every kind of moment, constant jitter, bursts, startup faults and other timeouts', () => {
+test('generated seeds include every kind of moment, constant jitter, bursts, startup faults and varied timeouts', () => {
   expect(momentsOf(plans)).toBe('accept action connect reply role-change term-change transfer');
   const constant = entriesOf(plans).filter(({ timing }) => timing.kind === 'always');
   expect(distinct(constant.map(({ fault }) => fault))).toBe('delay packet');
@@ -66,7 +67,7 @@ test('every generated plan is valid, also on the host that it falls back to', { 
       expect(revalidate(one, catalogue).problem).toBeUndefined();
 });
 
-test('unless the plan names them, disks are only slow and clocks jump only a little', () => {
+test('generated disk faults are only slowdowns, and clock jumps are small, unless the plan names those faults', () => {
   const troublesOf = (some: readonly Plan[]): string =>
     distinct(entriesOf(some).flatMap((entry) => (entry.fault === 'disk' ? entry.trouble : [])));
   expect(troublesOf(plans)).toBe('slow');
@@ -82,13 +83,13 @@ test('a plan whose check depends on time gets no clock faults, and keeps its tim
   expect(distinct(some.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
 });
 
-test('a plan that names its faults gets no others, not even at moments or at the start', () => {
+test('a plan that names its faults gets no other faults, not even at moments or during startup', () => {
   const some = plansOf(['explore.faults=[pause]'], 60);
   const entries = [...entriesOf(some), ...some.flatMap(({ startup }) => startup?.forming ?? [])];
   expect(distinct(entries.map(({ fault }) => fault))).toBe('pause');
 });
 
-test('with `dense: false`, seeds have only a few faults of a durable server', () => {
+test('with `dense: false`, seeds have only a few faults, of the kinds that a durable server must survive', () => {
   const some = plansOf(['explore.dense=false'], 60);
   expect(distinct(entriesOf(some).map(({ fault }) => fault))).toBe(
     'crash partition pause power-loss shutdown',
@@ -103,7 +104,7 @@ test.each([
     { verdict: 'valid', omitted: { part: 'startup' } },
   ],
   ['n2 failed to start: killed by SIGSEGV', { kind: 'crashed' }],
-])('a seed whose startup faults cause "%s" has the outcome %j', async (error, expected) => {
+])('a seed whose startup faults cause the error "%s" has the outcome %j', async (error, expected) => {
   const run = withOmissions(
     async ({ startup }) =>
       startup ? { kind: 'crashed', error } : ({ kind: 'judged', verdict: 'valid' } as SeedOutcome),

@@ -1,12 +1,17 @@
 /** Generates faults at the moments that every replicated program has, so that no run is needed to find them. */
 import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
 import type { Random } from '../../../nemesis/random.ts';
-import { chance, magnitude, pick, wholeMagnitude } from '../../faults/draw.ts';
-import { duration, type DrawnFields, type FaultSpace, type RunDimensions } from '../../faults/drawing.ts';
+import { chance, logUniform, pick, wholeMagnitude } from '../../faults/draw.ts';
+import {
+  formatRoundedDuration,
+  type DrawnFields,
+  type FaultSpace,
+  type RunDimensions,
+} from '../../faults/drawing.ts';
 import { nemesisEntry } from '../../plan/index.ts';
 import { drawParameters, isRestart } from '../draw-faults.ts';
 
-interface Trigger {
+interface FaultTrigger {
   /** The fields `on` and `after`. */
   readonly fields: DrawnFields;
   /** Whether a reset of the node's connections suits the moment best. */
@@ -27,7 +32,7 @@ export function drawAtMoment(
   );
   if (able.length === 0) return [];
   const drawn = pick(able, random);
-  const triggers: readonly Trigger[] = [
+  const triggers: readonly FaultTrigger[] = [
     ...(hasRoles && scene.nodes > 1 ? statusTriggers(random) : []),
     ...(dense?.stopsThreads === true && scene.nodes > 1 ? networkTriggers(random) : []),
     ...(hasAction || dense?.hasOwnActions === true ? actionTriggers(random) : []),
@@ -46,8 +51,11 @@ export function drawAtMoment(
       fault,
       ...parameters,
       ...fields,
-      for: isRestart(fault) && chance(40, random) ? '0s' : duration(magnitude(longest / 15, longest, random)),
-      every: duration(magnitude(scene.time / 30, scene.time / 4, random)),
+      for:
+        isRestart(fault) && chance(40, random)
+          ? '0s'
+          : formatRoundedDuration(logUniform(longest / 15, longest, random)),
+      every: formatRoundedDuration(logUniform(scene.time / 30, scene.time / 4, random)),
     }),
   ];
 }
@@ -63,15 +71,15 @@ function atTrigger(fault: FaultName, space: FaultSpace, scene: RunDimensions, ra
   return { shape: 'one', target: 'trigger', direction, mode: pick(space.modes, random) };
 }
 
-function statusTriggers(random: Random): Trigger[] {
+function statusTriggers(random: Random): FaultTrigger[] {
   // Without a delay, a new leader has replicated nothing yet. With one, its first entries have reached some nodes.
-  const delay = chance(50, random) && { after: duration(magnitude(5, 300, random)) };
+  const delay = chance(50, random) && { after: formatRoundedDuration(logUniform(5, 300, random)) };
   return ['role-change', 'role-change', 'term-change'].map((after) => ({
     fields: { on: { after }, ...delay },
   }));
 }
 
-export function networkTriggers(random: Random): Trigger[] {
+export function networkTriggers(random: Random): FaultTrigger[] {
   const nth = wholeMagnitude(1, 4, random);
   const moments: readonly DrawnFields[string][] = [
     { after: 'connect', nth },
@@ -81,7 +89,7 @@ export function networkTriggers(random: Random): Trigger[] {
   return moments.map((on) => ({ fields: { on }, isNetwork: true }));
 }
 
-function actionTriggers(random: Random): Trigger[] {
-  const fields = { on: { during: 'action' }, after: duration(magnitude(0.5, 100, random)) };
+function actionTriggers(random: Random): FaultTrigger[] {
+  const fields = { on: { during: 'action' }, after: formatRoundedDuration(logUniform(0.5, 100, random)) };
   return [{ fields }, { fields }, { fields }];
 }

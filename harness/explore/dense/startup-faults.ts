@@ -1,10 +1,10 @@
 /** Generates faults for the time in which the cluster forms and `prepare` runs. */
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
 import { stream, type Random } from '../../../nemesis/random.ts';
-import { chance, magnitude, pick } from '../../faults/draw.ts';
-import { duration, type FaultSpace, type RunDimensions } from '../../faults/drawing.ts';
+import { chance, logUniform, pick } from '../../faults/draw.ts';
+import { formatRoundedDuration, type FaultSpace, type RunDimensions } from '../../faults/drawing.ts';
 import { nemesisEntry } from '../../plan/index.ts';
-import type { Startup } from '../../plan/startup-field.ts';
+import type { StartupFaults } from '../../plan/startup-field.ts';
 import { drawParameters } from '../draw-faults.ts';
 import { networkTriggers } from './moment-faults.ts';
 
@@ -13,7 +13,11 @@ const STARTUP_SEED_PERCENT = 20;
 /** When the faults of a phase end, in ms. A program may give up on peers that stay away for longer. */
 const PHASE_END_MS = 5000;
 
-export function drawStartup(seed: number, space: FaultSpace, scene: RunDimensions): Startup | undefined {
+export function drawStartup(
+  seed: number,
+  space: FaultSpace,
+  scene: RunDimensions,
+): StartupFaults | undefined {
   const random = stream(seed, 'explore', 'startup');
   if (space.program?.dense?.hasStartup !== true || scene.nodes === 1 || !chance(STARTUP_SEED_PERCENT, random))
     return undefined;
@@ -32,15 +36,15 @@ function drawInterruption(space: FaultSpace, scene: RunDimensions, random: Rando
   );
   if (able.length === 0) return [];
   const fault = pick(able, random);
-  const length = magnitude(200, 2500, random);
+  const length = logUniform(200, 2500, random);
   return [
     nemesisEntry({
       fault,
       ...drawParameters(fault, { space, scene, triggered: false, always: false, random }),
-      after: duration(magnitude(fault === 'pause' ? 10 : 0, 500, random)),
-      for: duration(length),
-      every: duration(length * magnitude(1.1, 2, random)),
-      until: duration(PHASE_END_MS),
+      after: formatRoundedDuration(logUniform(fault === 'pause' ? 10 : 0, 500, random)),
+      for: formatRoundedDuration(length),
+      every: formatRoundedDuration(length * logUniform(1.1, 2, random)),
+      until: formatRoundedDuration(PHASE_END_MS),
     }),
   ];
 }
@@ -50,7 +54,11 @@ function drawReset({ families, modes, program }: FaultSpace, random: Random): Ne
   const isPossible =
     program?.dense?.stopsThreads === true && families.includes('partition') && modes.includes('reset');
   if (!isPossible || !chance(50, random)) return [];
-  const timing = { for: duration(magnitude(5, 200, random)), every: '300ms', until: duration(PHASE_END_MS) };
+  const timing = {
+    for: formatRoundedDuration(logUniform(5, 200, random)),
+    every: '300ms',
+    until: formatRoundedDuration(PHASE_END_MS),
+  };
   const { fields } = pick(networkTriggers(random), random);
   return [nemesisEntry({ fault: 'partition', shape: 'one', mode: 'reset', ...fields, ...timing })];
 }

@@ -13,7 +13,7 @@ const MAX_PARENTS_PER_FEATURE = 4;
 /** A program may put data into its log templates or file names. */
 const MAX_COUNTED_FEATURES = 500_000;
 
-export interface Parent {
+export interface ParentSeed {
   readonly candidate: Candidate;
   /** The rare feature for which the seed was kept. */
   readonly feature: Feature;
@@ -28,7 +28,7 @@ const keyOf = ({ kind, name }: Feature): string => `${kind} ${name}`;
 export class Corpus {
   readonly #counts = new Map<string, number>();
   /** By feature, the least recently reached first. */
-  readonly #parents = new Map<string, readonly Parent[]>();
+  readonly #parents = new Map<string, readonly ParentSeed[]>();
   #seeds = 0;
 
   /** The number of seeds that were counted. */
@@ -53,7 +53,7 @@ export class Corpus {
   }
 
   /** Keeps a counted seed for the rarest of its features. */
-  keep(seed: Omit<Parent, 'feature'>, features: readonly Feature[]): void {
+  keep(seed: Omit<ParentSeed, 'feature'>, features: readonly Feature[]): void {
     const rare = features
       .filter((feature) => this.#isRare(keyOf(feature)) && (feature.time ?? Infinity) >= seed.start)
       .sort((a, b) => this.#seedsOf(keyOf(a)) - this.#seedsOf(keyOf(b)));
@@ -61,7 +61,7 @@ export class Corpus {
       const all = rare.filter((feature) => feature.kind === kind);
       const rarest = all.filter((feature) => this.#seedsOf(keyOf(feature)) === this.#seedsOf(keyOf(all[0]!)));
       // Each mark is a state that somebody found worth a name.
-      for (const feature of kind === 'mark' ? all : spread(rarest, MAX_FEATURES_PER_KIND)) {
+      for (const feature of kind === 'mark' ? all : evenlySpaced(rarest, MAX_FEATURES_PER_KIND)) {
         const key = keyOf(feature);
         const parents = [...(this.#parents.get(key) ?? []), { ...seed, feature }];
         this.#parents.delete(key);
@@ -75,7 +75,7 @@ export class Corpus {
   }
 
   /** Picks a rare feature, and then one of the parents that reached it. */
-  pick(random: Random, suits: (parent: Parent) => boolean = () => true): Parent | undefined {
+  pick(random: Random, suits: (parent: ParentSeed) => boolean = () => true): ParentSeed | undefined {
     const able = [...this.#parents.values()]
       .map((all) => all.filter(suits))
       .filter(({ length }) => length > 0);
@@ -92,7 +92,7 @@ export class Corpus {
 }
 
 /** Returns up to `count` evenly spaced items. */
-function spread<T>(items: readonly T[], count: number): readonly T[] {
+function evenlySpaced<T>(items: readonly T[], count: number): readonly T[] {
   if (items.length <= count) return items;
   return Array.from({ length: count }, (_, nth) => items[Math.floor(((nth + 0.5) * items.length) / count)]!);
 }

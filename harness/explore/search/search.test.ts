@@ -88,7 +88,7 @@ describe('at-file-operation', () => {
     observed: { ...SNAPSHOT.observed, wasMomentHit: isRepetition(plan) },
   });
 
-  test('the at-file-operation mutator repeats a parent with a power loss at each sequence, once if the run reaches it', () => {
+  test('the at-file-operation mutator adds a power loss at each sequence of file operations, and tries each reached sequence once', () => {
     const plans = searched('', 30, isHit);
     const children = plans.filter(isRepetition);
     expect(children).toHaveLength(3);
@@ -162,24 +162,24 @@ describe('with coverage', DEEP, () => {
     );
   });
 
-  test('a plan without holds gets only the power losses', () => {
+  test('a plan with holds turned off gets only power losses at rare functions', () => {
     expect(aimsOf(searched('holds: false', 30, covered))).toEqual(
       new Set(['power-loss at loadSnapshot after seed 3']),
     );
   });
 
-  test('a branched seed repeats its parent up to the newly covered block', () => {
+  test("a branched seed repeats its parent's run up to the time at which a new block was covered", () => {
     const child = plans.find(({ branches }) => branches !== undefined)!;
     expect(child).toMatchObject({ seeds: { faults: 3 }, branches: [{ at: 4000, seed: child.seed }] });
     expect(child.nemesis).toEqual(plans[3]!.nemesis);
   });
 
-  test('the same outcomes give the same plans', () => {
+  test('the search generates the same plans when it is given the same outcomes', () => {
     expect(searched('', 20, covered)).toEqual(plans.slice(0, 20));
   });
 });
 
-test('a mark that a program prints gets faults, but not one that only its assertions report', () => {
+test('faults are triggered on marks that a program prints, but not on marks that come only from assertions', () => {
   const plans = searched('', 20, () => ({ marks: { compacted: 1, asserted: 1 } }));
   const marks = plans.flatMap(({ nemesis }) =>
     nemesis.flatMap(({ timing }) => (timing.kind === 'mark' ? timing.mark : [])),
@@ -196,7 +196,7 @@ test.each<[string, (isFirst: boolean, seed: number) => Answer]>([
     'costs less',
     (isFirst, seed) => ({ observed: { features: [`log ${seed}`], steps: isFirst ? 1 : 100_000 } }),
   ],
-])('of two mutators, the one that %s gets most seeds, and the other still some', (_, answer) => {
+])('the mutator that %s gets most of the seeds, and the other one still gets some', (_, answer) => {
   const space = spaceWith();
   const base = freshCandidate(space, 1);
   const mutators = ['first', 'second'].map((name): Mutator => ({
@@ -214,7 +214,7 @@ test.each<[string, (isFirst: boolean, seed: number) => Answer]>([
 test.each([
   ['listed as known', ['set: lost']],
   ['seen again and again', []],
-])('seeds avoid the faults behind a finding that is %s, but not entirely', DEEP, (_, known) => {
+])('the search rarely repeats the faults that cause a finding that is %s', DEEP, (_, known) => {
   const restarts = ({ nemesis }: Plan): boolean => nemesis.some(({ fault }) => isRestart(fault));
   const lost: Answer = { verdict: 'invalid', findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }] };
   const late = (answer: (plan: Plan) => Answer): number =>
@@ -226,7 +226,7 @@ test.each([
   expect(steered).toBeGreaterThan(0);
 });
 
-test('every seed of a program writes, whichever operations it omits', () => {
+test('every generated seed of a program has a write function, whichever operations it omits', () => {
   const space = {
     ...spaceWith(),
     ops: { get: [1], put: [0, 0, 3], delete: [0, 1] },

@@ -67,7 +67,7 @@ export class Search implements Strategy {
     const random = stream(seed, 'explore', 'steer');
     const count = this.#waste.isCommon && !chance(UNSTEERED_PERCENT, random) ? PROPOSALS_PER_SEED : 1;
     const proposals = Array.from({ length: count }, (_, nth) =>
-      this.#propose(seed, nth === 0 ? seed : subSeed(seed, `proposal ${nth}`), random),
+      this.#nextProposal(seed, nth === 0 ? seed : subSeed(seed, `proposal ${nth}`), random),
     );
     const usefulness = ({ candidate }: MutatorProposal): number => (1 + this.#waste.oddsOf(candidate)) ** -2;
     const chosen = count === 1 ? proposals[0]! : pickWeighted(proposals, usefulness, random);
@@ -105,7 +105,7 @@ export class Search implements Strategy {
   }
 
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */
-  #propose(seed: number, source: number, random: Random): MutatorProposal {
+  #nextProposal(seed: number, source: number, random: Random): MutatorProposal {
     const request = { space: this.#space, corpus: this.#corpus, seed, source, random };
     const urgent = this.#mutators.filter((mutator) => mutator.isUrgent?.(request) === true);
     for (const mutator of [...urgent, ...this.#shares.inOrder(random)]) {

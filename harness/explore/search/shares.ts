@@ -4,20 +4,20 @@ import { pickWeighted } from '../../faults/draw.ts';
 import type { Mutator } from './mutators/mutator.ts';
 
 /** Each seed makes all earlier ones count this much less. */
-const DECAY = 0.985;
+const DECAY_PER_SEED = 0.985;
 /** Each mutator starts as if this many of its seeds had done as well as the average. */
 const PRIOR_SEEDS = 3;
 /** A weight changes by at most this factor, because a bug can hide behind features that are no longer new. */
 const MAX_FACTOR = 3;
 
-interface Yield {
+interface MutatorYield {
   seeds: number;
   gain: number;
   cost: number;
 }
 
 export class Shares {
-  readonly #recent: ReadonlyMap<Mutator, Yield>;
+  readonly #recent: ReadonlyMap<Mutator, MutatorYield>;
 
   constructor(mutators: readonly Mutator[]) {
     this.#recent = new Map(mutators.map((mutator) => [mutator, { seeds: 0, gain: 0, cost: 0 }]));
@@ -26,9 +26,9 @@ export class Shares {
   add(mutator: Mutator, gain: number, cost: number): void {
     for (const [other, recent] of this.#recent) {
       const own = Number(other === mutator);
-      recent.seeds = recent.seeds * DECAY + own;
-      recent.gain = recent.gain * DECAY + own * gain;
-      recent.cost = recent.cost * DECAY + own * cost;
+      recent.seeds = recent.seeds * DECAY_PER_SEED + own;
+      recent.gain = recent.gain * DECAY_PER_SEED + own * gain;
+      recent.cost = recent.cost * DECAY_PER_SEED + own * cost;
     }
   }
 
@@ -43,7 +43,7 @@ export class Shares {
   }
 
   weightOf(mutator: Mutator): number {
-    const total = (field: keyof Yield): number =>
+    const total = (field: keyof MutatorYield): number =>
       [...this.#recent.values()].reduce((sum, recent) => sum + recent[field], 0);
     const [seeds, gain, cost] = [total('seeds'), total('gain'), total('cost')];
     if (!(gain > 0 && cost > 0)) return mutator.weight;

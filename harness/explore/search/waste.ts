@@ -6,7 +6,7 @@ import { isRestart } from '../draw-faults.ts';
 import type { Candidate } from '../strategy.ts';
 
 /** Each seed makes all earlier ones count this much less. */
-const DECAY = 0.99;
+const DECAY_PER_SEED = 0.99;
 /** The share of wasted seeds from which the search avoids them. */
 const TOLERATED_WASTE = 0.08;
 /** A property counts as neutral until about this many seeds say otherwise. */
@@ -30,8 +30,8 @@ export class WasteTracker {
     for (const name of properties)
       if (!this.#countsByTrait.has(name)) this.#countsByTrait.set(name, { seeds: 0, wasted: 0 });
     const update = (counts: Counts, has: boolean): void => {
-      counts.seeds = counts.seeds * DECAY + Number(has);
-      counts.wasted = counts.wasted * DECAY + Number(has && isWasted);
+      counts.seeds = counts.seeds * DECAY_PER_SEED + Number(has);
+      counts.wasted = counts.wasted * DECAY_PER_SEED + Number(has && isWasted);
     };
     update(this.#totalCounts, true);
     for (const [name, counts] of this.#countsByTrait) update(counts, properties.has(name));

@@ -45,7 +45,7 @@ test('with steering, the seeds that mutate another seed are not counted', async 
   expect(passing.seeds + failing.seeds).toBeLessThan(50);
 });
 
-test('the merged samples of three shards equal those of the whole campaign', async () => {
+test('the merged trait counts of three shards equal those of the whole campaign', async () => {
   const shards = await Promise.all([1, 2, 3].map((index) => traitsOf({ shard: { index, of: 3 } })));
   const { firstSeen: _, ...samples } = await traitsOf({});
   expect(mergedTraits(shards)).toMatchObject({ ...samples, firstSeen: { 'mark: rare': 12 } });

@@ -3,7 +3,7 @@ import { signatureOf } from '../../findings/finding.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { Candidate } from '../strategy.ts';
 import type { Triage } from '../triage.ts';
-import { sortedRecord, type Sample, type TraitReport } from './trait-report.ts';
+import { sortedRecord, type TraitSample, type TraitReport } from './trait-report.ts';
 import type { TraitsOf } from './traits-of.ts';
 
 /** Limits for a system that puts data into the names of its marks or findings. */
@@ -19,14 +19,14 @@ class SampleCounts {
     for (const trait of traits) this.#seedsByTrait.set(trait, (this.#seedsByTrait.get(trait) ?? 0) + 1);
   }
 
-  get sample(): Sample {
+  get sample(): TraitSample {
     return { seeds: this.#seeds, with: sortedRecord(this.#seedsByTrait) };
   }
 }
 
 export class TraitCounts {
   readonly #traitsOf: TraitsOf;
-  readonly #first: number;
+  readonly #firstSeed: number;
   readonly #shards: number;
   readonly #passingSample = new SampleCounts();
   readonly #failingSample = new SampleCounts();
@@ -38,13 +38,13 @@ export class TraitCounts {
   /** `first` is the campaign's first seed, and `shards` its number of shards. */
   constructor(traitsOf: TraitsOf, first: number, shards: number) {
     this.#traitsOf = traitsOf;
-    this.#first = first;
+    this.#firstSeed = first;
     this.#shards = shards;
   }
 
   add(candidate: Candidate, outcome: JudgedSeed, { status, failures, known }: Triage): void {
     const { seed } = candidate.plan;
-    const position = Math.floor(((seed - this.#first) >>> 0) / this.#shards) + 1;
+    const position = Math.floor(((seed - this.#firstSeed) >>> 0) / this.#shards) + 1;
     const signatures = [...new Set([...failures, ...known].map(signatureOf))];
     for (const signature of signatures) this.#registerTrait(`finding: ${signature}`, position);
     const traits = this.#traitsOf(candidate, outcome).filter((trait) => this.#registerTrait(trait, position));

@@ -1,35 +1,35 @@
 /** The part of an exploration report that relates the seeds' traits (`traits-of.ts`) to their results. */
 import { z } from 'zod';
 
-const counts = z.record(z.string(), z.number().int().min(0));
+const countsSchema = z.record(z.string(), z.number().int().min(0));
 
 /** A number of seeds, and how many of them had each trait. */
-const sample = z.object({ seeds: z.number().int().min(0), with: counts });
+const sampleSchema = z.object({ seeds: z.number().int().min(0), with: countsSchema });
 
 /**
  * The samples contain only seeds that were generated independently. A seed that steering derives from another inherits
  * that seed's traits, so an accident of one failing seed would look like a pattern.
  */
 export const traitReportSchema = z.object({
-  passing: sample,
+  passing: sampleSchema,
   /** The seeds with any new finding. */
-  failing: sample,
+  failing: sampleSchema,
   /** The seeds of each new or known finding, by signature. */
-  findings: z.record(z.string(), sample),
+  findings: z.record(z.string(), sampleSchema),
   /** The number of seeds that had run when each trait first occurred. Findings are listed as `finding: SIGNATURE`. */
-  firstSeen: counts,
+  firstSeen: countsSchema,
   /** For each shard that recorded code coverage: after how many seeds with a verdict it had reached how many blocks. */
   blocks: z.array(z.array(z.tuple([z.number(), z.number()]))),
 });
 
 export type TraitReport = z.infer<typeof traitReportSchema>;
-export type Sample = z.infer<typeof sample>;
+export type TraitSample = z.infer<typeof sampleSchema>;
 
 /** Returns undefined unless every shard has a report. */
 export function mergedTraits(shards: readonly (TraitReport | undefined)[]): TraitReport | undefined {
   const reports = shards.filter((report) => report !== undefined);
   if (reports.length < shards.length) return undefined;
-  const sum = (a: Sample, b: Sample): Sample => ({
+  const sum = (a: TraitSample, b: TraitSample): TraitSample => ({
     seeds: a.seeds + b.seeds,
     with: combineRecords([a.with, b.with], (x, y) => x + y),
   });

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
 import type { PastPoint } from '../../../nemesis/host.ts';
-import { within } from '../../../systems/programs/wire/within.ts';
+import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import { GuardedFault, type GuardedFaultOptions } from './guarded-fault.ts';
 
 /** Timeouts in ms. Starting and ending a fault must each stay below the nemesis's own limit of 30 s. */
@@ -110,7 +110,7 @@ export class CommandFaults {
 
 async function withCommandTimeout(command: readonly string[], work: Promise<void>): Promise<void> {
   if (
-    (await within(
+    (await withTimeout(
       COMMAND_TIMEOUT,
       work.then(() => true),
     )) === undefined

@@ -6,7 +6,7 @@ import { errorText } from '../../../nemesis/holds.ts';
 import { CLIENTS, type Link, type NodeState, type PastPoint } from '../../../nemesis/host.ts';
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { ProgramEnv, RunOn } from '../../../systems/program.ts';
-import { within } from '../../../systems/programs/wire/within.ts';
+import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import type { Topology } from '../../fields/topology.ts';
 import { withAbsoluteFiles } from '../executables.ts';
 import type { HostStatus, Host } from '../host.ts';
@@ -66,7 +66,7 @@ class AttachedHost implements Host {
   async start(): Promise<void> {
     const { system, topology, options, onAttached } = this.#options;
     try {
-      await Promise.all(this.nodes.map((node) => this.#untilAnswering(node)));
+      await Promise.all(this.nodes.map((node) => this.#waitUntilAnswering(node)));
       for (const node of this.nodes) {
         const found = await lookup(this.#reach(node, 0).host, { all: true }).catch(() => []);
         this.#addresses.set(
@@ -139,7 +139,7 @@ class AttachedHost implements Host {
     const asked = this.#options.system.program.status?.(this.#programEnv(0), node, this.#runOn);
     const status =
       asked &&
-      (await within(
+      (await withTimeout(
         timeout,
         asked.catch(() => undefined),
       ));
@@ -202,11 +202,12 @@ class AttachedHost implements Host {
         return 'it reports no status';
       return (await ready?.(this.#programEnv(0), [node], this.#runOn)) === false ? 'it is not ready' : '';
     };
-    const problem = (await within(timeout, ask().catch(errorText))) ?? `no response within ${timeout} ms`;
+    const problem =
+      (await withTimeout(timeout, ask().catch(errorText))) ?? `no response within ${timeout} ms`;
     return problem === '' ? undefined : problem;
   }
 
-  async #untilAnswering(node: NodeId): Promise<void> {
+  async #waitUntilAnswering(node: NodeId): Promise<void> {
     const { system, settings, signal } = this.#options;
     const deadline = performance.now() + (system.program.within ?? READY_TIMEOUT);
     for (;;) {

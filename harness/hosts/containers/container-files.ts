@@ -98,7 +98,7 @@ export class ContainerFiles {
     ];
     const points: MountPoint[] = [];
     for (const one of mounts.toSorted((a, b) => a.target.split('/').length - b.target.split('/').length))
-      points.push(await this.#mountOne(one, points.length));
+      points.push(await this.#prepareMount(one, points.length));
     folderBelow(root, container.workingDir);
     onMounted(root, points);
   }
@@ -116,7 +116,7 @@ export class ContainerFiles {
     );
   }
 
-  async #mountOne(one: Mount | BindSpec, index: number): Promise<MountPoint> {
+  async #prepareMount(one: Mount | BindSpec, index: number): Promise<MountPoint> {
     if ('type' in one && one.type === 'tmpfs') {
       const path = folderBelow(this.root, one.target);
       await mount('-t', 'tmpfs', '-o', ['mode=1777', ...one.options].join(','), 'tmpfs', path);

@@ -66,7 +66,7 @@ export async function createStorage(
     let path = key;
     if (mount.type === 'volume' || isWritten || !existsSync(key)) {
       const name = mount.type === 'bind' ? basename(key) : (mount.name ?? basename(mount.target));
-      path = freePath(join(nodes.length === 1 ? nodes[0]! : options.shared, 'volumes'), name);
+      path = unusedPath(join(nodes.length === 1 ? nodes[0]! : options.shared, 'volumes'), name);
       if (mount.type === 'bind' && nodes.length === 1 && existsSync(key))
         options.onCopy?.({ source: realpathSync(key), copy: path });
       if (mount.type === 'bind') await copyBind(key, path, options.results);
@@ -100,7 +100,7 @@ function keyOf({ user, mount }: StorageUse, all: readonly StorageUse[]): string 
   return (outermostJob ?? writers.at(-1))?.source ?? mount.source;
 }
 
-function freePath(folder: string, name: string): string {
+function unusedPath(folder: string, name: string): string {
   mkdirSync(folder, { recursive: true });
   let path = join(folder, name);
   for (let n = 2; existsSync(path); n++) path = join(folder, `${name}-${n}`);

@@ -57,7 +57,7 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(output).toBe('up\n0.00 0.00 0.00 1/100 100\n');
   });
 
-  test('a traced command that writes different bytes diverges at that step', async () => {
+  test('a traced command that writes different bytes on replay diverges at that step', async () => {
     const [one, other] = await Promise.all(
       ['x', 'y'].map((word) => run(['sh', '-c', `echo same; echo ${word}; echo same`])),
     );

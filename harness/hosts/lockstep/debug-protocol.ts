@@ -9,7 +9,7 @@ export interface Stretch {
 }
 
 /** A range of 1, 2, 4 or 8 bytes that is aligned to its length, as the processor's debug registers require. */
-export interface Watch {
+export interface WatchedRange {
   readonly address: number;
   readonly length: number;
   readonly includesReads: boolean;
@@ -19,7 +19,7 @@ export interface Watch {
 export type Move = { readonly count: number } & (
   | { readonly kind: 'instruction' | 'signal' }
   | { readonly kind: 'address'; readonly address: number }
-  | { readonly kind: 'watch'; readonly watch: Watch }
+  | { readonly kind: 'watch'; readonly watch: WatchedRange }
 );
 
 /**
@@ -35,7 +35,7 @@ export const END: Position = { step: Number.MAX_SAFE_INTEGER, index: 0, moves: [
 
 export interface Traps {
   readonly breakpoints: readonly number[];
-  readonly watches: readonly Watch[];
+  readonly watches: readonly WatchedRange[];
 }
 
 /**
@@ -52,8 +52,8 @@ export interface Target {
 /** The first step that has this number, or that begins after this virtual time in ms. */
 export type Moment = { readonly step: number } | { readonly time: number };
 
-/** Each order lets the run continue, and is answered by a `Report`. */
-export type Order =
+/** Each order lets the run continue, and is answered by a `DebugReport`. */
+export type DebugOrder =
   | { readonly kind: 'seek'; readonly moment: Moment }
   | {
       readonly kind: 'go to';
@@ -63,11 +63,11 @@ export type Order =
       /** Makes the last move one instruction at a time, to count them. */
       readonly counts?: boolean;
     }
-  | Resume
+  | ResumeOrder
   /** Lets the run end without further stops. */
   | { readonly kind: 'finish' };
 
-export interface Resume {
+export interface ResumeOrder {
   readonly kind: 'resume';
   readonly traps: Traps;
   /** The thread that stops after one instruction. */
@@ -81,12 +81,12 @@ export interface Resume {
 /** `go to` reports at least this many of the latest hits. */
 export const MAX_HITS = 1000;
 
-export interface Hit {
+export interface TrapHit {
   readonly position: Position;
-  readonly watch?: Watch | undefined;
+  readonly watch?: WatchedRange | undefined;
 }
 
-export interface Stop {
+export interface StopReport {
   readonly kind: 'stop';
   readonly reason: 'arrived' | 'breakpoint' | 'watch' | 'instruction' | 'signal' | 'interrupt' | 'end';
   readonly position: Position;
@@ -94,7 +94,7 @@ export interface Stop {
   readonly tid: number;
   readonly executable: string;
   readonly signal?: number | undefined;
-  readonly watch?: Watch | undefined;
+  readonly watch?: WatchedRange | undefined;
   /** The virtual time, in ms. */
   readonly time: number;
   /** The number of completed steps, and the run's hash after the last of them. */
@@ -103,7 +103,7 @@ export interface Stop {
   /** How the run has ended, for the reason `end`. */
   readonly end?: TracerEnd | undefined;
   /** The latest hits that `go to` has listed, in order. */
-  readonly hits: readonly Hit[];
+  readonly hits: readonly TrapHit[];
   /** The instructions that `go to` has counted. */
   readonly instructions: number;
 }
@@ -116,8 +116,8 @@ export interface ProgramSeen {
   readonly last: Position;
 }
 
-export type Report =
-  | Stop
+export type DebugReport =
+  | StopReport
   /** The stretch of `go to` has ended before its position, or `seek` has found no program. The run waits to be ended. */
   | { readonly kind: 'missed'; readonly instructions: number; readonly previous?: Stretch | undefined }
   | { readonly kind: 'ended'; readonly end: TracerEnd; readonly programs: readonly ProgramSeen[] };
@@ -134,7 +134,7 @@ export interface ThreadInfo {
 }
 
 /** What a debugger can ask at a stop. Bytes are in base64. Null stands for a thread or a file that does not exist. */
-export interface Queries {
+export interface DebugQueries {
   threads(): readonly ThreadInfo[];
   /** `user_regs_struct`, followed by `user_fpregs_struct`. */
   registers(tid: number): string | null;
@@ -157,7 +157,7 @@ export interface Queries {
 /** The first message is the target. Closing the socket ends the run. */
 export type DebugRequest =
   | { readonly target: Target }
-  | { readonly order: Order }
-  | { readonly query: keyof Queries; readonly args: readonly unknown[] }
+  | { readonly order: DebugOrder }
+  | { readonly query: keyof DebugQueries; readonly args: readonly unknown[] }
   /** Stops a `resume` at the next stretch. It has no answer of its own. */
   | { readonly interrupt: true };

@@ -20,14 +20,14 @@ const ON_LAPTOP = {
   TZ: 'Asia/Tokyo',
 };
 
-test('a plan gets a fixed locale, and its record holds no value that may be a secret', () => {
+test('a traced plan gets a fixed locale, and its recorded environment has no value that may be a secret', () => {
   const { env, record } = tracedEnvironment(IN_CI);
   expect(env).toMatchObject({ TOKEN: 'secret', LANG: 'C.UTF-8', TZ: 'UTC' });
   expect(Object.keys(env)).not.toContain('LC_ALL');
   expect(JSON.stringify(record)).not.toContain('secret');
 });
 
-test('a replay has the recorded names and sizes, although variables are missing, different or new', () => {
+test("a replay gets environment variables of the recorded names and lengths, even if the machine's differ", () => {
   const { env, record } = tracedEnvironment(IN_CI);
   const replayed = tracedEnvironment(ON_LAPTOP, { recorded: record }).env;
   expect(replayed).toMatchObject({ USER: 'runner', TZ: 'UTC', JAVA_HOME: '////////opt/java' });
@@ -35,7 +35,7 @@ test('a replay has the recorded names and sizes, although variables are missing,
   expect(sizesOf(replayed)).toEqual(sizesOf(env));
 });
 
-test("a replay with this machine's variables needs no placeholders, and can itself be replayed", () => {
+test('a replay in an unchanged environment needs no placeholder values, and can itself be replayed', () => {
   const recorded = tracedEnvironment(IN_CI).record;
   const { env, record } = tracedEnvironment(ON_LAPTOP, { recorded, usesOwnVariables: true });
   expect(env['JOB']).toBe('a longer value');
@@ -50,6 +50,6 @@ test('the replay of a command gets the recorded locale', () => {
   expect(Object.keys(env)).not.toContain('LANG');
 });
 
-test('only named variables and those that every run needs are inherited', () => {
+test('a traced program inherits only the environment variables that the plan names or that every run needs', () => {
   expect(Object.keys(variablesMatching(ON_LAPTOP, ['JAVA_*']))).toEqual(['PATH', 'USER', 'JAVA_HOME', 'TZ']);
 });

@@ -28,8 +28,8 @@ const VOLATILE_VARIABLES =
   /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLUMNS|LINES|WINDOWID|DISPLAY|STY|TMUX.*|COLORTERM|TERM_.*|LS_COLORS|(SSH|XDG_SESSION|DBUS|VSCODE|ITERM|KITTY|GNOME|npm|GITHUB|RUNNER|ACTIONS|CI|VITEST)_.*|COLOR|NODE|EDITOR|INVOCATION_ID|JOURNAL_STREAM|NODE_CHANNEL_.*|FAULTLINE_CALL_LOG)$/;
 /** Hides RDRAND and RDSEED from OpenSSL, also on processors where the tracer cannot intercept `cpuid`. */
 const OPENSSL_CAPABILITIES = '~0x4000000000000000:~0x40000';
-const PREFERENCES = /^(LANGUAGE|LC_\w+|TERM|PAGER|VISUAL|MAIL|HOSTNAME)$/;
-const FIXED = { LANG: 'C.UTF-8', SHELL: '/bin/sh' } as const;
+const PREFERENCE_VARIABLE = /^(LANGUAGE|LC_\w+|TERM|PAGER|VISUAL|MAIL|HOSTNAME)$/;
+const FIXED_VARIABLES = { LANG: 'C.UTF-8', SHELL: '/bin/sh' } as const;
 /** A run that writes a cache differs from the next one, which finds it. */
 const NO_CACHES = { PYTHONDONTWRITEBYTECODE: '1' } as const;
 /** Variables that a replay gets even if the recording lacked them. The tracer gives `HOME` a fixed value. */
@@ -64,9 +64,9 @@ export function tracedEnvironment(
   inherited: Variables,
   { recorded, usesOwnVariables = false, isCommand = false }: EnvironmentOptions = {},
 ): { env: Variables; record: EnvironmentRecord } {
-  const given = isCommand ? inherited : { TZ: 'UTC', ...inherited, ...FIXED };
+  const given = isCommand ? inherited : { TZ: 'UTC', ...inherited, ...FIXED_VARIABLES };
   const all = stableEnvironment({ ...NO_CACHES, ...given, ...recorded?.values });
-  const available = Object.entries(all).filter(([name]) => isCommand || !PREFERENCES.test(name));
+  const available = Object.entries(all).filter(([name]) => isCommand || !PREFERENCE_VARIABLE.test(name));
   const lengths = recorded
     ? Object.entries(recorded.lengths)
     : available.map(([name, value]) => [name, lengthOf(name, value)] as const);

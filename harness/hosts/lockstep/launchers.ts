@@ -1,9 +1,9 @@
 /** Programs that only start others. A debugger and a dump look past them. */
 import { basename } from 'node:path';
-import { words } from './syscall-names.ts';
+import { splitWords } from './syscall-names.ts';
 
 const LAUNCHERS = new Set(
-  words(`sh dash bash ash zsh busybox env nice nohup timeout sleep xargs make ctest
+  splitWords(`sh dash bash ash zsh busybox env nice nohup timeout sleep xargs make ctest
     nsenter unshare setpriv chroot ip mount tini dumb-init gosu su-exec`),
 );
 

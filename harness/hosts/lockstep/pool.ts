@@ -4,19 +4,19 @@ import { TracerProcess, type TracerSetup } from './tracer-process.ts';
 /** A tracer is replaced after this many runs, which bounds the effect of a leak in it or in its driver. */
 const MAX_RUNS = 500;
 
-const idle = new Set<Lease>();
-let campaigns = 0;
+const idleLeases = new Set<Lease>();
+let activeCampaigns = 0;
 
 /** Keeps tracers until the returned function is called. Outside such a span, each run has a tracer of its own. */
 export function keepTracers(): () => Promise<void> {
-  campaigns++;
+  activeCampaigns++;
   let isEnded = false;
   return async () => {
     if (isEnded) return;
     isEnded = true;
-    if (--campaigns > 0) return;
-    const leases = [...idle];
-    idle.clear();
+    if (--activeCampaigns > 0) return;
+    const leases = [...idleLeases];
+    idleLeases.clear();
     await Promise.all(leases.map(({ tracer }) => tracer.close()));
   };
 }
@@ -34,9 +34,9 @@ export class Lease {
 
   static async take(setup: TracerSetup): Promise<Lease> {
     const key = JSON.stringify(setup);
-    for (const lease of idle) {
+    for (const lease of idleLeases) {
       if (lease.#key !== key) continue;
-      idle.delete(lease);
+      idleLeases.delete(lease);
       if (lease.tracer.isReusable) return lease;
     }
     return new Lease(await TracerProcess.start(setup), key);
@@ -44,7 +44,7 @@ export class Lease {
 
   /** Call after the run. If the tracer is not kept, resolves when its sandbox has ended. */
   async release(): Promise<void> {
-    if (campaigns > 0 && this.tracer.isReusable && ++this.#runs < MAX_RUNS) idle.add(this);
+    if (activeCampaigns > 0 && this.tracer.isReusable && ++this.#runs < MAX_RUNS) idleLeases.add(this);
     else await this.tracer.close();
   }
 }

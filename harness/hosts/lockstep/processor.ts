@@ -5,16 +5,16 @@ import { createServer, type Server } from 'node:net';
 /** How many runs may share a processor. When all processors have this many, the process id selects one. */
 const MAX_ROUNDS = 8;
 
-export interface Claim {
+export interface ProcessorClaim {
   readonly cpu: number;
   release(): void;
 }
 
-export async function claimProcessor(): Promise<Claim> {
+export async function claimProcessor(): Promise<ProcessorClaim> {
   const allowed = allowedProcessors();
   for (let round = 0; round < MAX_ROUNDS; round++) {
     for (const cpu of allowed) {
-      const server = await lock(`faultline-processor-${cpu}-${round}`);
+      const server = await tryLockProcessor(`faultline-processor-${cpu}-${round}`);
       if (server !== undefined) return { cpu, release: () => void server.close() };
     }
   }
@@ -30,7 +30,7 @@ function allowedProcessors(): readonly number[] {
 }
 
 /** An abstract socket serves as a lock, which the kernel releases if the harness is killed. */
-function lock(name: string): Promise<Server | undefined> {
+function tryLockProcessor(name: string): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy()).unref();
     server.once('error', () => resolve(undefined));

@@ -12,7 +12,7 @@ describe.runIf(available)('a program whose call is refused', () => {
     ['aborts at once', `${RING}; kill ABRT => $$`],
     ['names the error after further work', `${RING}; $error = "$!"; ${WORK}; die "no ring: $error"`],
     ['fails in a child, and its parent fails too', `if (fork == 0) { ${RING}; exit 1 } wait; exit 2`],
-  ])('a program with a refused call ends as unsupported if it %s', async ([, script]) => {
+  ])('a program whose system call is refused is reported as unsupported if it %s', async ([, script]) => {
     expect((await trace(['perl', '-e', script!])).end).toEqual({
       kind: 'unsupported',
       reason: expect.stringMatching(
@@ -25,7 +25,10 @@ describe.runIf(available)('a program whose call is refused', () => {
     ['carries on and fails later', `${RING}; ${WORK}; exit 3`, 3],
     ['reports the error and succeeds', `${RING}; warn "no ring: $!"`, 0],
     ['ignores the failure of its child', `if (fork == 0) { ${RING}; exit 1 } wait; ${WORK}; exit 3`, 3],
-  ] as const)('a program with a refused call keeps its exit code if it %s', async ([, script, code]) => {
-    expect((await trace(['perl', '-e', script])).end).toEqual({ kind: 'exited', code });
-  });
+  ] as const)(
+    'a program whose system call is refused keeps its exit code if it %s',
+    async ([, script, code]) => {
+      expect((await trace(['perl', '-e', script])).end).toEqual({ kind: 'exited', code });
+    },
+  );
 });

@@ -24,7 +24,7 @@ export function request<Name extends keyof TracerControl>(
 /** Watches for moments on all nodes of a run. */
 export class MomentWatches {
   readonly #pending = new Map<number, (operation: FileOperation | null) => void>();
-  #next = 0;
+  #nextId = 0;
 
   constructor() {
     // An earlier run of this process has left its listener, because without one a late signal would end the process.
@@ -43,7 +43,7 @@ export class MomentWatches {
     moment: Moment,
     isUrgent = false,
   ): { reached: Promise<FileOperation | null>; release: () => Promise<void> } {
-    const id = this.#next++;
+    const id = this.#nextId++;
     const reached = new Promise<FileOperation | null>((resolve) => this.#pending.set(id, resolve));
     const isThread = isThreadMoment(moment);
     request(isThread ? 'watchThreads' : 'watch', node, id, moment, isUrgent);

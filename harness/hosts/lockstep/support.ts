@@ -3,12 +3,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Availability, Diagnosis, Needs } from '../availability.ts';
+import type { Availability, Diagnosis, MachineNeeds } from '../availability.ts';
 import { placeAvailability } from '../containers/place.ts';
 import { sandboxAvailability } from '../sandbox/support.ts';
 import { OUTPUT_FILE, runInLockstep } from './command.ts';
 
-interface Problem {
+interface SupportProblem {
   readonly why: string;
   readonly hint: string;
 }
@@ -21,7 +21,7 @@ const TRIAL_LIMIT = 60_000;
  * A quick check that does not start the tracer, because it is called for every plan with a program. Without `needs`, the
  * tracer must run directly on this machine, not in a container.
  */
-export async function lockstepAvailability(needs?: Needs): Promise<Availability> {
+export async function lockstepAvailability(needs?: MachineNeeds): Promise<Availability> {
   const problem = missingRequirement();
   if (problem !== undefined) return { available: false, why: `${problem.why} (${problem.hint})` };
   return needs === undefined ? sandboxAvailability() : placeAvailability(needs);
@@ -34,7 +34,7 @@ export async function diagnose(): Promise<Diagnosis> {
     : { state: 'poor', found: problem.why, hint: problem.hint };
 }
 
-function missingRequirement(): Problem | undefined {
+function missingRequirement(): SupportProblem | undefined {
   if (process.platform !== 'linux' || process.arch !== 'x64') {
     const why = `deterministic runs of programs need Linux on x86-64, and this is ${process.platform} on ${process.arch}`;
     return { why, hint: 'use an x86-64 Linux machine, or run in real time with --host netns' };
@@ -47,7 +47,7 @@ function missingRequirement(): Problem | undefined {
   return undefined;
 }
 
-async function tryTracer(): Promise<Problem | undefined> {
+async function tryTracer(): Promise<SupportProblem | undefined> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-lockstep-'));
   try {
     const summary = await runInLockstep(TRIAL_COMMAND, {

@@ -42,16 +42,16 @@ statmount listmount lsm_get_self_attr lsm_set_self_attr lsm_list_modules mseal`;
 const HIGH_START = 424;
 
 const numberNames = (list: string, start: number): [string, number][] =>
-  words(list).map((name, index) => [name, start + index]);
+  splitWords(list).map((name, index) => [name, start + index]);
 
 const CALL_NUMBERS = new Map([
   ...numberNames(LOW_CALL_NAMES, 0),
   ...numberNames(HIGH_CALL_NAMES, HIGH_START),
 ]);
-const NAMES = new Map([...CALL_NUMBERS].map(([name, number]) => [number, name]));
+const NAMES_BY_NUMBER = new Map([...CALL_NUMBERS].map(([name, number]) => [number, name]));
 
 /** Splits a list at white space. */
-export function words(list: string): string[] {
+export function splitWords(list: string): string[] {
   return list.trim().split(/\s+/);
 }
 
@@ -62,9 +62,9 @@ export function syscallNumber(name: string): number {
 }
 
 export function isKnownSyscall(number: number): boolean {
-  return NAMES.has(number);
+  return NAMES_BY_NUMBER.has(number);
 }
 
 export function syscallName(number: number): string {
-  return NAMES.get(number) ?? `number ${number}`;
+  return NAMES_BY_NUMBER.get(number) ?? `number ${number}`;
 }

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../built.ts';
 import { deferringCertificates } from '../sandbox/certificates.ts';
 import { intoSandbox, LIFELINE_FD, SANDBOX_STDIO } from '../sandbox/enter.ts';
-import { claimProcessor, type Claim } from './processor.ts';
+import { claimProcessor, type ProcessorClaim } from './processor.ts';
 import {
   REQUEST_FD,
   type FolderAlias,
@@ -40,7 +40,7 @@ export class TracerProcess {
   /** False once the tracer has ended, or has reported that it cannot return to its first state. */
   isReusable = true;
   hasDriver = false;
-  readonly #main: string;
+  readonly #mainScript: string;
   readonly #requests: Duplex;
   #onReply: (reply: TracerReply | undefined) => void = () => undefined;
 
@@ -48,14 +48,14 @@ export class TracerProcess {
     return new TracerProcess(setup, await claimProcessor());
   }
 
-  private constructor({ cwd, env, alias, use }: TracerSetup, { cpu, release }: Claim) {
-    this.#main = fileURLToPath(builtModule(import.meta.url, 'tracer/tracer-main'));
+  private constructor({ cwd, env, alias, use }: TracerSetup, { cpu, release }: ProcessorClaim) {
+    this.#mainScript = fileURLToPath(builtModule(import.meta.url, 'tracer/tracer-main'));
     // The IPC channel belongs to the driver, so the tracer's Node.js must not open it.
     const script = `unset NODE_CHANNEL_FD ${CALL_LOG_VARIABLE}; exec "$@"`;
     const tracer = [
       process.execPath,
       ...TRACER_FLAGS,
-      this.#main,
+      this.#mainScript,
       String(cpu),
       ...(alias ? [alias.path, alias.shownAs] : []),
     ];
@@ -90,7 +90,7 @@ export class TracerProcess {
     if (!this.isReusable) return this.exited.then(() => undefined);
     const request: TracerRequest = {
       action,
-      options: { ...options, visiblePaths: [...options.visiblePaths, options.folder, this.#main] },
+      options: { ...options, visiblePaths: [...options.visiblePaths, options.folder, this.#mainScript] },
       startedAt: Date.now(),
       logsCalls: process.env[CALL_LOG_VARIABLE] === '1',
     };

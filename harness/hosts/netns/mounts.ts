@@ -12,8 +12,8 @@ const TMPFS_CANDIDATES = ['/run', '/media', '/srv', '/mnt'];
 export const SHARED_MEMORY = '/dev/shm';
 
 /** Creates the sandbox's private folder. `needed` lists paths that must stay visible. */
-export async function ownFolder(needed: readonly string[]): Promise<string> {
-  const place = TMPFS_CANDIDATES.find((folder) => mayHide(folder, needed));
+export async function createPrivateFolder(needed: readonly string[]): Promise<string> {
+  const place = TMPFS_CANDIDATES.find((folder) => isSafeToHide(folder, needed));
   if (place === undefined)
     throw new Error(`none of ${TMPFS_CANDIDATES.join(', ')} is usable as a mount point`);
   await runSetup(['mount', '-t', 'tmpfs', '-o', 'mode=755', 'faultline', place]);
@@ -24,16 +24,16 @@ export async function ownFolder(needed: readonly string[]): Promise<string> {
 
 /** Gives the sandbox its own `/dev/shm`, so that the shared memory of a killed program ends with the run. */
 export async function ownSharedMemory(needed: readonly string[]): Promise<void> {
-  if (!mayHide(SHARED_MEMORY, needed)) return;
+  if (!isSafeToHide(SHARED_MEMORY, needed)) return;
   await runSetup(['mount', '-t', 'tmpfs', '-o', 'mode=1777,nosuid,nodev', 'faultline', SHARED_MEMORY]);
 }
 
-export function mayHide(folder: string, needed: readonly string[]): boolean {
+export function isSafeToHide(folder: string, needed: readonly string[]): boolean {
   return existsSync(folder) && !needed.some((path) => `${path}${sep}`.startsWith(`${folder}${sep}`));
 }
 
 /** Makes the node names and `clients` resolve for every program in the sandbox. */
-export async function nameNodes(run: AddressedNodes, folder: string): Promise<void> {
+export async function addHostNames(run: AddressedNodes, folder: string): Promise<void> {
   const names = run.nodes.map((node) =>
     [addressOf(node, run), ...new Set([node, ...(run.identities[node]?.aliases ?? [])])].join(' '),
   );

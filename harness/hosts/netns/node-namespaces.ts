@@ -21,7 +21,14 @@ import {
 } from '../sandbox/addresses.ts';
 import type { TcpTuning } from './setup-script.ts';
 import { namespaceFile, connectNamespaces } from './wiring.ts';
-import { bind, mayHide, nameNodes, ownFolder, ownSharedMemory, SHARED_MEMORY } from './mounts.ts';
+import {
+  bind,
+  isSafeToHide,
+  addHostNames,
+  createPrivateFolder,
+  ownSharedMemory,
+  SHARED_MEMORY,
+} from './mounts.ts';
 import { bootNode } from './node-boot.ts';
 
 export interface NodeNamespacesOptions extends AddressedNodes {
@@ -49,9 +56,9 @@ export class NodeNamespaces {
     if (nodes.length > MAX_NODES) throw new Error(`host netns supports at most ${MAX_NODES} nodes`);
     checkAddresses(this);
     locateExecutables([{ name: 'ip', package: 'iproute2' }], sandboxEnvironment()['PATH'] ?? '');
-    this.#folder = await ownFolder(this.#neededPaths);
+    this.#folder = await createPrivateFolder(this.#neededPaths);
     await Promise.all([
-      nameNodes(this, this.#folder),
+      addHostNames(this, this.#folder),
       ownSharedMemory(this.#neededPaths),
       connectNamespaces(this, this.#folder, this.#tuning),
     ]);
@@ -83,7 +90,7 @@ export class NodeNamespaces {
   }
 
   boot(node: NodeId): Promise<NodeBoot> {
-    return bootNode(node, join(this.#folder, '.boot', node), mayHide(SHARED_MEMORY, this.#neededPaths));
+    return bootNode(node, join(this.#folder, '.boot', node), isSafeToHide(SHARED_MEMORY, this.#neededPaths));
   }
 
   containerSupport(): ContainerSupport {

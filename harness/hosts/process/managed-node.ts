@@ -2,7 +2,7 @@
 import type { DiskCounters, DiskFault, NodeState, Skew } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
-import { within } from '../../../systems/programs/wire/within.ts';
+import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import type { MarkWait } from '../mark-waiters.ts';
 import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
 import type { NodeConditions, NodeConfig, NodeReport } from './control.ts';
@@ -139,7 +139,7 @@ export class ManagedNode {
   async report(timeout: number): Promise<NodeReport | undefined> {
     const running = this.#lifecycle.process;
     if (running === undefined || this.#lifecycle.isPaused) return undefined;
-    return within(timeout, (this.#pendingReport ??= this.#requestReport(running)));
+    return withTimeout(timeout, (this.#pendingReport ??= this.#requestReport(running)));
   }
 
   async #requestReport(running: NodeProcess): Promise<NodeReport | undefined> {

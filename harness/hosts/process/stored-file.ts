@@ -1,7 +1,7 @@
 /**
  * One file on a node's disk: a queue of operations, executed in order and in batches.
  *
- * Appends and truncations stay in memory until a sync, a size limit or `WRITE_BACK` ms forces them out. The kernel's
+ * Appends and truncations stay in memory until a sync, a size limit or `WRITE_BACK_DELAY_MS` ms forces them out. The kernel's
  * page cache survives SIGKILL, so writing immediately would never expose a system to the effects of power loss.
  * Buffered here, unsynced writes die with the process, and those that survive are always a prefix.
  *
@@ -28,7 +28,7 @@ const unlink = promisify(fs.unlink);
 /** Maximum unsynced bytes to buffer. Beyond this, they are written immediately, without a sync. */
 const MAX_BUFFERED_BYTES = 4 * 1024 * 1024;
 /** Write-back delay in ms. Operating systems also flush dirty pages after a few seconds. */
-const WRITE_BACK = 5_000;
+const WRITE_BACK_DELAY_MS = 5_000;
 
 export class StoredFile {
   readonly #directory: string;
@@ -155,7 +155,7 @@ export class StoredFile {
       this.#writeBack = undefined;
       this.#readySteps = this.#queue.length;
       this.startDueSteps();
-    }, WRITE_BACK).unref();
+    }, WRITE_BACK_DELAY_MS).unref();
   }
 
   #enqueueUrgent(step: FileStep): void {

@@ -23,7 +23,7 @@ export class ClockAndDisk {
   #isFailing = false;
   /** The disk's failure count when the program was last started. */
   #failuresAtStart = 0;
-  #wasTold = false;
+  #hasReportedFailure = false;
   #isDamaged = false;
 
   constructor({ disk, boot, clock, processes, exclusively }: ClockAndDiskOptions) {
@@ -34,7 +34,7 @@ export class ClockAndDisk {
 
   /** Whether an exit is legitimate. A correct program may halt on a disk failure or on corrupt data. */
   get mayHalt(): boolean {
-    return this.#isFailing || this.#wasTold || this.#isDamaged;
+    return this.#isFailing || this.#hasReportedFailure || this.#isDamaged;
   }
 
   /** Restores the power. Call before each start of the program. */
@@ -44,7 +44,7 @@ export class ClockAndDisk {
     this.#hasLostPower = false;
     await this.#disk.powerOn();
     this.#failuresAtStart = (await this.#disk.counters()).failed;
-    this.#wasTold = false;
+    this.#hasReportedFailure = false;
   }
 
   /** Makes the data written during setup durable, because few programs sync it. */
@@ -64,9 +64,9 @@ export class ClockAndDisk {
     const willFail = trouble !== null && trouble.kind !== 'slow';
     this.#isFailing ||= willFail;
     await disk.trouble(trouble);
-    this.#wasTold = (await disk.counters()).failed > this.#failuresAtStart;
+    this.#hasReportedFailure = (await disk.counters()).failed > this.#failuresAtStart;
     this.#isFailing = willFail;
-    return this.#wasTold;
+    return this.#hasReportedFailure;
   }
 
   diskCounters(): Promise<DiskCounters> {

@@ -20,7 +20,7 @@ import type { FileTraces } from '../../../nemesis/moments/file-trace.ts';
 import type { ClientEnv, Json, NodeId } from '../../../systems/contract.ts';
 import { isFileMoment, type HeldNode, type Moment } from '../../../nemesis/moments/moment.ts';
 import type { Address, ProgramEnv, RunOn } from '../../../systems/program.ts';
-import { within } from '../../../systems/programs/wire/within.ts';
+import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../fields/topology.ts';
 import type { Host, HostStatus } from '../host.ts';
 import { startOrStop } from '../start-host.ts';
@@ -286,7 +286,7 @@ class ProgramHost implements Host {
         .finally(() => this.#pendingStatuses.delete(node.id));
       this.#pendingStatuses.set(node.id, question);
     }
-    return within(timeout, question);
+    return withTimeout(timeout, question);
   }
 
   async act(node: NodeId, name: string): Promise<Json> {

@@ -69,7 +69,7 @@ export class ProgramNode {
   readonly #lifecycle: NodeLifecycle<NodeProcess | ProcessSet>;
   #startedAt = 0;
   readonly #readyPattern: RegExp | undefined;
-  #hasSaid = false;
+  #hasLoggedReadyLine = false;
   #spawns = 0;
   #isShuttingDown = false;
 
@@ -106,7 +106,7 @@ export class ProgramNode {
 
   /** Whether the program has logged its readiness line since its last start. True if none is configured. */
   get hasLoggedReady(): boolean {
-    return this.#readyPattern === undefined || this.#hasSaid;
+    return this.#readyPattern === undefined || this.#hasLoggedReadyLine;
   }
 
   /** Reason for the last exit, if the program ended on its own. */
@@ -155,7 +155,7 @@ export class ProgramNode {
       await this.clockAndDisk.beforeStart();
       await this.container?.files.mount();
       await this.#options.awaitTurn?.();
-      this.#hasSaid = false;
+      this.#hasLoggedReadyLine = false;
       this.#startedAt = performance.now();
       this.#lifecycle.start((incarnation, ended) => {
         const onEnd = (reason: string | undefined): void =>
@@ -340,7 +340,7 @@ export class ProgramNode {
       cwd: about.data,
       logs,
       onLine: (line, isCut) => {
-        this.#hasSaid ||= this.#readyPattern?.test(line) ?? false;
+        this.#hasLoggedReadyLine ||= this.#readyPattern?.test(line) ?? false;
         onLine(line, isCut === true ? undefined : this.incarnation);
       },
     });

@@ -38,7 +38,7 @@ export class ProgramProcess {
   readonly #output: OutputLog;
   readonly #processes: NodeProcesses;
   /** True if the host killed the program or asked it to stop. */
-  #isOver = false;
+  #wasEndedByHost = false;
   #ended = false;
   #exitDescription = '';
 
@@ -66,11 +66,11 @@ export class ProgramProcess {
         if (this.#ended) return;
         this.#ended = true;
         this.#exitDescription = how;
-        const left = this.#isOver ? 0 : processes.list().length;
+        const left = this.#wasEndedByHost ? 0 : processes.list().length;
         await processes.kill();
         pipe?.close();
         this.#output.close();
-        onEnd(this.#isOver ? undefined : this.#exitReason(how, left));
+        onEnd(this.#wasEndedByHost ? undefined : this.#exitReason(how, left));
         resolve();
       };
       this.#child.once('error', (error) => void ended(`it could not be started: ${error.message}`));
@@ -102,14 +102,14 @@ export class ProgramProcess {
   }
 
   async kill(): Promise<void> {
-    this.#isOver = true;
+    this.#wasEndedByHost = true;
     await this.#processes.kill();
     await this.gone;
   }
 
   /** Sends `signal` to the main process. Kills all processes after `limit` ms, or those left when it exits. */
   async end(signal: NodeJS.Signals, limit: number): Promise<ShutdownResult> {
-    this.#isOver = true;
+    this.#wasEndedByHost = true;
     this.#child.kill(signal);
     await this.#processes.resume(); // resume first, because a stopped process cannot handle the signal
     const late = new AbortController();

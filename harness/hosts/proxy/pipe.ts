@@ -19,7 +19,7 @@ import { FrameAssembler, frameEnd, concatenateFrames, writeAll } from './frames.
 import { reset } from './reset.ts';
 
 /** Bytes to queue on a stalled link before reading stops. */
-const HELD_BYTES = 256 * 1024;
+const MAX_STALLED_BYTES = 256 * 1024;
 /** Bytes in flight on a slow link before reading stops. */
 const DELAYED_BYTES = 4 * 1024 * 1024;
 
@@ -263,23 +263,24 @@ export class Pipe {
   /** Pauses or resumes the source, depending on the room in the queue. */
   #applyBackpressure(): void {
     if (this.#isDone || this.#source === undefined) return;
-    const read = this.#hasRoom();
+    const read = this.#hasQueueSpace();
     if (read === !this.#paused) return;
     this.#paused = !read;
     if (read) this.#source.resume();
     else this.#source.pause();
   }
 
-  #hasRoom(): boolean {
+  #hasQueueSpace(): boolean {
     switch (this.#link.mode) {
       case 'discard':
       case 'reset':
         return true;
       case 'stall':
-        return this.#queuedBytes < HELD_BYTES;
+        return this.#queuedBytes < MAX_STALLED_BYTES;
       case 'open':
         return (
-          !this.#isSinkFull && this.#queuedBytes < (this.#sink === undefined ? HELD_BYTES : DELAYED_BYTES)
+          !this.#isSinkFull &&
+          this.#queuedBytes < (this.#sink === undefined ? MAX_STALLED_BYTES : DELAYED_BYTES)
         );
     }
   }

@@ -71,8 +71,8 @@ interface Route {
   readonly to: SimNode;
 }
 
-const onMessage = (node: Node, from: NodeId, message: Message): void => node.onMessage(from, message);
-const deliverMessage = (json: Message, { from, to }: Route): void => to.toNode(onMessage, from, json);
+const callOnMessage = (node: Node, from: NodeId, message: Message): void => node.onMessage(from, message);
+const deliverMessage = (json: Message, { from, to }: Route): void => to.toNode(callOnMessage, from, json);
 
 export class SimHost implements Host {
   readonly nodes: readonly NodeId[];

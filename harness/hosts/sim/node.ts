@@ -46,7 +46,7 @@ export interface SimNodeOptions {
   readonly handTimers?: boolean;
 }
 
-const onDisk = (node: Node, completion: DiskCompletion): void => node.onDisk(completion);
+const callOnDisk = (node: Node, completion: DiskCompletion): void => node.onDisk(completion);
 
 interface Timer {
   readonly due: number;
@@ -71,7 +71,7 @@ export class SimNode {
   #waiting: (() => void)[] = [];
   /** Disk requests of the running handler that failed. */
   #failures: DiskCompletion[] = [];
-  #isTelling = false;
+  #isDeliveringFailure = false;
   #skew: { readonly offset: number; readonly rate: number; readonly since: number } | undefined;
 
   constructor(options: SimNodeOptions) {
@@ -84,7 +84,7 @@ export class SimNode {
       now: () => queue.now,
       duration: fsync,
       schedule: (time, finish) => void queue.at(time, label, this.#finish, finish, this.#generation),
-      complete: (completion) => this.toNode(onDisk, completion),
+      complete: (completion) => this.toNode(callOnDisk, completion),
       fail: (completion) => this.#failures.push(completion),
     });
   }
@@ -216,15 +216,15 @@ export class SimNode {
     const failures = this.#failures;
     this.#failures = [];
     for (const failure of failures) {
-      if (this.#isTelling) {
+      if (this.#isDeliveringFailure) {
         const life = this.#generation;
         this.#queue.after(this.#options.fsync(), `${this.id} disk`, () => {
           if (this.#generation === life) this.toNode((node) => node.onDisk(failure));
         });
       } else {
-        this.#isTelling = true;
+        this.#isDeliveringFailure = true;
         this.toNode((node) => node.onDisk(failure));
-        this.#isTelling = false;
+        this.#isDeliveringFailure = false;
       }
     }
   }

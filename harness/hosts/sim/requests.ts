@@ -11,7 +11,7 @@ import type { LinkState, Network } from './network.ts';
 import type { SimNode } from './node.ts';
 import { CLOSE_MESSAGE, serialise } from './serialise.ts';
 
-const onRequest = (node: Node, request: RequestId, message: Message): void =>
+const callOnRequest = (node: Node, request: RequestId, message: Message): void =>
   node.onRequest(request, message);
 
 interface NodeConnection {
@@ -34,7 +34,7 @@ interface PendingRequest extends SimEvent {
 
 /** Delivers a request, unless the node has ended or restarted since it was sent. */
 const deliverRequest = (message: Message, { request, seat, life }: PendingRequest): void => {
-  if (seat.node.generation === life) seat.node.toNode(onRequest, request, message);
+  if (seat.node.generation === life) seat.node.toNode(callOnRequest, request, message);
 };
 
 const completeAsNotSent = (done: PendingRequest['done']): void => done({ kind: 'not-sent' });

@@ -3,7 +3,7 @@
  * milliseconds, while a new connection would take hundreds.
  */
 import { createInterface } from 'node:readline';
-import { within } from '../../../systems/programs/wire/within.ts';
+import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { agentScript, BASE_FOLDER, HELPER_TAG, LEASE_SECONDS, tagShellCommand } from './agent-script.ts';
 import { Session, type Destination } from './session.ts';
@@ -114,7 +114,7 @@ export class Agent {
   async close(): Promise<void> {
     this.#failPending(new Error(`the connection to ${this.name} is closed`));
     this.#control.input.end();
-    await within(CLOSE_TIMEOUT, this.#control.closed);
+    await withTimeout(CLOSE_TIMEOUT, this.#control.closed);
     this.#kill();
   }
 

@@ -2,7 +2,7 @@
 import { appendFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { ShutdownResult } from '../../../nemesis/host.ts';
-import { within } from '../../../systems/programs/wire/within.ts';
+import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { OutputLog } from '../os/output-log.ts';
 import type { NodeProcess } from '../program/machine.ts';
@@ -42,7 +42,7 @@ export class RemoteProcess implements NodeProcess {
   readonly #output: OutputLog;
   readonly #pid: Promise<number>;
   /** True if the host killed the program or asked it to stop. */
-  #isOver = false;
+  #wasEndedByHost = false;
   #hasExited = false;
   #exitDescription = '';
 
@@ -80,18 +80,18 @@ export class RemoteProcess implements NodeProcess {
   }
 
   async kill(): Promise<void> {
-    this.#isOver = true;
+    this.#wasEndedByHost = true;
     await this.#options.processes.kill();
     await this.gone;
   }
 
   async end(signal: NodeJS.Signals, limit: number): Promise<ShutdownResult> {
-    this.#isOver = true;
+    this.#wasEndedByHost = true;
     const pid = await this.#pid;
     if (!this.#hasExited) await this.#options.agent.request(`kill -s ${signal.slice('SIG'.length)} ${pid}`);
     await this.resume(); // a stopped process cannot handle the signal
     const isLate =
-      (await within(
+      (await withTimeout(
         limit,
         this.gone.then(() => false),
       )) ?? true;
@@ -106,7 +106,7 @@ export class RemoteProcess implements NodeProcess {
       const status = await exit;
       this.#hasExited = true;
       this.#exitDescription = failure = describeStatus(status);
-      if (status === 0 && !this.#isOver && (await processes.count()) > 0)
+      if (status === 0 && !this.#wasEndedByHost && (await processes.count()) > 0)
         failure += ' and left processes in the background; start the program in the foreground';
       await processes.kill();
       await followed.catchUp();
@@ -115,7 +115,7 @@ export class RemoteProcess implements NodeProcess {
     }
     this.#output.close();
     // A machine that has lost the harness kills the program, which is no failure of the program.
-    const isFailure = !this.#isOver && agent.isConnected;
+    const isFailure = !this.#wasEndedByHost && agent.isConnected;
     onEnd(isFailure ? describeFailure(failure!, this.#output.recentLines) : undefined);
   }
 }

@@ -2,7 +2,7 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
 import pLimit from 'p-limit';
-import { within } from '../../../systems/programs/wire/within.ts';
+import { withTimeout } from '../../../systems/programs/wire/within.ts';
 
 /** Precedes the script's output, because login scripts may print text of their own. */
 const OUTPUT_MARKER = 'faultline-session\n';
@@ -68,7 +68,7 @@ export class Session {
       // The shell parses the whole group before it runs any of it, so it consumes none of the later input.
       session.input.write(`{\n${setup}\necho ${OUTPUT_MARKER}${script}\n}\n`);
       const closed = session.closed.then((reason) => reason ?? 'the login did not start a shell');
-      const problem = await within(OPEN_TIMEOUT, Promise.race([session.#waitForGreeting(), closed]));
+      const problem = await withTimeout(OPEN_TIMEOUT, Promise.race([session.#waitForGreeting(), closed]));
       if (problem === null) return session;
       session.kill();
       throw new Error(problem ?? `no response within ${OPEN_TIMEOUT / 1000} s`);

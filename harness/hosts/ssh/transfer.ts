@@ -1,7 +1,7 @@
 /** Copies files to and from a machine with `tar`. */
 import { execa } from 'execa';
 import { appendFileSync } from 'node:fs';
-import { within } from '../../../systems/programs/wire/within.ts';
+import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { MAX_OUTPUT } from '../os/output-limit.ts';
 import type { Agent } from './agent.ts';
@@ -80,7 +80,7 @@ export class FollowedFile {
       this.#onData = () => void (this.#receivedBytes >= size && resolve());
       this.#onData();
     });
-    await within(CATCH_UP_TIMEOUT, arrived);
+    await withTimeout(CATCH_UP_TIMEOUT, arrived);
   }
 
   #append(local: string, chunk: Buffer): void {

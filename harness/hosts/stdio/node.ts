@@ -87,7 +87,7 @@ export class Node {
     return this.#lifecycle.change(() => this.#lifecycle.kill());
   }
 
-  /** Kills the node for good. */
+  /** Kills the node permanently. */
   stop(): Promise<void> {
     return this.#lifecycle.stop();
   }

@@ -49,14 +49,14 @@ export function checkAttached(data: unknown, named: SystemEntry | undefined): Di
       .flatMap((probe) =>
         diagnosticAt(['system', probe, 'log'], 'the output of a running system is not visible'),
       ),
-    ...(describesProgram(system) || named === undefined ? [] : checkNamed(system, named)),
+    ...(describesProgram(system) || named === undefined ? [] : checkBuiltInSystem(system, named)),
     ...checkLogin(system, named?.attach?.takesToken === true),
     ...checkRequests(ownProperty(system, 'client')),
     ...checkFaults(data, describesProgram(system)),
   ];
 }
 
-function checkNamed(system: unknown, { attach, nodes, options }: SystemEntry): Diagnostic[] {
+function checkBuiltInSystem(system: unknown, { attach, nodes, options }: SystemEntry): Diagnostic[] {
   if (attach === undefined)
     return diagnosticAt(
       ['system', 'at'],

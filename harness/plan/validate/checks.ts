@@ -5,7 +5,7 @@
 import { checkersByName, unsupportedFunctions } from '../../../checkers/catalogue.ts';
 import type { SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
 import { oneOf, ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
-import { invokedBy } from '../offered.ts';
+import { operationsInvokedBy } from '../offered.ts';
 import { SELECTABLE_CHECKS, type CheckName } from '../plan.ts';
 
 export function checkChecks(
@@ -15,7 +15,7 @@ export function checkChecks(
   system: SystemEntry | undefined,
 ): Diagnostic[] {
   if (!Array.isArray(checks)) return [];
-  const invoked = invokedBy(workload, functions);
+  const invoked = operationsInvokedBy(workload, functions);
   const unfit = (check: CheckName): Pick<Diagnostic, 'message' | 'hint'> | undefined => {
     const words = checkersByName[check].functions;
     if (check === 'invariants' && system?.hasInvariants === false) {

@@ -1,6 +1,6 @@
 /** Validates `system.client`: every field must apply to the kind of client, and Node must accept every request. */
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import { statusesOf } from '../../programs/clients/http-response.ts';
+import { statusCodesOf } from '../../programs/clients/http-response.ts';
 import { FUNCTIONS } from '../../programs/fields.ts';
 import { REQUEST_WORDS } from '../../programs/template-vars.ts';
 import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
@@ -123,7 +123,7 @@ function checkRequest(path: Path, request: unknown): Diagnostic[] {
     });
   const meanings = new Map<number, string>();
   for (const field of ['ok', 'mismatch', 'refused']) {
-    for (const status of new Set(statusesOf(ownProperty(request, field)))) {
+    for (const status of new Set(statusCodesOf(ownProperty(request, field)))) {
       const earlier = meanings.get(status);
       meanings.set(status, field);
       if (earlier === undefined || Number.isNaN(status)) continue;

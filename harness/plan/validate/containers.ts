@@ -77,7 +77,7 @@ export function checkContainers(
       ? []
       : refuseFault(data, 'clock', 'clock faults need an x86-64 processor', 'remove this fault')),
     ...(isComposed && named?.isProgram === true && !describesProgram(system)
-      ? checkNamed(system, named)
+      ? checkBuiltInSystem(system, named)
       : []),
   ];
 }
@@ -92,7 +92,7 @@ function refuseFault(data: unknown, fault: string, message: string, hint: string
 }
 
 /** With a compose file, a built-in system supplies only the client and the probes. */
-function checkNamed(system: unknown, named: SystemEntry): Diagnostic[] {
+function checkBuiltInSystem(system: unknown, named: SystemEntry): Diagnostic[] {
   const { attach, nodes, options } = named;
   const name = inBackticks(String(ownProperty(system, 'name')));
   if (attach === undefined)

@@ -3,7 +3,7 @@
  * plan and skips values that the schema rejected, so that one error does not hide another.
  */
 import { models } from 'porcupine-ts';
-import { needsValues, ownWorkload } from '../../../workloads/own.ts';
+import { needsExplicitValues, ownWorkload } from '../../../workloads/own.ts';
 import { hostNamed, runsPrograms } from '../../hosts/registry.ts';
 import { isSystemPath } from '../../hosts/system.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
@@ -35,7 +35,7 @@ import {
 } from '../../fields/diagnostic.ts';
 import { nearest } from '../../fields/nearest.ts';
 import { hostOf, runsOn } from '../host-of.ts';
-import { checkNeeds } from '../offered.ts';
+import { checkSupportedOperations } from '../offered.ts';
 import { entryOfSystem } from '../program.ts';
 import { describesProgram } from '../../programs/fields.ts';
 import { parseDuration } from '../../fields/units.ts';
@@ -59,7 +59,9 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ...checkWorkloadName(workload, catalogue),
     ...(knownSystem ? checkSystem(system, knownSystem) : []),
     ...(knownWorkload ? checkOps(ownProperty(workload, 'ops'), knownWorkload) : []),
-    ...(knownSystem ? checkNeeds(workload, knownWorkload, knownSystem, catalogue.workloads) : []),
+    ...(knownSystem
+      ? checkSupportedOperations(workload, knownWorkload, knownSystem, catalogue.workloads)
+      : []),
     ...(knownWorkload ? checkChecks(ownProperty(data, 'checks'), workload, knownWorkload, knownSystem) : []),
     ...(knownSystem && knownWorkload && !catalogue.isToRead
       ? checkEffect(data, knownSystem, knownWorkload)
@@ -167,7 +169,7 @@ function checkFunctions(model: string, functions: unknown): Diagnostic[] {
   return entriesOf(functions).flatMap(([f, given]): Diagnostic[] => {
     const path = ['workload', 'functions', f];
     if (!known.includes(f)) return [unknownName(path, 'function', f, known)];
-    if (ownProperty(given, 'value') !== undefined || !needsValues(model, f)) return [];
+    if (ownProperty(given, 'value') !== undefined || !needsExplicitValues(model, f)) return [];
     return [missingField([...path, 'value'], `the operation's argument: ${entry.functions[f]}`)];
   });
 }

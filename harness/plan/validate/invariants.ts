@@ -7,7 +7,7 @@ import {
   type Diagnostic,
   type Path,
 } from '../../fields/diagnostic.ts';
-import { asksForInvariants, CONSENSUS_NAMES, statusesOf } from '../../programs/chosen-invariants.ts';
+import { asksForInvariants, CONSENSUS_NAMES, statusSettingsOf } from '../../programs/chosen-invariants.ts';
 import { rawTopology } from '../node-names.ts';
 import { isMapping } from '../paths.ts';
 import { entriesOf } from '../placeholders.ts';
@@ -16,7 +16,7 @@ const RULE_FORMS = ['neverDecreases', 'unique', 'equal', 'module'];
 
 export function checkInvariants(system: unknown, known: SystemEntry): Diagnostic[] {
   const path = ['system', 'invariants'];
-  const lacksStatus = statusesOf(system).length === 0 && known.roles?.length === 0;
+  const lacksStatus = statusSettingsOf(system).length === 0 && known.roles?.length === 0;
   if (lacksStatus && asksForInvariants(system))
     return [{ path, at: 'name', message: 'invariants need the statuses of the nodes', hint: 'add `status`' }];
   return [

@@ -33,9 +33,9 @@ export function checkKinds(system: unknown, known: SystemEntry): Diagnostic[] {
     return [{ path: KINDS, at: 'name', message, hint: 'remove this field, or give each kind a `command`' }];
   }
   return [
-    ...checkPart(['system'], system),
+    ...checkCommonFields(['system'], system),
     ...kinds.flatMap(([name, kind]) => [
-      ...checkPart([...KINDS, name], kind),
+      ...checkCommonFields([...KINDS, name], kind),
       ...(isDescribed ? checkOwnKind(name, kind, system) : checkNamedKind(name, kind, known)),
     ]),
     ...checkTotals(system, topology),
@@ -45,10 +45,10 @@ export function checkKinds(system: unknown, known: SystemEntry): Diagnostic[] {
 }
 
 /** Validates the fields that the system and a kind have in common. */
-function checkPart(path: Path, part: unknown): Diagnostic[] {
+function checkCommonFields(path: Path, part: unknown): Diagnostic[] {
   const [names, nodes, processes] = ['names', 'nodes', 'processes'].map((field) => ownProperty(part, field));
   const mistakes = entriesOf(processes).flatMap(([name]) =>
-    checkFree([...path, 'processes', name], name, 'name'),
+    checkNotReserved([...path, 'processes', name], name, 'name'),
   );
   const wrong = (field: string, message: string): void =>
     void mistakes.push({ path: [...path, field], at: 'name', message });
@@ -78,7 +78,7 @@ function checkOwnKind(name: string, kind: unknown, system: unknown): Diagnostic[
     message: `kind ${inBackticks(name)} would wait for itself`,
   };
   return [
-    ...checkFree(path, name, 'name'),
+    ...checkNotReserved(path, name, 'name'),
     ...(hasCommand
       ? []
       : [missingField([...path, 'command'], 'the command that starts a node of this kind')]),
@@ -140,7 +140,7 @@ function checkNames(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
     return members.flatMap((node, index): Diagnostic[] => {
       const place = isNamed ? [...path, 'names', index] : path;
       const isTwice = taken.indexOf(node.toLowerCase()) !== taken.lastIndexOf(node.toLowerCase());
-      if (!isTwice) return checkFree(place, node, 'value');
+      if (!isTwice) return checkNotReserved(place, node, 'value');
       return [
         {
           path: place,
@@ -152,7 +152,7 @@ function checkNames(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
   });
 }
 
-function checkFree(path: Path, name: string, at: Diagnostic['at']): Diagnostic[] {
+function checkNotReserved(path: Path, name: string, at: Diagnostic['at']): Diagnostic[] {
   if (!RESERVED_NAMES.includes(name) && name !== 'localhost') return [];
   return [{ path, at, message: `the name ${inBackticks(name)} is reserved`, hint: 'choose another name' }];
 }

@@ -48,7 +48,7 @@ export function checkEntries(
     const path = [...list, index];
     if (typeof entry !== 'object' || entry === null || fault === undefined) return [];
     return [
-      ...checkHostCan(path, fault, entry, setting),
+      ...checkHostSupport(path, fault, entry, setting),
       ...(lookup(faultDefinitions, fault)?.mistakes(entry, validationContextOf(path, entry, setting)) ?? []),
       ...checkAmong(path, fault, entry, setting),
       // Do not validate the target of a `stall` against the nodes, because it names clients.
@@ -76,7 +76,7 @@ export function settingOf(
 
 type AvailableHost = Extract<HostEntry, { available: true }>;
 
-export function checkHostCan(
+export function checkHostSupport(
   path: Path,
   fault: string,
   entry: object,

@@ -1,6 +1,6 @@
 /** Validates `workload.operations` against the workload and the duration of the run. */
 import type { WorkloadEntry } from '../../fields/catalogue.ts';
-import { checkInTime } from './timing.ts';
+import { checkFitsInRun } from './timing.ts';
 import {
   missingField,
   ownProperty,
@@ -44,7 +44,7 @@ export function checkOperations(data: unknown, known: WorkloadEntry | undefined)
         wrongValue([...path, 'key'], key, keys === 1 ? 'k1, the only key' : `a key from k1 to k${keys}`),
       );
     }
-    mistakes.push(...checkInTime(path, operation, ownProperty(data, 'time')));
+    mistakes.push(...checkFitsInRun(path, operation, ownProperty(data, 'time')));
   }
   return mistakes;
 }

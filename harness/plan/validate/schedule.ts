@@ -5,11 +5,11 @@ import { endsOf } from '../../fields/links.ts';
 import type { Topology } from '../../fields/topology.ts';
 import { checkProcesses } from './targets.ts';
 import { checkMoment } from './moments.ts';
-import { validationContextOf, checkHostCan, settingOf } from './nemesis.ts';
+import { validationContextOf, checkHostSupport, settingOf } from './nemesis.ts';
 import { nodeRange } from '../node-names.ts';
 import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { correctedFaultName } from '../shape.ts';
-import { checkInTime } from './timing.ts';
+import { checkFitsInRun } from './timing.ts';
 import type { Catalogue, SystemEntry } from '../../fields/catalogue.ts';
 
 export function checkSchedule(
@@ -34,13 +34,13 @@ export function checkSchedule(
     const path = ['schedule', index];
     const fault = correctedFaultName(entry);
     if (typeof entry !== 'object' || entry === null) continue;
-    if (fault !== undefined) mistakes.push(...checkHostCan(path, fault, entry, setting));
+    if (fault !== undefined) mistakes.push(...checkHostSupport(path, fault, entry, setting));
     // Skip the check for faults without effect in a recorded run, which must still open and replay.
     const face = catalogue.isToRead || catalogue.isReplay ? undefined : lookup(faultDefinitions, fault);
     mistakes.push(...(face?.scheduledMistakes?.(entry, validationContextOf(path, entry, setting)) ?? []));
     if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology));
     mistakes.push(...checkMoment(path, entry, setting));
-    mistakes.push(...checkInTime(path, entry, ownProperty(data, 'time')));
+    mistakes.push(...checkFitsInRun(path, entry, ownProperty(data, 'time')));
   }
   return mistakes;
 }

@@ -54,13 +54,13 @@ export function checkSqlAction(path: Path, action: unknown, hasSqlClient: boolea
     return [{ path, at: 'value', message: `${inBackticks(other)} and \`sql\` are mutually exclusive` }];
   if (!hasSqlClient)
     return [{ path: [...path, 'sql'], at: 'name', message: 'an SQL action needs the SQL client' }];
-  return checkWords([...path, 'sql'], ownProperty(action, 'sql'), ['table', 'isolation', 'txn']);
+  return checkPlaceholderNames([...path, 'sql'], ownProperty(action, 'sql'), ['table', 'isolation', 'txn']);
 }
 
 function checkParts(path: Path, parts: unknown): Diagnostic[] {
   return [
     ...Object.entries(OUTSIDE_STEPS).flatMap(([part, known]) =>
-      checkWords([...path, part], ownProperty(parts, part), known),
+      checkPlaceholderNames([...path, part], ownProperty(parts, part), known),
     ),
     ...STEP_NAMES.flatMap((step) => {
       const forms = ownProperty(parts, step);
@@ -73,14 +73,19 @@ function checkParts(path: Path, parts: unknown): Diagnostic[] {
 }
 
 function checkForm(path: Path, form: unknown, step: StepName): Diagnostic[] {
-  const unknown = checkWords(path, form, [...REQUIRED_PLACEHOLDERS[step], 'table', 'isolation', 'txn']);
+  const unknown = checkPlaceholderNames(path, form, [
+    ...REQUIRED_PLACEHOLDERS[step],
+    'table',
+    'isolation',
+    'txn',
+  ]);
   const missing = REQUIRED_PLACEHOLDERS[step].find((word) => !placeholdersIn(form).includes(word));
   if (unknown.length > 0 || missing === undefined) return unknown;
   const message = `this form of ${inBackticks(step)} does not use ${inBackticks(`{${missing}}`)}`;
   return [{ path, at: 'value', message, hint: 'the statements of one form go into a nested list' }];
 }
 
-function checkWords(path: Path, value: unknown, known: readonly string[]): Diagnostic[] {
+function checkPlaceholderNames(path: Path, value: unknown, known: readonly string[]): Diagnostic[] {
   const word = placeholdersIn(value).find((one) => !known.includes(one));
   if (word === undefined) return [];
   const expected = `one of ${known.map((name) => `{${name}}`).join(', ')}`;

@@ -26,13 +26,13 @@ export function checkStartup(
     const entries = ownProperty(startup, phase);
     if (!Array.isArray(entries)) return [];
     return [
-      ...entries.flatMap((entry: unknown, index) => checkPossible(['startup', phase, index], entry)),
+      ...entries.flatMap((entry: unknown, index) => checkStartupFault(['startup', phase, index], entry)),
       ...checkEntries(['startup', phase], entries, setting, formatDuration(STARTUP_MS)),
     ];
   });
 }
 
-function checkPossible(path: Path, entry: unknown): Diagnostic[] {
+function checkStartupFault(path: Path, entry: unknown): Diagnostic[] {
   const fault = correctedFaultName(entry);
   if (fault !== undefined && !STARTUP_FAULTS.some((known) => known === fault)) {
     const message = `${inBackticks(fault)} cannot be injected before the workload begins`;

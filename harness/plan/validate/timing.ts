@@ -111,7 +111,7 @@ export function lengthOf(value: unknown): number | undefined {
 }
 
 /** Checks that an entry with `at` and an optional `for` fits within the plan's raw `time`. */
-export function checkInTime(path: Path, entry: unknown, time: unknown): Diagnostic[] {
+export function checkFitsInRun(path: Path, entry: unknown, time: unknown): Diagnostic[] {
   const [at, lasts] = [
     parseSpan(ownProperty(entry, 'at'))?.min,
     parseSpan(ownProperty(entry, 'for') ?? 0)?.min,

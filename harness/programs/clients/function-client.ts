@@ -14,7 +14,7 @@ import {
 } from '../../../systems/programs/kit/outcome.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import { userError } from '../user-code.ts';
-import { hasNoResult, nonJsonPart } from './results.ts';
+import { hasNoResult, describeNonJsonPart } from './results.ts';
 
 export type ClientOptions = { readonly [name: string]: Json };
 
@@ -134,7 +134,7 @@ export class FunctionAdapter implements Adapter {
       const expected = f === 'acquire' ? 'true, false or a fencing token' : 'true or false';
       return this.#abortAsMalformed(`${f}() returned ${inspect(result, { depth: 0 })}; expected ${expected}`);
     }
-    const part = nonJsonPart(result);
+    const part = describeNonJsonPart(result);
     if (part !== undefined)
       return this.#abortAsMalformed(`${f}() returned ${part}, which is not a JSON value`);
     if (result !== undefined) return { kind: 'ok', value: result as Json };

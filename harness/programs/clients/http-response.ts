@@ -32,19 +32,19 @@ export function outcomeOf(
 ): Outcome {
   const { f } = invocation;
   const { status } = response;
-  if (statusesOf(ok).includes(status)) {
+  if (statusCodesOf(ok).includes(status)) {
     const isMapping = typeof ok === 'object' && !Array.isArray(ok);
     if (isMapping) return successOf(invocation, ok[status] ?? null, response.body);
     return BODY_IS_RESULT.includes(f) ? successOf(invocation, 'text', response.body) : { kind: 'ok' };
   }
-  if (statusesOf(mismatch).includes(status))
+  if (statusCodesOf(mismatch).includes(status))
     return { kind: 'declined', error: DECLINED_ERRORS[isConditional(f) ? f : 'cas'] };
-  const isRefused = statusesOf(refused).includes(status) || statusesOf(alwaysRefused).includes(status);
+  const isRefused = statusCodesOf(refused).includes(status) || statusCodesOf(alwaysRefused).includes(status);
   return { kind: isRefused ? 'refused' : 'error', error: statusText(response) };
 }
 
 /** Returns the status codes of an `ok`, `mismatch` or `refused` field. */
-export function statusesOf(field: unknown): readonly number[] {
+export function statusCodesOf(field: unknown): readonly number[] {
   if (typeof field !== 'object' || field === null) return field === undefined ? [] : [Number(field)];
   return (Array.isArray(field) ? field : Object.keys(field)).map(Number);
 }

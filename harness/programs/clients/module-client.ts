@@ -4,12 +4,12 @@ import type { Client, ClientEnv, Completion, SystemConfig } from '../../../syste
 import type { ProgramEnv } from '../../../systems/program.ts';
 import { clientOf } from '../../../systems/programs/kit/client.ts';
 import { errorText } from '../../../systems/programs/kit/outcome.ts';
-import { within } from '../../../systems/programs/wire/within.ts';
+import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import { importedAt, shownSystem } from '../../hosts/system.ts';
 import { userError } from '../user-code.ts';
 import { FunctionAdapter, type ClientOptions } from './function-client.ts';
-import { nonJsonPart } from './results.ts';
+import { describeNonJsonPart } from './results.ts';
 
 export type CreateClient = (env: ClientEnv, config: SystemConfig) => Client;
 type ModuleExports = { readonly [name: string]: unknown };
@@ -26,7 +26,7 @@ export async function loadClientModule(
   options: ClientOptions,
 ): Promise<CreateClient> {
   const subject = `the client module ${shownSystem(path)}`;
-  const named = await within(IMPORT_TIMEOUT_S * 1000, importedAt(path, 'client'));
+  const named = await withTimeout(IMPORT_TIMEOUT_S * 1000, importedAt(path, 'client'));
   if (named === undefined)
     throw new SetupError(`${subject} did not finish loading within ${IMPORT_TIMEOUT_S} s`);
   // The default export covers CommonJS modules, and `delete`, which cannot name a function.
@@ -64,7 +64,7 @@ function guardClient(subject: string, env: ClientEnv, create: () => unknown): Cl
   return {
     invoke(invocation, timeout, done) {
       const complete = (given: unknown): void => {
-        const problem = problemWith(given);
+        const problem = completionProblem(given);
         if (problem === undefined) return done(withErrorText(given as Completion));
         const answer = inspect(given, {
           depth: 1,
@@ -79,7 +79,7 @@ function guardClient(subject: string, env: ClientEnv, create: () => unknown): Cl
       returned.then(
         // An async `invoke()` may return its completion. If the callback was also called, the second completion is
         // ignored.
-        (value: unknown) => problemWith(value) === undefined && complete(value),
+        (value: unknown) => completionProblem(value) === undefined && complete(value),
         (error: unknown) => env.abort?.(userError(`invoke() of ${subject}`, error)),
       );
     },
@@ -87,12 +87,12 @@ function guardClient(subject: string, env: ClientEnv, create: () => unknown): Cl
   };
 }
 
-function problemWith(completion: unknown): string | undefined {
+function completionProblem(completion: unknown): string | undefined {
   const { type, value, node } = (completion ?? {}) as ModuleExports;
   if (type !== 'ok' && type !== 'fail' && type !== 'info') return "expected { type: 'ok' | 'fail' | 'info' }";
   if (node !== undefined && node !== null && typeof node !== 'string')
     return '`node` must be the name of a node';
-  const part = nonJsonPart(value);
+  const part = describeNonJsonPart(value);
   return part && `\`value\` contains ${part}, which is not a JSON value`;
 }
 

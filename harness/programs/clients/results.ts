@@ -11,7 +11,7 @@ export function hasNoResult({ f, object }: Invocation): boolean {
 const MAX_DEPTH = 100;
 
 /** Describes the first part of a value that JSON cannot represent, such as `a Buffer`; undefined if there is none. */
-export function nonJsonPart(value: unknown, depth = 0): string | undefined {
+export function describeNonJsonPart(value: unknown, depth = 0): string | undefined {
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : String(value);
   if (['bigint', 'function', 'symbol'].includes(typeof value)) return `a ${typeof value}`;
   if (typeof value !== 'object' || value === null) return undefined;
@@ -22,7 +22,7 @@ export function nonJsonPart(value: unknown, depth = 0): string | undefined {
   if (isBinary || !['[object Object]', '[object Array]'].includes(Object.prototype.toString.call(value)))
     return `an instance of ${value.constructor.name}`;
   for (const member of Object.values(value)) {
-    const part = nonJsonPart(member, depth + 1);
+    const part = describeNonJsonPart(member, depth + 1);
     if (part !== undefined) return part;
   }
   return undefined;

@@ -31,7 +31,7 @@ const KINDS = {
   'an integer': (value) => (integerOf(value) === undefined ? undefined : value),
   'the sum, an integer': (value) => (Number.isInteger(value) ? value : undefined),
   'the same steps, reads filled in': (value, asked) =>
-    areStepsOf(value ?? [], asked) ? (value ?? []) : undefined,
+    matchesInvokedSteps(value ?? [], asked) ? (value ?? []) : undefined,
   '{ "KEY": OFFSET }': (value) =>
     mapOf(value, (offset) => offset === null || integerOf(offset) !== undefined),
   '{ "KEY": [[OFFSET, MESSAGE], …] }': (value) => mapOf(value, (pairs) => pairsOf(pairs) !== undefined),
@@ -58,7 +58,7 @@ export function keyNumber(key = ''): string | number {
   return number === undefined ? key : Number(number);
 }
 
-const with_ =
+const bodyWithValue =
   (type: string, member: string) =>
   ({ value = null }: Invocation): MessageBody => ({ type, [member]: value });
 
@@ -69,7 +69,7 @@ const readRequest = (member: string, kind: ExpectedResult['kind']): Request => (
 });
 
 /** Returns whether `given` repeats the steps of the transaction, apart from the results of reads. */
-function areStepsOf(given: Json, { value }: Invocation): boolean {
+function matchesInvokedSteps(given: Json, { value }: Invocation): boolean {
   const asked = value as readonly (readonly Json[])[];
   return (
     isList(given) &&
@@ -84,17 +84,17 @@ function areStepsOf(given: Json, { value }: Invocation): boolean {
 }
 
 export const REQUESTS: { readonly [word: string]: Request } = {
-  echo: { body: with_('echo', 'echo'), answer: { member: 'echo', kind: 'any JSON' }, isRead: true },
+  echo: { body: bodyWithValue('echo', 'echo'), answer: { member: 'echo', kind: 'any JSON' }, isRead: true },
   generate: {
     body: () => ({ type: 'generate' }),
     answer: { member: 'id', kind: 'any JSON but null' },
     isRead: true,
   },
-  broadcast: { body: with_('broadcast', 'message') },
+  broadcast: { body: bodyWithValue('broadcast', 'message') },
   'read-messages': readRequest('messages', 'a list'),
-  'add-element': { body: with_('add', 'element') },
+  'add-element': { body: bodyWithValue('add', 'element') },
   'read-elements': readRequest('value', 'a list'),
-  'add-delta': { body: with_('add', 'delta') },
+  'add-delta': { body: bodyWithValue('add', 'delta') },
   'read-sum': readRequest('value', 'the sum, an integer'),
   'read-key': {
     body: (invocation) => ({ type: 'read', key: keyNumber(invocation.key) }),

@@ -31,10 +31,13 @@ export function longTable(
 ): Content {
   if (rows.length <= limit + 2) return table(columns, rows);
   const rest = rows.slice(limit);
-  return [table(columns, rows.slice(0, limit)), folded(`${count(rest.length)} more`, table(columns, rest))];
+  return [
+    table(columns, rows.slice(0, limit)),
+    collapsible(`${count(rest.length)} more`, table(columns, rest)),
+  ];
 }
 
-export function folded(summary: Content, body: Content): Markup {
+export function collapsible(summary: Content, body: Content): Markup {
   return markup`<details><summary>${summary}</summary>${body}</details>`;
 }
 
@@ -46,7 +49,7 @@ export function code(text: string): Markup {
   return markup`<code>${text}</code>`;
 }
 
-export function block(lines: readonly string[]): Markup {
+export function codeBlock(lines: readonly string[]): Markup {
   return markup`<pre>${lines.join('\n')}</pre>`;
 }
 
@@ -60,7 +63,7 @@ export function copyable(text: string, purpose: string): Markup {
   return markup`<div class="copyable"><span class="purpose">${purpose}</span><code>${text}</code><button data-copy>Copy</button></div>`;
 }
 
-export function command(line: string, purpose: string): Markup {
+export function copyableCommand(line: string, purpose: string): Markup {
   return copyable(typeable(line), purpose);
 }
 
@@ -70,19 +73,19 @@ export function callout(tone: Tone, title: string | undefined, sentences: readon
 }
 
 /** Shows `part of whole` with a bar. */
-export function ratio(part: number, whole: number, tone: Tone = 'neutral'): Markup {
+export function ratioBar(part: number, whole: number, tone: Tone = 'neutral'): Markup {
   const width = whole === 0 || part === 0 ? 0 : Math.max(2, (100 * part) / whole);
   const bar = markup`<svg aria-hidden="true"><rect width="${width.toFixed(1)}%" height="100%"></rect></svg>`;
   return markup`<span class="ratio ${tone}">${bar}${count(part)} of ${count(whole)}</span>`;
 }
 
 /** The frame of a chart, which `page/line-chart.ts` fills. */
-export function chart(id: string, title: string): Markup {
+export function chartFrame(id: string, title: string): Markup {
   return markup`<figure class="chart" id="${id}" tabindex="0" aria-label="${title}; the arrow keys select a point"><figcaption>${title}</figcaption></figure>`;
 }
 
 /** Formats a time for a page, such as `2026-11-25 23:44:26`. */
-export function utc(date: Date): string {
+export function formatUtc(date: Date): string {
   return date.toISOString().slice(0, 19).replace('T', ' ');
 }
 

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { compiledFile } from '../../built.ts';
-import { version } from '../../runner/environment.ts';
+import { packageVersion } from '../../runner/environment.ts';
 import type { ScriptData } from '../page/data.ts';
 import { Markup, markup, type Content } from './markup.ts';
 
@@ -73,7 +73,7 @@ ${links.length > 2 && markup`<nav aria-label="Sections"><div class="column">${li
 <main class="column">
 ${lead}
 ${sections.map(({ id, title, body }) => markup`<section id="${id}"><h2>${title}</h2>${body}</section>\n`)}</main>
-<footer class="column">Faultline ${version()}</footer>
+<footer class="column">Faultline ${packageVersion()}</footer>
 <script type="application/json" id="data">${scriptJson(data)}</script>
 <script type="module">${new Markup(script)}</script>
 </body>

@@ -15,21 +15,21 @@ export type Content = Markup | string | number | false | null | undefined | read
 
 /** A template tag. Values may stand in text and in quoted attributes. */
 export function markup(parts: TemplateStringsArray, ...values: readonly Content[]): Markup {
-  return new Markup(parts.map((part, index) => part + render(values[index])).join(''));
+  return new Markup(parts.map((part, index) => part + renderContent(values[index])).join(''));
 }
 
 export function joinContent(items: readonly Content[], separator: Content): Content {
   return items.map((item, index) => (index === 0 ? item : [separator, item]));
 }
 
-function render(content: Content): string {
+function renderContent(content: Content): string {
   if (content instanceof Markup) return content.html;
   if (content === false || content === null || content === undefined) return '';
-  if (typeof content === 'object') return content.map(render).join('');
-  return printable(String(content)).replaceAll(/[&<>"']/g, (character) => ENTITIES[character]!);
+  if (typeof content === 'object') return content.map(renderContent).join('');
+  return printable(String(content)).replaceAll(/[&<>"']/g, (character) => HTML_ENTITIES[character]!);
 }
 
-const ENTITIES: { readonly [character: string]: string } = {
+const HTML_ENTITIES: { readonly [character: string]: string } = {
   '&': '&amp;',
   '<': '&lt;',
   '>': '&gt;',

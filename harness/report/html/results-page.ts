@@ -1,7 +1,7 @@
 /** The page that lists the runs and campaigns of a results folder. `page/filter.ts` filters its rows. */
 import { count } from '../../words/text.ts';
 import { truncateText } from '../counterexample.ts';
-import { code, link, narrowColumn, numberColumn, table, utc } from './components.ts';
+import { code, link, narrowColumn, numberColumn, table, formatUtc } from './components.ts';
 import { badge, pageHtml, type Section, type Status } from './document.ts';
 import { joinContent, markup, type Content, type Markup } from './markup.ts';
 
@@ -28,7 +28,7 @@ export function resultsPageHtml(
 ): string {
   const rows = [...campaigns, ...runs];
   const filters = markup`<div class="controls filters"><input type="search" name="q" data-filter aria-label="Filter" placeholder="Filter by plan, seed or finding">
-${choice('Result', rows, ({ status }) => status.text)}${choice('Host', rows, ({ host }) => host)}<span id="filter-count" class="soft" aria-live="polite"></span></div>`;
+${columnFilter('Result', rows, ({ status }) => status.text)}${columnFilter('Host', rows, ({ host }) => host)}<span id="filter-count" class="soft" aria-live="polite"></span></div>`;
   const empty = markup`<section><p>No runs yet. Run a plan, and reload this page.</p></section>`;
   return pageHtml({
     kind: 'All results',
@@ -43,7 +43,7 @@ ${choice('Result', rows, ({ status }) => status.text)}${choice('Host', rows, ({ 
   });
 }
 
-function choice(
+function columnFilter(
   column: string,
   rows: readonly ResultRow[],
   valueOf: (row: ResultRow) => string | undefined,
@@ -61,7 +61,7 @@ function listSection(kind: string, unit: string, rows: readonly ResultRow[]): Se
     findingList(findings),
     host,
     size !== undefined && count(size),
-    started && utc(started),
+    started && formatUtc(started),
     link(files, 'Browse'),
   ]);
   const columns = [

@@ -15,7 +15,7 @@ import {
   hasBrowser,
   hasColour,
   HOSTILE_MARKUP,
-  PHONE,
+  PHONE_CONTEXT,
   useBrowser,
 } from '../testing/browser.ts';
 import { runExample } from '../testing/examples.ts';
@@ -32,7 +32,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
   }
 
   test('the run page shows markup in run data as text, and fits a phone in dark mode', async () => {
-    const page = await open(runExample(HOSTILE_MARKUP), PHONE);
+    const page = await open(runExample(HOSTILE_MARKUP), PHONE_CONTEXT);
     await page.locator('#timeline .bar').first().press('Enter');
     await page.locator('#rate').press('Home');
     await expectOnlyText(page);

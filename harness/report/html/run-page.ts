@@ -4,10 +4,10 @@ import { count } from '../../words/text.ts';
 import { isMeasurement } from '../measurement.ts';
 import type { Diagram, RunData, TransactionProof, Verdict } from '../page/data.ts';
 import {
-  block,
+  codeBlock,
   callout,
-  chart,
-  command,
+  chartFrame,
+  copyableCommand,
   longTable,
   narrowColumn,
   note,
@@ -53,13 +53,13 @@ export function runPageHtml(run: RunPage): string {
     lead: explanation && callout(status.tone, explanation.pattern, explanation.sentences),
     sections: [
       checksSection(run),
-      run.stacks?.length ? { id: 'stacks', title: 'Stacks', body: block(run.stacks) } : undefined,
+      run.stacks?.length ? { id: 'stacks', title: 'Stacks', body: codeBlock(run.stacks) } : undefined,
       run.commands.length === 0
         ? undefined
         : {
             id: 'commands',
             title: 'Commands',
-            body: run.commands.map(({ line, purpose }) => command(line, purpose)),
+            body: run.commands.map(({ line, purpose }) => copyableCommand(line, purpose)),
           },
       why && whySection(why),
       counterexample === null ? undefined : counterexampleSection(counterexample),
@@ -110,8 +110,8 @@ function chartsSection({ series, logs }: RunPage): Section | undefined {
     label: 'Charts',
     body: [
       note([hint, logs !== null && ' Click to see the logs at that time.']),
-      chart('rate', 'Operations per second'),
-      chart('latency', 'Latency in ms'),
+      chartFrame('rate', 'Operations per second'),
+      chartFrame('latency', 'Latency in ms'),
     ],
   };
 }
@@ -135,6 +135,6 @@ function planSection({ planText, environment = {} }: RunPage): Section | undefin
   const facts = Object.entries(environment).map(
     ([name, value]) => markup`<div><dt>${name}</dt><dd>${value}</dd></div>`,
   );
-  const body = markup`${block(planText.split(/\r?\n/))}<h3>Environment</h3><dl class="facts">${facts}</dl>`;
+  const body = markup`${codeBlock(planText.split(/\r?\n/))}<h3>Environment</h3><dl class="facts">${facts}</dl>`;
   return { id: 'plan', title: 'Plan', body };
 }

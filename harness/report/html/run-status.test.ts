@@ -11,7 +11,7 @@ test.each([
   ['valid', 'invalid', false, [], 'valid, expected invalid', 'invalid'],
   ['valid', 'valid', true, [], 'valid', 'valid'],
 ] as const)(
-  'a run that is %s and expected %s (met: %s) is red only if it fails the command',
+  'the page of a run with the verdict %s that expected %s (met: %s) is red only if the command fails',
   (verdict, expected, met, findings, text, tone) => {
     expect(runStatus({ verdict, expect: expected, met, findings: [...findings] })).toEqual({ text, tone });
   },

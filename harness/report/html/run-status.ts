@@ -1,5 +1,5 @@
 /** The label and colour of a run's verdict. Red is reserved for a result that fails the command. */
-import { hasOnlyKnown, type RunVerdict } from '../../store/verdict.ts';
+import { hasOnlyKnownFindings, type RunVerdict } from '../../store/verdict.ts';
 import type { Status } from './document.ts';
 
 export function runStatus(run: Pick<RunVerdict, 'verdict' | 'expect' | 'met' | 'findings'>): Status {
@@ -7,7 +7,7 @@ export function runStatus(run: Pick<RunVerdict, 'verdict' | 'expect' | 'met' | '
   if (verdict === 'unknown') return { text: met ? 'unknown, allowed' : 'unknown', tone: 'unknown' };
   if (verdict === 'valid')
     return met ? { text: 'valid', tone: 'valid' } : { text: 'valid, expected invalid', tone: 'invalid' };
-  if (hasOnlyKnown(run)) return { text: 'known violation', tone: met ? 'expected' : 'unknown' };
+  if (hasOnlyKnownFindings(run)) return { text: 'known violation', tone: met ? 'expected' : 'unknown' };
   if (met) return { text: 'expected violation', tone: 'expected' };
   return { text: expect === 'invalid' ? 'invalid, another finding' : 'invalid', tone: 'invalid' };
 }

@@ -11,12 +11,21 @@ import {
 } from '../../store/why.ts';
 import { count, plural } from '../../words/text.ts';
 import type { WhyChart } from '../page/data.ts';
-import { chart, code, folded, longTable, narrowColumn, note, numberColumn, ratio } from './components.ts';
+import {
+  chartFrame,
+  code,
+  collapsible,
+  longTable,
+  narrowColumn,
+  note,
+  numberColumn,
+  ratioBar,
+} from './components.ts';
 import { badge, type Section, type Status } from './document.ts';
 import { markup, type Content } from './markup.ts';
 
 const MAX_ROWS = 10;
-const CONCLUSIONS: { readonly [conclusion in WhyFactor['conclusion']]: Status } = {
+const STATUS_BY_CONCLUSION: { readonly [conclusion in WhyFactor['conclusion']]: Status } = {
   necessary: { text: 'necessary', tone: 'invalid' },
   undecided: { text: 'undecided', tone: 'unknown' },
   unnecessary: { text: 'not necessary', tone: 'neutral' },
@@ -62,7 +71,7 @@ function timelineContent(timeline: WhyTimeline, id: string): Content {
   ];
   return [
     markup`<h3>When the failure became inevitable</h3>`,
-    chart(id, 'Share of runs that failed, by the time at which they branched'),
+    chartFrame(id, 'Share of runs that failed, by the time at which they branched'),
     note(method),
     interval === null
       ? markup`<p>The runs show no interval in which the failure became inevitable.</p>`
@@ -86,7 +95,7 @@ function spanContent(
     );
   return [
     markup`<p><b>The failure became ${change} between ${preciseMoment(from.at)} and ${preciseMoment(to.at)}.</b> Of the runs that branched at the first time, ${from.failed} of ${from.runs} failed; at the second, ${to.failed} of ${to.runs}.</p>`,
-    preceding.length > 0 && folded('The events just before', list('Event', preceding)),
+    preceding.length > 0 && collapsible('The events just before', list('Event', preceding)),
     events.length > 0
       ? list('Event in the interval', events)
       : note('The run recorded no event in that interval.'),
@@ -98,7 +107,7 @@ function spanContent(
 const preciseMoment = (ms: number): string => `${(ms / 1000).toFixed(ms < 100 ? 6 : 4)} s`;
 
 function factorsContent(factors: readonly WhyFactor[]): Content {
-  const order = Object.keys(CONCLUSIONS);
+  const order = Object.keys(STATUS_BY_CONCLUSION);
   const untested = factors.filter((factor) => factor.with.runs + factor.without.runs === 0);
   const rows = factors
     .filter((factor) => !untested.includes(factor))
@@ -106,9 +115,9 @@ function factorsContent(factors: readonly WhyFactor[]): Content {
     .map((factor) => [
       factor.kind,
       factor.name,
-      badge(CONCLUSIONS[factor.conclusion]),
+      badge(STATUS_BY_CONCLUSION[factor.conclusion]),
       ...[factor.with, factor.without].map(({ failed, runs }) =>
-        runs === 0 ? note('no runs') : ratio(failed, runs, 'invalid'),
+        runs === 0 ? note('no runs') : ratioBar(failed, runs, 'invalid'),
       ),
     ]);
   const counts = ['Conclusion', 'Failed with it', 'Failed without it'].map(narrowColumn);
@@ -117,7 +126,7 @@ function factorsContent(factors: readonly WhyFactor[]): Content {
     markup`<h3>What the failure needs</h3>`,
     rows.length > 0 && longTable(columns, rows, MAX_ROWS),
     untested.length > 0 &&
-      folded(
+      collapsible(
         `${plural(untested.length, 'factor')} not tested within the budget`,
         markup`<ul>${untested.map(({ name }) => markup`<li>${name}</li>`)}</ul>`,
       ),

@@ -1,5 +1,5 @@
 /** The parts that the timelines of the counterexample and the history share. */
-import { CHAR_WIDTH, truncateToWidth, onKeys, seconds, svg } from './dom.ts';
+import { CHAR_WIDTH, truncateToWidth, onKeys, seconds, svgElement } from './dom.ts';
 import type { Selection } from './log-view.ts';
 
 /** The width of the column that names the processes. */
@@ -59,13 +59,20 @@ export function bar({ id, text, node }: DrawnOperation, options: BarOptions): SV
   // A label beside its bar covers the bars of other operations.
   const length = shown.length * CHAR_WIDTH + 6;
   const backing = { class: 'backing', x: anchor === 'end' ? x + 3 - length : x - 3, width: length };
-  const group = svg(
+  const group = svgElement(
     'g',
     { class: `bar ${classes}`, role: 'button', 'data-id': id, ...(room && { tabindex: 0 }) },
-    svg('title', {}, details),
-    ...(x === inside.x ? [] : [svg('rect', { ...backing, y: y + 3, height: ROW_HEIGHT - 6 })]),
-    svg('rect', { class: 'body', x: left, y: y + 4, width: right - left, height: ROW_HEIGHT - 8, rx: 3 }),
-    svg('text', { x, y: y + 18, 'text-anchor': anchor }, shown),
+    svgElement('title', {}, details),
+    ...(x === inside.x ? [] : [svgElement('rect', { ...backing, y: y + 3, height: ROW_HEIGHT - 6 })]),
+    svgElement('rect', {
+      class: 'body',
+      x: left,
+      y: y + 4,
+      width: right - left,
+      height: ROW_HEIGHT - 8,
+      rx: 3,
+    }),
+    svgElement('text', { x, y: y + 18, 'text-anchor': anchor }, shown),
   );
   group.addEventListener('click', onSelect);
   onKeys(group, { Enter: onSelect, ' ': onSelect });
@@ -94,22 +101,26 @@ export function markSelected(frame: HTMLElement, id: number | undefined): void {
 
 export function processLabels(processes: readonly string[]): SVGElement[] {
   return processes.map((process, row) =>
-    svg('text', { class: 'label', x: 8, y: row * ROW_HEIGHT + 18 }, `process ${process}`),
+    svgElement('text', { class: 'label', x: 8, y: row * ROW_HEIGHT + 18 }, `process ${process}`),
   );
 }
 
-export interface Tick {
+export interface AxisTick {
   readonly x: number;
   readonly text: string;
 }
 
-export function axisLabels(ticks: readonly Tick[], width: number): SVGElement {
+export function axisLabels(ticks: readonly AxisTick[], width: number): SVGElement {
   const labels = ticks.map(({ x, text }) =>
-    svg('text', { class: 'label tick', x, y: 15, 'text-anchor': x > width - 36 ? 'end' : 'middle' }, text),
+    svgElement(
+      'text',
+      { class: 'label tick', x, y: 15, 'text-anchor': x > width - 36 ? 'end' : 'middle' },
+      text,
+    ),
   );
-  return svg('svg', { width, height: AXIS_HEIGHT }, ...labels);
+  return svgElement('svg', { width, height: AXIS_HEIGHT }, ...labels);
 }
 
-export function gridLines(ticks: readonly Tick[], height: number): SVGElement[] {
-  return ticks.map(({ x }) => svg('line', { class: 'grid', x1: x, x2: x, y1: 0, y2: height }));
+export function gridLines(ticks: readonly AxisTick[], height: number): SVGElement[] {
+  return ticks.map(({ x }) => svgElement('line', { class: 'grid', x1: x, x2: x, y1: 0, y2: height }));
 }

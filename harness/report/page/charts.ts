@@ -2,7 +2,7 @@
 import type { Bucket, GrowthChart, RunData, WhyChart } from './data.ts';
 import { seconds } from './dom.ts';
 import { faultBand, faultText } from './fault-band.ts';
-import { formatNumber, lineChart, type Line } from './line-chart.ts';
+import { formatNumber, lineChart, type ChartLine } from './line-chart.ts';
 import type { OnSelect } from './log-view.ts';
 import { tickSeconds } from './ticks.ts';
 
@@ -18,7 +18,7 @@ export function performanceCharts(
     const each = buckets.map((bucket, index) => of(bucket, (x[index + 1]! - x[index]!) / 1000));
     return [...each, each.at(-1)!];
   };
-  const draw = (id: string, unit: string, lines: readonly Line[]): void =>
+  const draw = (id: string, unit: string, lines: readonly ChartLine[]): void =>
     lineChart(id, {
       x,
       lines,
@@ -102,7 +102,7 @@ export function whyChart({ id, points, end, interval }: WhyChart, run: RunData |
   });
 }
 
-const GROWTH_STYLES: readonly Pick<Line, 'colour' | 'dash'>[] = [
+const GROWTH_STYLES: readonly Pick<ChartLine, 'colour' | 'dash'>[] = [
   { colour: 'accent' },
   { colour: 'valid', dash: [6, 3] },
   { colour: 'violet', dash: [2, 3] },

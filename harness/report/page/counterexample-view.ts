@@ -9,11 +9,11 @@ import {
   processLabels,
   ROW_HEIGHT,
   selectionOf,
-  type Tick,
+  type AxisTick,
 } from './bars.ts';
-import type { Counterexample, FaultWindow, Operation, Step } from './data.ts';
-import { byId, element, onKeys, onResize, svg } from './dom.ts';
-import { faultBand, faultShades, type Axis } from './fault-band.ts';
+import type { Counterexample, FaultWindow, Operation, OrderStep } from './data.ts';
+import { byId, element, onKeys, onResize, svgElement } from './dom.ts';
+import { faultBand, faultShades, type TimeAxis } from './fault-band.ts';
 import type { OnSelect } from './log-view.ts';
 import { ticks, tickSeconds } from './ticks.ts';
 
@@ -68,7 +68,7 @@ export class CounterexampleView {
     this.#draw();
   }
 
-  get #steps(): readonly Step[] {
+  get #steps(): readonly OrderStep[] {
     return this.#counterexample.orders[Number(this.#orders.value)]?.steps ?? [];
   }
 
@@ -83,7 +83,7 @@ export class CounterexampleView {
   }
 
   /** Unless the axis is to scale, events are evenly spaced, which separates operations that are microseconds apart. */
-  #axis(width: number): Axis {
+  #timeAxis(width: number): TimeAxis {
     const times = this.#times;
     const [from, until] = [times[0]!, times.at(-1)!];
     const fraction = (ms: number): number => {
@@ -97,8 +97,8 @@ export class CounterexampleView {
     return { from, until, x: (ms) => LABEL_WIDTH + 32 + fraction(ms) * (width - LABEL_WIDTH - 80) };
   }
 
-  #ticks({ from, until, x }: Axis, width: number): readonly Tick[] {
-    const shown: Tick[] = [];
+  #axisTicks({ from, until, x }: TimeAxis, width: number): readonly AxisTick[] {
+    const shown: AxisTick[] = [];
     for (const time of this.#toScale.checked ? ticks(from, until, width / TICK_WIDTH) : this.#times)
       if (x(time) >= (shown.at(-1)?.x ?? -Infinity) + 0.8 * TICK_WIDTH)
         shown.push({ x: x(time), text: tickSeconds(Number(time.toFixed(3))) });
@@ -110,25 +110,31 @@ export class CounterexampleView {
     const width =
       Math.max(LABEL_WIDTH + 80 + MIN_EVENT_WIDTH * (this.#times.length - 1), this.#frame.clientWidth) *
       this.#zoom;
-    const axis = this.#axis(width);
-    const shownTicks = this.#ticks(axis, width);
+    const axis = this.#timeAxis(width);
+    const shownTicks = this.#axisTicks(axis, width);
     const processes = [...new Set(operations.map(({ process }) => process))];
     const height = processes.length * ROW_HEIGHT + 4;
     const placed = this.#steps.slice(1, this.#step + 1).map(({ operation }) => operation!);
-    const picture = svg(
+    const picture = svgElement(
       'svg',
       { class: 'rows', width, height, 'aria-label': 'Operations of the counterexample' },
       faultShades(this.#faults, axis, height),
       ...gridLines(shownTicks, height),
       ...processLabels(processes),
-      ...operations.map((each) => this.#bar(each, processes.indexOf(each.process), axis, width, placed)),
+      ...operations.map((each) => this.#drawBar(each, processes.indexOf(each.process), axis, width, placed)),
     );
     this.#frame.replaceChildren(axisLabels(shownTicks, width), faultBand(this.#faults, axis, width), picture);
     markSelected(this.#frame, this.#selected);
-    this.#explain(placed.length);
+    this.#explainStep(placed.length);
   }
 
-  #bar(operation: Operation, row: number, { x }: Axis, width: number, placed: readonly number[]): SVGElement {
+  #drawBar(
+    operation: Operation,
+    row: number,
+    { x }: TimeAxis,
+    width: number,
+    placed: readonly number[],
+  ): SVGElement {
     const { id, process, from, until } = operation;
     const { operations, blocked } = this.#counterexample;
     const siblings = operations.filter((other) => other.process === process);
@@ -151,7 +157,7 @@ export class CounterexampleView {
     });
   }
 
-  #explain(placed: number): void {
+  #explainStep(placed: number): void {
     const step = this.#steps[this.#step];
     if (step === undefined) return;
     const { operations } = this.#counterexample;

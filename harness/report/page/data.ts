@@ -113,7 +113,7 @@ export interface Counterexample {
   /** The counterexample's operations, in invocation order. */
   readonly operations: readonly Operation[];
   /** Possible linearizations of the operations before the blocked one. */
-  readonly orders: readonly Order[];
+  readonly orders: readonly LinearizationOrder[];
 }
 
 export interface Operation {
@@ -131,11 +131,11 @@ export interface Operation {
 }
 
 /** A linearization. The first step is the initial state. */
-export interface Order {
-  readonly steps: readonly Step[];
+export interface LinearizationOrder {
+  readonly steps: readonly OrderStep[];
 }
 
-export interface Step {
+export interface OrderStep {
   /** The operation applied in this step. Undefined in the first step. */
   readonly operation?: number;
   readonly state: string;

@@ -11,7 +11,7 @@ export function element(name: string, attributes: Attributes = {}, ...children: 
   return fillElement(document.createElement(name), attributes, children);
 }
 
-export function svg(name: string, attributes: Attributes = {}, ...children: Children): SVGElement {
+export function svgElement(name: string, attributes: Attributes = {}, ...children: Children): SVGElement {
   return fillElement(document.createElementNS(SVG_NAMESPACE, name), attributes, children);
 }
 
@@ -23,7 +23,7 @@ function fillElement<T extends Element>(target: T, attributes: Attributes, child
 
 export const byId = <T extends HTMLElement = HTMLElement>(id: string): T => document.getElementById(id) as T;
 
-export const all = <T extends HTMLElement = HTMLElement>(selector: string): T[] => [
+export const queryAll = <T extends HTMLElement = HTMLElement>(selector: string): T[] => [
   ...document.querySelectorAll<T>(selector),
 ];
 

@@ -1,16 +1,16 @@
 /** Draws faults as labelled lines above a timeline or chart. */
 import type { FaultWindow, Interval } from './data.ts';
-import { CHAR_WIDTH, truncateToWidth, seconds, svg } from './dom.ts';
+import { CHAR_WIDTH, truncateToWidth, seconds, svgElement } from './dom.ts';
 
 const ROW_HEIGHT = 22;
 const MAX_ROWS = 5;
 
 /** The visible period, and the x coordinate of a time within it. */
-export interface Axis extends Interval {
+export interface TimeAxis extends Interval {
   readonly x: (ms: number) => number;
 }
 
-interface Bar {
+interface FaultBar {
   readonly fault: FaultWindow;
   readonly left: number;
   readonly right: number;
@@ -21,24 +21,24 @@ export function faultText({ name, about }: FaultWindow): string {
 }
 
 /** Returns a shaded rectangle for each visible fault. */
-export function faultShades(faults: readonly FaultWindow[], axis: Axis, height: number): SVGElement {
+export function faultShades(faults: readonly FaultWindow[], axis: TimeAxis, height: number): SVGElement {
   const shades = barsOf(faults, axis).map(({ left, right }) =>
-    svg('rect', { x: left, width: right - left, height }),
+    svgElement('rect', { x: left, width: right - left, height }),
   );
-  return svg('g', { class: 'shades' }, ...shades);
+  return svgElement('g', { class: 'shades' }, ...shades);
 }
 
 /**
  * A label may extend beyond its bar. If the labels need too many rows, only the faults' names are shown, and if those
  * do too, a label gets the room up to the next bar.
  */
-export function faultBand(faults: readonly FaultWindow[], axis: Axis, width: number): SVGElement {
+export function faultBand(faults: readonly FaultWindow[], axis: TimeAxis, width: number): SVGElement {
   const bars = barsOf(faults, axis);
   const layouts = [faultText, ({ name }: FaultWindow) => name, () => ''].map((label) =>
     rowsOf(bars, label, width),
   );
   const rows = layouts.find(({ length }) => length <= MAX_ROWS) ?? layouts.at(-1)!;
-  const band = svg('svg', {
+  const band = svgElement('svg', {
     class: 'fault-band',
     width,
     height: rows.length * ROW_HEIGHT,
@@ -49,19 +49,19 @@ export function faultBand(faults: readonly FaultWindow[], axis: Axis, width: num
       const room = (row[place + 1]?.start ?? width) - start - 2;
       const y = index * ROW_HEIGHT;
       band.append(
-        svg(
+        svgElement(
           'g',
           { class: 'fault' },
-          svg('title', {}, `${faultText(fault)}, ${seconds(fault.from)} to ${seconds(fault.until)}`),
-          svg('rect', { x: left, y: y + ROW_HEIGHT - 6, width: right - left, height: 4, rx: 1 }),
-          svg('text', { x: start, y: y + 12 }, truncateToWidth(faultText(fault), room)),
+          svgElement('title', {}, `${faultText(fault)}, ${seconds(fault.from)} to ${seconds(fault.until)}`),
+          svgElement('rect', { x: left, y: y + ROW_HEIGHT - 6, width: right - left, height: 4, rx: 1 }),
+          svgElement('text', { x: start, y: y + 12 }, truncateToWidth(faultText(fault), room)),
         ),
       );
     }
   return band;
 }
 
-function barsOf(faults: readonly FaultWindow[], { from, until, x }: Axis): readonly Bar[] {
+function barsOf(faults: readonly FaultWindow[], { from, until, x }: TimeAxis): readonly FaultBar[] {
   return faults
     .filter((fault) => fault.until >= from && fault.from <= until)
     .map((fault) => {
@@ -73,11 +73,11 @@ function barsOf(faults: readonly FaultWindow[], { from, until, x }: Axis): reado
 
 /** Puts each bar into the first row with room for it and its label, which spans `start` to `end`. */
 function rowsOf(
-  bars: readonly Bar[],
+  bars: readonly FaultBar[],
   label: (fault: FaultWindow) => string,
   width: number,
-): readonly (readonly (Bar & { readonly start: number })[])[] {
-  const rows: (Bar & { start: number; end: number })[][] = [];
+): readonly (readonly (FaultBar & { readonly start: number })[])[] {
+  const rows: (FaultBar & { start: number; end: number })[][] = [];
   for (const bar of bars) {
     const text = label(bar.fault);
     const length = text === '' ? 0 : Math.min(text.length, 40) * CHAR_WIDTH + 10;

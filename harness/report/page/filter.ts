@@ -1,10 +1,10 @@
 /** Filters the rows of the list of results. The address keeps the filter, so that it survives a reload. */
-import { all, byId } from './dom.ts';
+import { queryAll, byId } from './dom.ts';
 
 export function filterResults(): void {
-  const fields = all<HTMLInputElement | HTMLSelectElement>('[data-filter]');
+  const fields = queryAll<HTMLInputElement | HTMLSelectElement>('[data-filter]');
   if (fields.length === 0) return;
-  const rows = all<HTMLTableRowElement>('main tbody tr').map((row) => ({
+  const rows = queryAll<HTMLTableRowElement>('main tbody tr').map((row) => ({
     row,
     text: [...row.cells].map((cell) => cell.textContent.toLowerCase()).join(' '),
   }));
@@ -19,7 +19,7 @@ export function filterResults(): void {
   };
   const apply = (): void => {
     for (const each of rows) each.row.hidden = !fields.every((field) => matches(each, field));
-    for (const section of all('main section'))
+    for (const section of queryAll('main section'))
       section.hidden = section.querySelector('tbody tr:not([hidden])') === null;
     const shown = rows.filter(({ row }) => !row.hidden).length;
     byId('filter-count').textContent = shown === rows.length ? '' : `${shown} of ${rows.length} shown`;

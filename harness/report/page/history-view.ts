@@ -12,14 +12,14 @@ import {
   selectionOf,
 } from './bars.ts';
 import type { HistoryExcerpt, HistoryOperation, Interval, RunData } from './data.ts';
-import { all, byId, element, truncateToWidth, onKeys, onResize, svg } from './dom.ts';
-import { faultBand, faultShades, type Axis } from './fault-band.ts';
+import { queryAll, byId, element, truncateToWidth, onKeys, onResize, svgElement } from './dom.ts';
+import { faultBand, faultShades, type TimeAxis } from './fault-band.ts';
 import type { OnSelect } from './log-view.ts';
 import { onDrag, Viewport } from './viewport.ts';
 import { ticks, tickSeconds } from './ticks.ts';
 
 /** The number of operations that are visible at first on each side of a violation that names only one. */
-const NEIGHBORS = 8;
+const VISIBLE_NEIGHBOURS = 8;
 /** An operation of the violation is at least this wide, in px. */
 const MIN_INVOLVED_WIDTH = 10;
 
@@ -41,7 +41,7 @@ export class HistoryView {
     const distinct = new Map([...excerpt.operations, ...excerpt.involved].map((each) => [each.id, each]));
     this.#allOperations = [...distinct.values()].sort((a, b) => a.id - b.id);
     this.#focus = distinct.get(excerpt.focus)!;
-    this.#viewport = new Viewport(spanOf(this.#allOperations), excerpt.hasTimes ? 0.01 : 4, () =>
+    this.#viewport = new Viewport(intervalOf(this.#allOperations), excerpt.hasTimes ? 0.01 : 4, () =>
       this.#draw(),
     );
   }
@@ -56,11 +56,11 @@ export class HistoryView {
       Home: () => viewport.fit(this.#proofSpan()),
     };
     onKeys(this.#frame, actions);
-    for (const button of all('[data-history]'))
+    for (const button of queryAll('[data-history]'))
       button.addEventListener('click', actions[button.dataset['history']!]!);
-    for (const button of all('[data-operation]')) {
+    for (const button of queryAll('[data-operation]')) {
       const operation = this.#allOperations.find(({ id }) => id === Number(button.dataset['operation']))!;
-      button.addEventListener('click', () => this.#select(operation));
+      button.addEventListener('click', () => this.#selectOperation(operation));
     }
     const onWheel = (event: WheelEvent): void => {
       if (!event.ctrlKey) return;
@@ -87,14 +87,17 @@ export class HistoryView {
 
   #proofSpan(): Interval {
     const proof = this.#run.counterexample?.operations ?? this.#excerpt.involved;
-    if (proof.length > 1) return spanOf(proof);
+    if (proof.length > 1) return intervalOf(proof);
     const operations = this.#operations;
     const index = operations.indexOf(this.#focus);
-    const neighbors = operations.slice(Math.max(0, index - NEIGHBORS), index + NEIGHBORS + 1);
-    return spanOf([this.#focus, ...neighbors.map(({ from }) => ({ from, until: from }))]);
+    const neighbors = operations.slice(
+      Math.max(0, index - VISIBLE_NEIGHBOURS),
+      index + VISIBLE_NEIGHBOURS + 1,
+    );
+    return intervalOf([this.#focus, ...neighbors.map(({ from }) => ({ from, until: from }))]);
   }
 
-  #select(operation: HistoryOperation): void {
+  #selectOperation(operation: HistoryOperation): void {
     markSelected(this.#frame, (this.#selected = operation.id));
     byId('operations-readout').textContent = detailsOf(operation, this.#excerpt.hasTimes);
     this.#onSelect(selectionOf(operation));
@@ -118,15 +121,15 @@ export class HistoryView {
     const shownTicks = ticks(from, until, Math.max(3, this.#plotWidth / 100))
       .filter((tick) => tick >= 0 && (hasTimes || Number.isInteger(tick)))
       .map((tick) => ({ x: x(tick), text: hasTimes ? tickSeconds(tick) : `op ${tick}` }));
-    const picture = svg(
+    const picture = svgElement(
       'svg',
       { class: 'rows', width, height, 'aria-label': 'History around the violation' },
       faultShades(faults, axis, height),
       ...gridLines(shownTicks, height),
-      ...this.#omissions(axis, height),
+      ...this.#drawOmissions(axis, height),
       ...processLabels(processes),
       ...[...others, ...involved].map((each) =>
-        this.#bar(each, processes.indexOf(each.process), axis, involved),
+        this.#drawBar(each, processes.indexOf(each.process), axis, involved),
       ),
     );
     removeCoveredLabels(picture);
@@ -141,7 +144,7 @@ export class HistoryView {
   }
 
   /** Marks the periods for which the page has only the operations of the violation. */
-  #omissions({ from, until, x }: Axis, height: number): SVGElement[] {
+  #drawOmissions({ from, until, x }: TimeAxis, height: number): SVGElement[] {
     const { complete } = this.#excerpt;
     const periods = [
       [x(from), x(complete.from ?? from)],
@@ -150,19 +153,19 @@ export class HistoryView {
     return periods.flatMap(([left, right]) => {
       if (right <= left) return [];
       const text = truncateToWidth('other operations omitted', right - left - 12);
-      return svg(
+      return svgElement(
         'g',
         { class: 'omitted' },
-        svg('rect', { x: left, width: right - left, height }),
-        svg('text', { class: 'label', x: left + 6, y: height - 12 }, text),
+        svgElement('rect', { x: left, width: right - left, height }),
+        svgElement('text', { class: 'label', x: left + 6, y: height - 12 }, text),
       );
     });
   }
 
-  #bar(
+  #drawBar(
     operation: HistoryOperation,
     row: number,
-    axis: Axis,
+    axis: TimeAxis,
     involved: readonly HistoryOperation[],
   ): SVGElement {
     const { id, process, outcome, isInvolved } = operation;
@@ -183,12 +186,12 @@ export class HistoryView {
       classes: `outcome-${outcome}${isInvolved ? ' involved' : ''}`,
       ...(isInvolved && { room }),
       details: detailsOf(operation, this.#excerpt.hasTimes),
-      onSelect: () => this.#select(operation),
+      onSelect: () => this.#selectOperation(operation),
     });
   }
 }
 
-function spanOf(operations: readonly Pick<HistoryOperation, 'from' | 'until'>[]): Interval {
+function intervalOf(operations: readonly Pick<HistoryOperation, 'from' | 'until'>[]): Interval {
   const times = operations.flatMap(({ from, until }) => [from, until ?? from]);
   return { from: Math.min(...times), until: Math.max(...times) };
 }

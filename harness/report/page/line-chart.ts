@@ -2,9 +2,9 @@
 import uPlot from 'uplot';
 import type { Interval } from './data.ts';
 import { byId, element, onKeys, onResize } from './dom.ts';
-import type { Axis } from './fault-band.ts';
+import type { TimeAxis } from './fault-band.ts';
 
-export interface Line {
+export interface ChartLine {
   readonly name: string;
   /** The name of a colour of the stylesheet. */
   readonly colour: 'valid' | 'invalid' | 'unknown' | 'accent' | 'violet' | 'soft';
@@ -17,7 +17,7 @@ export interface Line {
 
 export interface ChartOptions {
   readonly x: readonly number[];
-  readonly lines: readonly Line[];
+  readonly lines: readonly ChartLine[];
   /** `steps` holds each value until the next x. `points` marks each value and connects the marks. */
   readonly shape: 'steps' | 'points';
   readonly formatX: (x: number) => string;
@@ -32,7 +32,7 @@ export interface ChartOptions {
   /** The name of the shading's colour. Defaults to that of faults. */
   readonly shadeColour?: string;
   /** Draws labels above the chart. */
-  readonly band?: (axis: Axis, width: number) => Element;
+  readonly band?: (axis: TimeAxis, width: number) => Element;
   readonly onSelect?: (index: number) => void;
   /** Charts with the same key share their cursor and their zoom. */
   readonly syncKey?: string;
@@ -40,10 +40,10 @@ export interface ChartOptions {
 
 const HEIGHT = 190;
 const FONT = '12px system-ui, sans-serif';
-const HINT = 'Point at the chart, or use the arrow keys, to see its values.';
+const USAGE_HINT = 'Point at the chart, or use the arrow keys, to see its values.';
 const INTEGER_STEPS = Array.from({ length: 10 }, (_, power) => [1, 2, 5].map((n) => n * 10 ** power)).flat();
 
-const colour = (name: string) => (): string =>
+const themeColour = (name: string) => (): string =>
   getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
 
 export function formatNumber(value: number): string {
@@ -55,18 +55,18 @@ export function lineChart(id: string, options: ChartOptions): void {
   const { x, lines, describe, onSelect, selectable = x.length } = options;
   const figure = byId(id);
   const [band, frame] = [element('div'), element('div')];
-  const readout = element('p', { class: 'note readout', 'aria-live': 'polite' }, HINT);
+  const readout = element('p', { class: 'note readout', 'aria-live': 'polite' }, USAGE_HINT);
   if (lines.length > 1) figure.firstElementChild!.append(legend(lines));
   figure.append(band, frame, readout);
   let selected: number | undefined;
   const size = () => ({ width: Math.max(240, frame.clientWidth), height: HEIGHT });
   const hooks: uPlot.Hooks.Arrays = {
-    drawClear: [(plot) => shade(plot, options.shaded ?? [], options.shadeColour ?? 'shade')],
+    drawClear: [(plot) => shadeIntervals(plot, options.shaded ?? [], options.shadeColour ?? 'shade')],
     draw: [(plot) => options.band && band.replaceChildren(options.band(axisOf(plot), plot.width))],
     setCursor: [
       ({ cursor: { left = -1, idx } }) => {
         selected = left < 0 || idx == null ? undefined : Math.min(idx, selectable - 1);
-        readout.textContent = selected === undefined ? HINT : describe(selected);
+        readout.textContent = selected === undefined ? USAGE_HINT : describe(selected);
       },
     ],
   };
@@ -99,8 +99,8 @@ function plotOptions(options: ChartOptions): Omit<uPlot.Options, 'width' | 'heig
   const { x, lines, shape, formatX, formatY = formatNumber, maxY, isCount, syncKey } = options;
   const axis = (format: (value: number) => string): uPlot.Axis => ({
     font: FONT,
-    stroke: colour('soft'),
-    grid: { stroke: colour('grid'), width: 1 },
+    stroke: themeColour('soft'),
+    grid: { stroke: themeColour('grid'), width: 1 },
     ticks: { show: false },
     values: (_, ticks) => ticks.map(format),
     ...(isCount && { incrs: INTEGER_STEPS }),
@@ -128,18 +128,18 @@ function plotOptions(options: ChartOptions): Omit<uPlot.Options, 'width' | 'heig
       {},
       ...lines.map(({ name, colour: stroke, dash, isScattered }): uPlot.Series => ({
         label: name,
-        stroke: colour(stroke),
+        stroke: themeColour(stroke),
         width: isScattered ? 0 : 2,
         spanGaps: shape === 'points',
         ...(dash && { dash: [...dash] }),
         ...(shape === 'steps' && { paths: uPlot.paths.stepped!({ align: 1, alignGaps: 1 }) }),
-        points: { show: shape === 'points', size: isScattered ? 4 : 7, fill: colour(stroke) },
+        points: { show: shape === 'points', size: isScattered ? 4 : 7, fill: themeColour(stroke) },
       })),
     ],
   };
 }
 
-function legend(lines: readonly Line[]): HTMLElement {
+function legend(lines: readonly ChartLine[]): HTMLElement {
   const keys = lines.map(({ name, colour, dash, isScattered }) =>
     element(
       'span',
@@ -152,13 +152,13 @@ function legend(lines: readonly Line[]): HTMLElement {
   return element('span', { class: 'legend end' }, ...keys);
 }
 
-function axisOf(plot: uPlot): Axis {
+function axisOf(plot: uPlot): TimeAxis {
   const { min, max } = plot.scales['x']!;
   const left = plot.bbox.left / uPlot.pxRatio;
   return { from: min ?? 0, until: max ?? 0, x: (value) => left + plot.valToPos(value, 'x') };
 }
 
-function shade(plot: uPlot, intervals: readonly Interval[], fill: string): void {
+function shadeIntervals(plot: uPlot, intervals: readonly Interval[], fill: string): void {
   const { ctx, bbox } = plot;
   const x = (value: number): number =>
     Math.max(bbox.left, Math.min(bbox.left + bbox.width, plot.valToPos(value, 'x', true)));
@@ -169,7 +169,7 @@ function shade(plot: uPlot, intervals: readonly Interval[], fill: string): void 
     if (until >= min && from <= max)
       path.rect(x(from), bbox.top, Math.max(3, x(until) - x(from)), bbox.height);
   ctx.save();
-  ctx.fillStyle = colour(fill)();
+  ctx.fillStyle = themeColour(fill)();
   ctx.fill(path);
   ctx.restore();
 }

@@ -1,6 +1,6 @@
 /** The merged logs of all nodes, with the faults. While something is selected, the panel stays at the bottom of the window. */
 import type { FaultWindow, NodeLogs } from './data.ts';
-import { all, byId, element, seconds } from './dom.ts';
+import { queryAll, byId, element, seconds } from './dom.ts';
 import { faultText } from './fault-band.ts';
 
 /** An operation or an interval of a chart. */
@@ -25,14 +25,14 @@ interface Row {
 }
 
 /** The number of rows that are rendered at first on each side of the selection's start, and added on request. */
-const PAGE = 200;
+const ROWS_PER_PAGE = 200;
 
 export class LogView {
   readonly #logs: NodeLogs;
   readonly #faults: readonly Row[];
   readonly #panel = byId('logs');
   readonly #frame = byId('log-lines');
-  readonly #boxes = all<HTMLInputElement>('input[data-node]');
+  readonly #boxes = queryAll<HTMLInputElement>('input[data-node]');
   #selection: Selection | undefined;
 
   constructor(logs: NodeLogs, faults: readonly FaultWindow[], initial: Selection | undefined) {
@@ -45,25 +45,25 @@ export class LogView {
     ]);
     this.#selection = initial;
     for (const box of this.#boxes) box.addEventListener('change', () => this.#draw());
-    byId('logs-close').addEventListener('click', () => this.#pin(false));
-    addEventListener('keydown', ({ key }) => key === 'Escape' && this.#pin(false));
+    byId('logs-close').addEventListener('click', () => this.#setPinned(false));
+    addEventListener('keydown', ({ key }) => key === 'Escape' && this.#setPinned(false));
     // A pinned panel is always in view, so a link to it would not scroll.
-    document.querySelector('a[href="#logs"]')?.addEventListener('click', () => this.#pin(false));
+    document.querySelector('a[href="#logs"]')?.addEventListener('click', () => this.#setPinned(false));
     this.#draw();
   }
 
   select(selection: Selection): void {
     this.#selection = selection;
-    this.#pin(true);
+    this.#setPinned(true);
     this.#draw();
   }
 
-  #pin(isPinned: boolean): void {
+  #setPinned(isPinned: boolean): void {
     this.#panel.classList.toggle('pinned', isPinned);
     byId('logs-close').hidden = !isPinned;
   }
 
-  #rows(): readonly Row[] {
+  #visibleRows(): readonly Row[] {
     const { lines, gaps } = this.#logs;
     const isShown = ({ node }: { readonly node: number }): boolean => this.#boxes[node]?.checked ?? true;
     const selection = this.#selection;
@@ -86,20 +86,20 @@ export class LogView {
   }
 
   #draw(): void {
-    const rows = this.#rows();
+    const rows = this.#visibleRows();
     const anchor = Math.max(
       0,
       rows.findIndex(({ kind }) => kind === 'boundary'),
     );
-    const first = Math.max(0, anchor - PAGE);
-    const rendered = rows.slice(first, anchor + PAGE).map((row) => this.#render(row));
+    const first = Math.max(0, anchor - ROWS_PER_PAGE);
+    const rendered = rows.slice(first, anchor + ROWS_PER_PAGE).map((row) => this.#render(row));
     this.#frame.replaceChildren(
       ...this.#showMoreButton(rows.slice(0, first), 'earlier'),
       ...(rendered.length === 0 ? [element('p', { class: 'note' }, 'No log lines.')] : rendered),
-      ...this.#showMoreButton(rows.slice(anchor + PAGE), 'later'),
+      ...this.#showMoreButton(rows.slice(anchor + ROWS_PER_PAGE), 'later'),
     );
     this.#frame.scrollTop = (rendered[anchor - first]?.offsetTop ?? 0) - this.#frame.clientHeight / 3;
-    byId('logs-title').replaceChildren(...this.#title(rows));
+    byId('logs-title').replaceChildren(...this.#titleNodes(rows));
   }
 
   /** Returns a button that renders the next page of `rows`, if there are any. */
@@ -110,18 +110,24 @@ export class LogView {
     button.addEventListener('click', () =>
       button.replaceWith(
         ...(side === 'earlier'
-          ? [...this.#showMoreButton(rows.slice(0, -PAGE), side), ...render(rows.slice(-PAGE))]
-          : [...render(rows.slice(0, PAGE)), ...this.#showMoreButton(rows.slice(PAGE), side)]),
+          ? [
+              ...this.#showMoreButton(rows.slice(0, -ROWS_PER_PAGE), side),
+              ...render(rows.slice(-ROWS_PER_PAGE)),
+            ]
+          : [
+              ...render(rows.slice(0, ROWS_PER_PAGE)),
+              ...this.#showMoreButton(rows.slice(ROWS_PER_PAGE), side),
+            ]),
       ),
     );
     return [button];
   }
 
-  #title(rows: readonly Row[]): (Node | string)[] {
+  #titleNodes(rows: readonly Row[]): (Node | string)[] {
     if (this.#selection === undefined) return [];
     const { name, text, node, from, until } = this.#selection;
-    const lines = rows.filter((row) => row.kind === 'line' && this.#isDuring(row)).length;
-    const isPartial = rows.some((row) => row.kind === 'gap' && this.#isDuring(row));
+    const lines = rows.filter((row) => row.kind === 'line' && this.#isInSelection(row)).length;
+    const isPartial = rows.some((row) => row.kind === 'gap' && this.#isInSelection(row));
     const amount = `${lines === 0 ? 'No' : lines} ${isPartial ? 'included ' : ''}line${lines === 1 ? '' : 's'}`;
     return [
       `${amount} during ${name}`,
@@ -130,7 +136,7 @@ export class LogView {
     ];
   }
 
-  #isDuring({ time }: Row): boolean {
+  #isInSelection({ time }: Row): boolean {
     const selection = this.#selection;
     return selection !== undefined && time >= selection.from && time <= (selection.until ?? Infinity);
   }
@@ -139,7 +145,7 @@ export class LogView {
     const { time, node, text, kind } = row;
     return element(
       'div',
-      { class: `log-${kind}${this.#isDuring(row) ? ' during' : ''}` },
+      { class: `log-${kind}${this.#isInSelection(row) ? ' during' : ''}` },
       element('span', { class: 'soft' }, kind === 'gap' ? '' : seconds(time)),
       element('b', { class: `node-${(node ?? 0) % 6}` }, node === undefined ? '' : this.#logs.nodes[node]!),
       element('span', {}, text),

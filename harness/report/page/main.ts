@@ -3,7 +3,7 @@ import { selectionOf } from './bars.ts';
 import { growthChart, performanceCharts, whyChart } from './charts.ts';
 import { CounterexampleView } from './counterexample-view.ts';
 import type { RunData, ScriptData } from './data.ts';
-import { all, byId } from './dom.ts';
+import { queryAll, byId } from './dom.ts';
 import { filterResults } from './filter.ts';
 import { HistoryView } from './history-view.ts';
 import { LogView, type OnSelect } from './log-view.ts';
@@ -24,7 +24,7 @@ function showRun(run: RunData): void {
 }
 
 /** Copies the text before the button. A page from plain HTTP has no clipboard, so the text is selected instead. */
-async function copy(button: HTMLElement): Promise<void> {
+async function copyToClipboard(button: HTMLElement): Promise<void> {
   const source = button.previousElementSibling!;
   try {
     await navigator.clipboard.writeText(source.textContent);
@@ -40,4 +40,5 @@ if (run !== undefined) showRun(run);
 for (const chart of why) whyChart(chart, run);
 for (const chart of growth) growthChart(chart);
 filterResults();
-for (const button of all('[data-copy]')) button.addEventListener('click', () => void copy(button));
+for (const button of queryAll('[data-copy]'))
+  button.addEventListener('click', () => void copyToClipboard(button));

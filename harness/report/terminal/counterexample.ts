@@ -70,7 +70,7 @@ export function counterexampleLines(
     ...(distinct.length > shown.length
       ? [chalk.dim(`  … ${count(distinct.length - shown.length)} earlier ones, in the verdict's JSON`)]
       : []),
-    ...table(shown, counterexample.blocked, columns),
+    ...operationTable(shown, counterexample.blocked, columns),
     ...(alike > 0 ? [chalk.dim(`  … and ${count(alike)} more like these, in the verdict's JSON`)] : []),
     // Omit the list of states on a small screen, where it would push the verdict out of view.
     ...(needed > 1 && rows >= ROWS_FOR_STATES
@@ -136,28 +136,32 @@ function isNeeded({ needed, outcome }: OperationDetails): boolean {
   return needed ?? outcome === 'known';
 }
 
-function table(operations: readonly OperationDetails[], blocked: number, columns: number): readonly string[] {
+function operationTable(
+  operations: readonly OperationDetails[],
+  blocked: number,
+  columns: number,
+): readonly string[] {
   const remark = columns < COLUMNS_FOR_REMARKS ? 'context' : 'context only';
   const rows = operations.map((op) => [
     op.invoke === blocked ? chalk.red('✗') : ' ',
     `op ${op.invoke}`,
     `process ${op.process}`,
     printableLine(elided(op.description)),
-    interval(op),
+    formatInterval(op),
     op.node === null ? '' : printableLine(op.node),
     isNeeded(op) ? '' : chalk.dim(remark),
   ]);
   const widths = rows.reduce<number[]>(
-    (widths, row) => row.map((cell, i) => Math.max(widths[i] ?? 0, visible(cell))),
+    (widths, row) => row.map((cell, i) => Math.max(widths[i] ?? 0, visibleLength(cell))),
     [],
   );
   return rows.map((row) =>
-    `  ${row.map((cell, i) => cell + ' '.repeat(widths[i]! - visible(cell))).join('  ')}`.trimEnd(),
+    `  ${row.map((cell, i) => cell + ' '.repeat(widths[i]! - visibleLength(cell))).join('  ')}`.trimEnd(),
   );
 }
 
 /** Formats an operation's start and end times, or returns '' if the history has no timestamps. */
-function interval({ invoked, complete, completed }: OperationDetails): string {
+function formatInterval({ invoked, complete, completed }: OperationDetails): string {
   if (invoked === 0 && completed === 0) return '';
   return `${seconds(invoked)} – ${completed === null || complete === null ? 'open' : seconds(completed)}`;
 }
@@ -165,6 +169,6 @@ function interval({ invoked, complete, completed }: OperationDetails): string {
 const seconds = (ns: number): string => `${(ns / 1e9).toFixed(4)} s`;
 
 /** Returns the length without color codes. */
-function visible(cell: string): number {
+function visibleLength(cell: string): number {
   return cell.replace(/\u001b\[[0-9;]*m/g, '').length;
 }

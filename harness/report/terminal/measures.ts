@@ -3,7 +3,7 @@ import chalk from 'chalk';
 import type { AvailabilityDetails } from '../../../checkers/run/availability.ts';
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { HAND } from '../../../nemesis/manual.ts';
+import { MANUAL_LANE_NAME } from '../../../nemesis/manual.ts';
 import { printableLine } from '../../words/printable.ts';
 import { count, milliseconds } from '../../words/text.ts';
 
@@ -33,7 +33,7 @@ function functionLines({ functions, total }: StatsDetails): readonly string[] {
         : ['', '', '', '']),
     ],
   );
-  return table(['operations', 'ok', 'fail', 'unknown', 'p50', 'p95', 'p99', 'max'], rows);
+  return alignColumns(['operations', 'ok', 'fail', 'unknown', 'p50', 'p95', 'p99', 'max'], rows);
 }
 
 function windowLines({ windows, inside, outside }: AvailabilityDetails): readonly string[] {
@@ -41,7 +41,7 @@ function windowLines({ windows, inside, outside }: AvailabilityDetails): readonl
   const rows = windows
     .slice(0, MAX_WINDOWS)
     .map((window) => [
-      `${window.fault}${window.lane === `nemesis-${HAND}` ? ' by hand' : ''} ${seconds(window.started ?? window.from)} – ${window.until === null ? 'end' : seconds(window.until)} s`,
+      `${window.fault}${window.lane === `nemesis-${MANUAL_LANE_NAME}` ? ' by hand' : ''} ${seconds(window.started ?? window.from)} – ${window.until === null ? 'end' : seconds(window.until)} s`,
       count(window.ok),
       count(window.fail),
       count(window.info),
@@ -56,11 +56,15 @@ function windowLines({ windows, inside, outside }: AvailabilityDetails): readonl
     windows.length > MAX_WINDOWS
       ? [chalk.dim(`  … ${windows.length - MAX_WINDOWS} more faults, in verdict.json`)]
       : [];
-  return ['', ...table(['completed during', 'ok', 'fail', 'unknown', 'first ok after'], rows), ...rest];
+  return [
+    '',
+    ...alignColumns(['completed during', 'ok', 'fail', 'unknown', 'first ok after'], rows),
+    ...rest,
+  ];
 }
 
 /** Left-aligns the first column and right-aligns the others. */
-function table(head: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
+function alignColumns(head: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
   const widths = head.map((name, i) => Math.max(name.length, ...rows.map((row) => row[i]!.length)));
   const line = (row: readonly string[]): string =>
     `  ${row.map((cell, i) => (i === 0 ? cell.padEnd(widths[i]!) : cell.padStart(widths[i]!))).join('  ')}`.trimEnd();

@@ -1,10 +1,10 @@
 /** Formats an isolation violation, with one anomaly for each of the weakest violated levels. */
 import chalk from 'chalk';
-import { originOf } from '../../../checkers/transactions/explain.ts';
+import { describeOrigin } from '../../../checkers/transactions/explain.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { headingOf, similarCountSuffix, proofsIn } from '../proofs.ts';
 import { UNLIMITED_SIZE, type TerminalSize, wrapText } from './terminal-size.ts';
-import { circleLines } from '../../words/circle.ts';
+import { cycleDrawing } from '../../words/circle.ts';
 import { printable } from '../../words/printable.ts';
 
 export function transactionLines(
@@ -20,11 +20,11 @@ export function transactionLines(
       ...transactions.flatMap((row, at) => {
         const { process, steps } = row;
         const who = `  T${at + 1}  process ${String(process).padEnd(width)}  `;
-        const ops = printable(originOf(row));
+        const ops = printable(describeOrigin(row));
         return wrapText(`${who}${printable(steps)}  ${chalk.dim(ops)}`, columns, ' '.repeat(who.length));
       }),
       ...sentences.flatMap((sentence) => wrapText(`  ${printable(sentence)}`, columns, '    ')),
-      ...circleLines({ circle }).map((line) => `    ${printable(line)}`),
+      ...cycleDrawing({ circle }).map((line) => `    ${printable(line)}`),
       ...statements.map((line) => chalk.dim(`  ${printable(line)}`)),
     ];
   });

@@ -34,7 +34,7 @@ function screenOf(lines: readonly string[], columns: number, rows: number): read
   return shown.slice(1 - rows);
 }
 
-test('a passing run is a few lines; verbose output adds the tables and the other commands', async () => {
+test('a passing run prints a few lines, and verbose output adds the tables and further commands', async () => {
   const run = await verdictOf('short', '2');
   const text = (verbose: boolean): string =>
     stripVTControlCharacters(verdictLines(run, RUN, { verbose }).join('\n'));

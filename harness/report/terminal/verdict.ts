@@ -10,7 +10,7 @@ import type { Explanation } from '../../explain/index.ts';
 import { SUMMARY_FILE } from '../../hosts/lockstep/protocol.ts';
 import { STACKS_FILE } from '../../hosts/lockstep/stacks/dump.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import { hasOnlyKnown, type RunVerdict } from '../../store/verdict.ts';
+import { hasOnlyKnownFindings, type RunVerdict } from '../../store/verdict.ts';
 import { stacksOf } from '../stacks.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { debugLines } from './debug-lines.ts';
@@ -129,7 +129,7 @@ function dumpLines(folder: string): readonly string[] {
 
 function expectationText(run: RunVerdict): string {
   const { verdict, expect, met } = run;
-  if (hasOnlyKnown(run))
+  if (hasOnlyKnownFindings(run))
     return chalk.yellow(`but every finding is known${met ? '' : '; some checks are unknown'}`);
   if (met) return verdict === 'unknown' ? chalk.yellow('which the plan allows') : chalk.green('as expected');
   return chalk.red(

@@ -13,7 +13,10 @@ export const hasBrowser = executablePath !== '';
 /** Text that leaves a trace in the page if any part of it is interpreted as markup or script. */
 export const HOSTILE_MARKUP = `</script><script>window.ran = true</script><img src=x onerror="window.ran = true"><b id="planted">"'&\u001b[31m\u2028`;
 
-export const PHONE: BrowserContextOptions = { viewport: { width: 360, height: 640 }, colorScheme: 'dark' };
+export const PHONE_CONTEXT: BrowserContextOptions = {
+  viewport: { width: 360, height: 640 },
+  colorScheme: 'dark',
+};
 
 /**
  * Starts a browser for the current suite, and returns a function that opens a page in it. The test fails if that page

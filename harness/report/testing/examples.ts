@@ -1,7 +1,7 @@
 /** The data of pages for tests. `text` stands in every place that shows text from a run. */
 import type { Why } from '../../store/why.ts';
 import type { RunPage } from '../html/run-page.ts';
-import type { HistoryOperation, Step } from '../page/data.ts';
+import type { HistoryOperation, OrderStep } from '../page/data.ts';
 
 /** A result in which only `cause` is necessary. */
 export function whyExample(text: string, signature = text, cause = text): Why {
@@ -30,7 +30,7 @@ export function whyExample(text: string, signature = text, cause = text): Why {
 
 /** A run of 100 operations, 10 ms apart. Its proof has an early write, op 40, and a very short last read, op 198. */
 export function runExample(text: string): RunPage {
-  const step = (operation: number | undefined, state: string, remaining: readonly number[]): Step => ({
+  const step = (operation: number | undefined, state: string, remaining: readonly number[]): OrderStep => ({
     ...(operation !== undefined && { operation }),
     state,
     reachable: { states: [state], more: false },

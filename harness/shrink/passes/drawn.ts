@@ -17,7 +17,7 @@ const SEEDS_PER_LOAD = 4;
  * Tries shorter runs of the same plan with other seeds. A rare failure is about as likely in sixteen short runs as in
  * one run of the same total length, and a shorter run makes all later passes cheaper.
  */
-export const fasterSeed: Pass = {
+export const shorterRunWithOtherSeed: Pass = {
   name: 'a seed that fails sooner',
   async shrink(from, attempt) {
     if (isExplicit(from.plan) || from.plan.time < MIN_DURATION_MS) return from;
@@ -41,7 +41,7 @@ export const fasterSeed: Pass = {
 };
 
 /** Replaces generated operations and faults with explicit lists. */
-export const listedOneByOne: Pass = {
+export const toListedPlan: Pass = {
   name: 'listed one by one',
   async shrink(from, attempt) {
     if (isExplicit(from.plan)) return from;
@@ -66,7 +66,7 @@ export const fewerLanes: Pass = {
 };
 
 /** Repeatedly halves the rate, clients and keys. Each change alters the generated load, so several seeds are tried. */
-export const lessLoad: Pass = {
+export const lowerLoad: Pass = {
   name: 'less load',
   async shrink(from, attempt) {
     if (from.plan.workload.operations !== undefined) return from;

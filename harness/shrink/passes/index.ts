@@ -2,7 +2,7 @@
 import type { SystemEntry } from '../../fields/catalogue.ts';
 import type { Trial } from '../../trial/trial.ts';
 import type { Pass } from '../failing.ts';
-import { fewerBranches, fewerLanes, lessLoad, listedOneByOne, fasterSeed } from './drawn.ts';
+import { fewerBranches, fewerLanes, lowerLoad, toListedPlan, shorterRunWithOtherSeed } from './drawn.ts';
 import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerHolds, noHolds } from './holds.ts';
 import { fewerNodes } from './nodes.ts';
@@ -26,8 +26,8 @@ import {
   noBursts,
   noStartupFaults,
   onlyCheck,
-  plainMessages,
-  plainNetwork,
+  reliableMessages,
+  reliableNetwork,
 } from './settings.ts';
 import { closedGaps, endsWithViolation, roundTimes, shorterRun } from './times.ts';
 
@@ -47,14 +47,14 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
   return [
     onlyCheck(checker),
     endsWithViolation,
-    fasterSeed,
+    shorterRunWithOtherSeed,
     endsWithViolation,
     fewerLanes,
     fewerNodes(nodes.min),
     lowCounts(options),
-    lessLoad,
+    lowerLoad,
     endsWithViolation,
-    listedOneByOne,
+    toListedPlan,
     untilViolation,
     everySecondOperation,
     fewerFaults,
@@ -74,7 +74,7 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
     fewerOperations,
     mergedClients,
     fewerBranches,
-    plainNetwork,
+    reliableNetwork,
     fewerBugs,
     defaultOptions(options),
     simplerFaults,
@@ -98,11 +98,11 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
     noStartupFaults,
     noBursts,
     // An explicit schedule names nodes instead of roles. Try it first only if the roles repeat in the next run.
-    ...(isDeterministic ? [listedOneByOne] : []),
+    ...(isDeterministic ? [toListedPlan] : []),
     // First remove faults with one run per candidate. Then spend retries only on the faults that remain.
     fewerLanes,
     patiently(fewerLanes),
-    patiently(listedOneByOne),
+    patiently(toListedPlan),
     untilViolation,
     singleFault,
     fewerFaults,
@@ -132,18 +132,18 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
 function maelstromPasses(checker: string): readonly Pass[] {
   return [
     onlyCheck(checker),
-    { ...listedOneByOne, retries: 2 },
+    { ...toListedPlan, retries: 2 },
     untilViolation,
     endsWithViolation,
     onlyCounterexample,
     thinAroundCounterexample,
     // The next two passes apply only if the plan still generates its faults and operations.
     fewerLanes,
-    lessLoad,
+    lowerLoad,
     fewerFaults,
     closedGaps(LARGE_GAP_SHARE),
     fewerBranches,
-    plainMessages,
+    reliableMessages,
     fewerOperations,
     fewerNodes(1),
     removeUnusedIds,

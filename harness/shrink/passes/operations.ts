@@ -13,7 +13,7 @@ const listedOperations = ({ workload }: Plan): readonly PlanOperation[] => workl
 export const untilViolation: Pass = {
   name: 'what came after the violation',
   async shrink(from, attempt) {
-    const end = violatedAt(from);
+    const end = violationTimeOf(from);
     if (end === undefined) return from;
     const { plan } = from;
     const cut = withSchedule(
@@ -190,7 +190,7 @@ export const removeUnusedIds: Pass = {
 };
 
 /** Returns the time of the violation in ms since the load started, or undefined if the check does not report it. */
-function violatedAt(failing: FailingRun): number | undefined {
+function violationTimeOf(failing: FailingRun): number | undefined {
   const broken = detailsOf(failing.run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
   const blocked = broken?.counterexample?.operations.find(
     ({ invoke }) => invoke === broken.counterexample?.blocked,

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { catalogue } from '../../plan/test-catalogue.ts';
 import { scheduledFault, stringifyPlan, type Plan } from '../../plan/index.ts';
-import { momentsOf, withSchedule } from '../change.ts';
+import { eventTimesOf, withSchedule } from '../change.ts';
 import type { Pass } from '../failing.ts';
 import {
   recordingAttempt,
@@ -14,7 +14,7 @@ import {
   planOf,
   type Fault,
 } from '../testing/oracle.ts';
-import { fewerLanes, lessLoad, fasterSeed } from './drawn.ts';
+import { fewerLanes, lowerLoad, shorterRunWithOtherSeed } from './drawn.ts';
 import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerNodes } from './nodes.ts';
 import {
@@ -26,7 +26,14 @@ import {
   everySecondOperation,
   thinAroundCounterexample,
 } from './operations.ts';
-import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainMessages, plainNetwork } from './settings.ts';
+import {
+  defaultOptions,
+  fewerBugs,
+  lowCounts,
+  onlyCheck,
+  reliableMessages,
+  reliableNetwork,
+} from './settings.ts';
 import { closedGaps, roundTimes, shorterRun } from './times.ts';
 
 const plan = planOf({
@@ -69,14 +76,14 @@ test.each([
   removeUnusedIds,
   everySecondOperation,
   thinAroundCounterexample,
-  plainNetwork,
+  reliableNetwork,
   fewerBugs,
   closedGaps(),
   shorterRun,
   roundTimes,
-  fasterSeed,
+  shorterRunWithOtherSeed,
   fewerLanes,
-  lessLoad,
+  lowerLoad,
 ])('the shrinking pass $name leaves the plan unchanged if no smaller plan fails', async (pass) => {
   expect(await after(pass, plan, () => false)).toBe(plan);
 });
@@ -84,8 +91,8 @@ test.each([
 test('shrinking keeps the cut mode stall only if the failure needs it', async () => {
   const stalls = (of: Plan): boolean =>
     faults(of).some(({ effect }) => effect.fault === 'partition' && effect.mode === 'stall');
-  const needed = await plainMessages.shrink(failingRun(plan), recordingAttempt(stalls).attempt);
-  const unneeded = await plainMessages.shrink(failingRun(plan), recordingAttempt(() => true).attempt);
+  const needed = await reliableMessages.shrink(failingRun(plan), recordingAttempt(stalls).attempt);
+  const unneeded = await reliableMessages.shrink(failingRun(plan), recordingAttempt(() => true).attempt);
   expect([stalls(needed.plan), stalls(unneeded.plan)]).toEqual([true, false]);
 });
 
@@ -264,8 +271,8 @@ describe('times', () => {
         schedule: [],
       });
       const closed = await after(closedGaps(), { ...drawn, time: 60_000 }, () => true);
-      expect(momentsOf(closed)[0]).toBe(0);
-      expect(momentsOf(await after(roundTimes, closed, () => true))).toEqual([0]);
+      expect(eventTimesOf(closed)[0]).toBe(0);
+      expect(eventTimesOf(await after(roundTimes, closed, () => true))).toEqual([0]);
     }
   });
   test('with a threshold, shrinking closes only large gaps', async () => {
@@ -320,14 +327,14 @@ describe('settings', () => {
   });
   test('shrinking removes random network faults if the plan still fails', async () => {
     const steady = { min: 1, max: 1 };
-    expect((await after(plainNetwork, plan, () => true)).sim).toEqual({
+    expect((await after(reliableNetwork, plan, () => true)).sim).toEqual({
       latency: steady,
       loss: 0,
       duplicate: 0,
       reorder: 0,
       fsync: steady,
     });
-    expect((await after(plainNetwork, plan, (p) => p.sim.reorder > 0)).sim).toMatchObject({
+    expect((await after(reliableNetwork, plan, (p) => p.sim.reorder > 0)).sim).toMatchObject({
       loss: 0,
       reorder: 0.1,
       latency: steady,
@@ -353,12 +360,12 @@ describe('generated operations and faults', () => {
     time: 32_000,
   };
   test('shrinking switches to a seed that fails in a sixteenth of the time', async () => {
-    const left = await after(fasterSeed, drawn, (p) => p.seed === 21 && p.time >= 2000);
+    const left = await after(shorterRunWithOtherSeed, drawn, (p) => p.seed === 21 && p.time >= 2000);
     expect([left.seed, left.time]).toEqual([21, 2000]);
   });
   test('shrinking halves the load repeatedly while the plan fails', async () => {
     const left = await after(
-      lessLoad,
+      lowerLoad,
       drawn,
       ({ workload: { rate, clients, keys } }) => rate * clients * keys >= 800,
     );

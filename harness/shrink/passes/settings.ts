@@ -76,7 +76,7 @@ export const fewerBugs: Pass = {
 };
 
 /** Makes the network reliable and latencies constant, all at once or else one setting at a time. */
-export const plainNetwork: Pass = {
+export const reliableNetwork: Pass = {
   name: 'a plain network',
   async shrink(from, attempt) {
     const steps = [
@@ -105,7 +105,7 @@ export const plainNetwork: Pass = {
  * Tries to disable duplication, stalled partitions, reordering and loss between Maelstrom nodes, in that order. The
  * courses' networks lack the first three, so the shrunk plan must keep them only if the violation depends on them.
  */
-export const plainMessages: Pass = {
+export const reliableMessages: Pass = {
   name: 'a plain network',
   retries: 1,
   async shrink(from, attempt) {

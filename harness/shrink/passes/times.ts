@@ -1,6 +1,6 @@
 /** Passes that remove idle time: move events earlier, round their times, and end the run after the last event. */
 import { nanoseconds, type Plan } from '../../plan/index.ts';
-import { shiftEarlier, fitsInRun, momentsOf, withTimes } from '../change.ts';
+import { shiftEarlier, fitsInRun, eventTimesOf, withTimes } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
 import { firstStillFailing } from './fewer.ts';
 
@@ -16,7 +16,7 @@ export const endsWithViolation: Pass = {
   name: 'what came after the violation',
   async shrink(from, attempt) {
     const time = Math.ceil(from.run.virtual) + 1;
-    if (time > from.plan.time - MIN_GAP_MS || momentsOf(from.plan).some((moment) => moment >= time))
+    if (time > from.plan.time - MIN_GAP_MS || eventTimesOf(from.plan).some((moment) => moment >= time))
       return from;
     return (await attempt({ ...from.plan, time })) ?? from;
   },
@@ -30,9 +30,9 @@ export const closedGaps = (least = 0): Pass => ({
   name: 'gaps',
   async shrink(from, attempt) {
     let best = from;
-    for (let index = 0; index < momentsOf(best.plan).length; index++) {
+    for (let index = 0; index < eventTimesOf(best.plan).length; index++) {
       for (let share = 1; share >= 1 / 8;) {
-        const moments = momentsOf(best.plan);
+        const moments = eventTimesOf(best.plan);
         const moment = moments[index];
         if (moment === undefined) break;
         const before = index === 0 ? 0 : moments[index - 1]!;
@@ -61,7 +61,7 @@ export const shorterRun: Pass = {
     let best = from;
     for (;;) {
       const { plan } = best;
-      const end = Math.ceil(momentsOf(plan).at(-1) ?? 0);
+      const end = Math.ceil(eventTimesOf(plan).at(-1) ?? 0);
       const lengths = [...END_MARGINS.map((margin) => end + margin), Math.ceil((end + plan.time) / 2)];
       const shorter = lengths.filter((time) => time < plan.time - MIN_GAP_MS).sort((a, b) => a - b);
       const next = await firstStillFailing(
@@ -85,7 +85,7 @@ export const roundTimes: Pass = {
       withTimes(from.plan, (time) => roundDown(time, grid)),
     ).filter((candidate) => isNew(candidate, from.plan) && fitsInRun(candidate));
     let best: FailingRun = (await firstStillFailing(from, rounded, attempt)) ?? from;
-    for (const moment of momentsOf(best.plan)) {
+    for (const moment of eventTimesOf(best.plan)) {
       const { plan } = best;
       const candidates = ROUNDING_UNITS.map((grid) =>
         withTimes(plan, (time) => (time === moment ? roundDown(time, grid) : time)),

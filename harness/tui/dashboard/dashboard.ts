@@ -13,7 +13,7 @@ import type { ManualFaultKind } from '../../faults/manual.ts';
 import { faultMenu } from './fault-menu.ts';
 import { LogTail } from './log-tail.ts';
 import { INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
-import { INITIAL_UI, handleKey, uiAfter, type UiAction, type ViolationDecision, type Ui } from './ui.ts';
+import { INITIAL_UI, handleKey, uiForState, type UiAction, type ViolationDecision, type Ui } from './ui.ts';
 
 const FRAME_MS = 100;
 /** How long to wait for the user's decision after a violation before following the plan, in ms. */
@@ -64,7 +64,7 @@ export class Dashboard implements View {
   readonly onEvent = (event: RunEvent): void => {
     const before = this.#state;
     this.#state = stateAfter(before, event);
-    this.#ui = uiAfter(this.#ui, before, this.#state);
+    this.#ui = uiForState(this.#ui, before, this.#state);
     if (event.kind === 'started') this.#onStarted(event);
     if ('ms' in event) this.#start = performance.now() - event.ms;
     // Do not stop a run that is already finishing, because its final reads may reveal more about the violation.
@@ -149,7 +149,7 @@ export class Dashboard implements View {
       case 'end':
         return handle?.end();
       case 'start':
-        return this.#showIfRefused(handle?.startFault(action.entry));
+        return this.#showHintIfRefused(handle?.startFault(action.entry));
       case 'decide': {
         const ends = action.decision !== 'continue';
         if (this.#pendingPrompt) this.#answerPrompt(ends);
@@ -160,8 +160,8 @@ export class Dashboard implements View {
   }
 
   /** Shows a hint if a manual fault was refused. The result is a promise if the run is in another process. */
-  #showIfRefused(isStarted: boolean | Promise<boolean> | undefined): void {
-    if (isStarted instanceof Promise) return void isStarted.then((now) => this.#showIfRefused(now));
+  #showHintIfRefused(isStarted: boolean | Promise<boolean> | undefined): void {
+    if (isStarted instanceof Promise) return void isStarted.then((now) => this.#showHintIfRefused(now));
     if (isStarted !== false) return;
     this.#ui = { ...this.#ui, hint: 'no fault can be started now' };
     this.#redraw();

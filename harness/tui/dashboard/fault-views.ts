@@ -1,13 +1,13 @@
 /** Tracks the faults of a run for the dashboard: their nemesis entry, type and time span. */
 import { memberOf } from '../../../history/json.ts';
-import { HAND } from '../../../nemesis/index.ts';
+import { MANUAL_LANE_NAME } from '../../../nemesis/index.ts';
 import type { Op } from '../../../history/op.ts';
 
 const MAX_FAULTS = 2000;
 
 export interface FaultView {
-  /** The index of the nemesis entry, or `HAND` for a manual fault. */
-  readonly lane: number | typeof HAND;
+  /** The index of the nemesis entry, or `MANUAL_LANE_NAME` for a manual fault. */
+  readonly lane: number | typeof MANUAL_LANE_NAME;
   readonly name: string;
   /** Times in ms since the start of the run. `until` is undefined while the fault is active. */
   readonly from: number;
@@ -88,5 +88,5 @@ export function faultsDuring(
 function laneOf({ process }: Op): FaultView['lane'] | undefined {
   const name = /^nemesis-(\d+|hand)$/.exec(String(process))?.[1];
   if (name === undefined) return undefined;
-  return name === HAND ? HAND : Number(name);
+  return name === MANUAL_LANE_NAME ? MANUAL_LANE_NAME : Number(name);
 }

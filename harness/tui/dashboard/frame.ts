@@ -48,7 +48,7 @@ export function frameOf(scene: FrameInput, columns: number, rows: number): Frame
     const { shown, length } = windowOf(toLazyLines(helpLines()), ui.overlay.scroll, height);
     return { lines: [...padToHeight([...head, ...shown], room), bar], length, height };
   }
-  const nodes = nodesPart(
+  const nodes = nodesSection(
     picture,
     columns,
     Math.max(MIN_PANEL_HEIGHT + 1, room - head.length - 5 - 1 - MIN_PANEL_HEIGHT),
@@ -64,11 +64,11 @@ export function frameOf(scene: FrameInput, columns: number, rows: number): Frame
     Math.max(0, room - MIN_PANEL_HEIGHT),
   );
   const height = Math.max(0, room - top.length - 1);
-  const bottom = bottomPart(scene, columns, height);
+  const bottom = bottomSection(scene, columns, height);
   return { lines: [...padToHeight([...top, ...bottom.lines], room), bar], length: bottom.length, height };
 }
 
-function nodesPart(picture: DashboardState, columns: number, height: number): readonly Line[] {
+function nodesSection(picture: DashboardState, columns: number, height: number): readonly Line[] {
   const nodes = nodeTable(picture);
   const width = Math.min(columns, widthOf(nodes[0]!));
   const matrix = linkMatrix(picture, columns - width - PANEL_GAP);
@@ -94,7 +94,7 @@ function toLazyLines(lines: readonly Line[]): LazyLines {
   return { length: lines.length, at: (index) => lines[index]! };
 }
 
-function bottomPart(scene: FrameInput, columns: number, height: number): Frame {
+function bottomSection(scene: FrameInput, columns: number, height: number): Frame {
   const { picture, ui, menu } = scene;
   const { overlay } = ui;
   if (overlay.kind === 'menu') {

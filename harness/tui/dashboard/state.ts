@@ -116,7 +116,7 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
     case 'first-op':
       return withNote(before, event.ms, 'first operation answered');
     case 'second':
-      return withSecond(before, event.second, event.ms);
+      return withSecondStats(before, event.second, event.ms);
     case 'fault': {
       const text = describeFault(event.op);
       const faults = withFault(before.faults, event.op);
@@ -194,7 +194,7 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
   }
 }
 
-function withSecond(before: DashboardState, second: SecondStats, ms: number): DashboardState {
+function withSecondStats(before: DashboardState, second: SecondStats, ms: number): DashboardState {
   const { ok, fail, info } = before.totals;
   return {
     ...before,

@@ -3,7 +3,7 @@ import type { Plan } from '../../plan/index.ts';
 import { faultMenu } from './fault-menu.ts';
 import { NODES, sceneOf, stagedPlan } from './fixtures/scenes.ts';
 import { INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
-import { INITIAL_UI, handleKey, uiAfter, type UiAction, type Ui } from './ui.ts';
+import { INITIAL_UI, handleKey, uiForState, type UiAction, type Ui } from './ui.ts';
 
 let plan: Plan;
 beforeAll(async () => {
@@ -90,9 +90,9 @@ test('Ctrl-C aborts from any view', () => {
 test('a violation opens its panel at once, and the user is asked only once whether to continue', () => {
   const [calm, violated] = [pictureOf('calm'), pictureOf('violation')];
   const reading = pressed(calm, ['?']).ui;
-  const shown = uiAfter(reading, calm, violated);
+  const shown = uiForState(reading, calm, violated);
   expect(shown).toMatchObject({ tab: 'violation', overlay: { kind: 'none' } });
-  expect(uiAfter({ ...shown, tab: 'log' }, violated, violated).tab).toBe('log');
+  expect(uiForState({ ...shown, tab: 'log' }, violated, violated).tab).toBe('log');
   expect(pressed(calm, ['s', 'c', 'i']).actions).toEqual([]);
   expect(pressed(violated, ['c', 's'], shown).actions).toEqual([{ kind: 'decide', decision: 'continue' }]);
   expect(pressed(violated, ['i'], shown).ui.decision).toBe('inspect');

@@ -66,9 +66,9 @@ export function handleKey(before: Ui, key: KeyName, seen: ScreenContext): KeyRes
   if (key === 'ctrl-c') return { ui, action: { kind: 'interrupt' } };
   switch (ui.overlay.kind) {
     case 'help':
-      return inHelp(ui, ui.overlay.scroll, key, seen);
+      return handleHelpKey(ui, ui.overlay.scroll, key, seen);
     case 'menu':
-      return inMenu(ui, ui.overlay, key, seen);
+      return handleMenuKey(ui, ui.overlay, key, seen);
     case 'confirm-end':
       if (key === 'y' || key === 'return') return { ui: closeOverlay(ui), action: { kind: 'end' } };
       return { ui: closeOverlay(ui) };
@@ -130,12 +130,12 @@ function pressWithoutOverlay(ui: Ui, key: KeyName, seen: ScreenContext): KeyResu
   }
 }
 
-function inHelp(ui: Ui, scroll: Scroll, key: KeyName, { length, height }: ScreenContext): KeyResult {
+function handleHelpKey(ui: Ui, scroll: Scroll, key: KeyName, { length, height }: ScreenContext): KeyResult {
   const moved = applyScrollKey(scroll, key, length, height);
   return { ui: moved === undefined ? closeOverlay(ui) : { ...ui, overlay: { kind: 'help', scroll: moved } } };
 }
 
-function inMenu(
+function handleMenuKey(
   ui: Ui,
   menu: Extract<Overlay, { kind: 'menu' }>,
   key: KeyName,
@@ -187,7 +187,7 @@ export function tabsOf({ violation }: DashboardState): readonly Tab[] {
 }
 
 /** Switches to the violation tab when the first violation arrives. */
-export function uiAfter(ui: Ui, before: DashboardState, after: DashboardState): Ui {
+export function uiForState(ui: Ui, before: DashboardState, after: DashboardState): Ui {
   if (before.violation !== undefined || after.violation === undefined) return ui;
   return { ...closeOverlay(ui), tab: 'violation' };
 }

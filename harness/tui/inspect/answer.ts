@@ -9,8 +9,8 @@ import { OpTable } from './op-lines.ts';
 import type { Row } from './rows.ts';
 import type { Run } from './run.ts';
 import { findRuns, stateOf, type RunSummary } from './runs.ts';
-import type { Window } from './windows.ts';
-import { eachMatch } from './search.ts';
+import type { FaultWindow } from './windows.ts';
+import { forEachRowMatch } from './search.ts';
 import type { Line } from '../spans.ts';
 
 export interface RunAnswer {
@@ -29,7 +29,7 @@ export interface RunAnswer {
   readonly violations: readonly number[];
   /** The counterexamples, each with its candidate orders of operations, step by step. */
   readonly counterexamples: readonly Counterexample[];
-  readonly faults: readonly Window[];
+  readonly faults: readonly FaultWindow[];
   readonly reproduce: readonly string[];
 }
 
@@ -76,7 +76,7 @@ export async function matchingRows(
   onRow: (row: Row, at: number) => 'stop' | undefined,
 ): Promise<void> {
   await run.history.load(() => undefined);
-  await eachMatch(run.history, new Matcher(filter, run.windows), (row, at, isMatch) =>
+  await forEachRowMatch(run.history, new Matcher(filter, run.windows), (row, at, isMatch) =>
     isMatch ? onRow(row, at) : undefined,
   );
 }

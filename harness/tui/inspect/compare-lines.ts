@@ -5,7 +5,7 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import { sideBySide, cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
 import { isSameFault, type Comparison, type FieldDifference, type HistoryDivergence } from './compare.ts';
 import { momentText } from './op-lines.ts';
-import type { Window } from './windows.ts';
+import type { FaultWindow } from './windows.ts';
 import { expectationSpan, verdictSpan } from './words.ts';
 
 /** The maximum number of faults to list. */
@@ -138,7 +138,7 @@ function faultLines({ faults }: Comparison, width: number): readonly Line[] {
   ];
 }
 
-function windowText(window: Window | undefined): string {
+function windowText(window: FaultWindow | undefined): string {
   if (window === undefined) return '–';
   const { name, about, from, until, wasOn } = window;
   const end = until === Infinity ? 'the end' : momentText(until);

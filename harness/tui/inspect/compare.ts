@@ -9,7 +9,7 @@ import { firstDivergence } from '../../runner/divergence.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { Run } from './run.ts';
 import type { Row } from './rows.ts';
-import type { Window } from './windows.ts';
+import type { FaultWindow } from './windows.ts';
 
 /** A value from each run, or undefined if a run has none. */
 export interface ValuePair<T> {
@@ -37,7 +37,7 @@ export interface Comparison {
   /** The plan fields that differ, by path such as `workload.rate`. Undefined if a plan is unreadable. */
   readonly plan: readonly FieldDifference[] | undefined;
   readonly environment: readonly FieldDifference[];
-  readonly faults: readonly ValuePair<Window>[];
+  readonly faults: readonly ValuePair<FaultWindow>[];
   /** Operation counts and latencies (ms), including those that are equal. */
   readonly measures: readonly {
     readonly name: string;
@@ -66,7 +66,7 @@ export async function compareRuns(one: Run, other: Run): Promise<Comparison> {
 }
 
 /** Returns whether both windows describe the same fault at the same time. */
-export function isSameFault({ one, other }: ValuePair<Window>): boolean {
+export function isSameFault({ one, other }: ValuePair<FaultWindow>): boolean {
   return (
     one !== undefined &&
     other !== undefined &&

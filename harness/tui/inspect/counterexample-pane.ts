@@ -4,7 +4,7 @@
  */
 import { tagsAsText } from '../../../history/notation.ts';
 import { plural } from '../../words/text.ts';
-import type { Counterexample, Order, Step } from '../../report/page/data.ts';
+import type { Counterexample, LinearizationOrder, OrderStep } from '../../report/page/data.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { fitToWidth, line, span, wrapText, type Line } from '../spans.ts';
@@ -125,7 +125,7 @@ export class CounterexamplePane implements Pane {
     return this.#counterexamples?.[this.#currentIndex];
   }
 
-  get #steps(): Order['steps'] {
+  get #steps(): LinearizationOrder['steps'] {
     return this.#current?.orders[this.#order]?.steps ?? [];
   }
 
@@ -168,7 +168,7 @@ export class CounterexamplePane implements Pane {
         ? 0
         : Math.max(0, Math.min(layout.width - visible, focus.left - (visible >> 2)));
     const range = rangeOf(shown);
-    const head = headLines(shown, orders, this.#order, columns);
+    const head = headerLines(shown, orders, this.#order, columns);
     const faults = faultRows(layout, this.#run.windows, from, columns, range, 3);
     const below = [
       [],
@@ -200,9 +200,9 @@ export class CounterexamplePane implements Pane {
   }
 }
 
-function headLines(
+function headerLines(
   { key, operations, of, minimal, blocked }: Counterexample,
-  orders: readonly Order[],
+  orders: readonly LinearizationOrder[],
   nth: number,
   width: number,
 ): readonly Line[] {
@@ -226,7 +226,7 @@ function headLines(
   ];
 }
 
-function stepLines(shown: Counterexample, step: Step, place: string, width: number): readonly Line[] {
+function stepLines(shown: Counterexample, step: OrderStep, place: string, width: number): readonly Line[] {
   const { operations, blocked } = shown;
   const textOf = (id: number): string => {
     const operation = operations.find((one) => one.id === id);

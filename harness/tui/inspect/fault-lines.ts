@@ -3,14 +3,14 @@ import { count } from '../../words/text.ts';
 import { sparkline } from '../sparkline.ts';
 import { cell, numberCell, span, type Line, type Span } from '../spans.ts';
 import type { HistorySource } from './history-source.ts';
-import { lanesOf, type Window } from './windows.ts';
+import { lanesOf, type FaultWindow } from './windows.ts';
 
 const LABEL_WIDTH = 12;
 const LANES_MARGIN = LABEL_WIDTH + 1;
 
 /** Renders one row per nemesis entry, from `from` to `until` (ns). `chosen` is the number of the selected fault. */
 export function laneLines(
-  windows: readonly Window[],
+  windows: readonly FaultWindow[],
   from: number,
   until: number,
   width: number,
@@ -34,7 +34,7 @@ export function laneLines(
 }
 
 /** Renders a fault as `├partition──┤`, with as much of the name as fits. The selected fault is highlighted. */
-function faultBar({ name }: Window, width: number, isChosen: boolean): readonly Span[] {
+function faultBar({ name }: FaultWindow, width: number, isChosen: boolean): readonly Span[] {
   const [left, fill, right] = isChosen ? ['▶', '═', '◀'] : ['├', '─', '┤'];
   if (width === 1) return [span(isChosen ? '▶' : '│', 'fault')];
   const label = name.slice(0, width - 2);
@@ -94,7 +94,7 @@ export function axisLine(from: number, until: number, width: number): Line {
 }
 
 /** Renders one fault as a table row. */
-export function windowLine(window: Window, isChosen: boolean): Line {
+export function windowLine(window: FaultWindow, isChosen: boolean): Line {
   const { number, name, about, from, until, observed, wasOn, problem } = window;
   const length = until === Infinity ? 'to the end' : `${((until - from) / 1e9).toFixed(3)} s`;
   const effect = !wasOn

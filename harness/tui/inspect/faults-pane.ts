@@ -6,18 +6,18 @@ import { Cursor } from './cursor.ts';
 import { activityLines, axisLine, laneLines, windowLine } from './fault-lines.ts';
 import type { Pane, Size } from './pane.ts';
 import type { Run } from './run.ts';
-import type { Window } from './windows.ts';
+import type { FaultWindow } from './windows.ts';
 
 /** The minimum number of rows reserved for the list. */
 const MIN_LIST_ROWS = 5;
 
 export class FaultsPane implements Pane {
   readonly #run: Run;
-  readonly #onChosen: (window: Window) => void;
+  readonly #onChosen: (window: FaultWindow) => void;
   readonly #cursor = new Cursor();
 
   /** `onChosen` is a callback that shows the ops during the selected fault. */
-  constructor(run: Run, onChosen: (window: Window) => void) {
+  constructor(run: Run, onChosen: (window: FaultWindow) => void) {
     this.#run = run;
     this.#onChosen = onChosen;
   }

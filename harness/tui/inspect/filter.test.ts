@@ -3,9 +3,9 @@ import type { Op } from '../../../history/op.ts';
 import { parseFilter } from './filter.ts';
 import { Matcher, unknownFault } from './matcher.ts';
 import type { Row } from './rows.ts';
-import type { Window } from './windows.ts';
+import type { FaultWindow } from './windows.ts';
 
-const window = (number: number, name: string, from: number, until: number): Window => ({
+const window = (number: number, name: string, from: number, until: number): FaultWindow => ({
   number,
   lane: 'nemesis-0',
   name,

@@ -3,7 +3,7 @@ import type { Op, ProcessId } from '../../../history/op.ts';
 import { nearest } from '../../fields/nearest.ts';
 import type { FilterField, Filter, FilterProblem, FilterTerm } from './filter.ts';
 import type { Row } from './rows.ts';
-import { windowsAt, type Window } from './windows.ts';
+import { windowsAt, type FaultWindow } from './windows.ts';
 
 /** Rows must be passed in order, because a completion without a key inherits the key of its invocation. */
 export class Matcher {
@@ -14,7 +14,7 @@ export class Matcher {
   readonly #needsKeys: boolean;
 
   /** `windows` must contain all faults of the run. */
-  constructor(filter: Filter, windows: readonly Window[]) {
+  constructor(filter: Filter, windows: readonly FaultWindow[]) {
     const spans = filter.flatMap(({ test, isNot }) => (test.kind === 'span' && !isNot ? [test] : []));
     this.range = {
       // A key filter must scan from the start, because a completion's key may come from a much earlier invocation.
@@ -23,7 +23,7 @@ export class Matcher {
     };
     this.#needsKeys = filter.some(({ field }) => field === 'key');
     this.#tests = filter.map((term) => {
-      const test = this.#testOf(term, windows);
+      const test = this.#predicateOf(term, windows);
       return term.isNot ? (op: Op): boolean => !test(op) : test;
     });
     // A malformed row has no fields, so only text terms can match it.
@@ -53,7 +53,7 @@ export class Matcher {
     if (type === 'invoke' && key !== undefined) this.#keys.set(process, key);
   }
 
-  #testOf({ field, test }: FilterTerm, windows: readonly Window[]): (op: Op) => boolean {
+  #predicateOf({ field, test }: FilterTerm, windows: readonly FaultWindow[]): (op: Op) => boolean {
     if (test.kind === 'span') return ({ time }) => time >= test.from && time <= test.until;
     const { patterns } = test;
     if (field === 'text' || field === 'error') {
@@ -95,7 +95,7 @@ export class Matcher {
 export function unknownFault(
   filter: Filter,
   text: string,
-  windows: readonly Window[],
+  windows: readonly FaultWindow[],
 ): FilterProblem | undefined {
   const names = [...new Set(windows.map(({ name }) => name))];
   for (const { field, test } of filter) {
@@ -117,8 +117,8 @@ export function unknownFault(
   return undefined;
 }
 
-function faultTest(patterns: readonly string[]): (on: readonly Window[]) => boolean {
-  const tests = patterns.map((pattern): ((on: readonly Window[]) => boolean) => {
+function faultTest(patterns: readonly string[]): (on: readonly FaultWindow[]) => boolean {
+  const tests = patterns.map((pattern): ((on: readonly FaultWindow[]) => boolean) => {
     if (pattern === 'any') return (on) => on.length > 0;
     if (pattern === 'none') return (on) => on.length === 0;
     const number = /^#(\d+)$/.exec(pattern)?.[1];

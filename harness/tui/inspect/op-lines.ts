@@ -3,7 +3,7 @@ import { formatValue } from '../../../history/notation.ts';
 import type { Json, Op, OpType } from '../../../history/op.ts';
 import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
 import type { Row } from './rows.ts';
-import { lanesOf, type Window } from './windows.ts';
+import { lanesOf, type FaultWindow } from './windows.ts';
 
 /** Values are truncated to this length, which is more than any screen can show. */
 const MAX_VALUE_LENGTH = 400;
@@ -25,9 +25,9 @@ export interface OpMarks {
 
 export class OpTable {
   readonly #marks: OpMarks;
-  readonly #lanes: readonly (readonly [string, readonly Window[]])[];
+  readonly #lanes: readonly (readonly [string, readonly FaultWindow[]])[];
 
-  constructor(windows: readonly Window[], marks: OpMarks) {
+  constructor(windows: readonly FaultWindow[], marks: OpMarks) {
     this.#marks = marks;
     this.#lanes = [...lanesOf(windows)].slice(0, MAX_LANES);
   }

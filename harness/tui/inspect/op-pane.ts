@@ -43,7 +43,7 @@ export function opPane(run: Run, at: number, changed: () => void): TextPane {
     line(`op ${op.index}`, 'title'),
     ...fieldLines(op, width),
     [],
-    ...otherLines(op, other, width),
+    ...counterpartLines(op, other, width),
     ...way(width),
     ...faultLines(run, op, width),
     ...logs(width),
@@ -64,7 +64,7 @@ function fieldLines(op: Op, width: number): readonly Line[] {
   });
 }
 
-function otherLines(op: Op, other: Op | undefined, width: number): readonly Line[] {
+function counterpartLines(op: Op, other: Op | undefined, width: number): readonly Line[] {
   if (other === undefined) {
     if (op.type !== 'invoke') return [];
     return [line(`No completion in the next ${MAX_DISTANCE} ops.`, 'unsure'), []];

@@ -1,7 +1,7 @@
 /** The inspector pane that steps through the proof of an isolation violation. */
-import { originOf } from '../../../checkers/transactions/explain.ts';
+import { describeOrigin } from '../../../checkers/transactions/explain.ts';
 import { headingOf, similarCountSuffix, type Proof } from '../../report/proofs.ts';
-import { circleLines } from '../../words/circle.ts';
+import { cycleDrawing } from '../../words/circle.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
 import { line, span, wrapText, type Line } from '../spans.ts';
@@ -21,10 +21,10 @@ export class ProofPane implements Pane {
 
   frame({ columns, rows }: Size): readonly Line[] {
     const { level, transactions, sentences, more } = this.#current;
-    const spoken = this.#spokenOf;
+    const spoken = this.#mentionedTransactions;
     const which =
       this.#proofs.length > 1 ? ` · proof ${this.#currentIndex + 1} of ${this.#proofs.length}` : '';
-    const picture = circleLines(this.#current);
+    const picture = cycleDrawing(this.#current);
     const told = sentences
       .slice(0, this.#step + 1)
       .flatMap((sentence, at) =>
@@ -41,7 +41,7 @@ export class ProofPane implements Pane {
       ),
       [],
       ...transactions.flatMap((one, at) => {
-        const text = `T${at + 1}  process ${one.process}  ${one.steps}  ${originOf(one)}`;
+        const text = `T${at + 1}  process ${one.process}  ${one.steps}  ${describeOrigin(one)}`;
         const style = spoken.includes(at) ? 'bold' : 'dim';
         return wrapText(text, Math.max(10, columns - 4), style).map((part, row): Line => [
           span(row === 0 ? '  ' : '      '),
@@ -78,7 +78,7 @@ export class ProofPane implements Pane {
         this.#step = 0;
         return true;
       case 'return':
-        this.#jumpToOp(this.#current.transactions[this.#spokenOf[0] ?? 0]?.begin ?? 0);
+        this.#jumpToOp(this.#current.transactions[this.#mentionedTransactions[0] ?? 0]?.begin ?? 0);
         return true;
       default:
         return false;
@@ -98,7 +98,7 @@ export class ProofPane implements Pane {
   }
 
   /** The indexes of the transactions that the current step mentions. `T2` has index 1. */
-  get #spokenOf(): readonly number[] {
+  get #mentionedTransactions(): readonly number[] {
     const { sentences, transactions } = this.#current;
     const names = new Set(sentences[this.#step]!.match(/\bT\d+\b/g));
     return transactions.flatMap((_, at) => (names.has(`T${at + 1}`) ? [at] : []));

@@ -5,7 +5,7 @@ import { logEpochOf } from '../../store/log-epoch.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { historyAt } from '../../../history/find.ts';
 import { NoHistoryError } from '../../../history/malformed.ts';
-import { isLineByLine } from '../../../history/reader.ts';
+import { hasIndependentLines } from '../../../history/reader.ts';
 import { counterexampleOf, invalidKeys, modelOf } from '../../report/counterexample.ts';
 import { logsAround } from '../../report/node-logs.ts';
 import type { Counterexample, LogLine } from '../../report/page/data.ts';
@@ -18,7 +18,7 @@ import type { HistorySource } from './history-source.ts';
 import { judgeHistory, type CheckFindings } from './judging.ts';
 import { LineHistory } from './line-history.ts';
 import { LoadedHistory } from './loaded-history.ts';
-import type { Window } from './windows.ts';
+import type { FaultWindow } from './windows.ts';
 
 /** Thrown if a path is neither a run nor a history. */
 export class NoRunOrHistoryError extends Error {
@@ -100,7 +100,7 @@ export class Run {
     this.history.close();
   }
 
-  get windows(): readonly Window[] {
+  get windows(): readonly FaultWindow[] {
     return this.history.faults.windows();
   }
 
@@ -190,5 +190,5 @@ export function openRun(path: string, said: readonly string[] = []): Run {
 }
 
 function historyOf(file: string): HistorySource {
-  return isLineByLine(file) ? new LineHistory(file) : new LoadedHistory(file, statSync(file).size);
+  return hasIndependentLines(file) ? new LineHistory(file) : new LoadedHistory(file, statSync(file).size);
 }

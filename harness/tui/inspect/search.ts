@@ -15,7 +15,7 @@ export class Search {
 
   /** Scans until the end or until `stop` is called, calling `onChange` as it progresses. */
   async run(history: HistorySource, matcher: Matcher, onChange: () => void): Promise<void> {
-    await eachMatch(history, matcher, (_, at, isMatch) => {
+    await forEachRowMatch(history, matcher, (_, at, isMatch) => {
       if (this.#isStopped) return 'stop';
       this.scannedCount = at + 1;
       if (isMatch) this.#addMatch(at);
@@ -61,7 +61,7 @@ export class Search {
  * Calls `visit` for each row, with whether it matches, until `visit` returns 'stop'. Rows outside the filter's time
  * range are skipped.
  */
-export async function eachMatch(
+export async function forEachRowMatch(
   history: HistorySource,
   matcher: Matcher,
   visit: (row: Row, at: number, isMatch: boolean) => 'stop' | undefined,

@@ -14,7 +14,11 @@ import { expectationSpan, verdictSpan } from './words.ts';
 export function summaryLines(run: Run, width: number, hint?: string): readonly Line[] {
   const { verdict } = run;
   if (verdict === undefined)
-    return [...bareLines(run, width), ...findingLines(run, width, hint), ...commandLines(run, width)];
+    return [
+      ...uncheckedHistoryLines(run, width),
+      ...findingLines(run, width, hint),
+      ...commandLines(run, width),
+    ];
   return [
     [
       verdictSpan(verdict.verdict, verdict.verdict.toUpperCase()),
@@ -23,7 +27,7 @@ export function summaryLines(run: Run, width: number, hint?: string): readonly L
       span(` · ${count(verdict.ops)} operations${verdict.interrupted ? ' · interrupted' : ''}`),
     ],
     [span(`plan ${verdict.plan} · seed ${verdict.seed} · host ${verdict.host} · ${verdict.started}`, 'dim')],
-    ...shorterLines(run, verdict, width),
+    ...truncatedHistoryLines(run, verdict, width),
     [],
     ...verdict.checks.flatMap((check) => checkLines(check, width)),
     [],
@@ -42,12 +46,12 @@ export function summaryLines(run: Run, width: number, hint?: string): readonly L
 }
 
 /** Warns if the history has fewer operations than the verdict. Needs the whole history to be loaded. */
-function shorterLines({ history }: Run, verdict: RunVerdict, width: number): readonly Line[] {
+function truncatedHistoryLines({ history }: Run, verdict: RunVerdict, width: number): readonly Line[] {
   const shorter = history.isComplete ? shorterThan(verdict, history.counts.invoke) : undefined;
   return shorter === undefined ? [] : wrapText(shorter, width, 'bad');
 }
 
-function bareLines(run: Run, width: number): readonly Line[] {
+function uncheckedHistoryLines(run: Run, width: number): readonly Line[] {
   const { counts, length, format, isComplete, problem } = run.history;
   return [
     ...(run.findings === undefined ? wrapText(run.problem ?? 'no verdict', width, 'unsure') : []),

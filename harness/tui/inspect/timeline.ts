@@ -2,9 +2,9 @@
  * Draws a counterexample as a timeline, with a row per process and a bar per operation. The axis is not to scale:
  * positions preserve only order and overlap, so that operations microseconds apart stay distinguishable.
  */
-import type { Counterexample, Operation, Order } from '../../report/page/data.ts';
+import type { Counterexample, Operation, LinearizationOrder } from '../../report/page/data.ts';
 import { fitToWidth, span, widthOf, type Line, type Span, type Style } from '../spans.ts';
-import type { Window } from './windows.ts';
+import type { FaultWindow } from './windows.ts';
 
 export const TIMELINE_LABEL = 13;
 /** The minimum number of columns between two consecutive events. */
@@ -95,7 +95,7 @@ export type OperationStatus =
   | { readonly kind: 'possible' }
   | { readonly kind: 'impossible' };
 
-export function progressOf(order: Order, step: number): Progress {
+export function progressOf(order: LinearizationOrder, step: number): Progress {
   const standing = new Map<number, OperationStatus>();
   const now = order.steps[step];
   for (const { operation, possible } of now?.remaining ?? [])
@@ -188,7 +188,7 @@ function truncateToWidth(text: string, room: number): string {
 /** Renders a row for each fault that overlaps `range`, up to `most` rows. */
 export function faultRows(
   layout: Layout,
-  windows: readonly Window[],
+  windows: readonly FaultWindow[],
   from: number,
   width: number,
   range: { readonly from: number; readonly until: number },

@@ -3,7 +3,7 @@ import { isObject } from '../../../history/json.ts';
 import { FaultLog, startOf, wasActive, type Fault } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
 
-export interface Window {
+export interface FaultWindow {
   /** The 1-based number in start order, as used by the filter `fault=#3`. */
   readonly number: number;
   readonly lane: string;
@@ -31,12 +31,12 @@ export class FaultCollector {
   }
 
   /** Returns the faults collected so far. */
-  windows(): readonly Window[] {
+  windows(): readonly FaultWindow[] {
     return windowsOf(this.#log.faults);
   }
 }
 
-function windowsOf(faults: readonly Fault[]): readonly Window[] {
+function windowsOf(faults: readonly Fault[]): readonly FaultWindow[] {
   return faults.map((fault, at) => ({
     number: at + 1,
     lane: fault.lane,
@@ -52,18 +52,18 @@ function windowsOf(faults: readonly Fault[]): readonly Window[] {
 }
 
 /** Returns the faults that were active at `time`, in ns. */
-export function windowsAt(windows: readonly Window[], time: number): readonly Window[] {
+export function windowsAt(windows: readonly FaultWindow[], time: number): readonly FaultWindow[] {
   return windows.filter(({ wasOn, from, until }) => wasOn && from <= time && time <= until);
 }
 
 /** Returns the faults whose start was in progress at `time`, in ns. */
-export function faultsStartingAt(windows: readonly Window[], time: number): readonly Window[] {
+export function faultsStartingAt(windows: readonly FaultWindow[], time: number): readonly FaultWindow[] {
   return windows.filter(({ wasOn, requested, from }) => wasOn && requested <= time && time < from);
 }
 
 /** Groups the windows by nemesis entry, keeping their order. */
-export function lanesOf(windows: readonly Window[]): ReadonlyMap<string, readonly Window[]> {
-  const lanes = new Map<string, Window[]>();
+export function lanesOf(windows: readonly FaultWindow[]): ReadonlyMap<string, readonly FaultWindow[]> {
+  const lanes = new Map<string, FaultWindow[]>();
   for (const window of windows) {
     const lane = lanes.get(window.lane);
     if (lane === undefined) lanes.set(window.lane, [window]);

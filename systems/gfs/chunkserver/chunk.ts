@@ -7,7 +7,7 @@
 import type { Disk, Json } from '../../contract.ts';
 import { isCount, isList, isObject } from '../../../history/json.ts';
 import { crc32 } from '../../kit/crc32.ts';
-import { areSame } from '../bytes.ts';
+import { areBytesEqual } from '../bytes.ts';
 import {
   isSession,
   type ClientId,
@@ -335,7 +335,9 @@ export class Chunk {
 function isSameMutation(a: Mutation, b: Mutation): boolean {
   return a.every((part, at) => {
     const other = b[at];
-    return part instanceof Uint8Array ? other instanceof Uint8Array && areSame(part, other) : part === other;
+    return part instanceof Uint8Array
+      ? other instanceof Uint8Array && areBytesEqual(part, other)
+      : part === other;
   });
 }
 

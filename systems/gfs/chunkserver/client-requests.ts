@@ -76,7 +76,7 @@ export class ClientRequestHandler {
     const chunk = this.#holdings.chunks.get(handle);
     if (chunk === undefined || chunk.damaged || chunk.isLearning) return { refused: 'unavailable' };
     if (settings.strong) {
-      const lead = this.#leadOf(chunk, version);
+      const lead = this.#primaryOrRefusal(chunk, version);
       if (typeof lead === 'string') return { refused: lead };
       const shown = bugs.has('append-visible-before-commit') ? chunk.withTail() : undefined;
       if (shown !== undefined) {
@@ -91,7 +91,7 @@ export class ClientRequestHandler {
 
   #handleMutation(request: RequestId, change: MutationRequest): void {
     const chunk = this.#holdings.chunks.get(change.handle);
-    const lead = chunk === undefined ? 'not-primary' : this.#leadOf(chunk, change.version);
+    const lead = chunk === undefined ? 'not-primary' : this.#primaryOrRefusal(chunk, change.version);
     if (chunk === undefined || typeof lead === 'string') {
       this.#refuse(request, typeof lead === 'string' ? lead : 'not-primary');
       return;
@@ -161,7 +161,7 @@ export class ClientRequestHandler {
   }
 
   /** Returns the primary for this version if its lease is valid and it is ready, or else the reason to refuse. */
-  #leadOf(chunk: Chunk, version: number): ChunkPrimary | Refusal {
+  #primaryOrRefusal(chunk: Chunk, version: number): ChunkPrimary | Refusal {
     const { env, primaries: leads } = this.#holdings;
     const lead = leads.get(chunk.handle);
     if (lead === undefined) return 'not-primary';

@@ -203,7 +203,8 @@ export class Leases {
     for (const [handle, { inForce }] of this.#ledger.tables.chunks) {
       if (under >= MAX_CONCURRENT_REPLICATIONS) return;
       const whole = this.upToDateReplicas(handle);
-      if (inForce === 0 || whole.length === 0 || whole.length >= enough || this.#isLearnt(handle)) continue;
+      if (inForce === 0 || whole.length === 0 || whole.length >= enough || this.#isTransferInProgress(handle))
+        continue;
       this.requestRaise(handle, { replicate: true });
       if (this.#stateOf(handle).raising !== undefined) under++;
     }
@@ -227,7 +228,7 @@ export class Leases {
   }
 
   /** Returns whether the primary is still transferring the content to a new replica. */
-  #isLearnt(handle: Handle): boolean {
+  #isTransferInProgress(handle: Handle): boolean {
     const { lease } = this.#stateOf(handle);
     if (lease === undefined || this.#env.now() >= lease.expires) return false;
     const whole = this.upToDateReplicas(handle).map(([id]) => id);

@@ -104,7 +104,8 @@ export class Lookups {
       this.#copySharedChunk(path, index, handle);
       return false;
     }
-    const location = isMutation || this.#settings.strong ? this.#leaseLocation(handle) : this.#heldBy(handle);
+    const location =
+      isMutation || this.#settings.strong ? this.#leaseLocation(handle) : this.#locationOf(handle);
     if (location === undefined) {
       this.#leases.requestRaise(handle, {});
       return false;
@@ -121,7 +122,7 @@ export class Lookups {
     return { version, primary, replicas: [...members, ...learners] };
   }
 
-  #heldBy(handle: Handle): Pick<Location, 'version' | 'primary' | 'replicas'> | undefined {
+  #locationOf(handle: Handle): Pick<Location, 'version' | 'primary' | 'replicas'> | undefined {
     const whole = this.#leases.upToDateReplicas(handle).map(([id]) => id);
     const version = this.#ledger.tables.chunks.get(handle)?.inForce ?? 0;
     if (whole.length === 0 || version === 0) return undefined;

@@ -31,7 +31,7 @@ export class Names {
   readonly #ledger: Ledger;
   readonly #leases: Leases;
   #waiting: PendingNameChange[] = [];
-  #alsoBlocked: readonly Handle[] = [];
+  #additionalBlockedChunks: readonly Handle[] = [];
 
   constructor(env: MarkingEnv, settings: Settings, ledger: Ledger, leases: Leases) {
     this.#env = env;
@@ -54,12 +54,12 @@ export class Names {
       return;
     }
     this.#waiting.push({ request, attempt, change });
-    this.advance(this.#alsoBlocked);
+    this.advance(this.#additionalBlockedChunks);
   }
 
   /** Applies, in request order, the changes that no longer wait for a lease. The chunks in `also` stay blocked. */
   advance(also: readonly Handle[]): void {
-    this.#alsoBlocked = also;
+    this.#additionalBlockedChunks = also;
     const blocked = new Set(also);
     this.#waiting = this.#waiting.filter((asked) => {
       const needed = this.#neededBy(asked.change);
@@ -129,9 +129,9 @@ export class Names {
 }
 
 function responseOf(outcome: string): Response {
-  return outcome === 'ok' ? { ok: null } : { refused: refusalIn(outcome) };
+  return outcome === 'ok' ? { ok: null } : { refused: refusalFor(outcome) };
 }
 
-function refusalIn(outcome: string): Refusal {
+function refusalFor(outcome: string): Refusal {
   return outcome === 'exists' ? 'exists' : 'no-such-file';
 }

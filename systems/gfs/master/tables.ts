@@ -198,10 +198,10 @@ export function recordIn(json: Json | undefined): LogRecord | undefined {
   if (!isObject(json) || !isChange(json.change)) return undefined;
   const { change, by } = json;
   if (by === undefined) return { change };
-  return isAnswered(by) ? { change, by } : undefined;
+  return isLastResponse(by) ? { change, by } : undefined;
 }
 
-function isAnswered(json: Json): json is LastResponse {
+function isLastResponse(json: Json): json is LastResponse {
   return isList(json) && json.length === 3 && isCount(json[0]) && isCount(json[1]) && isText(json[2], 100);
 }
 

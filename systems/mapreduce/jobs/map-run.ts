@@ -4,7 +4,7 @@
  */
 import type { Json } from '../../contract.ts';
 import type { Emit, Job } from './job.ts';
-import { byKey } from './partition.ts';
+import { compareKeys } from './partition.ts';
 
 export class MapRun {
   lines = 0;
@@ -50,7 +50,7 @@ export class MapRun {
   /** Returns the content of each partition's intermediate file, or '' for an empty partition. */
   buckets(reducers: number, partition: (key: string) => number): readonly string[] {
     const buckets: string[][] = Array.from({ length: reducers }, () => []);
-    for (const key of [...this.#combinedValues.keys(), ...this.#emittedPairs.keys()].sort(byKey)) {
+    for (const key of [...this.#combinedValues.keys(), ...this.#emittedPairs.keys()].sort(compareKeys)) {
       const values = this.#emittedPairs.get(key) ?? [this.#combinedValues.get(key)!.value];
       const bucket = buckets[partition(key)]!;
       for (const value of values) bucket.push(JSON.stringify([key, value]));

@@ -11,6 +11,6 @@ export function partitionOf(key: string, reducers: number, salt = 0): number {
 }
 
 /** Compares keys by UTF-16 code units. All sorting of keys uses this order. */
-export function byKey(one: string, other: string): number {
+export function compareKeys(one: string, other: string): number {
   return one < other ? -1 : one > other ? 1 : 0;
 }

@@ -4,7 +4,7 @@
  */
 import type { Json } from '../../contract.ts';
 import type { Counters } from './job.ts';
-import { byKey, partitionOf } from './partition.ts';
+import { compareKeys, partitionOf } from './partition.ts';
 import type { JobSpec } from './spec.ts';
 
 export interface SequentialRun {
@@ -44,7 +44,7 @@ export function sequentialRun(spec: JobSpec, read: (file: string) => string | un
     lines += number;
   }
   const output: string[][] = Array.from({ length: reducers }, () => []);
-  const keys = [...joined.keys(), ...listed.keys()].sort(byKey);
+  const keys = [...joined.keys(), ...listed.keys()].sort(compareKeys);
   for (const key of keys) {
     const partition = output[partitionOf(key, reducers)]!;
     job.reduce(key, listed.get(key) ?? [joined.get(key)!.value], (text) => {

@@ -26,13 +26,13 @@ const ALWAYS_FALSE = { key: toBase64('never'), target: 'VERSION', result: 'LESS'
 /** The time to live of a lease that outlasts every run, in seconds. */
 const LONG_TTL = 30 * 86_400;
 
-const withFields = ({ path, body }: Request, fields: { readonly [name: string]: Json }): Request => ({
+const withBodyFields = ({ path, body }: Request, fields: { readonly [name: string]: Json }): Request => ({
   path,
   body: { ...(body as object), ...fields },
 });
 
 /** Wraps a key-value request in a transaction, followed by the steps in `others`. */
-function inBranch(branch: 'success' | 'failure', others: readonly Json[] = []): Form {
+function wrapInTransaction(branch: 'success' | 'failure', others: readonly Json[] = []): Form {
   return async ({ path, body }, send) => {
     if (!Object.hasOwn(STEP_FIELDS_BY_PATH, path)) return send({ path, body });
     const [step, result] = STEP_FIELDS_BY_PATH[path]!;
@@ -46,33 +46,33 @@ function inBranch(branch: 'success' | 'failure', others: readonly Json[] = []): 
 
 const FORMS: { readonly [name: string]: Form } = {
   plain: (request, send) => send(request),
-  transaction: inBranch('success'),
-  'else-branch': inBranch('failure'),
+  transaction: wrapInTransaction('success'),
+  'else-branch': wrapInTransaction('failure'),
   // Reading revision 1 fails once it is compacted, and every member must then reject the whole transaction.
-  'beside-history': inBranch('success', [{ requestRange: { key: toBase64('never'), revision: 1 } }]),
+  'beside-history': wrapInTransaction('success', [{ requestRange: { key: toBase64('never'), revision: 1 } }]),
   'previous-value': (request, send) =>
-    send([PUT, DELETE].includes(request.path) ? withFields(request, { prev_kv: true }) : request),
+    send([PUT, DELETE].includes(request.path) ? withBodyFields(request, { prev_kv: true }) : request),
   interval(request, send) {
     const { path, body } = request;
     if (![RANGE, DELETE].includes(path) || fieldOf(body, 'range_end') !== null) return send(request);
     const end = Buffer.concat([Buffer.from(String(fieldOf(body, 'key')), 'base64'), Buffer.of(0)]);
-    return send(withFields(request, { range_end: end.toString('base64') }));
+    return send(withBodyFields(request, { range_end: end.toString('base64') }));
   },
   async 'past-revision'(request, send) {
     if (request.path !== RANGE) return send(request);
-    const revision = revisionOf(await send(withFields(request, { count_only: true })));
-    return send(withFields(request, { revision, serializable: true }));
+    const revision = revisionOf(await send(withBodyFields(request, { count_only: true })));
+    return send(withBodyFields(request, { revision, serializable: true }));
   },
   async leased(request, send) {
     if (request.path !== PUT) return send(request);
     const lease = fieldOf(await send({ path: LEASE_GRANT_PATH, body: { TTL: LONG_TTL } }), 'ID');
-    return send(withFields(request, { lease }));
+    return send(withBodyFields(request, { lease }));
   },
   // Lease IDs are signed, so half of the random IDs are negative.
   'chosen-lease': (request, send, random) =>
     send(
       request.path === LEASE_GRANT_PATH
-        ? withFields(request, { ID: String(Math.round((random() - 0.5) * 2 ** 52)) })
+        ? withBodyFields(request, { ID: String(Math.round((random() - 0.5) * 2 ** 52)) })
         : request,
     ),
   [PROGRESS_REQUEST]: (request, send) => send(request),
@@ -86,7 +86,7 @@ export function formNames(option: string): readonly string[] {
 }
 
 /** Sends the plain request if the form does not apply to it. */
-export function sendAs(
+export function sendInForm(
   form: string,
   request: Request,
   send: SendRequest,

@@ -6,7 +6,7 @@ import { sendOnce, type HttpRequest, type HttpResponse } from '../kit/http.ts';
 import { decodeElement } from '../kit/store.ts';
 import { PlainHttpSender } from '../kit/plain-http.ts';
 import { perRun } from '../kit/run-state.ts';
-import { sendAs } from './forms.ts';
+import { sendInForm } from './forms.ts';
 import { fieldOf, gatewayPath, type Request } from './requests.ts';
 
 export const CLIENT_PORT = 2379;
@@ -114,7 +114,7 @@ export class Gateway {
     const token = this.#hasAuth ? await this.token(attempt) : undefined;
     const send = (one: Request): Promise<Json> => this.#send(one, attempt, canTakeEffect, token);
     try {
-      return await sendAs(this.drawForm(), request, send, () => this.#env.random('form'));
+      return await sendInForm(this.drawForm(), request, send, () => this.#env.random('form'));
     } catch (error) {
       // A member forgets its tokens when it restarts.
       if (error instanceof Error && /auth/.test(error.message)) tokenByMember().delete(attempt.node!);

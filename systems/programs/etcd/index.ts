@@ -8,7 +8,7 @@ import { actions } from './actions.ts';
 import { EtcdAdapter } from './client.ts';
 import { FORM_NAMES, formNames } from './forms.ts';
 import { CLIENT_PORT, enableAuth } from './gateway.ts';
-import { haveLeader, statusOf } from './status.ts';
+import { allHaveLeader, statusOf } from './status.ts';
 
 const PEER_PORT = 2380;
 
@@ -120,7 +120,7 @@ export const system: ProgramSystem = {
     },
     actions,
     prepare: async (env, _, options) => (options['auth'] === true ? enableAuth(env) : undefined),
-    ready: haveLeader,
+    ready: allHaveLeader,
     status: statusOf,
   },
   createClient: (env, { options }) =>

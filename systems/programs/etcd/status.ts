@@ -24,7 +24,7 @@ export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramSt
   return (await memberAt(env, node)).status;
 }
 
-export async function haveLeader(env: ProgramEnv, nodes: readonly NodeId[]): Promise<boolean> {
+export async function allHaveLeader(env: ProgramEnv, nodes: readonly NodeId[]): Promise<boolean> {
   const members = await Promise.all(nodes.map((node) => memberAt(env, node)));
   return members.every(({ hasLeader }) => hasLeader);
 }

@@ -5,7 +5,7 @@
 import { Agent, request, type OutgoingHttpHeaders } from 'node:http';
 import { createRequire } from 'node:module';
 import type { Address, Credentials } from '../../program.ts';
-import { within } from '../wire/within.ts';
+import { withTimeout } from '../wire/within.ts';
 import type { Attempt } from './attempt.ts';
 import { shortLine } from './outcome.ts';
 
@@ -116,7 +116,7 @@ export async function sendOnce(
   sender: RequestSender = new HttpSender(),
 ): Promise<HttpResponse> {
   try {
-    const response = await within(timeout, sender.send(address, message, NO_PROGRESS_TRACKING));
+    const response = await withTimeout(timeout, sender.send(address, message, NO_PROGRESS_TRACKING));
     if (response === undefined) throw new Error(`no response within ${timeout} ms`);
     return response;
   } finally {

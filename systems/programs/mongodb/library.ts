@@ -1,7 +1,7 @@
 /** Loads the client library `mongodb` from the user's project, and opens direct connections to one server. */
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { fromProject } from '../wire/project-module.ts';
+import { requireFromProject } from '../wire/project-module.ts';
 
 export const MONGODB_PORT = 27_017;
 
@@ -56,7 +56,7 @@ interface MongoLibrary {
 
 /** Throws an error with installation instructions if the client library is missing. */
 export function loadLibrary(): MongoLibrary {
-  return fromProject('mongodb@6', 'MongoDB', (require) => require('mongodb')) as MongoLibrary;
+  return requireFromProject('mongodb@6', 'MongoDB', (require) => require('mongodb')) as MongoLibrary;
 }
 
 /** Connects to a node with a new `MongoClient`. A client cannot be reused if its first connection attempt failed. */

@@ -1,5 +1,5 @@
 /** Loads the AMQP client library `amqplib` from the user's project. It is not bundled with this package. */
-import { fromProject } from '../wire/project-module.ts';
+import { requireFromProject } from '../wire/project-module.ts';
 
 /** The subset of the client library's connection API that the client uses. The client library never reconnects automatically. */
 export interface AmqpConnection {
@@ -29,5 +29,5 @@ interface AmqpLibrary {
 
 /** Returns the client library. Throws an error with installation instructions if it is missing. */
 export function loadAmqp(): AmqpLibrary {
-  return fromProject('amqplib', 'RabbitMQ', (require) => require('amqplib')) as AmqpLibrary;
+  return requireFromProject('amqplib', 'RabbitMQ', (require) => require('amqplib')) as AmqpLibrary;
 }

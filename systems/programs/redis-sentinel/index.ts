@@ -24,7 +24,7 @@ import {
   whySpins,
   WAIT_OPTION,
 } from '../redis/shared.ts';
-import { masterInfo, masterNamedBy, nodesRunning, SENTINEL_PORT, SentinelRoute } from './route.ts';
+import { masterInfo, masterAccordingTo, nodesWithProcess, SENTINEL_PORT, SentinelRoute } from './route.ts';
 
 export const system: ProgramSystem = {
   name: 'redis-sentinel',
@@ -65,7 +65,7 @@ export const system: ProgramSystem = {
     ports: [REDIS_PORT, SENTINEL_PORT],
     processes: { redis: serverCommand, sentinel: sentinelCommand },
     files: (node) => writeConfiguration(node, { 'redis.conf': redisConf, 'sentinel.conf': sentinelConf }),
-    ready: async (env, nodes) => (await answersPing(env, nodes)) && (await knowEachOther(env)),
+    ready: async (env, nodes) => (await answersPing(env, nodes)) && (await haveSentinelsDiscoveredAll(env)),
     readyAfterRestart: isSentinelUp,
     status: statusOf,
     kinds: {
@@ -81,7 +81,7 @@ export const system: ProgramSystem = {
         after: ['redis'],
         command: sentinelCommand,
         files: (node) => writeConfiguration(node, { 'sentinel.conf': sentinelConf }),
-        ready: knowEachOther,
+        ready: haveSentinelsDiscoveredAll,
         readyAfterRestart: isSentinelUp,
       },
     },
@@ -102,7 +102,7 @@ export const system: ProgramSystem = {
     shows: MARK_PATTERNS,
   },
   createClient(env: ProgramEnv, { options }) {
-    const copies = nodesRunning('redis', env).length - 1;
+    const copies = nodesWithProcess('redis', env).length - 1;
     const confirmation = () => (options['wait'] ? { words: ['wait', copies], copies } : undefined);
     return clientOf(
       env,
@@ -139,8 +139,8 @@ async function isSentinelUp(env: ProgramEnv, node: NodeId): Promise<boolean> {
 }
 
 /** Returns whether every Sentinel has discovered all replicas and all other Sentinels. */
-async function knowEachOther(env: ProgramEnv): Promise<boolean> {
-  const [servers, sentinels] = [nodesRunning('redis', env), nodesRunning('sentinel', env)];
+async function haveSentinelsDiscoveredAll(env: ProgramEnv): Promise<boolean> {
+  const [servers, sentinels] = [nodesWithProcess('redis', env), nodesWithProcess('sentinel', env)];
   const all = await Promise.all(sentinels.map((node) => masterInfo(env, node, groupOf(env, node))));
   return all.every(
     (known) =>
@@ -151,7 +151,7 @@ async function knowEachOther(env: ProgramEnv): Promise<boolean> {
 
 function redisConf(node: ProgramNode): string {
   const { id, address, addressOf, options } = node;
-  const first = nodesRunning('redis', node)[0]!;
+  const first = nodesWithProcess('redis', node)[0]!;
   const least = Number(options['minReplicas']);
   return [
     `bind ${address}`,
@@ -169,13 +169,13 @@ function redisConf(node: ProgramNode): string {
 function sentinelConf(node: ProgramNode): string {
   const { id, address, addressOf, options } = node;
   const group = String(options['group']);
-  const majority = Math.floor(nodesRunning('sentinel', node).length / 2) + 1;
+  const majority = Math.floor(nodesWithProcess('sentinel', node).length / 2) + 1;
   return [
     `bind ${address}`,
     `port ${SENTINEL_PORT}`,
     `sentinel announce-ip ${addressOf(id)}`,
     'protected-mode no',
-    `sentinel monitor ${group} ${addressOf(nodesRunning('redis', node)[0]!)} ${REDIS_PORT} ${majority}`,
+    `sentinel monitor ${group} ${addressOf(nodesWithProcess('redis', node)[0]!)} ${REDIS_PORT} ${majority}`,
     `sentinel down-after-milliseconds ${group} 1000`,
     `sentinel failover-timeout ${group} 5000`,
     '',
@@ -186,7 +186,7 @@ function sentinelConf(node: ProgramNode): string {
 async function checkSentinels(env: ProgramEnv, _: unknown, options: OptionValues): Promise<void> {
   const group = String(options['group']);
   const masters = await Promise.all(
-    nodesRunning('sentinel', env).map((node) => masterNamedBy(env, node, group)),
+    nodesWithProcess('sentinel', env).map((node) => masterAccordingTo(env, node, group)),
   );
   if (masters.every((master) => master === undefined))
     throw new Error(

@@ -8,7 +8,7 @@ import type { RespValue } from '../wire/resp.ts';
 export const SENTINEL_PORT = 26379;
 
 /** Returns the nodes that run a server or a Sentinel. */
-export function nodesRunning(
+export function nodesWithProcess(
   kind: 'redis' | 'sentinel',
   { kinds, nodes }: Pick<ProgramEnv, 'kinds' | 'nodes'>,
 ): readonly NodeId[] {
@@ -25,7 +25,7 @@ export async function masterInfo(
   return new Map(list.flatMap((name, index) => (index % 2 === 0 ? [[name, list[index + 1]!] as const] : [])));
 }
 
-export async function masterNamedBy(
+export async function masterAccordingTo(
   env: ProgramEnv,
   node: NodeId,
   group: string,
@@ -78,9 +78,9 @@ export class SentinelRoute implements Route {
   /** Returns the master of the latest failover that any Sentinel knows. */
   async #findLatest(): Promise<NodeId> {
     const answers = await Promise.all(
-      nodesRunning('sentinel', this.#env).map(async (node) => ({
+      nodesWithProcess('sentinel', this.#env).map(async (node) => ({
         epoch: Number((await masterInfo(this.#env, node, this.#group)).get('config-epoch') ?? -1),
-        master: await masterNamedBy(this.#env, node, this.#group),
+        master: await masterAccordingTo(this.#env, node, this.#group),
       })),
     );
     const latest = answers.sort((a, b) => b.epoch - a.epoch).find(({ master }) => master !== undefined);
@@ -89,11 +89,11 @@ export class SentinelRoute implements Route {
 
   /** Returns the master named by the first Sentinel that responds. */
   async #find(): Promise<NodeId> {
-    const [servers, nodes] = [nodesRunning('redis', this.#env), nodesRunning('sentinel', this.#env)];
+    const [servers, nodes] = [nodesWithProcess('redis', this.#env), nodesWithProcess('sentinel', this.#env)];
     const first = Math.floor(this.#env.random('sentinel') * nodes.length);
     for (const [index] of nodes.entries()) {
       const node = nodes[(first + index) % nodes.length]!;
-      const master = await masterNamedBy(this.#env, node, this.#group);
+      const master = await masterAccordingTo(this.#env, node, this.#group);
       if (master !== undefined) return master;
     }
     return servers[first % servers.length]!;

@@ -9,7 +9,7 @@ import { newClientName, storeOperation } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { ErrorReply, Resp, type RespValue } from '../wire/resp.ts';
 import type { Batch, CommandWords } from './batch.ts';
-import { commandFor, type RedisCommand } from './commands.ts';
+import { redisCommandFor, type RedisCommand } from './commands.ts';
 import { outcomeOfError } from './errors.ts';
 import { FORMS, formNames } from './forms.ts';
 import { leaseCommand } from './leases.ts';
@@ -101,7 +101,7 @@ export class RedisAdapter implements Adapter {
     const { key, words, outcome } =
       invocation.object === 'lease'
         ? leaseCommand(invocation)
-        : commandFor(storeOperation(invocation, this.#name), this.#env.prefix, this.#setType);
+        : redisCommandFor(storeOperation(invocation, this.#name), this.#env.prefix, this.#setType);
     return { key, outcome, batch: FORMS[form]!(words, draw, this.#env.prefix) };
   }
 

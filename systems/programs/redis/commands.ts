@@ -18,7 +18,7 @@ const okOutcome = (value: Json): Outcome => ({ kind: 'ok', value });
 const decodeAsOk: DecodeReply = () => ({ kind: 'ok' });
 const decodeAsNumber: DecodeReply = (reply) => okOutcome(decodeNumber(reply));
 /** A conditional command returns 0 if it changed nothing. */
-const unlessZero =
+const declinedIfZero =
   (error: string, decode: DecodeReply): DecodeReply =>
   (reply) =>
     reply === 0 ? { kind: 'declined', error } : decode(reply);
@@ -53,7 +53,7 @@ export const SET_TYPES: { readonly [name: string]: SetType } = {
   },
 };
 
-export function commandFor(operation: StoreOperation, prefix = '', setType = 'set'): RedisCommand {
+export function redisCommandFor(operation: StoreOperation, prefix = '', setType = 'set'): RedisCommand {
   const { key } = operation;
   const command = (words: readonly (string | number)[], outcome: DecodeReply): RedisCommand => ({
     key: String(words[0] === 'eval' ? words[3] : words[1]),
@@ -71,7 +71,7 @@ export function commandFor(operation: StoreOperation, prefix = '', setType = 'se
       const { expected, text } = operation;
       const words =
         expected === undefined ? ['setnx', key, text] : ['eval', CAS_SCRIPT, 1, key, expected, text];
-      return command(words, unlessZero(DECLINED_ERRORS.cas, decodeAsOk));
+      return command(words, declinedIfZero(DECLINED_ERRORS.cas, decodeAsOk));
     }
     case 'append':
       return command(['append', key, operation.text], decodeAsOk);
@@ -90,12 +90,12 @@ export function commandFor(operation: StoreOperation, prefix = '', setType = 'se
     case 'acquire': // the hash tag `{…}` puts both keys on one node of a cluster
       return command(
         ['eval', ACQUIRE_SCRIPT, 2, key, `{${key}}:token`, operation.text],
-        unlessZero(DECLINED_ERRORS.acquire, decodeAsNumber),
+        declinedIfZero(DECLINED_ERRORS.acquire, decodeAsNumber),
       );
     case 'release':
       return command(
         ['eval', RELEASE_SCRIPT, 1, key, operation.text],
-        unlessZero(DECLINED_ERRORS.release, decodeAsOk),
+        declinedIfZero(DECLINED_ERRORS.release, decodeAsOk),
       );
     case 'generate':
       return command(['incr', `${prefix}ids`], decodeAsNumber);

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import { ErrorReply, Resp, type RespValue } from '../wire/resp.ts';
-import { within } from '../wire/within.ts';
+import { withTimeout } from '../wire/within.ts';
 import { REDIS_PORT } from './client.ts';
 
 /** Probe timeout in ms, generous for slow machines. */
@@ -31,7 +31,7 @@ async function sendProbe(
   const connection = await Resp.open(env.reach(node, port), TIMEOUT);
   try {
     for (const deadline = env.now() + TIMEOUT; ; await sleep(BUSY_PAUSE)) {
-      const reply = await within(TIMEOUT, connection.request(words));
+      const reply = await withTimeout(TIMEOUT, connection.request(words));
       const isBusy = reply instanceof ErrorReply && reply.message.startsWith('BUSY');
       if (!isBusy || env.now() > deadline) return reply;
     }

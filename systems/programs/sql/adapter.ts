@@ -61,7 +61,7 @@ export class SqlAdapter implements Adapter {
       return result;
     };
     const { cancelAfter, catchUp } = settings;
-    if (catchUp !== undefined && showsLosses(invocation)) await session.connection.query(catchUp);
+    if (catchUp !== undefined && needsPrimaryRead(invocation)) await session.connection.query(catchUp);
     const timer = cancelAfter > 0 ? setTimeout(() => void this.#cancel(session), cancelAfter) : undefined;
     try {
       const outcome = await (invocation.f === 'txn'
@@ -137,7 +137,7 @@ export class SqlAdapter implements Adapter {
   #targetOf(invocation: Invocation, attempt: Attempt): ServerChoice {
     const { reads } = this.#database.settings;
     if (reads === undefined) return `node ${attempt.node!}`;
-    if (reads === 'primary' || !isRead(invocation) || showsLosses(invocation)) return 'primary';
+    if (reads === 'primary' || !isRead(invocation) || needsPrimaryRead(invocation)) return 'primary';
     return reads === 'any' && this.#env.random('reads') < 0.5 ? 'primary' : 'standby';
   }
 
@@ -185,6 +185,6 @@ export class SqlAdapter implements Adapter {
 }
 
 /** The final reads of lists, sets and counters show which writes were kept, so they must not use a node that lags. */
-function showsLosses({ final, f, object = '' }: Invocation): boolean {
+function needsPrimaryRead({ final, f, object = '' }: Invocation): boolean {
   return final === true && (f === 'txn' || ['set', 'counter'].includes(object));
 }

@@ -60,7 +60,7 @@ const decodeFirstRow =
   (decode: (text: string) => Json, absent: Json = null): DecodeResult =>
   ({ rows: [row] = [] }) =>
     okOutcome(row === undefined ? absent : decode(String(row['v'])));
-const unlessUnchanged =
+const declinedIfUnchanged =
   (error: string, decode: DecodeResult): DecodeResult =>
   (result) =>
     result.count === 0 ? { kind: 'declined', error } : decode(result);
@@ -81,7 +81,7 @@ export function statementFor(texts: StoreStatements, operation: StoreOperation):
       return statement(texts[operation.name], [key, operation.text], decodeAsOk);
     case 'cas': {
       const { expected, text } = operation;
-      const outcome = unlessUnchanged(DECLINED_ERRORS.cas, decodeAsOk);
+      const outcome = declinedIfUnchanged(DECLINED_ERRORS.cas, decodeAsOk);
       return expected === undefined
         ? statement(texts.create, [key, text], outcome)
         : statement(texts.cas, [key, expected, text], outcome);
@@ -100,13 +100,13 @@ export function statementFor(texts: StoreStatements, operation: StoreOperation):
       return statement(
         texts.acquire,
         [key, operation.text],
-        unlessUnchanged(DECLINED_ERRORS.acquire, decodeFirstRow(decodeNumber)),
+        declinedIfUnchanged(DECLINED_ERRORS.acquire, decodeFirstRow(decodeNumber)),
       );
     case 'release':
       return statement(
         texts.release,
         [key, operation.text],
-        unlessUnchanged(DECLINED_ERRORS.release, decodeAsOk),
+        declinedIfUnchanged(DECLINED_ERRORS.release, decodeAsOk),
       );
     case 'generate':
       return statement(texts.generate, [], decodeFirstRow(decodeNumber));

@@ -96,7 +96,9 @@ export class PreparedTransactions {
   async #hasUnansweredSession(node: NodeId, observer: Connection): Promise<boolean> {
     for (const session of this.#unansweredSessions) {
       if (session.node !== node) continue;
-      const result = await observer.query(session.connection.isPresent).catch(ignoringAnswers(this.#dialect));
+      const result = await observer
+        .query(session.connection.isPresent)
+        .catch(ignoreServerErrors(this.#dialect));
       if ((result?.count ?? 0) > 0) return true;
       this.#unansweredSessions.delete(session);
     }
@@ -112,7 +114,7 @@ export async function rollBackPrepared(
 ): Promise<readonly string[]> {
   const { list, rollback } = dialect.catalogue.prepared;
   // Another connection may end the same transaction first, and some servers have no two-phase commit.
-  const ignoreAnswer = ignoringAnswers(dialect);
+  const ignoreAnswer = ignoreServerErrors(dialect);
   const { rows = [] } = (await connection.query(list).catch(ignoreAnswer)) ?? {};
   const names = rows.map((row) => String(Object.values(row).at(-1))).filter(isAbandoned);
   for (const txn of names) await connection.query(fillPlaceholders(rollback, { txn })).catch(ignoreAnswer);
@@ -120,7 +122,7 @@ export async function rollBackPrepared(
 }
 
 /** Returns a handler for rejections that ignores the server's errors, but not a broken connection. */
-function ignoringAnswers(dialect: Dialect): (error: unknown) => undefined {
+function ignoreServerErrors(dialect: Dialect): (error: unknown) => undefined {
   return (error) => {
     if (dialect.codeOf(error) === undefined) throw error;
   };

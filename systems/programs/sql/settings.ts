@@ -108,11 +108,12 @@ function chosenForms({ forms }: Catalogue, group: FormGroup, settings: Settings)
   const basic = forms[group][0]!;
   const kept = subset === 0 ? candidates : sampleSubset(candidates, `${subset} ${group}`);
   // Keep the basic form if no form is left, or if every remaining `begin` or `commit` form is a special case.
-  const needsBasic = kept.length === 0 || (['begin', 'commit'].includes(group) && kept.every(isSpecial));
+  const needsBasic =
+    kept.length === 0 || (['begin', 'commit'].includes(group) && kept.every(hasRestrictions));
   return needsBasic ? [basic, ...kept] : kept;
 }
 
-function isSpecial({ only, aborts, weight }: Form): boolean {
+function hasRestrictions({ only, aborts, weight }: Form): boolean {
   return only !== undefined || aborts === true || weight !== undefined;
 }
 

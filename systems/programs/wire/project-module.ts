@@ -6,7 +6,7 @@ import { join } from 'node:path';
  * Loads the package `name` from the user's project. Throws an error with installation instructions if loading fails.
  * `whose` names the system in that error.
  */
-export function fromProject(
+export function requireFromProject(
   name: string,
   whose: string,
   load: (require: (path: string) => unknown) => unknown,

@@ -7,7 +7,7 @@ import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import { growOnly } from './grow-only.ts';
 import { decideBag, queue } from './queue.ts';
-import { read } from './parse-history.ts';
+import { parseHistory } from './parse-history.ts';
 import { stack } from './stack.ts';
 
 export function distinct<S, I, O>(
@@ -31,7 +31,7 @@ function decideCollection<S, I, O>(
   const { operations } = given;
   if (collection.kind === 'set') return growOnly(collection, operations, budget);
 
-  const reading = read(collection, operations, budget);
+  const reading = parseHistory(collection, operations, budget);
   if (reading.kind !== 'reading') return reading;
   switch (collection.kind) {
     case 'fifo':

@@ -83,7 +83,7 @@ class NonEmptyIntervals {
       if ('lifetime' in task) this.#moves.push(task);
       else if (!this.#chooseBottom(task.from, task.end)) {
         const stretch = this.#lifetimes.slice(task.from, task.end);
-        return { kind: 'bottomless', stretch: stretch.filter((_, i) => this.#isLeft(task.from + i)) };
+        return { kind: 'bottomless', stretch: stretch.filter((_, i) => this.#isUnplaced(task.from + i)) };
       }
     }
     return { kind: 'moves', moves: this.#moves };
@@ -149,7 +149,7 @@ class NonEmptyIntervals {
     return low;
   }
 
-  #isLeft(element: number): boolean {
+  #isUnplaced(element: number): boolean {
     return this.#next[element] === element;
   }
 

@@ -38,7 +38,7 @@ export type ParseFailure =
   | { readonly kind: 'undecided'; readonly why: string }
   | { readonly kind: 'invalid'; readonly suspects: readonly number[] };
 
-export function read<I, O>(
+export function parseHistory<I, O>(
   collection: Collection<I, O>,
   operations: readonly Operation<I, O>[],
   budget: Budget,

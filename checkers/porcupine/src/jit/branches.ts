@@ -57,7 +57,7 @@ export class Branches {
   readonly #attemptsTo: ClassLists;
   readonly #attemptsFrom: ClassLists;
   /** The latest return of a failed cas whose expected state an operation of unknown outcome can produce. */
-  #unknownRejected = -1;
+  #lastRejectOfUnknown = -1;
   /** The states worth reaching before the returning operation is linearized. If `#isAnyStateUseful` is set, every state may be. */
   readonly #targets: Int32Array;
   #targetCount = 0;
@@ -88,7 +88,7 @@ export class Branches {
     for (const of of this.#unknown) {
       const to = classes.to[of]!;
       if (classes.kind[of] === WRITE) this.#writers[to] = of;
-      this.#unknownRejected = Math.max(this.#unknownRejected, horizon.lastRejectOf(to));
+      this.#lastRejectOfUnknown = Math.max(this.#lastRejectOfUnknown, horizon.lastRejectOf(to));
     }
     let knownAttempts = false;
     if (classes.kind.includes(ATTEMPT)) {
@@ -184,7 +184,7 @@ export class Branches {
     const position = this.#position;
     const { event } = position;
     if (horizon.latestReject <= event) return true;
-    if (this.#updates || this.#knownAttempts || this.#unknownRejected > event) return false;
+    if (this.#updates || this.#knownAttempts || this.#lastRejectOfUnknown > event) return false;
     if (horizon.lastRejectOf(position.state) > event) return false;
     for (let w = 0; w < position.wordCount; w++) {
       const open = (position.total[w]! | position.partial[w]!) & ~position.done[w]!;

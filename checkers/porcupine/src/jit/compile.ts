@@ -134,12 +134,12 @@ function buildProblem<S, I, O>(
   const opaque =
     classes.kind.some((kind) => kind === OPAQUE || kind === PURE) ||
     (classes.kind.includes(UPDATE) && !model.lineage);
-  const seen = seenClasses(classes, horizon, telling);
+  const seen = observedRangesOf(classes, horizon, telling);
   const kept = opaque ? telling : dropUnseen(telling, seen, classes);
   const laid = kept === telling ? all : layOut(kept);
   // Dropping operations shifts the event positions, so the lookahead table (`ObservationHorizon`) must be rebuilt.
   const final = kept === telling ? horizon : new ObservationHorizon(model, states, classes, laid, budget);
-  const seenNow = kept === telling ? seen : seenClasses(classes, final, kept);
+  const seenNow = kept === telling ? seen : observedRangesOf(classes, final, kept);
   if (!opaque) mergeUnseen(kept, seenNow, classes.kind);
   const demand = new StateDemand(classes, final, states.size, laid, initial);
   return {
@@ -163,7 +163,7 @@ function changesNothing<S, I, O>(model: Model<S, I, O>, { input, output }: Opera
 
 type ObservedRanges = Map<number, { readonly first: number; readonly last: number }>;
 
-function seenClasses<S, I, O>(
+function observedRangesOf<S, I, O>(
   { kind, to, contributionTests: shows }: Classes<S, I, O>,
   horizon: ObservationHorizon<S, I, O>,
   { classOf, return: end }: Columns,
@@ -179,7 +179,7 @@ function seenClasses<S, I, O>(
   return seen;
 }
 
-function isAnyUnseen(seen: ObservedRanges): boolean {
+function hasUnobservedClass(seen: ObservedRanges): boolean {
   for (const { last } of seen.values()) if (last < 0) return true;
   return false;
 }
@@ -189,7 +189,7 @@ function dropUnseen(
   seen: ObservedRanges,
   { kind, from }: SearchProblem['classes'],
 ): Columns {
-  if (!isAnyUnseen(seen)) return columns;
+  if (!hasUnobservedClass(seen)) return columns;
   const { classOf, return: end } = columns;
   let rejects = 0;
   for (let i = 0; i < classOf.length; i++) if (kind[classOf[i]!] === REJECT) rejects++;
@@ -216,7 +216,7 @@ function dropUnseen(
  * Does the same for append-like operations.
  */
 function mergeUnseen({ classOf, return: end }: Columns, seen: ObservedRanges, kind: readonly number[]): void {
-  if (!isAnyUnseen(seen)) return;
+  if (!hasUnobservedClass(seen)) return;
   const one = new Map<number, number>();
   for (let i = 0; i < classOf.length; i++) {
     const of = classOf[i]!;

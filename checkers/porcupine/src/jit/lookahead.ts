@@ -48,11 +48,11 @@ export class Lookahead {
     if (opaque) return true;
     const position = this.#position;
     if (choice >= FIRST_SLOT_CHOICE + slots)
-      return this.#mayLeave(choice, classes.kind[choice - FIRST_SLOT_CHOICE - slots]!, -1);
+      return this.#mayLeaveState(choice, classes.kind[choice - FIRST_SLOT_CHOICE - slots]!, -1);
     const slot = choice < FIRST_SLOT_CHOICE ? slotOf[position.deadline]! : choice - FIRST_SLOT_CHOICE;
     const of = classOf[position.occupant[slot]!]!;
-    if (choice !== CHOICE_PASS) return this.#mayLeave(choice, classes.kind[of]!, slot);
-    return classes.kind[of] !== WRITE || this.#mayPass(classes.to[of]!);
+    if (choice !== CHOICE_PASS) return this.#mayLeaveState(choice, classes.kind[of]!, slot);
+    return classes.kind[of] !== WRITE || this.#mayHaveTakenEffectEarlier(classes.to[of]!);
   }
 
   /**
@@ -84,7 +84,7 @@ export class Lookahead {
     return false;
   }
 
-  #mayLeave(choice: number, kind: number, slot: number): boolean {
+  #mayLeaveState(choice: number, kind: number, slot: number): boolean {
     const { demand, horizon } = this.#problem;
     const { state, event } = this.#position;
     // Count the returning operation as a possible producer of the state, unless this choice linearizes it. With appends
@@ -104,7 +104,7 @@ export class Lookahead {
    * Returns whether the returning operation, a write of state `to`, may have taken effect earlier and been overwritten
    * unobserved.
    */
-  #mayPass(to: number): boolean {
+  #mayHaveTakenEffectEarlier(to: number): boolean {
     const { demand } = this.#problem;
     const { state, event } = this.#position;
     if (!this.#isLastTime(to, event)) return true;

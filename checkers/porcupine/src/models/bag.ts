@@ -39,7 +39,7 @@ export function bag(): Model<BagState, QueueInput, Answer> {
     step(state, input, output) {
       switch (input.f) {
         case 'enqueue':
-          return changeAt(state, state.length - 1, describeValue(input.value), 1);
+          return adjustElementCount(state, state.length - 1, describeValue(input.value), 1);
         case 'dequeue':
           if (output === undefined) return removeUnknownElement(state);
           return removeElement(state, removedElement(output));
@@ -66,7 +66,7 @@ function removeElement(state: BagState, value: Value): BagState | Illegal {
   if (value === null) return sizeOf(state) === 0 ? state : ILLEGAL;
   const text = describeValue(value);
   const newest = state.findLastIndex(({ elements }) => get(elements, text) !== undefined);
-  return newest < 0 ? ILLEGAL : normalizeLevels(changeAt(state, newest, text, -1));
+  return newest < 0 ? ILLEGAL : normalizeLevels(adjustElementCount(state, newest, text, -1));
 }
 
 function removeUnknownElement(state: BagState): BagState | Illegal {
@@ -79,7 +79,7 @@ function sizeOf(state: BagState): number {
   return state.reduce((sum, { size, lost }) => sum + size - lost, 0);
 }
 
-function changeAt(state: BagState, at: number, text: string, by: 1 | -1): BagState {
+function adjustElementCount(state: BagState, at: number, text: string, by: 1 | -1): BagState {
   return state.map((level, i) => {
     if (i !== at) return level;
     const count = (get(level.elements, text) ?? 0) + by;

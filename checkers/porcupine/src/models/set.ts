@@ -14,7 +14,17 @@ import {
   type Partition,
 } from '../model.ts';
 import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
-import { entries, get, hashOf, hasOnly, put, sameMap, sizeOf, withoutKey, type TextMap } from './text-map.ts';
+import {
+  entries,
+  get,
+  hashOf,
+  hasOnlyKeys,
+  put,
+  sameMap,
+  sizeOf,
+  withoutKey,
+  type TextMap,
+} from './text-map.ts';
 import { describeValue, isList, type Value } from './value.ts';
 
 export type SetInput = { readonly key?: string } & (
@@ -41,7 +51,7 @@ export function set(): Model<SetState, SetInput, Answer> {
         }
         case 'read': {
           if (output === undefined) return state;
-          return holdsExactly(state, output.value ?? []) ? state : ILLEGAL;
+          return equalsElements(state, output.value ?? []) ? state : ILLEGAL;
         }
         default:
           throw new TypeError(`a set has no operation ${JSON.stringify(input)}`);
@@ -97,9 +107,9 @@ function membershipResult({ value, ok }: Answer): boolean {
 }
 
 /** Returns whether the set equals `seen`, without building a state from that possibly long list. */
-function holdsExactly(state: SetState, seen: Value): boolean {
+function equalsElements(state: SetState, seen: Value): boolean {
   const texts = textsOf(seen);
-  return texts?.size === sizeOf(state) && hasOnly(state, texts);
+  return texts?.size === sizeOf(state) && hasOnlyKeys(state, texts);
 }
 
 /** Converts a list to a state. Returns undefined if `seen` is not a list or has duplicates. */

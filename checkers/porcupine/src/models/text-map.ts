@@ -45,11 +45,11 @@ export function put<V extends Value>(map: TextMap<V>, key: string, value: V): No
   }
   if (key < map.key) {
     const left = put(map.left, key, value);
-    if (!isAbove(left, map)) return withChildren(map, left, map.right);
+    if (!hasHigherPriority(left, map)) return withChildren(map, left, map.right);
     return withChildren(left, left.left, withChildren(map, left.right, map.right));
   }
   const right = put(map.right, key, value);
-  if (!isAbove(right, map)) return withChildren(map, map.left, right);
+  if (!hasHigherPriority(right, map)) return withChildren(map, map.left, right);
   return withChildren(right, withChildren(map, map.left, right.left), right.right);
 }
 
@@ -72,8 +72,8 @@ export function sameMap<V extends Value>(a: TextMap<V>, b: TextMap<V>): boolean 
 }
 
 /** Returns whether every key of the map is in `keys`. */
-export function hasOnly<V extends Value>(map: TextMap<V>, keys: ReadonlySet<string>): boolean {
-  return map === null || (keys.has(map.key) && hasOnly(map.left, keys) && hasOnly(map.right, keys));
+export function hasOnlyKeys<V extends Value>(map: TextMap<V>, keys: ReadonlySet<string>): boolean {
+  return map === null || (keys.has(map.key) && hasOnlyKeys(map.left, keys) && hasOnlyKeys(map.right, keys));
 }
 
 /** Yields the entries in key order. */
@@ -101,11 +101,11 @@ function withChildren<V extends Value>(root: Node<V>, left: TextMap<V>, right: T
 function mergeMaps<V extends Value>(left: TextMap<V>, right: TextMap<V>): TextMap<V> {
   if (left === null) return right;
   if (right === null) return left;
-  return isAbove(left, right)
+  return hasHigherPriority(left, right)
     ? withChildren(left, left.left, mergeMaps(left.right, right))
     : withChildren(right, mergeMaps(left, right.left), right.right);
 }
 
-function isAbove<V extends Value>(a: Node<V>, b: Node<V>): boolean {
+function hasHigherPriority<V extends Value>(a: Node<V>, b: Node<V>): boolean {
   return a.rank > b.rank || (a.rank === b.rank && a.key < b.key);
 }

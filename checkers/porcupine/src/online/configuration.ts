@@ -94,7 +94,7 @@ export function countOf<S>(spent: readonly UnknownClass<S>[], one: UnknownClass<
 }
 
 /** Returns whether `less`, plus one `extra` if given, is a sub-multiset of `more`. */
-export function spendsNoMore<S>(
+export function isSubMultiset<S>(
   less: readonly UnknownClass<S>[],
   more: readonly UnknownClass<S>[],
   extra?: UnknownClass<S>,

@@ -26,7 +26,7 @@ import {
   PENDING,
   withSpentOperation,
 } from './configuration.ts';
-import { isAtLeast, type ComparisonContext, type OpenOperations } from './frontier.ts';
+import { coversConfiguration, type ComparisonContext, type OpenOperations } from './frontier.ts';
 import type { OnlineOperation } from './operation.ts';
 import type { State, StatePool } from './state-pool.ts';
 import type { UnknownClass, UnknownOperations } from './unknown.ts';
@@ -114,7 +114,8 @@ export class Expansion<S, I> {
     }
     this.#findTargetStates(from);
     if (!this.#isAnyStateUseful && !this.#anyLive && this.#targetStates.size === 0) return false;
-    if (this.#enteredConfigurations.some((other) => isAtLeast(this.#moment, other, from))) return false;
+    if (this.#enteredConfigurations.some((other) => coversConfiguration(this.#moment, other, from)))
+      return false;
     this.#remainingSteps -= 1 + (this.#enteredConfigurations.length >> COMPARED_PER_STEP);
     if (this.#remainingSteps < 0) return true;
     this.#enteredConfigurations.push(from);

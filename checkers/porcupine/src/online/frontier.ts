@@ -8,7 +8,7 @@
  * A can use that write later. See `Lookahead` for further rules.
  */
 import { ATTEMPT, UPDATE } from '../kinds.ts';
-import { LINEARIZED, MAYBE_LINEARIZED, PENDING, spendsNoMore, type Configuration } from './configuration.ts';
+import { LINEARIZED, MAYBE_LINEARIZED, PENDING, isSubMultiset, type Configuration } from './configuration.ts';
 import type { OnlineOperation } from './operation.ts';
 import type { Lookahead } from './lookahead.ts';
 import type { UnknownOperations } from './unknown.ts';
@@ -51,12 +51,12 @@ export class Frontier<S, I> {
   }
 
   #subsumes(a: Configuration<S>, b: Configuration<S>): boolean {
-    if (isAtLeast(this.#moment, a, b)) return true;
+    if (coversConfiguration(this.#moment, a, b)) return true;
     if (a.state === b.state || b.spent.length === 0) return false;
     const writer = this.#unknown.writerOf(b.state);
     return (
       writer !== undefined &&
-      spendsNoMore(a.spent, b.spent, writer) &&
+      isSubMultiset(a.spent, b.spent, writer) &&
       coversSlots(this.#moment, a, b, ALLOW_NO_EXTRA)
     );
   }
@@ -74,12 +74,12 @@ const ALLOW_EXTRA_TOTAL = 2;
 /**
  * Returns whether configuration `a` covers `b`: every continuation that is possible from `b` is also possible from `a`.
  */
-export function isAtLeast<S, I>(
+export function coversConfiguration<S, I>(
   moment: ComparisonContext<S, I>,
   a: Configuration<S>,
   b: Configuration<S>,
 ): boolean {
-  if (!spendsNoMore(a.spent, b.spent)) return false;
+  if (!isSubMultiset(a.spent, b.spent)) return false;
   if (!b.isDead) return a.state === b.state && coversSlots(moment, a, b, ALLOW_NO_EXTRA);
   const free = moment.outlook?.isAsGoodAsDead(a.state, moment.at)
     ? ALLOW_EXTRA_TOTAL

@@ -131,7 +131,7 @@ export class KeyChecker<S, I, O> {
   return(operation: OnlineOperation<S, I>, output: O): void {
     if (this.#ended) return;
     if (operation.status === 'unknown') {
-      this.#tooLate(operation);
+      this.#recordLateCompletion(operation);
       return;
     }
     this.#freeSlots.push(operation.slot);
@@ -156,7 +156,7 @@ export class KeyChecker<S, I, O> {
   fail(operation: OnlineOperation<S, I>): void {
     if (this.#ended) return;
     if (operation.status === 'unknown') {
-      this.#tooLate(operation);
+      this.#recordLateCompletion(operation);
       return;
     }
     this.#freeSlots.push(operation.slot);
@@ -171,15 +171,15 @@ export class KeyChecker<S, I, O> {
     this.#recent.push(event);
     this.#eventSearch.addSteps(STEPS_PER_EVENT, MAX_ACCUMULATED_STEPS);
     this.#front = this.#eventSearch.step(this.#front, NARROW_SEARCH);
-    if (this.#front.length === 0) this.#searchAgain(operation);
+    if (this.#front.length === 0) this.#repeatSearch(operation);
     if (event.kind !== 'call') operation.configurationsBeforeCall = [];
-    if (!this.#ended && this.#recent.length >= this.#moveAt) this.#moveBase();
+    if (!this.#ended && this.#recent.length >= this.#moveAt) this.#advanceCheckpoint();
   }
 
   /**
    * Searches the stored events again, because the result of `operation` contradicts every configuration being tracked.
    */
-  #searchAgain(operation: OnlineOperation<S, I>): void {
+  #repeatSearch(operation: OnlineOperation<S, I>): void {
     const recent = this.#recent;
     if (operation.configurationsBeforeCall.length > 0) {
       recent.rewind(operation.call);
@@ -209,13 +209,13 @@ export class KeyChecker<S, I, O> {
    * Advances the checkpoint (`#baseConfigurations`), so that earlier events can be discarded. The new position is the last read that
    * limits the possible states or, if there is none, the call of the oldest pending operation.
    */
-  #moveBase(): void {
+  #advanceCheckpoint(): void {
     const recent = this.#recent;
     const { start, length } = recent;
-    const settled = this.#oldestOpen();
+    const settled = this.#oldestPendingCall();
     this.#moveAt = length * 2;
     if (settled - start < length / 2) {
-      this.#keepWithin();
+      this.#enforceMemoryLimit();
       return;
     }
     recent.rewind(start);
@@ -247,10 +247,10 @@ export class KeyChecker<S, I, O> {
     for (const { path } of this.#retainedConfigurations()) truncatePath(path, target);
     this.#discardSettledUnknowns();
     if (this.#states.size >= this.#sweepAt) this.#sweepStates();
-    this.#keepWithin();
+    this.#enforceMemoryLimit();
   }
 
-  #oldestOpen(): number {
+  #oldestPendingCall(): number {
     let oldest = this.#recent.end;
     for (const open of this.#recent.open) if (open && open.call < oldest) oldest = open.call;
     return oldest;
@@ -314,7 +314,7 @@ export class KeyChecker<S, I, O> {
     return events * BYTES_PER_EVENT + configurations * BYTES_PER_CONFIGURATION + states * BYTES_PER_STATE;
   }
 
-  #keepWithin(): void {
+  #enforceMemoryLimit(): void {
     if (this.#bytesInUse <= this.#memory) return;
     const events = this.#recent.length;
     const half = this.#recent.start + this.#recent.length / 2;
@@ -330,7 +330,7 @@ export class KeyChecker<S, I, O> {
   }
 
   /** Records that an operation returned or failed after the checker had treated its outcome as unknown. */
-  #tooLate({ id }: OnlineOperation<S, I>): void {
+  #recordLateCompletion({ id }: OnlineOperation<S, I>): void {
     this.#lateResultReason ??= {
       kind: 'late',
       message: `operation ${id} completed after it had been pending for too long to be kept`,

@@ -115,10 +115,10 @@ export class Lookahead<S, I> {
       return found;
     };
     for (const action of lasting) note(action, { slot: NO_SLOT, call: -1, end: Infinity });
-    known.sort((a, b) => lastMoment(b) - lastMoment(a));
+    known.sort((a, b) => latestEffectEvent(b) - latestEffectEvent(a));
     for (const operation of known) {
       const { action, slot, call } = operation;
-      note(action!, { slot: grows ? NO_SLOT : slot, call, end: lastMoment(operation) });
+      note(action!, { slot: grows ? NO_SLOT : slot, call, end: latestEffectEvent(operation) });
     }
     const shown = (): ReadonlySet<UnknownClass<S>> => {
       const seen = new Set(actions.flatMap(({ from }) => from ?? []));
@@ -189,7 +189,7 @@ function lastRead<S, I>(
 }
 
 /** Returns the last event at which an operation can take effect: its return, or Infinity if it has not returned. */
-function lastMoment<S, I>({ status, end }: OnlineOperation<S, I>): number {
+function latestEffectEvent<S, I>({ status, end }: OnlineOperation<S, I>): number {
   return status === 'returned' ? end : Infinity;
 }
 

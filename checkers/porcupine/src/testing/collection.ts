@@ -29,7 +29,8 @@ export function collection(kind: Kind): CollectionModel {
     init: () => [],
     step(state, { f, value }, output) {
       if (f === 'insert') return kind === 'set' && state.includes(value!) ? state : [...state, value!];
-      if (f === 'whole') return output === undefined || holdsExactly(state, output.values!) ? state : ILLEGAL;
+      if (f === 'whole')
+        return output === undefined || equalsElements(state, output.values!) ? state : ILLEGAL;
       if (f === 'contains')
         return output === undefined || output.found === state.includes(value!) ? state : ILLEGAL;
       if (output === undefined) {
@@ -58,7 +59,7 @@ export function collection(kind: Kind): CollectionModel {
   };
 }
 
-function holdsExactly(state: State, values: readonly number[]): boolean {
+function equalsElements(state: State, values: readonly number[]): boolean {
   const seen = new Set(values);
   return (
     seen.size === values.length &&

@@ -31,7 +31,7 @@ export function provenBeforeAndAfter<S, I, O>(
   reject: number,
 ): Violation | undefined {
   const { history, versions, evidence, blocks } = known;
-  const version = certainBefore(known, reject);
+  const version = certainlyEarlierVersion(known, reject);
   if (version === undefined) return undefined;
   const end = history.return[reject]!;
   if (blocks.lastCall[version]! > end)
@@ -52,7 +52,7 @@ export function provenWithoutLaterWrite<S, I, O>(
   reject: number,
 ): Violation | undefined {
   const { history, versions, evidence, blocks, until } = known;
-  const version = certainBefore(known, reject);
+  const version = certainlyEarlierVersion(known, reject);
   if (version === undefined || blocks.next[version] !== NONE) return undefined;
   const { count, kindOf, call, return: end, from } = history;
   const now = end[reject]!;
@@ -73,7 +73,7 @@ export function provenWithoutLaterWrite<S, I, O>(
 }
 
 /** Returns the version that a cas expected, if that version certainly existed before the call. */
-function certainBefore<S, I, O>(
+function certainlyEarlierVersion<S, I, O>(
   { history, versions, evidence, blocks }: PartitionFacts<S, I, O>,
   reject: number,
 ): number | undefined {

@@ -25,7 +25,7 @@ export interface ExplainedPrefix {
 type ReturnTimes = Pick<History<unknown, unknown, unknown>, 'kindOf' | 'return'>;
 
 /** Finds the longest linearizable prefix. `violation` is a violation of the whole history. */
-export function explainedBefore(
+export function longestValidPrefix(
   history: ReturnTimes,
   violation: Violation,
   decide: (until: number) => PrefixResult,
@@ -62,7 +62,7 @@ export function explainedBefore(
    */
   const suspected = (): number => {
     const last = isNew ? lastReturn(history, wrong) : undefined;
-    return last === undefined ? high : upTo(returns, last) - 1;
+    return last === undefined ? high : countUpTo(returns, last) - 1;
   };
   // Move back by growing distances: if the first few prefixes checked are undecided, the next ones usually are too.
   for (let step = 1; low < 0 && high >= step;) {
@@ -129,7 +129,7 @@ function returnsOf({ return: end }: ReturnTimes): Float64Array {
 }
 
 /** Returns the number of values that are at most `limit`. */
-function upTo(ascending: Float64Array, limit: number): number {
+function countUpTo(ascending: Float64Array, limit: number): number {
   let low = 0;
   let high = ascending.length;
   while (low < high) {

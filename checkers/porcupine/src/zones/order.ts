@@ -30,7 +30,7 @@ export function orderOf(blocks: Blocks, scratch: Scratch): Order | Violation {
   const ascending = scratch.rawInt32(count - 1);
   for (let i = 0; i < ascending.length; i++) ascending[i] = i + 1;
   sortByTime(ascending, end);
-  forwardFirst(ascending, end, isForward);
+  orderForwardBlocksFirst(ascending, end, isForward);
 
   // Process the blocks from last to first.
   const due = scratch.float64(count);
@@ -50,7 +50,11 @@ export function orderOf(blocks: Blocks, scratch: Scratch): Order | Violation {
 }
 
 /** Puts forward blocks before backward blocks with the same end time, because such a backward block is not inside. */
-function forwardFirst(ascending: Int32Array, end: Float64Array, isForward: (b: number) => boolean): void {
+function orderForwardBlocksFirst(
+  ascending: Int32Array,
+  end: Float64Array,
+  isForward: (b: number) => boolean,
+): void {
   for (let i = 1; i < ascending.length; i++) {
     const b = ascending[i]!;
     if (end[b] !== end[ascending[i - 1]!] || !isForward(b)) continue;

@@ -62,7 +62,7 @@ class PlacementSweep<S, I, O> {
   /**
    * By version: the latest time at which it can begin. For the first version of a block, `order.due` is used instead.
    */
-  readonly #dueOf: Float64Array;
+  readonly #deadlineByVersion: Float64Array;
   /** Whether each block has begun. */
   readonly #hasBegun: Uint8Array;
   /** An index into `order.blocks`. All blocks before this index have begun. */
@@ -82,7 +82,7 @@ class PlacementSweep<S, I, O> {
     const { history, versions, blocks } = known;
     this.slots = new Slots(history, blocks, versions);
     this.#state = history.initial;
-    this.#dueOf = history.scratch.float64(versions.maker.length);
+    this.#deadlineByVersion = history.scratch.float64(versions.maker.length);
     this.#hasBegun = history.scratch.uint8(blocks.root.length);
     this.#schedule(0);
   }
@@ -145,7 +145,7 @@ class PlacementSweep<S, I, O> {
       const next = blocks.next[this.#version]!;
       if (block === NONE && next === NONE) return true;
       const blockDue = block === NONE ? Infinity : order.due[block]!;
-      const nextDue = next === NONE ? Infinity : this.#dueOf[next]!;
+      const nextDue = next === NONE ? Infinity : this.#deadlineByVersion[next]!;
       const due = Math.min(blockDue, nextDue);
       if (due > time || (due === time && !inclusive)) return true;
       if (next !== NONE && nextDue <= blockDue) this.#enterVersion(next);
@@ -224,7 +224,7 @@ class PlacementSweep<S, I, O> {
     const block = this.slots.putLast(this.#state, now, this.#open);
     if (block === NONE) return false;
     this.#block = block;
-    this.#isNow(this.slots.versions.at(-1)!);
+    this.#markCurrent(this.slots.versions.at(-1)!);
     return true;
   }
 
@@ -247,7 +247,7 @@ class PlacementSweep<S, I, O> {
     let due = Infinity;
     for (const version of versions.reverse()) {
       due = Math.min(due, firstReturn[version]!);
-      this.#dueOf[version] = due;
+      this.#deadlineByVersion[version] = due;
     }
   }
 
@@ -258,10 +258,10 @@ class PlacementSweep<S, I, O> {
 
   #enterVersion(version: number): void {
     this.slots.push(version, this.#block);
-    this.#isNow(version);
+    this.#markCurrent(version);
   }
 
-  #isNow(version: number): void {
+  #markCurrent(version: number): void {
     const { state, maker, own } = this.#facts.versions;
     const by = maker[version]!;
     const unseen = this.#facts.history.kindOf[by] === UPDATE && own[by] === version;

@@ -24,7 +24,7 @@ export class Slots {
   readonly #history: Pick<History<unknown, unknown, unknown>, 'call' | 'return' | 'from'>;
   readonly #blocks: Pick<Blocks, 'first' | 'last'>;
   readonly #stateOf: Int32Array;
-  readonly #makerOf: Int32Array;
+  readonly #producerBySlot: Int32Array;
   readonly versions: number[] = [INITIAL_VERSION];
   /** The block of each slot, or `NONE` for an unobserved version. */
   readonly #blockBySlot: number[] = [0];
@@ -44,7 +44,7 @@ export class Slots {
     this.#history = history;
     this.#blocks = blocks;
     this.#stateOf = state;
-    this.#makerOf = maker;
+    this.#producerBySlot = maker;
     this.slotOf = history.scratch.int32(history.count, NONE);
     this.#previousObserver = history.scratch.int32(history.count, NONE);
   }
@@ -139,7 +139,8 @@ export class Slots {
     if (!isLate && this.#stateOf[this.versions[begin - 1]!] !== rejected) return begin - 1;
     // Of the operations in the following slot, only the one that produces the state must precede this one.
     const next = this.versions[end]!;
-    const mayBeThere = call[this.#makerOf[next]!]! <= returned[looker]! && this.#stateOf[next] !== rejected;
+    const mayBeThere =
+      call[this.#producerBySlot[next]!]! <= returned[looker]! && this.#stateOf[next] !== rejected;
     return mayBeThere ? begin : NONE;
   }
 

@@ -66,7 +66,7 @@ export function versionsOf<S, I, O>(
   const state = leads.subarray(0, count);
   const parent = scratch.int32(count, NONE);
   const versions = { maker, parent, state, made, own };
-  const all = appends.size === 0 ? versions : withTexts(model, history, versions, budget);
+  const all = appends.size === 0 ? versions : withAppendVersions(model, history, versions, budget);
   if ('why' in all) return all;
   for (let v = 1; v < count; v++) {
     const by = maker[v]!;
@@ -76,14 +76,14 @@ export function versionsOf<S, I, O>(
 }
 
 /** Returns the versions, followed by the append versions that the observed strings imply. */
-function withTexts<S, I, O>(
+function withAppendVersions<S, I, O>(
   model: Model<S, I, O>,
   history: History<S, I, O>,
   { maker, parent, state, made, own }: Versions,
   budget: Budget,
 ): Versions | Undecided {
   const { from, states, appends } = history;
-  const bases = basesOf(model, history, made);
+  const bases = baseStrings(model, history, made);
   if ('why' in bases) return bases;
   const makers = [...maker];
   const parents = [...parent];
@@ -110,7 +110,7 @@ function withTexts<S, I, O>(
 }
 
 /** Returns the strings that exist without any append, with their versions. */
-function basesOf<S, I, O>(
+function baseStrings<S, I, O>(
   model: Model<S, I, O>,
   { states, initial }: History<S, I, O>,
   made: Int32Array,

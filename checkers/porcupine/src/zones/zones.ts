@@ -12,7 +12,7 @@ import { OutOfBudget, type Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import { blocksOf } from './blocks.ts';
 import { evidenceOf } from './evidence.ts';
-import { explainedBefore, pendingEffectsAreUnchanged, type PrefixResult } from './first-violation.ts';
+import { longestValidPrefix, pendingEffectsAreUnchanged, type PrefixResult } from './first-violation.ts';
 import { prefixUntil, toNumberedHistory, undecided, type History, type Undecided } from './history.ts';
 import { NONE } from '../kinds.ts';
 import { orderOf } from './order.ts';
@@ -64,7 +64,7 @@ class Zones<S, I, O> implements Algorithm {
     if (!('suspects' in decision)) return this.#validResult(history, decision);
     this.#explainedProgress = () => {
       if (scratch.generation !== lease) return NO_PROGRESS;
-      const { completions, isMost, until, next, order, violation } = explainedBefore(
+      const { completions, isMost, until, next, order, violation } = longestValidPrefix(
         history,
         decision,
         decide,

@@ -37,7 +37,7 @@ export function designOf(services: readonly Service[], preferred: readonly strin
       `the system under test (${namesOf(targets)}) cannot run. Not supported in ${refusals}. Change this in an override file, where \`KEY: !reset null\` removes a key, and pass both files with --from; or choose another system with --service`,
     );
   const named = services.filter(({ name }) => preferred.includes(name));
-  const omitted = omittedOf(parts, [...targets, ...named]);
+  const omitted = omittedServices(parts, [...targets, ...named]);
   const kept = parts.filter(({ service }) => !omitted.some((one) => one.service === service));
   const jobs = kept.filter(({ role }) => role === 'job');
   const client = clientFor(
@@ -48,7 +48,7 @@ export function designOf(services: readonly Service[], preferred: readonly strin
     namesOf(list.filter(({ isGuess }) => isGuess).map(({ service }) => service));
   const [guessedJobs, guessedOut] = [guessed(jobs), guessed(parts.filter((part) => !kept.includes(part)))];
   const needed = parts
-    .filter((part) => !kept.includes(part) && !isBystander(part))
+    .filter((part) => !kept.includes(part) && !isAuxiliary(part))
     .map(({ service }) => service);
   const rivals = system.rivals.map((group) => namesOf(group.services)).join('; ');
   return {
@@ -82,12 +82,12 @@ function titleOf({ product, services }: ServiceGroup): string {
 }
 
 /** Returns the services that cannot run, and the bystanders that no remaining service uses. */
-function omittedOf(parts: readonly ServiceRole[], required: readonly Service[]): Design['omitted'] {
+function omittedServices(parts: readonly ServiceRole[], required: readonly Service[]): Design['omitted'] {
   const all = parts.map(({ service }) => service);
   const blockerOf = (service: Service) =>
     withDependencies([service], all).find(({ refused }) => refused.length > 0);
   const runnable = parts.filter(({ service }) => blockerOf(service) === undefined);
-  const kept = new Set(runnable.filter((part) => !isBystander(part) || required.includes(part.service)));
+  const kept = new Set(runnable.filter((part) => !isAuxiliary(part) || required.includes(part.service)));
   for (const { service } of kept)
     for (const other of runnable) if (usesService(service, other.service)) kept.add(other);
   return parts
@@ -100,7 +100,7 @@ function omittedOf(parts: readonly ServiceRole[], required: readonly Service[]):
     });
 }
 
-function isBystander({ role }: ServiceRole): boolean {
+function isAuxiliary({ role }: ServiceRole): boolean {
   return role === 'observer' || role === 'client';
 }
 

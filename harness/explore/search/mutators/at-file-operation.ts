@@ -3,15 +3,22 @@ import type { NemesisEntry } from '../../../../nemesis/faults.ts';
 import { parseOperation } from '../../../../nemesis/moments/moment.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import { pick } from '../../../faults/draw.ts';
-import { duration } from '../../../faults/drawing.ts';
+import { formatRoundedDuration } from '../../../faults/drawing.ts';
 import { nemesisEntry } from '../../../plan/index.ts';
 import { rarityOf } from '../../observed.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { Candidate } from '../../strategy.ts';
-import type { Parent } from '../corpus.ts';
-import { familiesOf, hasRoom, withFaults, type Mutator, type Proposal, type Request } from './mutator.ts';
+import type { ParentSeed } from '../corpus.ts';
+import {
+  familiesOf,
+  canAddFaults,
+  withFaults,
+  type Mutator,
+  type Proposal,
+  type Request,
+} from './mutator.ts';
 
-interface Target {
+interface SequenceTarget {
   readonly sequence: readonly string[];
   /** A run that showed the sequence. */
   parent: Candidate;
@@ -25,12 +32,12 @@ interface Target {
 const MAX_TRIES = 2;
 const MAX_TARGETS = 20_000;
 
-const isSingle = ({ plan }: Candidate): boolean => plan.system.nodes === 1;
+const hasSingleNode = ({ plan }: Candidate): boolean => plan.system.nodes === 1;
 
 export class AtFileOperation implements Mutator {
   readonly name = 'at-file-operation';
   readonly weight = 3.5;
-  readonly #targets = new Map<string, Target>();
+  readonly #targets = new Map<string, SequenceTarget>();
   readonly #counts: Record<string, number> = {};
   #chosen = 0;
 
@@ -43,7 +50,7 @@ export class AtFileOperation implements Mutator {
     const rarity = new Map(open.map((target) => [target, rarityOf(target.sequence, this.#counts)]));
     open.sort((a, b) => rarity.get(a)! - rarity.get(b)! || a.runs - b.runs);
     const isCommon = this.#chosen % 4 === 0;
-    const target = isCommon ? (open.findLast(({ parent }) => isSingle(parent)) ?? open.at(-1)) : open[0];
+    const target = isCommon ? (open.findLast(({ parent }) => hasSingleNode(parent)) ?? open.at(-1)) : open[0];
     const candidate = target && withFaults(target.parent, [powerLossIn(target, isCommon, random)], seed);
     if (target === undefined || candidate === undefined) return undefined;
     return {
@@ -58,14 +65,14 @@ export class AtFileOperation implements Mutator {
     };
   }
 
-  learn({ observed }: JudgedSeed, seed: Omit<Parent, 'feature'> | undefined): void {
+  learn({ observed }: JudgedSeed, seed: Omit<ParentSeed, 'feature'> | undefined): void {
     if (observed === undefined || seed === undefined) return;
     const parent = seed.candidate;
-    if (!familiesOf(parent.space).includes('power-loss') || !hasRoom(parent, 1)) return;
+    if (!familiesOf(parent.space).includes('power-loss') || !canAddFaults(parent, 1)) return;
     for (const [text, count] of Object.entries(observed.operations))
       this.#counts[text] = (this.#counts[text] ?? 0) + count;
     // Other nodes can repair what one node loses, so the sequences of single nodes are tracked separately.
-    const cluster = isSingle(parent) ? 'single' : 'replicated';
+    const cluster = hasSingleNode(parent) ? 'single' : 'replicated';
     for (const sequence of observed.sequences) {
       const key = [cluster, ...sequence].join('\n');
       const known = this.#targets.get(key);
@@ -80,7 +87,7 @@ export class AtFileOperation implements Mutator {
 
 /** Returns a power loss before the last operation of the sequence. A common sequence is interrupted several times. */
 function powerLossIn(
-  { parent: { plan }, sequence }: Target,
+  { parent: { plan }, sequence }: SequenceTarget,
   isCommon: boolean,
   random: Random,
 ): NemesisEntry {
@@ -90,7 +97,7 @@ function powerLossIn(
     fault: 'power-loss',
     on: { before: operation, ...names, ...(following.length > 0 && { following }) },
     loses: pick(['unsynced', 'unsynced', 'torn', 'names'], random),
-    for: duration(plan.time / 20),
-    every: duration(isCommon ? plan.time / 8 : 2 * plan.time),
+    for: formatRoundedDuration(plan.time / 20),
+    every: formatRoundedDuration(isCommon ? plan.time / 8 : 2 * plan.time),
   });
 }

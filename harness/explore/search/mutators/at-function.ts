@@ -2,16 +2,23 @@
 import type { NemesisEntry } from '../../../../nemesis/faults.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import { COMMON_SEEDS } from '../../../coverage/reached-code.ts';
-import { chance, magnitude, pick, pickWeighted } from '../../../faults/draw.ts';
-import { duration } from '../../../faults/drawing.ts';
+import { chance, logUniform, pick, pickWeighted } from '../../../faults/draw.ts';
+import { formatRoundedDuration } from '../../../faults/drawing.ts';
 import { nemesisEntry } from '../../../plan/index.ts';
 import { faultEndTime } from '../../dense/calm.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { Candidate } from '../../strategy.ts';
-import type { Parent } from '../corpus.ts';
-import { familiesOf, hasRoom, withFaults, type Mutator, type Proposal, type Request } from './mutator.ts';
+import type { ParentSeed } from '../corpus.ts';
+import {
+  familiesOf,
+  canAddFaults,
+  withFaults,
+  type Mutator,
+  type Proposal,
+  type Request,
+} from './mutator.ts';
 
-interface Target {
+interface FunctionTarget {
   readonly name: string;
   /** The number of seeds that entered the function, up to `COMMON_SEEDS`. */
   seeds: number;
@@ -30,7 +37,7 @@ const HOLD_DURATION_MS = { min: 5, max: 600 } as const;
 export class AtFunction implements Mutator {
   readonly name = 'at-function';
   readonly weight = 2.5;
-  readonly #targets = new Map<string, Target>();
+  readonly #targets = new Map<string, FunctionTarget>();
   #seeds = 0;
 
   propose({ seed, random }: Request): Proposal | undefined {
@@ -40,7 +47,7 @@ export class AtFunction implements Mutator {
       ({ parent, seeds }) => parent !== undefined && seeds <= limit,
     );
     if (rare.length === 0) return undefined;
-    const draw = (among: readonly Target[]): Target =>
+    const draw = (among: readonly FunctionTarget[]): FunctionTarget =>
       pickWeighted(among, ({ seeds, tries }) => (seeds + 3 * tries) ** -2, random);
     const first = draw(rare);
     const parent = first.parent!;
@@ -60,10 +67,11 @@ export class AtFunction implements Mutator {
     return candidate && { candidate, onChosen: () => targets.forEach((target) => target.tries++) };
   }
 
-  learn({ code }: JudgedSeed, seed: Omit<Parent, 'feature'> | undefined): void {
+  learn({ code }: JudgedSeed, seed: Omit<ParentSeed, 'feature'> | undefined): void {
     if (code === undefined) return;
     this.#seeds++;
-    const parent = seed?.isRepeatable === true && hasRoom(seed.candidate, HOLDS_PER_RUN) ? seed : undefined;
+    const parent =
+      seed?.isRepeatable === true && canAddFaults(seed.candidate, HOLDS_PER_RUN) ? seed : undefined;
     for (const { name, isOwn, time } of code.flatMap(({ functions }) => functions)) {
       if (name === undefined || !isOwn) continue;
       const target = this.#targets.get(name) ?? { name, seeds: 0, tries: 0 };
@@ -89,14 +97,14 @@ function faultAt(
     return nemesisEntry({
       fault,
       on,
-      for: duration(magnitude(HOLD_DURATION_MS.min, HOLD_DURATION_MS.max, random)),
-      every: duration(time / 10),
+      for: formatRoundedDuration(logUniform(HOLD_DURATION_MS.min, HOLD_DURATION_MS.max, random)),
+      every: formatRoundedDuration(time / 10),
     });
   return nemesisEntry({
     fault,
     on,
     ...(fault === 'power-loss' && { loses: pick(['unsynced', 'torn', 'names'], random) }),
-    for: duration(pick([0, time / 20], random)),
-    every: duration(time / 3),
+    for: formatRoundedDuration(pick([0, time / 20], random)),
+    every: formatRoundedDuration(time / 3),
   });
 }

@@ -4,10 +4,10 @@ import { drawLane, isRestart } from '../../draw-faults.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import { validCandidate, type Candidate } from '../../strategy.ts';
 import { MAX_LANES, mutate } from '../../variation.ts';
-import type { Parent } from '../corpus.ts';
+import type { ParentSeed } from '../corpus.ts';
 import { withTracing, type Mutator, type Proposal, type Request } from './mutator.ts';
 
-interface Target {
+interface MarkTarget {
   readonly mark: string;
   readonly parent: Candidate;
 }
@@ -16,7 +16,7 @@ export class AtMark implements Mutator {
   readonly name = 'at-mark';
   readonly weight = 4;
   /** The latest parent of each mark of a program, and how many faults were aimed at the mark. */
-  readonly #printedMarks = new Map<string, Target & { tries: number }>();
+  readonly #printedMarks = new Map<string, MarkTarget & { tries: number }>();
 
   propose(request: Request): Proposal | undefined {
     const { seed, source, random } = request;
@@ -38,7 +38,7 @@ export class AtMark implements Mutator {
     return { candidate: withTracing(candidate), onChosen: () => printed && printed.tries++ };
   }
 
-  learn({ marks }: JudgedSeed, parent: Omit<Parent, 'feature'> | undefined): void {
+  learn({ marks }: JudgedSeed, parent: Omit<ParentSeed, 'feature'> | undefined): void {
     if (parent?.candidate.space.isProgram !== true) return;
     // The marks of a program's own assertions cannot trigger faults.
     for (const mark of parent.candidate.space.marks.filter((name) => (marks[name] ?? 0) > 0))
@@ -50,13 +50,13 @@ export class AtMark implements Mutator {
   }
 
   /** A program has few marks, so its common ones get faults too. */
-  #printedMark({ random }: Request): Target | undefined {
+  #printedMark({ random }: Request): MarkTarget | undefined {
     const all = [...this.#printedMarks.values()];
     return all.length === 0 ? undefined : pickWeighted(all, ({ tries }) => (1 + tries) ** -2, random);
   }
 }
 
-function rareMark({ corpus, random }: Request): Target | undefined {
+function rareMark({ corpus, random }: Request): MarkTarget | undefined {
   const parent = corpus.pick(random, ({ feature }) => feature.kind === 'mark');
   return parent && { mark: parent.feature.name, parent: parent.candidate };
 }

@@ -1,8 +1,8 @@
 /** Repeats a parent exactly until it has reached a rare feature, and draws the rest of the run anew. */
 import { branched } from '../../../../nemesis/branching.ts';
-import { magnitude } from '../../../faults/draw.ts';
+import { logUniform } from '../../../faults/draw.ts';
 import { repetitionOf } from '../../strategy.ts';
-import type { Parent } from '../corpus.ts';
+import type { ParentSeed } from '../corpus.ts';
 import type { Mutator } from './mutator.ts';
 
 /** After this share of the run, too little is left for new faults to matter. */
@@ -17,12 +17,12 @@ export const branch: Mutator = {
     if (parent === undefined) return undefined;
     const { candidate, feature, start } = parent;
     const { space, variation, plan } = candidate;
-    const at = Math.ceil(feature.time ?? start + plan.time * magnitude(0.1, LATEST_BRANCH_SHARE, random));
+    const at = Math.ceil(feature.time ?? start + plan.time * logUniform(0.1, LATEST_BRANCH_SHARE, random));
     return { candidate: { space, variation, plan: branched(repetitionOf(plan, seed), { at, seed }) } };
   },
 };
 
-function canBranch({ candidate: { plan }, feature: { time = 0 }, isRepeatable, start }: Parent): boolean {
+function canBranch({ candidate: { plan }, feature: { time = 0 }, isRepeatable, start }: ParentSeed): boolean {
   return (
     isRepeatable &&
     time <= start + LATEST_BRANCH_SHARE * plan.time &&

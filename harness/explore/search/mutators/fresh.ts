@@ -40,7 +40,7 @@ export class FreshMutator implements Mutator {
     const candidates = this.#leastUsedDraws(request).map((draw) =>
       freshCandidate(this.#space, seed, draw.source),
     );
-    const best = candidates.reduce((a, b) => (this.#novelty(b) > this.#novelty(a) ? b : a));
+    const best = candidates.reduce((a, b) => (this.#noveltyScore(b) > this.#noveltyScore(a) ? b : a));
     const onChosen = (): void => {
       for (const setting of settingsOf(best)) this.#settings.add(setting);
       this.#variants.add(best.space.variants ?? []);
@@ -49,7 +49,7 @@ export class FreshMutator implements Mutator {
   }
 
   /** An untried cluster size outweighs all other settings, and a small one comes first because it runs faster. */
-  #novelty(candidate: Candidate): number {
+  #noveltyScore(candidate: Candidate): number {
     const [size, ...others] = settingsOf(candidate).map((setting) => Number(!this.#settings.has(setting)));
     return (1000 * size!) / candidate.plan.system.nodes + others.reduce((sum, isNew) => sum + isNew, 0);
   }

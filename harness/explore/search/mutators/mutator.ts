@@ -6,7 +6,7 @@ import type { JudgedSeed } from '../../outcome.ts';
 import type { Space } from '../../space.ts';
 import { repetitionOf, type Candidate } from '../../strategy.ts';
 import { MAX_LANES } from '../../variation.ts';
-import type { Corpus, Parent } from '../corpus.ts';
+import type { Corpus, ParentSeed } from '../corpus.ts';
 
 export interface Mutator {
   readonly name: string;
@@ -15,7 +15,7 @@ export interface Mutator {
   /** Returns undefined if it has nothing to try. Must not change any state, because the search may drop the proposal. */
   propose(request: Request): Proposal | undefined;
   /** Called for the seeds of all mutators, in seed order. `parent` is undefined unless later seeds may build on the seed. */
-  learn?(outcome: JudgedSeed, parent: Omit<Parent, 'feature'> | undefined): void;
+  learn?(outcome: JudgedSeed, parent: Omit<ParentSeed, 'feature'> | undefined): void;
   /** Returns whether it must be asked before the others. */
   isUrgent?(request: Request): boolean;
 }
@@ -37,7 +37,7 @@ export interface Proposal {
 }
 
 /** Returns whether `count` faults can be added to a parent. */
-export function hasRoom({ plan, variation }: Candidate, count: number): boolean {
+export function canAddFaults({ plan, variation }: Candidate, count: number): boolean {
   return plan.schedule === undefined && variation.nemesis.length + count <= MAX_LANES;
 }
 
@@ -48,7 +48,7 @@ export function withFaults(
   seed: number,
 ): Candidate | undefined {
   const { space, variation, plan: before } = parent;
-  if (!hasRoom(parent, added.length)) return undefined;
+  if (!canAddFaults(parent, added.length)) return undefined;
   const isDense = space.faults?.program?.dense !== undefined;
   const plan = {
     ...repetitionOf(before, seed),

@@ -4,20 +4,20 @@
  */
 
 /** One choice per dimension, in the plan's order, each as `dimension=choice`. */
-type Variants = readonly string[];
+type VariantChoices = readonly string[];
 
 export class VariantCounts {
   readonly #used = new Set<string>();
   /** The number of seeds whose variants begin with each prefix. */
   readonly #seeds = new Map<string, number>();
 
-  add(variants: Variants): void {
+  add(variants: VariantChoices): void {
     for (const variant of variants) this.#used.add(variant);
     for (const prefix of prefixesOf(variants)) this.#seeds.set(prefix, (this.#seeds.get(prefix) ?? 0) + 1);
   }
 
   /** Returns how many of the choices have had no seed. */
-  unused(variants: Variants): number {
+  unused(variants: VariantChoices): number {
     return variants.filter((variant) => !this.#used.has(variant)).length;
   }
 
@@ -25,7 +25,7 @@ export class VariantCounts {
    * Returns the items that are due next: those with the most unused choices, then with the least used choice of the first
    * dimension, then of the second dimension under that choice, and so on.
    */
-  due<T extends { readonly variants: Variants }>(items: readonly T[]): readonly T[] {
+  due<T extends { readonly variants: VariantChoices }>(items: readonly T[]): readonly T[] {
     const ranks = items.map(({ variants }) => [
       -this.unused(variants),
       ...prefixesOf(variants).map((prefix) => this.#seeds.get(prefix) ?? 0),
@@ -35,7 +35,7 @@ export class VariantCounts {
   }
 }
 
-function prefixesOf(variants: Variants): readonly string[] {
+function prefixesOf(variants: VariantChoices): readonly string[] {
   return variants.map((_, index) => variants.slice(0, index + 1).join(' '));
 }
 

@@ -9,8 +9,8 @@ import {
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { built, isInstalled } from '../holds/testing/compile.ts';
-import { Binaries, readFunctions, type Binary } from './binary.ts';
+import { buildFixtures, isInstalled } from '../holds/testing/compile.ts';
+import { BinaryCache, readFunctions, type Binary } from './binary.ts';
 import { Decoder } from './decoder.ts';
 import { functionMatcher, plainName } from './function-names.ts';
 import { goOrigins } from './go-names.ts';
@@ -65,9 +65,11 @@ test.each([
   ['_ZThn8_N4File5closeEv', 'File::close'],
   ['_RNvB_4loop', '_RNvB_4loop'],
   ['_ZGVZ4mainE1x', '_ZGVZ4mainE1x'],
-])('the plain name of %s is %s', (symbol, name) => expect(plainName(symbol)).toBe(name));
+])('the symbol %s is displayed as the function name %s', (symbol, name) =>
+  expect(plainName(symbol)).toBe(name),
+);
 
-test('a pattern matches a function by any number of whole qualifiers', () => {
+test('a function pattern matches with any number of complete leading qualifiers', () => {
   const matching = ['Save', 'WAL.Save', '(*WAL).Save', 'wal.*', 'etcd/wal.WAL.Save', 'WAL::Save'];
   const patterns = [...matching, 'ave', 'AL.Save', 'WAL', 'snap.*'];
   expect(patterns.filter((each) => functionMatcher(each)('go.etcd.io/etcd/wal.(*WAL).Save'))).toEqual(
@@ -75,7 +77,7 @@ test('a pattern matches a function by any number of whole qualifiers', () => {
   );
 });
 
-test("a package of Go's standard library counts as own code only in its own tests", () => {
+test("a package of Go's standard library counts as the program's own code only in that package's tests", () => {
   const names = ['main.main', 'cache.Get[go.shape.int]', 'database/sql.Open', 'runtime.chansend', 'gogo'];
   expect(names.map(goOrigins(names))).toEqual(['own', 'own', 'standard', 'runtime', 'runtime']);
   expect(goOrigins(['database/sql_test.TestOpen'])('database/sql.Open')).toBe('own');
@@ -90,13 +92,16 @@ test.each([
   ['_ZNSt6vectorIiSaIiEE9push_backERKi', true, false],
   ['_ZSt8for_eachIPiZ4mainEUliE_ET0_T_S3_S2_', false, false],
   ['main', false, false],
-])('the symbol %s is support code: %s, and synchronizes: %s', (symbol, isSupport, isSync) => {
-  expect([isSupportCode(symbol), isSyncFunction(symbol)]).toEqual([isSupport, isSync]);
-});
+])(
+  'the symbol %s is classified correctly (support code: %s, synchronizing: %s)',
+  (symbol, isSupport, isSync) => {
+    expect([isSupportCode(symbol), isSyncFunction(symbol)]).toEqual([isSupport, isSync]);
+  },
+);
 
-describe.runIf(canCompile)('the sites of a binary', () => {
+describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
   test('the sites of a binary omit functions that contain data or cannot be decoded', async () => {
-    const folder = await built();
+    const folder = await buildFixtures();
     const bodies = {
       plain: 'movq (%rdi), %rax; ret',
       with_table: 'movq (%rdi), %rax; movl 1f(%rip), %eax; ret; 1: .long 0x90078b48',
@@ -112,30 +117,30 @@ describe.runIf(canCompile)('the sites of a binary', () => {
     writeFileSync(join(folder, 'data.s'), source.join(''));
     execaSync('cc', ['-shared', '-o', 'data.so', 'data.s'], { cwd: folder });
     const path = join(folder, 'data.so');
-    const binary = new Binaries(join(folder, 'cache')).load(path)!;
+    const binary = new BinaryCache(join(folder, 'cache')).load(path)!;
     expect(Object.keys(bodies).filter((name) => sitesIn(binary, path, name).length > 0)).toEqual(['plain']);
   });
 
   test('sites are cached by content, and recomputed if the entry is damaged or the file changes', async () => {
-    const folder = await built(LIBRARY, 'cc -O2 -shared -fPIC -DFIXED -o fixed.so counter.c');
+    const folder = await buildFixtures(LIBRARY, 'cc -O2 -shared -fPIC -DFIXED -o fixed.so counter.c');
     const [path, cache] = [join(folder, 'counter.so'), join(folder, 'cache')];
-    const binaries = new Binaries(cache);
+    const binaries = new BinaryCache(cache);
     const first = binaries.load(path)!;
     const entry = join(cache, readdirSync(cache)[0]!);
     const content = readFileSync(entry);
-    expect(new Binaries(cache).load(path)!.sites).toEqual(first.sites);
+    expect(new BinaryCache(cache).load(path)!.sites).toEqual(first.sites);
     appendFileSync(entry, 'damage');
-    expect(new Binaries(cache).load(path)!.sites).toEqual(first.sites);
+    expect(new BinaryCache(cache).load(path)!.sites).toEqual(first.sites);
     expect(readFileSync(entry)).toEqual(content);
-    expect(new Binaries(join(path, 'not', 'a', 'folder')).load(path)!.sites).toEqual(first.sites);
+    expect(new BinaryCache(join(path, 'not', 'a', 'folder')).load(path)!.sites).toEqual(first.sites);
     copyFileSync(join(folder, 'fixed.so'), path);
     expect(binaries.load(path)!.sites).not.toEqual(first.sites);
   });
 
   test('a truncated file or a script has no sites', async () => {
-    const folder = await built(LIBRARY);
+    const folder = await buildFixtures(LIBRARY);
     truncateSync(join(folder, 'counter.so'), 2000);
-    const binaries = new Binaries(join(folder, 'cache'));
+    const binaries = new BinaryCache(join(folder, 'cache'));
     expect(['counter.so', 'counter.c'].map((name) => binaries.load(join(folder, name)))).toEqual([
       undefined,
       undefined,
@@ -147,9 +152,9 @@ describe.runIf(canCompile)('the sites of a binary', () => {
     ['', { function: 'increment' }],
     ['-s -fvisibility=hidden', {}],
   ])('sites are named as precisely as the compiler flags "%s" allow', async (flags, location) => {
-    const folder = await built(`${LIBRARY} ${flags}`);
+    const folder = await buildFixtures(`${LIBRARY} ${flags}`);
     const path = join(folder, 'counter.so');
-    const { id, sites } = new Binaries(join(folder, 'cache')).load(path)!;
+    const { id, sites } = new BinaryCache(join(folder, 'cache')).load(path)!;
     const { start } = readFunctions(path).at(-1)!;
     expect(sites.addresses).toContain(start);
     expect([locate(path, id, [start]), locate(path, 'another', [start])]).toEqual([[location], [{}]]);
@@ -159,11 +164,11 @@ describe.runIf(canCompile)('the sites of a binary', () => {
     'sites are named in a stripped Go program that is built with "%s"',
     { tags: ['deep'] },
     async (flags) => {
-      const folder = await built(
+      const folder = await buildFixtures(
         `cd go && CC=cc CGO_ENABLED=1 go test -c ${flags} ./ticket && strip ticket.test`,
       );
       const path = join(folder, 'go', 'ticket.test');
-      const binary = new Binaries(join(folder, 'cache')).load(path)!;
+      const binary = new BinaryCache(join(folder, 'cache')).load(path)!;
       const name = 'example.com/tickets/ticket.(*office).isSoldOut';
       const lines = locate(path, binary.id, sitesIn(binary, path, name)).map(({ line }) => line);
       // The code of `Lock` is inlined at line 15.

@@ -8,7 +8,7 @@ import { cachedSites, siteCacheFolder } from './site-cache.ts';
 import { findSites, SITE_FLAGS, type Sites } from './sites.ts';
 
 const NO_SITES: Sites = { addresses: new Uint32Array(), flags: new Uint8Array(), bytes: new Uint8Array() };
-/** How many binaries `Binaries` keeps in memory. */
+/** How many binaries `BinaryCache` keeps in memory. */
 const MAX_CACHED_BINARIES = 256;
 
 export class Binary {
@@ -53,9 +53,9 @@ export class Binary {
 }
 
 /** Loads binaries, and keeps them in memory until their file changes. */
-export class Binaries {
+export class BinaryCache {
   readonly #cacheFolder: string;
-  readonly #loaded = new Map<string, Binary | undefined>();
+  readonly #loadedByPath = new Map<string, Binary | undefined>();
 
   constructor(cacheFolder = siteCacheFolder()) {
     this.#cacheFolder = cacheFolder;
@@ -65,14 +65,14 @@ export class Binaries {
   load(path: string): Binary | undefined {
     const version = versionOf(path);
     if (version === undefined) return undefined;
-    if (!this.#loaded.has(version)) {
-      if (this.#loaded.size === MAX_CACHED_BINARIES) this.#loaded.clear();
-      this.#loaded.set(
+    if (!this.#loadedByPath.has(version)) {
+      if (this.#loadedByPath.size === MAX_CACHED_BINARIES) this.#loadedByPath.clear();
+      this.#loadedByPath.set(
         version,
         ElfFile.read(path, (file) => new Binary(file, this.#cacheFolder)),
       );
     }
-    return this.#loaded.get(version);
+    return this.#loadedByPath.get(version);
   }
 }
 

@@ -24,7 +24,7 @@ export function blocksOf(instructions: readonly Instruction[], entry: number): B
     if (!isReached || (isPadding && first > entry && !targets.has(address))) continue;
     const continues = (next: Instruction | undefined): boolean =>
       next !== undefined && !targets.has(next.address) && !growth.has(next.address);
-    while (isStraight(instructions[end - 1]!) && continues(instructions[end])) end++;
+    while (fallsThrough(instructions[end - 1]!) && continues(instructions[end])) end++;
     let site = first;
     while (site < end && !instructions[site]!.isSteppable) site++;
     if (site < end) blocks.push({ first: first === entry ? 0 : first, site, end });
@@ -32,4 +32,4 @@ export function blocksOf(instructions: readonly Instruction[], entry: number): B
   return blocks;
 }
 
-const isStraight = ({ flow }: Instruction): boolean => flow === 'next' || flow === 'call';
+const fallsThrough = ({ flow }: Instruction): boolean => flow === 'next' || flow === 'call';

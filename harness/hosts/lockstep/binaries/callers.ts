@@ -1,6 +1,6 @@
 /** Follows a stopped thread's stack to the calls that led there, within one binary, by the rules in `.eh_frame`. */
 import { Cursor } from './cursor.ts';
-import { indexAt, long, type ElfFile } from './elf.ts';
+import { indexAt, readUint64, type ElfFile } from './elf.ts';
 import { frameRanges, type Frame } from './frames.ts';
 
 /** The registers of a thread, and a copy of its stack from `rsp` on. */
@@ -13,7 +13,7 @@ export interface StackCopy {
 }
 
 /** How to find the *canonical frame address*, which is the value of `rsp` before the call. */
-interface Rule {
+interface CfaRule {
   readonly register: number;
   readonly offset: number;
   /** How far below that address the caller's `rbp` is saved, if it is. */
@@ -22,10 +22,10 @@ interface Rule {
 
 /** DWARF's numbers of the registers. */
 const [RBP, RSP] = [6, 7];
-const WORD = 8;
+const WORD_BYTES = 8;
 const MAX_CALLERS = 32;
 /** The values of `DW_CFA_*` that compilers use on x86-64. The last three have an operand in their low six bits. */
-const OP = {
+const CFA_OPCODES = {
   nop: 0,
   advance4: 4,
   remember: 10,
@@ -45,7 +45,7 @@ export function callersIn(file: ElfFile): (address: number, stack: StackCopy) =>
   return (address, { rsp: top, rbp: firstRbp, bytes, base }) => {
     const callers: number[] = [];
     const load = (at: number): number =>
-      at >= top && at + WORD <= top + bytes.length ? long(bytes, at - top) : NaN;
+      at >= top && at + WORD_BYTES <= top + bytes.length ? readUint64(bytes, at - top) : NaN;
     for (let [pc, rsp, rbp] = [address, top, firstRbp]; callers.length < MAX_CALLERS;) {
       const frame = frames[indexAt(frames, pc)];
       const rule = frame && ruleAt(frame, pc);
@@ -53,7 +53,7 @@ export function callersIn(file: ElfFile): (address: number, stack: StackCopy) =>
       rsp = (rule.register === RSP ? rsp : rbp) + rule.offset;
       if (rule.savedRbp !== undefined) rbp = load(rsp - rule.savedRbp);
       // A return address follows its call, and may belong to the next line.
-      pc = load(rsp - WORD) - base - 1;
+      pc = load(rsp - WORD_BYTES) - base - 1;
       if (indexAt(frames, pc) < 0) break;
       callers.push(pc);
     }
@@ -61,26 +61,27 @@ export function callersIn(file: ElfFile): (address: number, stack: StackCopy) =>
   };
 }
 
-function ruleAt({ start, rules, hasAugmentation }: Frame, address: number): Rule | undefined {
+function ruleAt({ start, rules, hasAugmentation }: Frame, address: number): CfaRule | undefined {
   const cursor = new Cursor(rules);
   if (hasAugmentation) cursor.at = cursor.varint() + cursor.at;
-  const remembered: Rule[] = [];
-  let rule: Rule | undefined = { register: RSP, offset: WORD };
+  const remembered: CfaRule[] = [];
+  let rule: CfaRule | undefined = { register: RSP, offset: WORD_BYTES };
   for (let at = start; at <= address && cursor.at < rules.length && rule !== undefined;) {
     const byte = cursor.byte();
-    const [op, low] = byte < OP.advance ? [byte, 0] : [byte & 0xc0, byte & 0x3f];
-    if (op === OP.advance) at += low;
-    else if (op > 1 && op <= OP.advance4) at += cursor.integer(2 ** (op - 2));
-    else if (op === OP.saved || op === OP.restored) {
-      const savedRbp = op === OP.saved ? cursor.varint() * WORD : undefined;
+    const [op, low] = byte < CFA_OPCODES.advance ? [byte, 0] : [byte & 0xc0, byte & 0x3f];
+    if (op === CFA_OPCODES.advance) at += low;
+    else if (op > 1 && op <= CFA_OPCODES.advance4) at += cursor.integer(2 ** (op - 2));
+    else if (op === CFA_OPCODES.saved || op === CFA_OPCODES.restored) {
+      const savedRbp = op === CFA_OPCODES.saved ? cursor.varint() * WORD_BYTES : undefined;
       if (low === RBP) rule = { ...rule, savedRbp };
-    } else if (op === OP.define) rule = { ...rule, register: cursor.varint(), offset: cursor.varint() };
-    else if (op === OP.defineRegister) rule = { ...rule, register: cursor.varint() };
-    else if (op === OP.defineOffset) rule = { ...rule, offset: cursor.varint() };
-    else if (op === OP.remember) remembered.push(rule);
-    else if (op === OP.recall) rule = remembered.pop();
-    else if (op === OP.argumentsSize) cursor.varint();
-    else if (op !== OP.nop) return undefined;
+    } else if (op === CFA_OPCODES.define)
+      rule = { ...rule, register: cursor.varint(), offset: cursor.varint() };
+    else if (op === CFA_OPCODES.defineRegister) rule = { ...rule, register: cursor.varint() };
+    else if (op === CFA_OPCODES.defineOffset) rule = { ...rule, offset: cursor.varint() };
+    else if (op === CFA_OPCODES.remember) remembered.push(rule);
+    else if (op === CFA_OPCODES.recall) rule = remembered.pop();
+    else if (op === CFA_OPCODES.argumentsSize) cursor.varint();
+    else if (op !== CFA_OPCODES.nop) return undefined;
   }
   return rule;
 }

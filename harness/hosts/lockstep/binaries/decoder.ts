@@ -34,7 +34,7 @@ const MAX_LENGTH = 15;
 const [REX_B, REX_W] = [1, 8];
 
 /** Values of `Decoder.base`. Other registers have their usual numbers. */
-export const BASE = { none: -1, absolute: -2, rip: -3, rsp: 4, rbp: 5, r14: 14 } as const;
+export const SPECIAL_BASES = { none: -1, absolute: -2, rip: -3, rsp: 4, rbp: 5, r14: 14 } as const;
 
 function formsOf(rows: string): readonly string[] {
   return [...rows.replaceAll(/\s/g, '')];
@@ -48,7 +48,7 @@ export class Decoder {
   /** The `reg` field of the ModRM byte, which extends some opcodes. */
   extension = 0;
   /** The base register of the memory operand. */
-  base: number = BASE.none;
+  base: number = SPECIAL_BASES.none;
   /** The displacement of the memory operand, if it has 32 bits. */
   displacement = 0;
   /** The immediate operand or the distance of a branch, if it has 8 or 32 bits. */
@@ -104,10 +104,10 @@ export class Decoder {
     if (this.isVector && map === 1 && form !== 'B' && byte !== 0x77) form = 'm';
     if (form === undefined || form === 'x') return false;
 
-    this.base = BASE.none;
+    this.base = SPECIAL_BASES.none;
     this.extension = this.displacement = 0;
     if (form === 'm' || form === 'B' || form === 'Z' || form === 't' || form === 'D')
-      at = this.#operand(code, at, rex);
+      at = this.#readOperand(code, at, rex);
 
     const operandSize = isShort && (rex & REX_W) === 0 ? 2 : 4;
     let size: number;
@@ -124,7 +124,7 @@ export class Decoder {
   }
 
   /** Reads the ModRM byte, the SIB byte and the displacement. Returns the position after them. */
-  #operand(code: Buffer, from: number, rex: number): number {
+  #readOperand(code: Buffer, from: number, rex: number): number {
     let at = from;
     const modrm = code[at++]!;
     const mode = modrm >> 6;
@@ -132,7 +132,7 @@ export class Decoder {
     if (mode === 3) return at;
     const hasSib = (modrm & 7) === 4;
     const register = (hasSib ? code[at++]! : modrm) & 7;
-    if (mode === 0 && register === 5) this.base = hasSib ? BASE.absolute : BASE.rip;
+    if (mode === 0 && register === 5) this.base = hasSib ? SPECIAL_BASES.absolute : SPECIAL_BASES.rip;
     else this.base = register + ((rex & REX_B) === 0 ? 0 : 8);
     if (mode === 1) return at + 1;
     if (mode === 0 && this.base >= 0) return at;

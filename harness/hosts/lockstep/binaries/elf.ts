@@ -3,7 +3,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
 const HEADER_SIZE = 64;
 /** The magic number, then 64 bits and little endian. */
-const IDENTITY = '7f454c460201';
+const ELF_IDENT = '7f454c460201';
 const X86_64 = 62;
 const ET_EXEC = 2;
 const [PT_LOAD, PT_GNU_EH_FRAME, PT_GNU_RELRO] = [1, 0x6474e550, 0x6474e552];
@@ -65,7 +65,7 @@ export class ElfFile {
     try {
       const header = Buffer.alloc(HEADER_SIZE);
       if (!fstatSync(fd).isFile() || readSync(fd, header, 0, HEADER_SIZE, 0) < HEADER_SIZE) return undefined;
-      if (header.toString('hex', 0, 6) !== IDENTITY || header.readUInt16LE(18) !== X86_64) return undefined;
+      if (header.toString('hex', 0, 6) !== ELF_IDENT || header.readUInt16LE(18) !== X86_64) return undefined;
       return use(new ElfFile(fd, header));
     } catch (error) {
       // Buffers throw this when an offset in the file points outside it.
@@ -80,18 +80,18 @@ export class ElfFile {
     this.#fd = fd;
     this.#size = fstatSync(fd).size;
     this.isFixed = header.readUInt16LE(16) === ET_EXEC;
-    const segments = this.#table(long(header, 32), header.readUInt16LE(56), 56).map(segmentOf);
+    const segments = this.#readTable(readUint64(header, 32), header.readUInt16LE(56), 56).map(segmentOf);
     this.segments = segments.filter(({ type }) => type === PT_LOAD);
     this.frameIndex = segments.find(({ type }) => type === PT_GNU_EH_FRAME)?.start;
     this.#relocatedConstants = segments.find(({ type }) => type === PT_GNU_RELRO);
-    const entries = this.#table(long(header, 40), header.readUInt16LE(60), 64);
+    const entries = this.#readTable(readUint64(header, 40), header.readUInt16LE(60), 64);
     const namesEntry = entries[header.readUInt16LE(62)];
-    const names = namesEntry && this.#read(long(namesEntry, 24), long(namesEntry, 32));
+    const names = namesEntry && this.#read(readUint64(namesEntry, 24), readUint64(namesEntry, 32));
     this.sections = entries.map((entry) => ({
       name: names === undefined ? '' : stringAt(names, entry.readUInt32LE(0)),
-      start: long(entry, 16),
-      offset: long(entry, 24),
-      size: entry.readUInt32LE(4) === SHT_NOBITS ? 0 : long(entry, 32),
+      start: readUint64(entry, 16),
+      offset: readUint64(entry, 24),
+      size: entry.readUInt32LE(4) === SHT_NOBITS ? 0 : readUint64(entry, 32),
     }));
   }
 
@@ -124,10 +124,10 @@ export class ElfFile {
 
   /** Returns the functions in the symbol tables. A stripped file lists only those that it exports. */
   symbols(): FunctionRange[] {
-    return [...this.#symbols('.symtab', '.strtab'), ...this.#symbols('.dynsym', '.dynstr')];
+    return [...this.#readSymbols('.symtab', '.strtab'), ...this.#readSymbols('.dynsym', '.dynstr')];
   }
 
-  #symbols(tableName: string, stringsName: string): FunctionRange[] {
+  #readSymbols(tableName: string, stringsName: string): FunctionRange[] {
     const [table, strings] = [this.section(tableName), this.section(stringsName)];
     if (table === undefined || strings === undefined) return [];
     const [bytes, names] = [this.bytesOf(table), this.bytesOf(strings)];
@@ -135,17 +135,17 @@ export class ElfFile {
     for (let at = 0; at + SYMBOL_SIZE <= bytes.length; at += SYMBOL_SIZE) {
       const isDefined = bytes.readUInt16LE(at + 6) !== 0;
       if ((bytes[at + 4]! & 15) !== STT_FUNC || !isDefined) continue;
-      const start = long(bytes, at + 8);
+      const start = readUint64(bytes, at + 8);
       functions.push({
         name: stringAt(names, bytes.readUInt32LE(at)),
         start,
-        end: start + long(bytes, at + 16),
+        end: start + readUint64(bytes, at + 16),
       });
     }
     return functions;
   }
 
-  #table(offset: number, count: number, entrySize: number): Buffer[] {
+  #readTable(offset: number, count: number, entrySize: number): Buffer[] {
     if (offset === 0 || offset + count * entrySize > this.#size) return [];
     const bytes = this.#read(offset, count * entrySize);
     return Array.from({ length: count }, (_, index) => bytes.subarray(index * entrySize));
@@ -164,20 +164,20 @@ export class ElfFile {
 }
 
 function segmentOf(entry: Buffer): Segment {
-  const [flags, start] = [entry.readUInt32LE(4), long(entry, 16)];
+  const [flags, start] = [entry.readUInt32LE(4), readUint64(entry, 16)];
   return {
     type: entry.readUInt32LE(0),
     start,
-    end: start + long(entry, 40),
-    offset: long(entry, 8),
-    size: long(entry, 32),
+    end: start + readUint64(entry, 40),
+    offset: readUint64(entry, 8),
+    size: readUint64(entry, 32),
     isExecutable: (flags & PF_X) !== 0,
     isWritable: (flags & PF_W) !== 0,
   };
 }
 
 /** Reads an unsigned 64-bit integer. */
-export function long(bytes: Buffer, at: number): number {
+export function readUint64(bytes: Buffer, at: number): number {
   return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 2 ** 32;
 }
 

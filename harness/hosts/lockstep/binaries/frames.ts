@@ -30,7 +30,10 @@ export function frameRanges(file: ElfFile): Frame[] {
     else {
       const encoding = encodings.get(record + 4 - toCommonRecord);
       if (encoding !== undefined) {
-        const [start, size] = [pointer(cursor, encoding, address), pointer(cursor, encoding & 15, address)];
+        const [start, size] = [
+          readEncodedPointer(cursor, encoding, address),
+          readEncodedPointer(cursor, encoding & 15, address),
+        ];
         const rules = bytes.subarray(cursor.at, record + 4 + length);
         // Only an augmentation can select another encoding.
         const hasAugmentation = encoding !== ABSOLUTE;
@@ -48,7 +51,7 @@ function tableOf(file: ElfFile): { readonly bytes: Buffer; readonly address: num
   if (section !== undefined) return { bytes: file.bytesOf(section), address: section.start };
   if (file.frameIndex === undefined) return undefined;
   const index = file.bytesAt(file.frameIndex);
-  const address = pointer(new Cursor(index, 4), index.readUInt8(1), file.frameIndex);
+  const address = readEncodedPointer(new Cursor(index, 4), index.readUInt8(1), file.frameIndex);
   return address === undefined ? undefined : { bytes: file.bytesAt(address), address };
 }
 
@@ -69,13 +72,13 @@ function addressEncoding(cursor: Cursor): number | undefined {
   for (const letter of augmentation.slice(1)) {
     const encoding = cursor.byte();
     if (letter === 'R') return encoding;
-    if (letter === 'P' && pointer(cursor, encoding & 15, 0) === undefined) return undefined;
+    if (letter === 'P' && readEncodedPointer(cursor, encoding & 15, 0) === undefined) return undefined;
   }
   return ABSOLUTE;
 }
 
 /** `base` is the address of the cursor's buffer. Returns undefined for an encoding that x86-64 does not use. */
-function pointer(cursor: Cursor, encoding: number, base: number): number | undefined {
+function readEncodedPointer(cursor: Cursor, encoding: number, base: number): number | undefined {
   const [size, relation] = [POINTER_SIZES[encoding & 7], encoding & 0xf0];
   if (size === undefined || (relation !== ABSOLUTE && relation !== PC_RELATIVE)) return undefined;
   const origin = relation === PC_RELATIVE ? base + cursor.at : 0;

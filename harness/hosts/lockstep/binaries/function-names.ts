@@ -35,16 +35,16 @@ export const isFragment = (symbol: string): boolean =>
  * text. `WAL.Save`, `(*WAL).Save` and `wal.*` all match `go.etcd.io/etcd/wal.(*WAL).Save`.
  */
 export function functionMatcher(pattern: string): (symbol: string) => boolean {
-  const source = comparable(pattern)
+  const source = normalizeName(pattern)
     .split('*')
     .map((text) => text.replaceAll(/[^\w]/g, '\\$&'))
     .join('.*');
   const expression = new RegExp(`(?:^|[./])${source}$`);
-  return (symbol) => symbol === pattern || expression.test(comparable(plainName(symbol)));
+  return (symbol) => symbol === pattern || expression.test(normalizeName(plainName(symbol)));
 }
 
 /** Removes Go's receiver syntax and type arguments, and writes all qualifiers with dots. */
-export function comparable(name: string): string {
+export function normalizeName(name: string): string {
   return name
     .replaceAll(/\[.*\]/g, '')
     .replaceAll(/\(\*?(\w+)\)/g, '$1')

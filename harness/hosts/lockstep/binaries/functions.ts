@@ -11,18 +11,18 @@ export function functionsOf(file: ElfFile, go: GoTable | undefined): FunctionRan
   const symbols = file.symbols();
   const names = new Map(symbols.toReversed().map(({ start, name }) => [start, name]));
   // A symbol can cover several frames, as in code that is written in assembly. The frames are then the functions.
-  const framed = disjoint(
+  const framed = withoutOverlaps(
     frameRanges(file).map(({ start, end }) => ({ start, end, name: names.get(start) })),
   );
   const unframed = symbols.filter(({ start }) => indexAt(framed, start) < 0);
   const native = [...framed, ...unframed].filter(({ start }) => indexAt(goFunctions, start) < 0);
-  return disjoint([...goFunctions, ...native]).filter(({ start, end }) => {
+  return withoutOverlaps([...goFunctions, ...native]).filter(({ start, end }) => {
     const segment = file.segmentAt(start);
     return segment?.isExecutable === true && !segment.isWritable && end <= segment.start + segment.size;
   });
 }
 
-function disjoint(functions: readonly FunctionRange[]): FunctionRange[] {
+function withoutOverlaps(functions: readonly FunctionRange[]): FunctionRange[] {
   const sorted = functions
     .filter(({ start, end }) => end > start)
     .sort((one, other) => one.start - other.start || one.end - other.end)

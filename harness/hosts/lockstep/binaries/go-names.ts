@@ -43,6 +43,6 @@ export function goOrigins(names: readonly string[]): (name: string) => GoOrigin 
 }
 
 export const isStandard = (path: string): boolean => STANDARD_PACKAGES.has(path.split('/')[0]!);
-export const synchronizes = (name: string): boolean => SYNCHRONIZING_FUNCTION.test(name);
+export const isSynchronizingFunction = (name: string): boolean => SYNCHRONIZING_FUNCTION.test(name);
 /** A closure is often the first function of a goroutine. */
 export const isClosure = (name: string): boolean => /\.(?:func|gowrap)\d+(?:\.\d+)*$/.test(name);

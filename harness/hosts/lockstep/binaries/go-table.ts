@@ -1,16 +1,16 @@
 /** Reads `pclntab`, the table of functions and lines that every Go binary keeps for its stack traces. */
 import { Cursor } from './cursor.ts';
-import { long, stringAt, type ElfFile, type FunctionRange } from './elf.ts';
+import { readUint64, stringAt, type ElfFile, type FunctionRange } from './elf.ts';
 import type { LineRow } from './line-table.ts';
 
 /** The first byte of the table, by the Go release that introduced the format. */
-const FORMAT = { go12: 0xfb, go116: 0xfa, go118: 0xf0, go120: 0xf1 } as const;
+const FORMAT_BY_RELEASE = { go12: 0xfb, go116: 0xfa, go118: 0xf0, go120: 0xf1 } as const;
 /** The rest of the magic number, the padding, the instruction alignment and the pointer size. */
 const HEADER_TAIL = Buffer.from('ffffff00000108', 'hex');
 /** Offsets in `runtime.moduledata`. */
 const MODULE_OFFSETS = { names: 8, lowestAddress: 160, functionData: 320 } as const;
 /** Offsets in `runtime._func`, after the entry address. */
-const RECORD = {
+const FUNC_OFFSETS = {
   name: 0,
   frames: 12,
   files: 16,
@@ -22,7 +22,7 @@ const RECORD = {
 } as const;
 const [INLINE_INDEX_TABLE, INLINE_TREE_DATA] = [2, 3];
 const INLINED_CALL = { size: 16, name: 4, caller: 8 } as const;
-const NONE = 0xffffffff;
+const NO_OFFSET = 0xffffffff;
 
 export interface GoFunction extends FunctionRange {
   readonly name: string;
@@ -61,22 +61,26 @@ export class GoTable {
   constructor(file: ElfFile, address: number) {
     const bytes = file.bytesAt(address);
     const format = bytes[0]!;
-    const isRelative = format === FORMAT.go118 || format === FORMAT.go120;
+    const isRelative = format === FORMAT_BY_RELEASE.go118 || format === FORMAT_BY_RELEASE.go120;
     const part = (index: number): number =>
-      format === FORMAT.go12 ? 0 : long(bytes, (isRelative ? 32 : 24) + index * 8);
+      format === FORMAT_BY_RELEASE.go12 ? 0 : readUint64(bytes, (isRelative ? 32 : 24) + index * 8);
     [this.#file, this.#bytes, this.#format] = [file, bytes, format];
     this.#parts = { names: part(0), units: part(1), files: part(2), values: part(3), functions: part(4) };
     this.#module = isRelative ? moduleData(file, address, address + part(0)) : undefined;
-    const list = format === FORMAT.go12 ? 16 : part(4);
+    const list = format === FORMAT_BY_RELEASE.go12 ? 16 : part(4);
     const size = isRelative ? 4 : 8;
-    const word = (at: number): number => (isRelative ? bytes.readUInt32LE(at) : long(bytes, at));
+    const word = (at: number): number => (isRelative ? bytes.readUInt32LE(at) : readUint64(bytes, at));
     const base = isRelative
-      ? this.#module && long(this.#module, MODULE_OFFSETS.lowestAddress) - word(list)
+      ? this.#module && readUint64(this.#module, MODULE_OFFSETS.lowestAddress) - word(list)
       : 0;
     const functions: GoFunction[] = [];
-    for (let [at, left] = [list, long(bytes, 8)]; base !== undefined && left > 0; at += 2 * size, left--) {
+    for (
+      let [at, left] = [list, readUint64(bytes, 8)];
+      base !== undefined && left > 0;
+      at += 2 * size, left--
+    ) {
       const record = this.#parts.functions + word(at + size) + size;
-      const name = stringAt(bytes, this.#parts.names + bytes.readInt32LE(record + RECORD.name));
+      const name = stringAt(bytes, this.#parts.names + bytes.readInt32LE(record + FUNC_OFFSETS.name));
       functions.push({ name, record, start: base + word(at), end: base + word(at + 2 * size) });
     }
     this.functions = functions;
@@ -87,11 +91,14 @@ export class GoTable {
     const tree = this.#inlineTree(func);
     const positions: SourcePosition[] = [];
     for (let offset = address - func.start; positions.length < 100;) {
-      const [file, line] = [this.#value(func, RECORD.files, offset), this.#value(func, RECORD.lines, offset)];
+      const [file, line] = [
+        this.#valueAt(func, FUNC_OFFSETS.files, offset),
+        this.#valueAt(func, FUNC_OFFSETS.lines, offset),
+      ];
       if (file < 0 || line < 0) break;
       const position = { file: this.#fileName(func, file), line };
       const call =
-        tree && this.#value(func, RECORD.tables + INLINE_INDEX_TABLE * 4, offset) * INLINED_CALL.size;
+        tree && this.#valueAt(func, FUNC_OFFSETS.tables + INLINE_INDEX_TABLE * 4, offset) * INLINED_CALL.size;
       if (tree === undefined || call === undefined || call < 0)
         return [...positions, { function: func.name, ...position }];
       const name = stringAt(this.#bytes, this.#parts.names + tree.readInt32LE(call + INLINED_CALL.name));
@@ -103,13 +110,13 @@ export class GoTable {
 
   /** Returns the innermost position of each of a function's instructions, by address. */
   lineRows(func: GoFunction): LineRow[] {
-    const files = [...this.#values(func, RECORD.files)].map(([index, end]) => ({
+    const files = [...this.#readValueTable(func, FUNC_OFFSETS.files)].map(([index, end]) => ({
       file: index < 0 ? '' : this.#fileName(func, index),
       end,
     }));
     const rows: LineRow[] = [];
     let [offset, current] = [0, 0];
-    for (const [line, end] of this.#values(func, RECORD.lines)) {
+    for (const [line, end] of this.#readValueTable(func, FUNC_OFFSETS.lines)) {
       while (offset < end && current < files.length) {
         const { file, end: fileEnd } = files[current]!;
         rows.push({ address: func.start + offset, file, line: file === '' ? 0 : Math.max(0, line) });
@@ -122,28 +129,28 @@ export class GoTable {
 
   /** Returns the size of the function's stack frame, for each range of its instructions. */
   frameSizes(func: GoFunction): Iterable<readonly [size: number, end: number]> {
-    return this.#values(func, RECORD.frames);
+    return this.#readValueTable(func, FUNC_OFFSETS.frames);
   }
 
   /** Returns undefined if nothing was inlined, and for binaries before Go 1.20. */
   #inlineTree({ record }: GoFunction): Buffer | undefined {
-    if (this.#format !== FORMAT.go120 || this.#module === undefined) return undefined;
-    const tables = this.#bytes.readUInt32LE(record + RECORD.tableCount);
-    if (tables <= INLINE_INDEX_TABLE || this.#bytes[record + RECORD.dataCount]! <= INLINE_TREE_DATA)
+    if (this.#format !== FORMAT_BY_RELEASE.go120 || this.#module === undefined) return undefined;
+    const tables = this.#bytes.readUInt32LE(record + FUNC_OFFSETS.tableCount);
+    if (tables <= INLINE_INDEX_TABLE || this.#bytes[record + FUNC_OFFSETS.dataCount]! <= INLINE_TREE_DATA)
       return undefined;
-    const offset = this.#bytes.readUInt32LE(record + RECORD.tables + (tables + INLINE_TREE_DATA) * 4);
-    return offset === NONE
+    const offset = this.#bytes.readUInt32LE(record + FUNC_OFFSETS.tables + (tables + INLINE_TREE_DATA) * 4);
+    return offset === NO_OFFSET
       ? undefined
-      : this.#file.bytesAt(long(this.#module, MODULE_OFFSETS.functionData) + offset);
+      : this.#file.bytesAt(readUint64(this.#module, MODULE_OFFSETS.functionData) + offset);
   }
 
-  #value(func: GoFunction, table: number, offset: number): number {
-    for (const [value, end] of this.#values(func, table)) if (offset < end) return value;
+  #valueAt(func: GoFunction, table: number, offset: number): number {
+    for (const [value, end] of this.#readValueTable(func, table)) if (offset < end) return value;
     return -1;
   }
 
   /** Reads one of the function's tables, which hold pairs of a change in value and a length. */
-  *#values({ record }: GoFunction, table: number): Generator<readonly [value: number, end: number]> {
+  *#readValueTable({ record }: GoFunction, table: number): Generator<readonly [value: number, end: number]> {
     const start = this.#bytes.readUInt32LE(record + table);
     if (start === 0) return;
     const cursor = new Cursor(this.#bytes, this.#parts.values + start);
@@ -157,17 +164,17 @@ export class GoTable {
 
   #fileName({ record }: GoFunction, index: number): string {
     const bytes = this.#bytes;
-    if (this.#format === FORMAT.go12) {
-      const files = bytes.readUInt32LE(16 + (long(bytes, 8) * 2 + 1) * 8);
+    if (this.#format === FORMAT_BY_RELEASE.go12) {
+      const files = bytes.readUInt32LE(16 + (readUint64(bytes, 8) * 2 + 1) * 8);
       return stringAt(bytes, bytes.readUInt32LE(files + index * 4));
     }
-    const unit = bytes.readUInt32LE(record + RECORD.unit);
+    const unit = bytes.readUInt32LE(record + FUNC_OFFSETS.unit);
     return stringAt(bytes, this.#parts.files + bytes.readUInt32LE(this.#parts.units + (unit + index) * 4));
   }
 }
 
 function isHeader(bytes: Buffer, at: number): boolean {
-  const isKnown = Object.values(FORMAT).some((format) => format === bytes[at]);
+  const isKnown = Object.values(FORMAT_BY_RELEASE).some((format) => format === bytes[at]);
   return isKnown && bytes.subarray(at + 1, at + 8).equals(HEADER_TAIL);
 }
 

@@ -1,16 +1,16 @@
 /** Decodes one function, and determines which of its bytes are certain to be instructions. */
-import { BASE, Decoder } from './decoder.ts';
+import { SPECIAL_BASES, Decoder } from './decoder.ts';
 import type { ElfFile, Range } from './elf.ts';
 
 /** How control leaves an instruction. `stop` is a return or a trap. */
-export type Flow = 'next' | 'call' | 'branch' | 'jump' | 'stop';
+export type ControlFlow = 'next' | 'call' | 'branch' | 'jump' | 'stop';
 
 export interface Instruction {
   readonly address: number;
-  readonly flow: Flow;
+  readonly flow: ControlFlow;
   /** The destination of a direct call, branch or jump. */
   readonly target: number | undefined;
-  /** The base register of the memory that the instruction reads or writes (`BASE`). */
+  /** The base register of the memory that the instruction reads or writes (`SPECIAL_BASES`). */
   readonly base: number;
   /** The address in the memory operand, if it is fixed. `lea` has one without accessing it. */
   readonly operand: number | undefined;
@@ -54,21 +54,21 @@ function instructionOf(decoder: Decoder, address: number, isFixed: boolean): Ins
   const flow = flowOf(decoder);
   // Prefetches and long no-ops have a memory operand too.
   const accesses = opcode !== LEA && (isVector || opcode < 0x118 || opcode > 0x11f) && !isThreadLocal;
-  const isAbsolute = isFixed && base === BASE.absolute && !isThreadLocal;
+  const isAbsolute = isFixed && base === SPECIAL_BASES.absolute && !isThreadLocal;
   return {
     address,
     flow,
     target: flow === 'next' || flow === 'stop' || opcode === GROUP_5 ? undefined : next + decoder.immediate,
-    base: accesses ? base : BASE.none,
-    operand: base === BASE.rip ? next + displacement : isAbsolute ? displacement : undefined,
-    isAtomic: decoder.hasLock || ((opcode === 0x86 || opcode === 0x87) && base !== BASE.none),
+    base: accesses ? base : SPECIAL_BASES.none,
+    operand: base === SPECIAL_BASES.rip ? next + displacement : isAbsolute ? displacement : undefined,
+    isAtomic: decoder.hasLock || ((opcode === 0x86 || opcode === 0x87) && base !== SPECIAL_BASES.none),
     isPadding: !isVector && (opcode === LONG_NOP || (opcode === NOP && decoder.length <= 2)),
     isSteppable: isVector || !UNSTEPPABLE_OPCODES.has(opcode),
     isReached: false,
   };
 }
 
-function flowOf({ opcode, extension, isVector }: Decoder): Flow {
+function flowOf({ opcode, extension, isVector }: Decoder): ControlFlow {
   if (isVector) return 'next';
   if (opcode >> 4 === 7 || opcode >> 4 === 0x18 || (opcode >= 0xe0 && opcode <= 0xe3)) return 'branch';
   if (opcode === 0xe8 || (opcode === GROUP_5 && (extension === 2 || extension === 3))) return 'call';
@@ -95,7 +95,12 @@ function markReached(instructions: readonly Instruction[], { start, end }: Range
         if (found < 0 || flow === 'call') return false;
         pending.push(found);
       }
-      if (flow === 'jump' && target === undefined && instruction.base !== BASE.rip && !hasJumpTable) {
+      if (
+        flow === 'jump' &&
+        target === undefined &&
+        instruction.base !== SPECIAL_BASES.rip &&
+        !hasJumpTable
+      ) {
         // The cases of a `switch` are known only to its table, so any instruction may be one.
         hasJumpTable = true;
         for (let other = instructions.length - 1; other > 0; other--) pending.push(other);

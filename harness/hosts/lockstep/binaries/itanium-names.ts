@@ -9,7 +9,7 @@ const STANDARD_NAMES: Readonly<Record<string, string>> = {
   o: 'std::ostream',
   d: 'std::iostream',
 };
-const OPERATORS = new Map(
+const OPERATOR_NAMES = new Map(
   `nw new,na new[],dl delete,da delete[],ps+,ng-,ad&,de*,co~,pl+,mi-,ml*,dv/,rm%,an&,or|,eo^,aS=,pL+=,mI-=,mL*=,dV/=,rM%=,\
 aN&=,oR|=,eO^=,ls<<,rs>>,lS<<=,rS>>=,eq==,ne!=,lt<,gt>,le<=,ge>=,ss<=>,nt!,aa&&,oo||,pp++,mm--,pt->,cl(),ix[],cv T`
     .split(',')
@@ -24,7 +24,7 @@ const RUST_ESCAPES: Readonly<Record<string, string>> = {
   RP: ')',
   C: ',',
 };
-const LAMBDA = '{lambda}';
+const LAMBDA_NAME = '{lambda}';
 /** The type of a lambda, as GCC and as Clang write it. */
 const CLOSURE_TYPE = /^(?:N[rVKRO]*)?(?:Ul|\d+\$_\d)/;
 
@@ -41,7 +41,7 @@ export function itaniumParts(symbol: string): string[] | undefined {
 export function lambdaIn(symbol: string): string | undefined {
   for (const { index } of symbol.slice(2).matchAll(/Z(?=[NL\d])/g)) {
     const parts = nameAt(symbol, index + 2);
-    if (parts?.at(-1) === LAMBDA) return parts.join('::');
+    if (parts?.at(-1) === LAMBDA_NAME) return parts.join('::');
   }
   return undefined;
 }
@@ -51,7 +51,10 @@ function nameAt(symbol: string, from: number): string[] | undefined {
     // Something that is declared inside a function: that function with its parameters, `E`, and its own name.
     const [outer, at] = [nameAt(symbol, from + 1), afterEnd(symbol, from + 1, 'Z')];
     return (
-      outer && [...outer, ...(CLOSURE_TYPE.test(symbol.slice(at)) ? [LAMBDA] : (nameAt(symbol, at) ?? []))]
+      outer && [
+        ...outer,
+        ...(CLOSURE_TYPE.test(symbol.slice(at)) ? [LAMBDA_NAME] : (nameAt(symbol, at) ?? [])),
+      ]
     );
   }
   const nesting = /^(?:N[rVKRO]*)?/.exec(symbol.slice(from))![0];
@@ -59,14 +62,14 @@ function nameAt(symbol: string, from: number): string[] | undefined {
   for (let at = from + nesting.length; at < symbol.length;) {
     const [token, length, standard, operator] =
       /^L?(\d+)|^B\d+|^S([tsabiod])|^(?:CI?|D)\d|^[IEM]|^Ul|^([a-z][a-zA-Z])/.exec(symbol.slice(at)) ?? [];
-    if (token === undefined || (operator !== undefined && !OPERATORS.has(operator))) return undefined;
+    if (token === undefined || (operator !== undefined && !OPERATOR_NAMES.has(operator))) return undefined;
     if (token === 'E') break;
-    if (token === 'Ul') return [...parts, LAMBDA];
+    if (token === 'Ul') return [...parts, LAMBDA_NAME];
     at += token.length;
     if (token === 'I') at = afterEnd(symbol, at, 'I');
     else if (token[0] === 'B') at += Number(token.slice(1));
     else if (standard !== undefined) parts.push(STANDARD_NAMES[standard]!);
-    else if (operator !== undefined) return [...parts, OPERATORS.get(operator)!];
+    else if (operator !== undefined) return [...parts, OPERATOR_NAMES.get(operator)!];
     else if (/^[CD]/.test(token)) return [...parts, `${token[0] === 'D' ? '~' : ''}${parts.at(-1)}`];
     else if (length !== undefined) {
       parts.push(symbol.slice(at, (at += Number(length))));

@@ -12,10 +12,19 @@ export interface LineRow {
 }
 
 /** The values of `DW_LNS_*`, `DW_LNE_*`, `DW_LNCT_*` and `DW_FORM_*` that matter here. */
-const OP = { extended: 0, copy: 1, pc: 2, line: 3, file: 4, statement: 6, constPc: 8, fixedPc: 9 } as const;
+const LINE_OPCODES = {
+  extended: 0,
+  copy: 1,
+  pc: 2,
+  line: 3,
+  file: 4,
+  statement: 6,
+  constPc: 8,
+  fixedPc: 9,
+} as const;
 const [END_SEQUENCE, SET_ADDRESS] = [1, 2];
 const [PATH, DIRECTORY] = [1, 2];
-const FORM = { string: 0x08, strp: 0x0e, udata: 0x0f, lineStrp: 0x1f } as const;
+const DWARF_FORMS = { string: 0x08, strp: 0x0e, udata: 0x0f, lineStrp: 0x1f } as const;
 const FORM_SIZES: Readonly<Record<number, number>> = { 0x0b: 1, 0x05: 2, 0x06: 4, 0x07: 8, 0x1e: 16 };
 /** The start of a section that is compressed with zlib, and the size of its header. */
 const [COMPRESSED, COMPRESSION_HEADER] = ['0100000000000000', 24];
@@ -75,7 +84,7 @@ function readUnit(cursor: Cursor, section: (name: string) => Buffer, rows: LineR
       address += Math.floor((op - firstSpecial) / lineRange);
       line += lineBase + ((op - firstSpecial) % lineRange);
       add(isStatement);
-    } else if (op === OP.extended) {
+    } else if (op === LINE_OPCODES.extended) {
       const next = cursor.varint() + cursor.at;
       const kind = cursor.byte();
       // The linker gives the address 0 or -1 to code that it has left out.
@@ -85,13 +94,13 @@ function readUnit(cursor: Cursor, section: (name: string) => Buffer, rows: LineR
         [file, line, isStatement, isLinked] = [1, 1, startsAsStatement, false];
       }
       cursor.at = next;
-    } else if (op === OP.copy) add(isStatement);
-    else if (op === OP.pc) address += cursor.varint();
-    else if (op === OP.line) line += signedVarint(cursor);
-    else if (op === OP.file) file = cursor.varint();
-    else if (op === OP.statement) isStatement = !isStatement;
-    else if (op === OP.constPc) address += Math.floor((255 - firstSpecial) / lineRange);
-    else if (op === OP.fixedPc) address += cursor.integer(2);
+    } else if (op === LINE_OPCODES.copy) add(isStatement);
+    else if (op === LINE_OPCODES.pc) address += cursor.varint();
+    else if (op === LINE_OPCODES.line) line += signedVarint(cursor);
+    else if (op === LINE_OPCODES.file) file = cursor.varint();
+    else if (op === LINE_OPCODES.statement) isStatement = !isStatement;
+    else if (op === LINE_OPCODES.constPc) address += Math.floor((255 - firstSpecial) / lineRange);
+    else if (op === LINE_OPCODES.fixedPc) address += cursor.integer(2);
     else for (let left = operandCounts[op - 1]!; left > 0; left--) cursor.varint();
   }
 }
@@ -99,10 +108,13 @@ function readUnit(cursor: Cursor, section: (name: string) => Buffer, rows: LineR
 /** The first folder is the compiler's working directory. */
 function filesOf(cursor: Cursor, section: (name: string) => Buffer): string[] {
   const valueOf = (form: number): string | number => {
-    if (form === FORM.string) return cursor.string();
-    if (form === FORM.udata) return cursor.varint();
-    if (form === FORM.strp || form === FORM.lineStrp)
-      return stringAt(section(form === FORM.strp ? '.debug_str' : '.debug_line_str'), cursor.integer(4));
+    if (form === DWARF_FORMS.string) return cursor.string();
+    if (form === DWARF_FORMS.udata) return cursor.varint();
+    if (form === DWARF_FORMS.strp || form === DWARF_FORMS.lineStrp)
+      return stringAt(
+        section(form === DWARF_FORMS.strp ? '.debug_str' : '.debug_line_str'),
+        cursor.integer(4),
+      );
     const size = FORM_SIZES[form];
     if (size === undefined) throw new RangeError('unknown form');
     if (size <= 8) return cursor.integer(size);

@@ -1,6 +1,6 @@
 /** Suggests functions for a name that matches none. */
 import { nearest } from '../../../fields/nearest.ts';
-import { comparable, plainName, shortName } from './function-names.ts';
+import { normalizeName, plainName, shortName } from './function-names.ts';
 
 const MAX_SUGGESTIONS = 5;
 
@@ -15,14 +15,14 @@ export function noFunctionText(name: string, symbols: Iterable<string>): string 
 }
 
 export function similarNames(name: string, symbols: Iterable<string>): string[] {
-  const wanted = comparable(name).split(/[./]/);
+  const wanted = normalizeName(name).split(/[./]/);
   const names = [...symbols].map((symbol) => shortName(plainName(symbol)));
   const suggestions = new Set<string>();
   // First compare as many qualifiers as the name has, and then none, in case the qualifiers are wrong.
   for (const length of new Set([wanted.length, 1])) {
     const byEnding = new Map<string, string[]>();
     for (const each of names) {
-      const ending = comparable(each).split('.').slice(-length).join('.');
+      const ending = normalizeName(each).split('.').slice(-length).join('.');
       byEnding.set(ending, [...(byEnding.get(ending) ?? []).slice(0, MAX_SUGGESTIONS), each]);
     }
     while (suggestions.size < MAX_SUGGESTIONS) {

@@ -45,12 +45,12 @@ export function cachedBytes(folder: string, name: string, make: () => Buffer): B
       ignoringFileErrors(() => mkdirSync(level));
     writeFileSync(temporary, Buffer.concat([new Uint8Array(Uint32Array.of(crc32(body)).buffer), body]));
     renameSync(temporary, path);
-    prune(folder);
+    pruneCache(folder);
   });
   return body;
 }
 
-function prune(folder: string): void {
+function pruneCache(folder: string): void {
   const entries = readdirSync(folder).flatMap((name) => {
     const status = statSync(join(folder, name), { throwIfNoEntry: false });
     return status === undefined ? [] : [{ name, size: status.size, time: status.mtimeMs }];

@@ -1,9 +1,9 @@
 /** Finds the *sites* of a binary: the instructions at which a thread can be stopped by a breakpoint. */
 import { blocksOf } from './blocks.ts';
-import { BASE } from './decoder.ts';
+import { SPECIAL_BASES } from './decoder.ts';
 import { indexAt, type ElfFile, type FunctionRange } from './elf.ts';
 import { functionsOf, isGoFunction } from './functions.ts';
-import { goOrigins, isClosure, synchronizes } from './go-names.ts';
+import { goOrigins, isClosure, isSynchronizingFunction } from './go-names.ts';
 import { GoTable } from './go-table.ts';
 import { instructionsOf, type Instruction } from './instructions.ts';
 import { isSupportCode, isSyncFunction } from './native-names.ts';
@@ -55,12 +55,13 @@ export function findSites(file: ElfFile): Sites {
     for (const { operand, base, isReached } of instructions) {
       const index = operand === undefined || !isReached ? -1 : indexAt(functions, operand);
       // The address of a function's start is an ordinary function pointer.
-      if (index >= 0 && (base !== BASE.none || operand !== functions[index]!.start)) containsData.add(index);
+      if (index >= 0 && (base !== SPECIAL_BASES.none || operand !== functions[index]!.start))
+        containsData.add(index);
     }
     const isSupport = !isGoFunction(func) && func.name !== undefined && isSupportCode(func.name);
     const flags = flagsOf(file, func, instructions, isSupport ? isSyncCallInSupport : isSyncCall);
     if (origin === 'own' && !(isGoFunction(func) && func.name.startsWith('sync.')))
-      for (const { first, site } of blocksOf(instructions, entryOf(func, instructions)))
+      for (const { first, site } of blocksOf(instructions, entryInstructionOf(func, instructions)))
         flags[site]! |= SITE_FLAGS.block | (first === 0 ? SITE_FLAGS.firstBlock : 0);
     const extra = origin === 'standard' ? SITE_FLAGS.standard : isSupport ? SITE_FLAGS.support : 0;
     return instructions.flatMap(({ address, isReached, isSteppable }, index) =>
@@ -86,11 +87,11 @@ function flagsOf(
   const hasFramePointer = FRAME_POINTER_SETUP.test(file.bytesAt(func.start).toString('hex', 0, 8));
   // Go keeps the current goroutine in r14.
   const privateBases: number[] = [
-    BASE.none,
-    BASE.rsp,
-    isGo ? BASE.r14 : hasFramePointer ? BASE.rbp : BASE.none,
+    SPECIAL_BASES.none,
+    SPECIAL_BASES.rsp,
+    isGo ? SPECIAL_BASES.r14 : hasFramePointer ? SPECIAL_BASES.rbp : SPECIAL_BASES.none,
   ];
-  flags[entryOf(func, instructions)] =
+  flags[entryInstructionOf(func, instructions)] =
     SITE_FLAGS.entry | (isGo && isClosure(func.name) ? SITE_FLAGS.sync : 0);
   instructions.forEach((instruction, index) => {
     const { flow, base, operand, isAtomic } = instruction;
@@ -109,7 +110,7 @@ function flagsOf(
  * Returns the index of the first instruction that runs once in each call. A Go function starts again after its stack has
  * grown, so its first instructions can run twice.
  */
-export function entryOf(func: FunctionRange, instructions: readonly Instruction[]): number {
+export function entryInstructionOf(func: FunctionRange, instructions: readonly Instruction[]): number {
   if (!isGoFunction(func)) return 0;
   const restart = instructions.findLast(({ isReached }) => isReached);
   if (restart?.flow !== 'jump' || restart.target !== func.start) return 0;
@@ -130,12 +131,12 @@ function syncCallTest(
   const isSyncTarget = (target: number): boolean => {
     const callee = functions[indexAt(functions, target)];
     if (callee !== undefined && isGoFunction(callee))
-      return callee.start === target && synchronizes(callee.name);
+      return callee.start === target && isSynchronizingFunction(callee.name);
     if (callee?.start === target && callee.name !== undefined && isSyncSymbol(callee.name)) return true;
     return LIBRARY_STUB.test(file.bytesAt(target).toString('hex', 0, 7));
   };
   return ({ target, base }) => {
-    if (target === undefined) return base === BASE.rip;
+    if (target === undefined) return base === SPECIAL_BASES.rip;
     const isSync = known.get(target) ?? isSyncTarget(target);
     known.set(target, isSync);
     return isSync;

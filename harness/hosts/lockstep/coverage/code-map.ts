@@ -5,7 +5,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 
 /** `toolchain`: generated code, and templates of the standard library. */
-export type Origin = 'own' | 'dependency' | 'toolchain';
+export type CodeOrigin = 'own' | 'dependency' | 'toolchain';
 
 export interface MappedFunction {
   /** Absent in a stripped file. */

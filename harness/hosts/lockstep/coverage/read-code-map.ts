@@ -10,9 +10,9 @@ import { instructionsOf } from '../binaries/instructions.ts';
 import { lineRows, type LineRow } from '../binaries/line-table.ts';
 import { LIBRARY_SOURCE } from '../binaries/locate.ts';
 import { cachedBytes, siteCacheFolder } from '../binaries/site-cache.ts';
-import { entryOf, SITE_FLAGS } from '../binaries/sites.ts';
+import { entryInstructionOf, SITE_FLAGS } from '../binaries/sites.ts';
 import { packedMap, type CodeMap, type MappedFunction } from './code-map.ts';
-import { named } from './named-functions.ts';
+import { nameFunctions } from './named-functions.ts';
 
 const DEPENDENCY_SOURCE = /\/(?:\.cargo\/(?:registry|git)|deps|vendor|third[_-]party)\//;
 
@@ -46,7 +46,7 @@ function debugFileOf(file: ElfFile): string {
 function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]): CodeMap {
   const go = GoTable.of(file);
   const all = functionsOf(file, go);
-  const names = named(file, go, all);
+  const names = nameFunctions(file, go, all);
   const isStandard = standardSourceTest(go);
   const files = new Map<string, number>();
   const indexOf = (path: string): number => files.get(path) ?? files.set(path, files.size).size - 1;
@@ -89,7 +89,7 @@ function blockAddresses(binary: Binary, { start, end }: Range): number[] {
 /** Sites do not tell where a block ends, and code that belongs to no block, such as an exception handler, may follow. */
 function blockRanges(file: ElfFile, func: FunctionRange): Range[] {
   const instructions = instructionsOf(file, func)!;
-  return blocksOf(instructions, entryOf(func, instructions)).map(({ first, end }) => ({
+  return blocksOf(instructions, entryInstructionOf(func, instructions)).map(({ first, end }) => ({
     start: instructions[first]!.address,
     end: instructions[end]?.address ?? func.end,
   }));

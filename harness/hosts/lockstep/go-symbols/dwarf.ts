@@ -12,7 +12,7 @@ const ABBREVIATIONS = [
   0,
 ];
 const LANGUAGE_GO = 0x16;
-const LINE = {
+const LINE_OPCODES = {
   copy: 1,
   advanceAddress: 2,
   advanceLine: 3,
@@ -24,9 +24,10 @@ const LINE = {
 const LINE_PARAMETERS = [1, 1, 1, 0, 1, 10, 0, 1, 1, 1, 1, 0, 0, 0, 1];
 /** On entry to a function, the return address is at the top of the stack. */
 const COMMON_FRAME = [0xff, 0xff, 0xff, 0xff, 3, 0, 1, 0x78, 16, 0x0c, 7, 8, 0x90, 1];
-const FRAME = { advance: 0x04, setSize: 0x0e, noCaller: [0x07, 16] } as const;
+const FRAME_OPCODES = { advance: 0x04, setSize: 0x0e, noCaller: [0x07, 16] } as const;
 /** Functions that begin a stack, or switch to another one. */
-const OUTERMOST = /^runtime\.(goexit|mstart|rt0_go|clone|mcall|morestack|systemstack|asmcgocall)(\.abi0)?$/;
+const OUTERMOST_FUNCTIONS =
+  /^runtime\.(goexit|mstart|rt0_go|clone|mcall|morestack|systemstack|asmcgocall)(\.abi0)?$/;
 
 /** Returns the sections by name. */
 export function dwarfOf(go: GoTable): Readonly<Record<string, Buffer>> {
@@ -77,20 +78,20 @@ function writeLines(out: Bytes, go: GoTable, functions: readonly GoFunction[]): 
       out.int(0, 1);
     });
     let last = { address: functions[0]!.start, line: 1, file: '' };
-    out.bytes(LINE.setAddress).int(last.address, 8);
+    out.bytes(LINE_OPCODES.setAddress).int(last.address, 8);
     for (const row of rows) {
-      if (row.file !== last.file) out.int(LINE.setFile, 1).varint(files.get(row.file)!);
-      out.int(LINE.advanceAddress, 1).varint(row.address - last.address);
+      if (row.file !== last.file) out.int(LINE_OPCODES.setFile, 1).varint(files.get(row.file)!);
+      out.int(LINE_OPCODES.advanceAddress, 1).varint(row.address - last.address);
       out
-        .int(LINE.advanceLine, 1)
+        .int(LINE_OPCODES.advanceLine, 1)
         .varint(row.line - last.line)
-        .int(LINE.copy, 1);
+        .int(LINE_OPCODES.copy, 1);
       last = row;
     }
     out
-      .int(LINE.advanceAddress, 1)
+      .int(LINE_OPCODES.advanceAddress, 1)
       .varint(functions.at(-1)!.end - last.address)
-      .bytes(LINE.end);
+      .bytes(LINE_OPCODES.end);
   });
 }
 
@@ -99,13 +100,13 @@ function writeFrame(out: Bytes, go: GoTable, func: GoFunction): void {
     .int(0, 4)
     .int(func.start, 8)
     .int(func.end - func.start, 8);
-  if (OUTERMOST.test(func.name)) out.bytes(FRAME.noCaller);
+  if (OUTERMOST_FUNCTIONS.test(func.name)) out.bytes(FRAME_OPCODES.noCaller);
   let offset = 0;
   for (const [size, end] of go.frameSizes(func)) {
     out
-      .int(FRAME.setSize, 1)
+      .int(FRAME_OPCODES.setSize, 1)
       .varint(Math.max(0, size) + 8)
-      .int(FRAME.advance, 1)
+      .int(FRAME_OPCODES.advance, 1)
       .int(end - offset, 4);
     offset = end;
   }

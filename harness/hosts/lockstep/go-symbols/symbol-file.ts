@@ -9,10 +9,10 @@ import { Bytes } from './bytes.ts';
 import { dwarfOf } from './dwarf.ts';
 
 /** The identity of a 64-bit ELF file. */
-const IDENTITY = Buffer.from('7f454c46020101000000000000000000', 'hex');
+const ELF_IDENT = Buffer.from('7f454c46020101000000000000000000', 'hex');
 const [ET_EXEC, ET_DYN, X86_64, HEADER_SIZE] = [2, 3, 62, 64];
-const TYPE = { data: 1, symbols: 2, strings: 3, absent: 8 } as const;
-const FLAGS = { loaded: 2, code: 6 } as const;
+const SECTION_TYPES = { data: 1, symbols: 2, strings: 3, absent: 8 } as const;
+const SECTION_FLAGS = { loaded: 2, code: 6 } as const;
 const [GLOBAL_FUNCTION, SYMBOL_SIZE] = [0x12, 24];
 /** The indices of the sections that others refer to. */
 const [TEXT, STRINGS] = [1, 2];
@@ -58,14 +58,14 @@ function symbolFile(file: ElfFile, go: GoTable): Buffer | undefined {
     strings.string(name);
   }
   return elfOf(file.isFixed ? ET_EXEC : ET_DYN, [
-    { ...text, type: TYPE.absent, flags: FLAGS.code, bytes: Buffer.alloc(0) },
-    { name: '.strtab', type: TYPE.strings, bytes: strings.buffer },
-    { name: '.symtab', type: TYPE.symbols, bytes: symbols.buffer },
+    { ...text, type: SECTION_TYPES.absent, flags: SECTION_FLAGS.code, bytes: Buffer.alloc(0) },
+    { name: '.strtab', type: SECTION_TYPES.strings, bytes: strings.buffer },
+    { name: '.symtab', type: SECTION_TYPES.symbols, bytes: symbols.buffer },
     // This file replaces the executable's symbols, so it must also describe the frames of its C functions.
     ...(frames === undefined
       ? []
-      : [{ ...frames, type: TYPE.data, flags: FLAGS.loaded, bytes: file.bytesOf(frames) }]),
-    ...Object.entries(dwarfOf(go)).map(([name, bytes]) => ({ name, type: TYPE.data, bytes })),
+      : [{ ...frames, type: SECTION_TYPES.data, flags: SECTION_FLAGS.loaded, bytes: file.bytesOf(frames) }]),
+    ...Object.entries(dwarfOf(go)).map(([name, bytes]) => ({ name, type: SECTION_TYPES.data, bytes })),
   ]);
 }
 
@@ -73,11 +73,11 @@ function elfOf(type: number, given: readonly Section[]): Buffer {
   const names = ['', ...given.map(({ name }) => name), '.shstrtab', ''].join('\0');
   const sections: Section[] = [
     ...given,
-    { name: '.shstrtab', type: TYPE.strings, bytes: Buffer.from(names) },
+    { name: '.shstrtab', type: SECTION_TYPES.strings, bytes: Buffer.from(names) },
   ];
   const [body, table] = [new Bytes(), new Bytes().bytes(Buffer.alloc(HEADER_SIZE))];
   for (const { name, type, bytes, flags = 0, start = 0, size = bytes.length } of sections) {
-    const hasSymbols = type === TYPE.symbols;
+    const hasSymbols = type === SECTION_TYPES.symbols;
     table
       .int(names.indexOf(`\0${name}\0`) + 1, 4)
       .int(type, 4)
@@ -91,7 +91,7 @@ function elfOf(type: number, given: readonly Section[]): Buffer {
       .int(hasSymbols ? SYMBOL_SIZE : 0, 8);
     body.bytes(bytes).align();
   }
-  const header = new Bytes().bytes(IDENTITY).int(type, 2).int(X86_64, 2).int(1, 4).int(0, 8).int(0, 8);
+  const header = new Bytes().bytes(ELF_IDENT).int(type, 2).int(X86_64, 2).int(1, 4).int(0, 8).int(0, 8);
   header.int(HEADER_SIZE + body.length, 8).int(0, 4);
   for (const value of [HEADER_SIZE, 0, 0, HEADER_SIZE, sections.length + 1, sections.length])
     header.int(value, 2);

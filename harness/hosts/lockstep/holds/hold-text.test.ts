@@ -13,7 +13,7 @@ const held: HeldThread = {
   meanwhile: [{ pid: 100, thread: 1 }],
 };
 
-test('a hold is named by its line, or else by its function or its address', () => {
+test('a hold is described by its source line, or else by its function or its address', () => {
   expect(
     [held.location, { function: 'walCheckpoint' }, {}].map((location) => holdText({ ...held, location })),
   ).toEqual([

@@ -12,7 +12,7 @@ const MAX_SHOWN_HOLDS = 5;
 export function holdText(held: HeldThread): string {
   const { hold, thread, lasted } = held;
   const who = hold.node === undefined ? `thread ${thread}` : `thread ${thread} of ${hold.node}`;
-  return `${who} was held for ${duration(lasted)} ${placeText(held)}${meanwhileText(held)}`;
+  return `${who} was held for ${formatHoldDuration(lasted)} ${placeText(held)}${meanwhileText(held)}`;
 }
 
 /**
@@ -29,7 +29,9 @@ export function holdLines(held: readonly HeldThread[], isMinimal: boolean): stri
   const longest = Math.max(...held.map(({ lasted }) => lasted));
   const total = held.reduce((sum, { lasted }) => sum + lasted, 0);
   const what =
-    longest >= LONG_HOLD ? `a long hold (${duration(longest)})` : `holds of ${duration(total)} in all`;
+    longest >= LONG_HOLD
+      ? `a long hold (${formatHoldDuration(longest)})`
+      : `holds of ${formatHoldDuration(total)} in all`;
   const warning = `It needs ${what}, so the cause may be a timeout or a sleep that is too short for a busy machine.`;
   return [
     `${head}${shown.length < held.length ? `. The last ${shown.length}` : ''}:`,
@@ -74,6 +76,6 @@ function listNumbers(numbers: readonly number[]): string {
   return sorted.length === 1 ? String(sorted[0]) : `${sorted.slice(0, -1).join(', ')} and ${sorted.at(-1)}`;
 }
 
-function duration(ms: number): string {
+function formatHoldDuration(ms: number): string {
   return `${ms >= 100 ? Math.round(ms) : Number(ms.toPrecision(2))} ms`;
 }

@@ -4,7 +4,7 @@ import { lockstepAvailability } from '../support.ts';
 import { keepTracers } from '../index.ts';
 import { trace } from '../testing/trace.ts';
 import { readHolds } from './hold.ts';
-import { built, isInstalled } from './testing/compile.ts';
+import { buildFixtures, isInstalled } from './testing/compile.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('cc');
 const SEEDS = Array.from({ length: 25 }, (_, index) => index + 1);
@@ -26,28 +26,30 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
       'dlopen',
       'cc -O2 -s -pthread -o workers workers.c -ldl && cc -O2 -s -shared -fPIC -o libcounter.so counter.c',
     ],
-  ])('holds expose a lost update between %s, and their list repeats the run (%s)', (mode, command) =>
-    withWarmTracer(async () => {
-      const cwd = await built(command);
-      const run = (seed: number, holds?: object) => trace(['./workers', mode], { cwd, seed, holds });
-      for (let seed = 1; ; seed++) {
-        expect(seed, 'a seed fails').toBeLessThan(200);
-        const drawn = await run(seed, {});
-        if (drawn.output === '') continue;
-        const list = readHolds(drawn.folder)!.held.map(({ hold }) => hold);
-        expect(drawn.output).toMatch(/^error: the counter is \d\n$/);
-        expect((await run(seed, { list })).hash).toBe(drawn.hash);
-        expect((await run(seed)).end).toEqual(PASSED);
-        return;
-      }
-    }),
+  ])(
+    'holds expose a lost update between %s, and the recorded holds reproduce the run (%s)',
+    (mode, command) =>
+      withWarmTracer(async () => {
+        const cwd = await buildFixtures(command);
+        const run = (seed: number, holds?: object) => trace(['./workers', mode], { cwd, seed, holds });
+        for (let seed = 1; ; seed++) {
+          expect(seed, 'a seed fails').toBeLessThan(200);
+          const drawn = await run(seed, {});
+          if (drawn.output === '') continue;
+          const list = readHolds(drawn.folder)!.held.map(({ hold }) => hold);
+          expect(drawn.output).toMatch(/^error: the counter is \d\n$/);
+          expect((await run(seed, { list })).hash).toBe(drawn.hash);
+          expect((await run(seed)).end).toEqual(PASSED);
+          return;
+        }
+      }),
   );
 
   test.each(['mutex', 'spin-lock', 'timeout', 'signals'])(
-    'holds do not break the correct program "%s", repeat from their list, and stay within the limits',
+    'holds do not make the correct program "%s" fail, are reproducible, and stay within their limits',
     (name) =>
       withWarmTracer(async () => {
-        const cwd = await built('cc -O2 -pthread -o correct correct.c');
+        const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
         let count = 0;
         for (const seed of name === 'spin-lock' ? SEEDS.slice(0, 8) : SEEDS) {
           const drawn = await trace(['./correct', name], { cwd, seed, holds: {} });
@@ -64,7 +66,7 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
 
   test('breakpoints do not change a run in which no thread is held', () =>
     withWarmTracer(async () => {
-      const cwd = await built('cc -O2 -pthread -o correct correct.c');
+      const cwd = await buildFixtures('cc -O2 -pthread -o correct correct.c');
       for (const seed of SEEDS.slice(0, 10)) {
         const dry = await trace(['./correct', 'signals'], { cwd, seed, holds: { isDry: true } });
         expect(dry.hash).toBe((await trace(['./correct', 'signals'], { cwd, seed })).hash);

@@ -16,12 +16,14 @@ const NO_UNWINDER = 'stacks need gdb or elfutils; on Debian or Ubuntu: apt-get i
 export async function unwindDumps(folder: string, alias?: FolderAlias): Promise<readonly Dump[]> {
   const unwinder = UNWINDERS.find(({ program }) => findExecutable(program, process.env['PATH'] ?? ''));
   const dumps: Dump[] = [];
-  for (const dump of readDumps(folder).map((each) => (alias === undefined ? each : moved(each, alias)))) {
+  for (const dump of readDumps(folder).map((each) =>
+    alias === undefined ? each : withRealPaths(each, alias),
+  )) {
     if (dump.core === undefined || dump.threads.some(({ frames }) => frames)) dumps.push(dump);
     else
       dumps.push(
         unwinder
-          ? await unwound(withSymbols(dump, folder), folder, unwinder)
+          ? await unwindDump(withSymbols(dump, folder), folder, unwinder)
           : { ...dump, problem: NO_UNWINDER },
       );
   }
@@ -29,7 +31,7 @@ export async function unwindDumps(folder: string, alias?: FolderAlias): Promise<
   return dumps;
 }
 
-function moved(dump: Dump, { path, shownAs }: FolderAlias): Dump {
+function withRealPaths(dump: Dump, { path, shownAs }: FolderAlias): Dump {
   const real = (file: string): string =>
     file.startsWith(`${shownAs}/`) ? path + file.slice(shownAs.length) : file;
   const libraries = dump.code.filter(
@@ -45,7 +47,7 @@ function moved(dump: Dump, { path, shownAs }: FolderAlias): Dump {
   };
 }
 
-async function unwound(dump: Dump, folder: string, unwinder: Unwinder): Promise<Dump> {
+async function unwindDump(dump: Dump, folder: string, unwinder: Unwinder): Promise<Dump> {
   // Without servers for debug information, which would be asked over the network.
   const options = { env: { ...process.env, DEBUGINFOD_URLS: '' }, timeout: TIMEOUT_MS, maxBuffer: Infinity };
   const [output, errors] = await new Promise<readonly [string, string]>((resolve) =>

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import type { FolderAlias } from '../protocol.ts';
-import { checked, sys } from './kernel/libc.ts';
+import { throwIfError, sys } from './kernel/libc.ts';
 
 const RECURSIVE_BIND = 0x1000 | 0x4000;
 const [MOVE, UNBINDABLE, PRIVATE] = [0x2000, 1 << 17, 1 << 18];
@@ -22,7 +22,7 @@ const STAGING_FOLDER = '/dev/pts';
 export function showAt({ path, shownAs }: FolderAlias): void {
   const cwd = process.cwd();
   if (!existsSync(shownAs)) makeMountPoint(shownAs);
-  checked(`mounting ${shownAs}`, sys.mount(path, shownAs, null, RECURSIVE_BIND, null));
+  throwIfError(`mounting ${shownAs}`, sys.mount(path, shownAs, null, RECURSIVE_BIND, null));
   const inProject = relative(path, cwd);
   process.chdir(inProject.startsWith('..') ? cwd : join(shownAs, inProject));
 }
@@ -33,7 +33,7 @@ function makeMountPoint(path: string): void {
   while (!existsSync(above)) above = dirname(above);
   const covered = realpathSync(above);
   const entries = entriesOf(covered);
-  checked('mounting a folder', sys.mount('faultline', STAGING_FOLDER, 'tmpfs', 0, 'mode=1777'));
+  throwIfError('mounting a folder', sys.mount('faultline', STAGING_FOLDER, 'tmpfs', 0, 'mode=1777'));
   // Otherwise the copy of `/dev` would contain the new folder itself.
   sys.mount(null, STAGING_FOLDER, null, UNBINDABLE, null);
   for (const entry of entries) {
@@ -46,8 +46,8 @@ function makeMountPoint(path: string): void {
   mkdirSync(join(STAGING_FOLDER, relative(above, path)), { recursive: true });
   sys.mount(null, STAGING_FOLDER, null, PRIVATE, null);
   process.chdir(STAGING_FOLDER);
-  checked(`mounting ${covered}`, sys.mount('.', covered, null, MOVE, null));
-  if (covered === '/') checked('chroot', sys.chroot('.'));
+  throwIfError(`mounting ${covered}`, sys.mount('.', covered, null, MOVE, null));
+  if (covered === '/') throwIfError('chroot', sys.chroot('.'));
 }
 
 /** A folder that the user cannot read, such as another user's home, appears empty. */

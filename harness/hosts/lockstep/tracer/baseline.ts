@@ -22,10 +22,10 @@ export class Baseline {
   restore(kept: number | undefined): boolean {
     while (sys.wait4(-1, null, WAIT_ANY_NOHANG, null) > 0);
     for (const fd of openDescriptors()) if (!this.#descriptors.has(fd)) sys.close(fd);
-    return processIds().every((pid) => pid === kept || this.#processes.has(pid)) && this.#unmount();
+    return processIds().every((pid) => pid === kept || this.#processes.has(pid)) && this.#unmountNewMounts();
   }
 
-  #unmount(): boolean {
+  #unmountNewMounts(): boolean {
     for (let round = 0; round <= MAX_STACKED_MOUNTS; round++) {
       const table = mountTable();
       if (table === this.#mounts) return true;

@@ -8,9 +8,9 @@ import { CLIENTS } from '../../../../nemesis/host.ts';
 import { vdsoSymbols } from '../../program/vdso-image.ts';
 import { NODE_VARIABLE } from '../protocol.ts';
 import { syscallNumber } from '../syscall-names.ts';
-import { jumps, SHARED_ADDRESS, SHARED_SIZE } from './kernel/clock-code.ts';
+import { vdsoJumps, SHARED_ADDRESS, SHARED_SIZE } from './kernel/clock-code.ts';
 import { trapCpuid } from './instructions.ts';
-import { ints, readLong } from './kernel/memory.ts';
+import { encodeInts, readLong } from './kernel/memory.ts';
 import type { Thread } from './world/thread.ts';
 import { REGISTER } from './kernel/tracee.ts';
 import { Unsupported, type World } from './world/world.ts';
@@ -27,16 +27,16 @@ const MAP_SHARED_FIXED_NOREPLACE = 0x100001;
 const SYSCALL_INSTRUCTION = Buffer.from('0f05', 'hex');
 
 /** Runs a system call in the new program, and returns the result. */
-export type Inject = (name: string, ...args: number[]) => number;
+export type InjectCall = (name: string, ...args: number[]) => number;
 
-const symbols = vdsoSymbols();
-const patches = [...jumps()].flatMap(([name, jump]) => {
-  const offset = symbols.get(name);
+const vdsoOffsets = vdsoSymbols();
+const vdsoPatches = [...vdsoJumps()].flatMap(([name, jump]) => {
+  const offset = vdsoOffsets.get(name);
   return offset === undefined ? [] : [[offset, jump] as const];
 });
 
 /** Call when `thread` has stopped in `exec`. `setUp` can make further system calls in the program. */
-export function afterExec(thread: Thread, world: World, setUp?: (inject: Inject) => void): void {
+export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectCall) => void): void {
   const { process, memory } = thread;
   world.threads.afterExec(thread);
   thread.toSyscallStop();
@@ -48,11 +48,11 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: Inject)
   const vdso = auxiliary.get(AT_SYSINFO_EHDR);
   if (vdso === undefined) throw new Unsupported('has no vDSO, through which the virtual clock is provided');
   // Injecting system calls needs a `syscall` instruction in the program. Write one over the first vDSO function in
-  // `patches`. The jump to the virtual clock that is written there below removes the instruction again.
-  const instruction = vdso + patches[0]![0];
+  // `vdsoPatches`. The jump to the virtual clock that is written there below removes the instruction again.
+  const instruction = vdso + vdsoPatches[0]![0];
   memory.write(instruction, SYSCALL_INSTRUCTION);
   thread.withoutSignals(() => {
-    const inject: Inject = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
+    const inject: InjectCall = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
     mapClock(thread, inject, world.clock.file);
     // The dynamic loader runs `cpuid` up to hundreds of times, so it is intercepted from the loader's first `open` on.
     process.awaitsCpuidTrap = auxiliary.get(AT_BASE) !== 0;
@@ -62,11 +62,11 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: Inject)
     if (wasDriver) limitCapabilities(inject, world, ~FILE_CAPABILITIES);
     else if (setUp !== undefined) limitCapabilities(inject, world, 0);
   });
-  for (const [offset, jump] of patches) memory.write(vdso + offset, jump);
+  for (const [offset, jump] of vdsoPatches) memory.write(vdso + offset, jump);
   memory.write(auxiliary.get(AT_RANDOM)!, process.randomBytes(16));
 }
 
-export function mapClock(thread: Thread, inject: Inject, file: string): void {
+export function mapClock(thread: Thread, inject: InjectCall, file: string): void {
   const path = thread.register(REGISTER.rsp) - 512;
   thread.memory.write(path, Buffer.from(`${file}\0`));
   const fd = inject('open', path, constants.O_RDWR, 0);
@@ -86,10 +86,10 @@ export function mapClock(thread: Thread, inject: Inject, file: string): void {
  * An ordinary user has every capability in the sandbox. A command keeps none. The driver's children need most of them to
  * enter a node's namespaces.
  */
-function limitCapabilities(inject: Inject, { clock }: World, kept: number): void {
+function limitCapabilities(inject: InjectCall, { clock }: World, kept: number): void {
   if (process.getuid!() === 0) return;
   const high = kept === 0 ? 0 : -1;
-  const header = clock.lend(ints(CAPABILITY_VERSION, 0, kept, kept, kept, high, high, high));
+  const header = clock.lend(encodeInts(CAPABILITY_VERSION, 0, kept, kept, kept, high, high, high));
   inject('capset', header, header + 8);
 }
 

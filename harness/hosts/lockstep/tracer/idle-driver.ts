@@ -4,10 +4,10 @@
  */
 import { readdirSync, readlinkSync } from 'node:fs';
 import { syscallNumber } from '../syscall-names.ts';
-import { mapClock, type Inject } from './exec.ts';
+import { mapClock, type InjectCall } from './exec.ts';
 import { RUN_NAMESPACES } from './isolation.ts';
 import { SHARED_ADDRESS, SHARED_SIZE } from './kernel/clock-code.ts';
-import { checked } from './kernel/libc.ts';
+import { throwIfError } from './kernel/libc.ts';
 import { REGISTER } from './kernel/tracee.ts';
 import { withTraps } from './kernel/traps.ts';
 import type { Scheduler } from './schedule/scheduler.ts';
@@ -70,13 +70,13 @@ function runUntilIdle(scheduler: Scheduler): boolean {
 /** Gives the driver the run's clock, and its main thread the run's namespaces. Other threads only work on files. */
 function joinRun(thread: Thread, world: World): void {
   thread.withoutSignals(() => {
-    const tracer = checked(
+    const tracer = throwIfError(
       'pidfd_open',
       thread.execute({ 0: process.pid, 1: 0 }, syscallNumber('pidfd_open')),
     );
     const instruction = thread.register(REGISTER.rip) - SYSCALL_LENGTH;
-    const inject: Inject = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
-    checked('setns', inject('setns', tracer, RUN_NAMESPACES));
+    const inject: InjectCall = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
+    throwIfError('setns', inject('setns', tracer, RUN_NAMESPACES));
     inject('close', tracer);
     inject('munmap', SHARED_ADDRESS, SHARED_SIZE);
     mapClock(thread, inject, world.clock.file);

@@ -22,7 +22,7 @@ export class InputLog implements Observer {
   readonly #inputs = new Map<string, Input>();
   /** The processes whose current executable is noted. */
   readonly #notedProcesses = new WeakSet<Process>();
-  readonly #opened = new Set<string>();
+  readonly #openedPaths = new Set<string>();
 
   /** Files that changed after `startedAt`, in ms since 1970, are the run's own output. */
   constructor(startedAt: number) {
@@ -32,7 +32,7 @@ export class InputLog implements Observer {
   onCall(thread: Thread): void {
     if (thread.isDriver) return;
     try {
-      this.#note(thread);
+      this.#recordInputs(thread);
     } catch {
       // The file does not exist, an argument is invalid, or the process hides its files in `/proc`.
     }
@@ -42,30 +42,30 @@ export class InputLog implements Observer {
     writeFileSync(join(folder, INPUTS_FILE), `${JSON.stringify([...this.#inputs.values()], null, 1)}\n`);
   }
 
-  #note(thread: Thread): void {
+  #recordInputs(thread: Thread): void {
     const { process, syscall, tid } = thread;
     if (!this.#notedProcesses.has(process)) {
       this.#notedProcesses.add(process);
-      this.#addLinked('executable', `/proc/${tid}/exe`);
+      this.#addLinkTarget('executable', `/proc/${tid}/exe`);
     }
     if (syscall === EXECVE || syscall === EXECVEAT) this.#notedProcesses.delete(process);
-    else if (syscall === OPEN) this.#addOpened(thread, AT_FDCWD, 0);
-    else if (syscall === OPENAT) this.#addOpened(thread, thread.int(0), 1);
+    else if (syscall === OPEN) this.#addOpenedFile(thread, AT_FDCWD, 0);
+    else if (syscall === OPENAT) this.#addOpenedFile(thread, thread.int(0), 1);
     else if (syscall === MMAP && (thread.int(2) & PROT_EXEC) !== 0 && thread.int(4) >= 0)
-      this.#addLinked('library', `/proc/${tid}/fd/${thread.int(4)}`);
+      this.#addLinkTarget('library', `/proc/${tid}/fd/${thread.int(4)}`);
   }
 
-  #addLinked(kind: Input['kind'], link: string): void {
+  #addLinkTarget(kind: Input['kind'], link: string): void {
     this.#add(kind, readlinkSync(link), link, statSync(link));
   }
 
   /** `at` is the position of the path among the arguments. The flags follow it. */
-  #addOpened(thread: Thread, folder: number, at: number): void {
+  #addOpenedFile(thread: Thread, folder: number, at: number): void {
     if ((thread.int(at + 1) & WRITE_ACCESS) !== 0 || this.#inputs.size >= MAX_FILES) return;
     const given = thread.memory.string(thread.arg(at)).replace(BYTECODE_PATH, '$1.py');
     const key = `${thread.process.pid} ${folder} ${given}`;
-    if (IGNORED_PATH.test(given) || this.#opened.has(key)) return;
-    this.#opened.add(key);
+    if (IGNORED_PATH.test(given) || this.#openedPaths.has(key)) return;
+    this.#openedPaths.add(key);
     const isAbsolute = given.startsWith('/');
     const start = `/proc/${thread.tid}/${isAbsolute ? 'root' : folder === AT_FDCWD ? 'cwd' : `fd/${folder}`}`;
     const source = `${start}/${given}`;

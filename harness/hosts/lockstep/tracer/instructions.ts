@@ -36,7 +36,7 @@ const MAX_IDENTITIES = 4096;
 
 let runCpuid: ReturnType<typeof machineFunction> | undefined;
 /** By leaf and subleaf. `cpuid` is slow in a virtual machine, and the tracer stays on one processor. */
-const identities = new Map<string, Int32Array>();
+const cpuidCache = new Map<string, Int32Array>();
 
 /** Makes `cpuid` fault in a thread and its future children. Has no effect on a processor that cannot do that. */
 export function trapCpuid(run: (name: 'arch_prctl', code: number, isEnabled: number) => number): void {
@@ -66,9 +66,9 @@ function identifyProcessor(thread: Thread): void {
   runCpuid ??= machineFunction(Buffer.from(CPUID_CODE, 'hex'));
   const [leaf, subleaf] = [thread.lowHalf(REGISTER.rax), thread.lowHalf(REGISTER.rcx)];
   const key = `${leaf} ${subleaf}`;
-  const values = identities.get(key) ?? new Int32Array(4);
-  if (!identities.has(key)) runCpuid(leaf, subleaf, values);
-  if (identities.size < MAX_IDENTITIES) identities.set(key, values);
+  const values = cpuidCache.get(key) ?? new Int32Array(4);
+  if (!cpuidCache.has(key)) runCpuid(leaf, subleaf, values);
+  if (cpuidCache.size < MAX_IDENTITIES) cpuidCache.set(key, values);
   OUTPUT_REGISTERS.forEach((register, index) =>
     thread.setRegister(register, (values[index]! & ~(HIDDEN_CPUID_BITS[leaf]?.[index] ?? 0)) >>> 0),
   );

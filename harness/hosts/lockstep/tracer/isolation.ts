@@ -13,7 +13,7 @@ import { setupScript } from '../../netns/setup-script.ts';
 import { stableEnvironment } from '../environment.ts';
 import { TRACER_FOLDER } from '../protocol.ts';
 import { TCP_TUNING } from '../tuning.ts';
-import { checked, sys } from './kernel/libc.ts';
+import { throwIfError, sys } from './kernel/libc.ts';
 import { longs, readLong } from './kernel/memory.ts';
 import { runUntraced } from './setup-command.ts';
 
@@ -26,7 +26,7 @@ const ADDR_NO_RANDOMIZE = 0x40000;
 const PR_SET_CHILD_SUBREAPER = 36;
 /** The namespaces that each run has to itself: network, IPC and host name. Its mounts are removed instead. */
 export const RUN_NAMESPACES = 0x40000000 | 0x08000000 | 0x04000000;
-const LIMITS = { stack: 3, core: 4, files: 7 } as const;
+const RLIMIT_NUMBERS = { stack: 3, core: 4, files: 7 } as const;
 /** The first process id of a run. The threads of a driver that is kept between runs have the ids from `root` on. */
 export const FIRST_PID = { root: 100, besideDriver: 200 } as const;
 const LAST_PID = '/proc/sys/kernel/ns_last_pid';
@@ -37,18 +37,18 @@ export function isolateTracer(cpu: number): boolean {
   const mask = Buffer.alloc(128);
   mask[cpu >> 3] = 1 << (cpu & 7);
   sys.setaffinity(0, mask.length, mask);
-  checked('personality', sys.personality(ADDR_NO_RANDOMIZE));
+  throwIfError('personality', sys.personality(ADDR_NO_RANDOMIZE));
   // Adopt orphaned processes, which the sandbox's init process would otherwise reap at unpredictable times.
-  checked('prctl', sys.prctl(PR_SET_CHILD_SUBREAPER, 1));
-  setLimit(LIMITS.stack, 8 * 1024 * 1024);
-  setLimit(LIMITS.core, 0);
-  setLimit(LIMITS.files, 65_536);
+  throwIfError('prctl', sys.prctl(PR_SET_CHILD_SUBREAPER, 1));
+  setLimit(RLIMIT_NUMBERS.stack, 8 * 1024 * 1024);
+  setLimit(RLIMIT_NUMBERS.core, 0);
+  setLimit(RLIMIT_NUMBERS.files, 65_536);
   return existsSync(LAST_PID);
 }
 
 /** Call before the first program of each run starts. Returns a private folder. */
 export function isolateRun(visiblePaths: readonly string[], firstPid: number): string {
-  checked('unshare', sys.unshare(RUN_NAMESPACES));
+  throwIfError('unshare', sys.unshare(RUN_NAMESPACES));
   sys.sethostname('localhost', 'localhost'.length);
   if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmpty(SHARED_MEMORY);
   // Terminals are numbered from 0 in every run. Where this mount fails, they share the machine's numbers.
@@ -76,11 +76,11 @@ function setLimit(resource: number, value: number): void {
   sys.prlimit(0, resource, null, limits);
   const hard = readLong(limits, 8);
   const wanted = hard < 0 ? value : Math.min(value, hard);
-  sys.prlimit(0, resource, longs(wanted, resource === LIMITS.files ? wanted : hard), null);
+  sys.prlimit(0, resource, longs(wanted, resource === RLIMIT_NUMBERS.files ? wanted : hard), null);
 }
 
 function mountEmpty(folder: string): void {
-  checked(`mounting ${folder}`, sys.mount('faultline', folder, 'tmpfs', 0, 'mode=1777'));
+  throwIfError(`mounting ${folder}`, sys.mount('faultline', folder, 'tmpfs', 0, 'mode=1777'));
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Starts the first traced process. Its filter and settings pass to all of its descendants. */
 import { afterExec } from './exec.ts';
 import { seccompFilter } from './kernel/filter.ts';
-import { checked, signals, sys } from './kernel/libc.ts';
+import { throwIfError, signals, sys } from './kernel/libc.ts';
 import { longs } from './kernel/memory.ts';
 import { spawnShell } from './kernel/spawn.ts';
 import { EVENT, isStop, stopEvent } from './kernel/stops.ts';
@@ -29,7 +29,7 @@ export interface RootOptions {
 export function startRoot(world: World, { argv, env, stdio, group }: RootOptions): void {
   const pid = spawnShell('kill -STOP $$; exec "$@"', argv, env, stdio);
   while (sys.wait4(pid, null, WUNTRACED, null) !== pid);
-  checked('ptrace', sys.ptrace(PTRACE_SEIZE, pid, 0, TRACE_OPTIONS));
+  throwIfError('ptrace', sys.ptrace(PTRACE_SEIZE, pid, 0, TRACE_OPTIONS));
   const thread = world.threads.addProcess(pid, group);
   world.root = thread.process;
   sys.kill(pid, signals.SIGCONT);
@@ -41,8 +41,8 @@ export function startRoot(world: World, { argv, env, stdio, group }: RootOptions
     const filter = seccompFilter();
     const address = thread.register(REGISTER.rsp) - filter.length - 1024;
     thread.memory.write(address, Buffer.concat([longs(filter.length / 8, address + 16), filter]));
-    checked('prctl', inject('prctl', PR_SET_TSC, PR_TSC_SIGSEGV, 0));
-    checked('prctl', inject('prctl', PR_SET_NO_NEW_PRIVS, 1, 0));
-    checked('seccomp', inject('seccomp', SET_MODE_FILTER, SPEC_ALLOW, address));
+    throwIfError('prctl', inject('prctl', PR_SET_TSC, PR_TSC_SIGSEGV, 0));
+    throwIfError('prctl', inject('prctl', PR_SET_NO_NEW_PRIVS, 1, 0));
+    throwIfError('seccomp', inject('seccomp', SET_MODE_FILTER, SPEC_ALLOW, address));
   });
 }

@@ -9,18 +9,18 @@ import type { World } from './world/world.ts';
 
 /** Leaves room for the entries that a run needs beyond the maximum. */
 const LAST_RESERVED = MAX_TMP_ENTRIES + 24;
-const TMP = Buffer.from('/tmp\0');
+const TMP_PATH = Buffer.from('/tmp\0');
 const UNNAMED_FILE = 0x400000 | constants.O_DIRECTORY | constants.O_WRONLY;
 
-const reserved = new WeakSet<World>();
+const worldsWithReservedInodes = new WeakSet<World>();
 
 /** Call before a program may create a file. This takes a few ms, which a run that creates none is spared. */
 export function reserveTmpInodes(world: World): void {
-  if (reserved.has(world)) return;
-  reserved.add(world);
-  const fd = sys.openat(0, TMP, UNNAMED_FILE);
+  if (worldsWithReservedInodes.has(world)) return;
+  worldsWithReservedInodes.add(world);
+  const fd = sys.openat(0, TMP_PATH, UNNAMED_FILE);
   if (fd < 0) return;
   const { ino } = fstatSync(fd);
   sys.close(fd);
-  for (let used = ino; used < LAST_RESERVED; used++) sys.close(sys.openat(0, TMP, UNNAMED_FILE));
+  for (let used = ino; used < LAST_RESERVED; used++) sys.close(sys.openat(0, TMP_PATH, UNNAMED_FILE));
 }

@@ -24,29 +24,29 @@ const canReset = isolateTracer(Number(process.argv[2]));
 const [path, shownAs] = process.argv.slice(3);
 if (path !== undefined && shownAs !== undefined) showAt({ path, shownAs });
 installWatchdog();
-const harness = new Descriptor(REQUEST_FD);
+const harnessChannel = new Descriptor(REQUEST_FD);
 const baseline = new Baseline();
-let driver: IdleDriver | undefined;
+let idleDriver: IdleDriver | undefined;
 
 for (let request; (request = receive()) !== undefined; await setImmediate()) {
   const { action } = request;
-  const run = new Run(request, driver);
+  const run = new Run(request, idleDriver);
   const summary = action === 'trace' ? run.trace() : undefined;
-  driver = action === 'trace' ? run.keepDriver() : run.startDriver();
-  run.close(driver !== undefined);
-  const isClean = baseline.restore(driver?.pid);
-  send({ summary, isReusable: canReset && isClean, hasDriver: driver !== undefined });
+  idleDriver = action === 'trace' ? run.keepDriver() : run.startDriver();
+  run.close(idleDriver !== undefined);
+  const isClean = baseline.restore(idleDriver?.pid);
+  send({ summary, isReusable: canReset && isClean, hasDriver: idleDriver !== undefined });
 }
 // Collect the driver, so that its CPU time counts as that of the harness's descendants.
-if (driver !== undefined) sys.kill(driver.pid, signals.SIGKILL);
-while (driver !== undefined && sys.wait4(-1, null, WAIT_ALL, null) !== -errno.ECHILD);
+if (idleDriver !== undefined) sys.kill(idleDriver.pid, signals.SIGKILL);
+while (idleDriver !== undefined && sys.wait4(-1, null, WAIT_ALL, null) !== -errno.ECHILD);
 process.exit();
 
 /** Reads one line. Returns undefined at the end of the input. */
 function receive(): TracerRequest | undefined {
   const chunks: Buffer[] = [];
   while (chunks.at(-1)?.includes('\n') !== true) {
-    while (!harness.isReady(POLLIN, -1));
+    while (!harnessChannel.isReady(POLLIN, -1));
     const chunk = Buffer.allocUnsafe(4096);
     const length = sys.read(REQUEST_FD, chunk, chunk.length);
     if (length <= 0) return undefined;
@@ -57,7 +57,7 @@ function receive(): TracerRequest | undefined {
 
 function send(reply: TracerReply): void {
   for (let rest = Buffer.from(`${JSON.stringify(reply)}\n`); rest.length > 0;) {
-    while (!harness.isReady(POLLOUT, -1));
+    while (!harnessChannel.isReady(POLLOUT, -1));
     const written = sys.write(REQUEST_FD, rest, rest.length);
     if (written < 0) return;
     rest = rest.subarray(written);

@@ -30,7 +30,7 @@ export class Durability {
     return this.#unsyncedInodes.size === 0;
   }
 
-  /** Marks a file as unsynced and returns its undo log. Returns undefined for a file that is removed for good. */
+  /** Marks a file as unsynced and returns its undo log. Returns undefined for a file that is removed permanently. */
   markUnsynced(inode: Inode): UndoLog | undefined {
     if (inode.isRemoved && !this.names.mayRestore(inode)) return undefined;
     this.#unsyncedInodes.add(inode);

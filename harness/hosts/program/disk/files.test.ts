@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Files } from './files.ts';
-import { ROOT } from './inodes.ts';
+import { ROOT_INODE } from './inodes.ts';
 import { draws } from '../../../../testing/same-draws.ts';
 
 let root: string;
@@ -59,11 +59,11 @@ function follow(steps: readonly Step[], root: string): void {
   let fill = 0;
   let [next, committed] = [0, 0];
 
-  const idOf = (of: string): number => files.folders.lookup(ROOT, of).id;
+  const idOf = (of: string): number => files.folders.lookup(ROOT_INODE, of).id;
   const fileOf = (of: string): Modelled => {
     const known = model.get(of);
     if (known !== undefined) return known;
-    files.close(files.create(ROOT, of, 0o600, true, owner).handle);
+    files.close(files.create(ROOT_INODE, of, 0o600, true, owner).handle);
     committed = next;
     const made = { now: Buffer.alloc(0), synced: Buffer.alloc(0), resizes: [], asked: 0, succeeded: 0 };
     model.set(of, made);
@@ -120,14 +120,14 @@ function follow(steps: readonly Step[], root: string): void {
     } else if (taken.do === 'rename' || taken.do === 'link') {
       const file = fileOf(taken.name);
       if (taken.do === 'link' && model.has(taken.to)) continue;
-      if (taken.do === 'link') files.folders.link(idOf(taken.name), ROOT, taken.to);
-      else files.folders.rename(ROOT, taken.name, ROOT, taken.to, true);
+      if (taken.do === 'link') files.folders.link(idOf(taken.name), ROOT_INODE, taken.to);
+      else files.folders.rename(ROOT_INODE, taken.name, ROOT_INODE, taken.to, true);
       if (model.get(taken.to) !== file) committed = next;
       if (taken.do === 'rename' && model.get(taken.to) !== file) model.delete(taken.name);
       model.set(taken.to, file);
     } else if (taken.do === 'unlink') {
       if (!model.delete(taken.name)) continue;
-      files.folders.unlink(ROOT, taken.name);
+      files.folders.unlink(ROOT_INODE, taken.name);
       committed = next;
     } else if (taken.do === 'settle') {
       files.settle();
@@ -154,7 +154,7 @@ describe('after a power loss', () => {
 
 describe('a file', () => {
   const make = (files: Files, of: string, text: string, mode = 0o600): number => {
-    const { handle } = files.create(ROOT, of, mode, true, owner);
+    const { handle } = files.create(ROOT_INODE, of, mode, true, owner);
     files.write(handle, 0, Buffer.from(text));
     return handle;
   };
@@ -165,14 +165,14 @@ describe('a file', () => {
     files.close(handle);
     expect(files.lose().files).toHaveLength(1);
     expect(readFileSync(`${root}/cookie`, 'utf8')).toBe('');
-    expect(files.folders.lookup(ROOT, 'cookie').stat.mode & 0o777n).toBe(0o400n);
+    expect(files.folders.lookup(ROOT_INODE, 'cookie').stat.mode & 0o777n).toBe(0o400n);
   });
 
   test('a deleted file can be read, written and synced while it is open', () => {
     const files = new Files(root);
     const handle = make(files, 'temporary', 'one');
-    const { id } = files.folders.lookup(ROOT, 'temporary');
-    files.folders.unlink(ROOT, 'temporary');
+    const { id } = files.folders.lookup(ROOT_INODE, 'temporary');
+    files.folders.unlink(ROOT_INODE, 'temporary');
     files.write(handle, 3, Buffer.from(' two'));
     files.sync(handle)();
     expect(files.read(handle, 0, 100).toString()).toBe('one two');
@@ -185,12 +185,12 @@ describe('a file', () => {
 
   test('a file keeps its unsynced data when its folder is renamed', () => {
     const files = new Files(root);
-    const folder = files.folders.mkdir(ROOT, 'tmp', 0o700, owner).id;
+    const folder = files.folders.mkdir(ROOT_INODE, 'tmp', 0o700, owner).id;
     const { handle } = files.create(folder, 'log', 0o600, true, owner);
     files.write(handle, 0, Buffer.from('synced'));
     files.sync(handle)();
     files.write(handle, 6, Buffer.from(', not this'));
-    files.folders.rename(ROOT, 'tmp', ROOT, 'data', true);
+    files.folders.rename(ROOT_INODE, 'tmp', ROOT_INODE, 'data', true);
     files.close(handle);
     expect(files.lose().files).toHaveLength(1);
     expect(readFileSync(`${root}/data/log`, 'utf8')).toBe('synced');
@@ -199,7 +199,7 @@ describe('a file', () => {
   test('a rename without replacement fails with EEXIST and keeps the target', () => {
     const files = new Files(root);
     for (const of of ['a', 'b']) files.close(make(files, of, of));
-    expect(() => files.folders.rename(ROOT, 'a', ROOT, 'b', false)).toThrow('EEXIST');
+    expect(() => files.folders.rename(ROOT_INODE, 'a', ROOT_INODE, 'b', false)).toThrow('EEXIST');
     expect(readFileSync(`${root}/b`, 'utf8')).toBe('b');
   });
 });

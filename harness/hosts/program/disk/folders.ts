@@ -17,7 +17,7 @@ import {
 import { setOwner, type FileOwner } from './attributes.ts';
 import type { Durability } from './durability.ts';
 import { throwErrno } from './errno.ts';
-import { ROOT, type Inode, type Inodes } from './inodes.ts';
+import { ROOT_INODE, type Inode, type Inodes } from './inodes.ts';
 import type { DirectoryName, PendingRemoval } from './name-log.ts';
 import { linkOpenFile } from './native.ts';
 import { DIRECTORY_TYPE, typeOf, type DirectoryEntry } from './protocol.ts';
@@ -48,7 +48,7 @@ export class Folders {
   /** Returns the path of an inode, or of the entry `name` in it, relative to the root. Undefined if it has no name. */
   pathOf(id: number, name?: string): string | undefined {
     const inode = this.#inodes.get(id);
-    if (id !== ROOT && inode.names.length === 0) return undefined;
+    if (id !== ROOT_INODE && inode.names.length === 0) return undefined;
     return this.#inodes.relative(name === undefined ? this.#inodes.path(inode) : this.#path(id, name)) || '.';
   }
 
@@ -152,7 +152,7 @@ export class Folders {
     return removal;
   }
 
-  /** Drops a name, and the undo log if the file is gone for good. `stat` must predate the removal. */
+  /** Drops a name, and the undo log if the file is gone permanently. `stat` must predate the removal. */
   #dropName(inode: Inode, { folder, name }: DirectoryName, stat: BigIntStats): void {
     const isLast = stat.nlink === 1n || stat.isDirectory();
     this.#inodes.removeName(inode, folder, name, isLast);

@@ -7,7 +7,7 @@ import { throwErrno } from './errno.ts';
 import type { Journal } from './journal.ts';
 import { UndoLog } from './undo-log.ts';
 
-export const ROOT = 1;
+export const ROOT_INODE = 1;
 
 export interface Inode {
   id: number;
@@ -26,9 +26,9 @@ export interface Inode {
 export class Inodes {
   readonly #root: string;
   readonly #byId = new Map<number, Inode>();
-  readonly #byBacking = new Map<bigint, Inode>();
+  readonly #byBackingInode = new Map<bigint, Inode>();
   readonly #journal: Journal;
-  #nextId = ROOT;
+  #nextId = ROOT_INODE;
 
   constructor(root: string, journal: Journal) {
     this.#root = root;
@@ -41,12 +41,12 @@ export class Inodes {
   }
 
   withBacking(number: bigint): Inode | undefined {
-    return this.#byBacking.get(number);
+    return this.#byBackingInode.get(number);
   }
 
   /** Whether `path` can return a path. */
   isReachable({ id, names, open }: Inode): boolean {
-    return id === ROOT || names.length > 0 || open.size > 0;
+    return id === ROOT_INODE || names.length > 0 || open.size > 0;
   }
 
   /** Calls `use` with a new writable descriptor, even if the file is read-only. */
@@ -66,7 +66,7 @@ export class Inodes {
 
   /** Returns an inode's backing path. An unlinked file is reached through an open descriptor. */
   path(inode: Inode): string {
-    if (inode.id === ROOT) return this.#root;
+    if (inode.id === ROOT_INODE) return this.#root;
     const [link] = inode.names;
     if (link !== undefined) return this.pathOf(link.folder, link.name);
     const [file] = inode.open;
@@ -84,18 +84,18 @@ export class Inodes {
 
   /** Binds a removed inode to the backing file that was just restored under `name`. */
   rebind(inode: Inode, folder: Inode, name: string): void {
-    if (this.#byBacking.get(inode.backing) === inode) this.#byBacking.delete(inode.backing);
+    if (this.#byBackingInode.get(inode.backing) === inode) this.#byBackingInode.delete(inode.backing);
     inode.backing = lstatSync(this.pathOf(folder, name), { bigint: true }).ino;
     inode.names.push({ folder, name });
     inode.isRemoved = false;
-    this.#byBacking.set(inode.backing, inode);
+    this.#byBackingInode.set(inode.backing, inode);
     this.#byId.set(inode.id, inode);
   }
 
   /** Looks up a name. Throws ENOENT if it does not exist. */
   lookUpName(folder: Inode, name: string): { readonly inode: Inode; readonly stat: BigIntStats } {
     const stat = lstatSync(this.pathOf(folder, name), { bigint: true });
-    const inode = this.#byBacking.get(stat.ino) ?? this.add(stat.ino);
+    const inode = this.#byBackingInode.get(stat.ino) ?? this.add(stat.ino);
     if (!inode.names.some((link) => link.folder === folder && link.name === name)) {
       inode.names.push({ folder, name });
     }
@@ -111,7 +111,7 @@ export class Inodes {
   }
 
   markRemoved(inode: Inode): void {
-    if (this.#byBacking.get(inode.backing) === inode) this.#byBacking.delete(inode.backing);
+    if (this.#byBackingInode.get(inode.backing) === inode) this.#byBackingInode.delete(inode.backing);
     inode.isRemoved = true;
     inode.names.length = 0;
   }
@@ -119,13 +119,13 @@ export class Inodes {
   /** Handles the kernel's `forget`: drops the inode if it has no name and is not open. */
   forget(id: number): void {
     const inode = this.#byId.get(id);
-    if (inode?.names.length === 0 && inode.open.size === 0 && id !== ROOT) this.#byId.delete(id);
+    if (inode?.names.length === 0 && inode.open.size === 0 && id !== ROOT_INODE) this.#byId.delete(id);
   }
 
   /** Gives every file a new id, which invalidates the kernel's caches. */
   renumber(): void {
     for (const inode of [...this.#byId.values()]) {
-      if (inode.id === ROOT) continue;
+      if (inode.id === ROOT_INODE) continue;
       this.#byId.delete(inode.id);
       if (inode.names.length === 0) continue;
       inode.id = this.#nextId++;
@@ -143,7 +143,7 @@ export class Inodes {
       undo: new UndoLog(this.#journal),
     };
     this.#byId.set(inode.id, inode);
-    this.#byBacking.set(backing, inode);
+    this.#byBackingInode.set(backing, inode);
     return inode;
   }
 }

@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Losses } from '../../../../nemesis/host.ts';
 import { Files, type OpenedEntry } from './files.ts';
-import { ROOT } from './inodes.ts';
+import { ROOT_INODE } from './inodes.ts';
 import { PAGE } from './pages.ts';
 
 const owner = { uid: process.getuid!(), gid: process.getgid!() };
 
 /** Writes one 4 KiB page for each letter, and returns the file's handle. */
 function write(files: Files, name: string, letters: string): number {
-  const { handle } = files.create(ROOT, name, 0o600, false, owner);
+  const { handle } = files.create(ROOT_INODE, name, 0o600, false, owner);
   files.write(handle, 0, Buffer.from([...letters].map((letter) => letter.repeat(4096)).join('')));
   return handle;
 }
@@ -70,14 +70,15 @@ test.each<[Losses, boolean, string[]]>([
       const handle = write(files, 'b', 'n');
       files.sync(handle)();
       files.close(handle);
-      files.folders.rename(ROOT, 'b', ROOT, 'a', true);
-      if (isSynced) files.syncFolder(ROOT)();
+      files.folders.rename(ROOT_INODE, 'b', ROOT_INODE, 'a', true);
+      if (isSynced) files.syncFolder(ROOT_INODE)();
     };
     expect(states(loses, replace)).toEqual(expected);
   },
 );
 
-const open = (files: Files, name: string): number => files.open(files.folders.lookup(ROOT, name).id, true);
+const open = (files: Files, name: string): number =>
+  files.open(files.folders.lookup(ROOT_INODE, name).id, true);
 const pages = (from: number, to: number) => ({ from: from * PAGE, to: to * PAGE });
 
 test.each<Losses>(['torn', 'pages', 'names'])(
@@ -97,7 +98,7 @@ test('a page that was written past the old end of a file survives a power loss o
 
 test.each<[string, (files: Files) => void, string]>([
   ['a new name', (files) => write(files, 'b', ''), 'a= b='],
-  ['a sync of another file', (files) => files.syncFolder(ROOT)(), 'a='],
+  ['a sync of another file', (files) => files.syncFolder(ROOT_INODE)(), 'a='],
   ['nothing', () => undefined, 'a=o'],
 ])('a power loss after a truncation and then %s has exactly one possible result', (_, later, expected) => {
   const act = (files: Files): void => {
@@ -110,7 +111,7 @@ test.each<[string, (files: Files) => void, string]>([
 test('a power loss with `loses: names` keeps a prefix of the truncations, renames and appends, in order', () => {
   const act = (files: Files): void => {
     files.resize(open(files, 'a'), 0);
-    files.folders.rename(ROOT, 'a', ROOT, 'b', true);
+    files.folders.rename(ROOT_INODE, 'a', ROOT_INODE, 'b', true);
     write(files, 'c', '');
     write(files, 'b', 'x');
   };
@@ -124,14 +125,14 @@ test('a power loss keeps or undoes a punched hole as a whole, and keeps it after
     files.punch(handle, pages(0, 2));
   };
   expect(states('pages', punch)).toEqual(['a=__z', 'a=xyz']);
-  expect(states('pages', (files) => (punch(files), files.syncFolder(ROOT)()))).toEqual(['a=__z']);
+  expect(states('pages', (files) => (punch(files), files.syncFolder(ROOT_INODE)()))).toEqual(['a=__z']);
 });
 
 test('a resize that failed does not take effect at a later power loss', () => {
   const act = (files: Files): void => {
     const refuse = (): never => expect.fail('EPERM');
     expect(() => files.resize(open(files, 'a'), 0, refuse)).toThrow('EPERM');
-    files.syncFolder(ROOT)();
+    files.syncFolder(ROOT_INODE)();
   };
   expect(states('unsynced', act)).toEqual(['a=o']);
 });
@@ -156,9 +157,9 @@ test.runIf(process.platform === 'linux')(
   'a power loss undoes the unsynced data of a temporary file that was later linked to a name',
   () => {
     const act = (files: Files): void => {
-      const { id, handle } = files.createUnnamed(ROOT, 0o600, owner);
+      const { id, handle } = files.createUnnamed(ROOT_INODE, 0o600, owner);
       files.write(handle, 0, Buffer.alloc(PAGE, 'x'));
-      files.folders.link(id, ROOT, 'b');
+      files.folders.link(id, ROOT_INODE, 'b');
       files.close(handle);
     };
     expect(states('unsynced', act)).toEqual(['a=o b=']);
@@ -195,9 +196,9 @@ test('a socket and a FIFO can be removed from a mounted disk', async () => {
   await once(server, 'listening');
   execFileSync('mkfifo', [join(root, 'fifo')]);
   const files = new Files(root, { logsNames: true });
-  files.folders.created(ROOT, 'fifo');
+  files.folders.created(ROOT_INODE, 'fifo');
 
-  for (const name of ['socket', 'fifo']) files.folders.unlink(ROOT, name);
+  for (const name of ['socket', 'fifo']) files.folders.unlink(ROOT_INODE, name);
 
   expect(files.lose('folders').names).toEqual([]);
   expect(readdirSync(root)).toEqual([]);

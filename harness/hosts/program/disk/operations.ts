@@ -5,7 +5,7 @@ import { OPCODES, SETATTR_FLAGS, type Request } from './protocol.ts';
 import { IOCTL_SYNC_ALL } from './sync-filter.ts';
 
 /** Flag of a write that the kernel sends for a mapped page. No thread of the program waits for such a write. */
-const WRITE_BACK = 1;
+const WRITE_BACK_FLAG = 1;
 
 /** Returns undefined for a request that changes neither data nor names, or that concerns a removed file. */
 export function operationOf({ op, node, body }: Request, files: Files): FileOperation | undefined {
@@ -28,7 +28,7 @@ export function operationOf({ op, node, body }: Request, files: Files): FileOper
     case OPCODES.symlink:
       return on('create', body.text(0));
     case OPCODES.write:
-      return (body.u32(20) & WRITE_BACK) === 0 ? on('write') : undefined;
+      return (body.u32(20) & WRITE_BACK_FLAG) === 0 ? on('write') : undefined;
     case OPCODES.fallocate:
       return on('write');
     case OPCODES.setattr:

@@ -21,7 +21,7 @@ export function* pagesIn({ from, to }: Range): Generator<number> {
   if (from < to) for (let page = Math.floor(from / PAGE); page * PAGE < to; page++) yield page;
 }
 
-export function touches(page: number, { from, to }: Range): boolean {
+export function overlapsPage(page: number, { from, to }: Range): boolean {
   return page * PAGE < to && (page + 1) * PAGE > from;
 }
 
@@ -47,7 +47,7 @@ export function dataPages(file: number, { from, to }: Range): Pages {
 /** Drops the pages that lie inside a range, and zeroes the covered part of those at its ends. */
 export function eraseRange(pages: Pages, range: Range): void {
   for (const [page, bytes] of pages) {
-    if (!touches(page, range)) continue;
+    if (!overlapsPage(page, range)) continue;
     const [start, end] = [Math.max(0, range.from - page * PAGE), Math.min(PAGE, range.to - page * PAGE)];
     if (end - start === PAGE) pages.delete(page);
     else pages.set(page, Buffer.from(bytes).fill(0, start, end));

@@ -13,7 +13,7 @@ import {
   PAGE,
   pagesIn,
   readPage,
-  touches,
+  overlapsPage,
   ZERO_PAGE,
   type Pages,
   type Range,
@@ -102,7 +102,7 @@ export class UndoLog {
       const epoch = mergeEpochs(this.#epochs.filter(({ number }) => number < limit));
       if (epoch === undefined) return;
       for (const page of epoch.pages.keys()) {
-        if (!touches(page, range)) continue;
+        if (!overlapsPage(page, range)) continue;
         epoch.pages.delete(page);
         epoch.newSize = Math.max(durableSize(epoch), Math.min(size, (page + 1) * PAGE));
       }

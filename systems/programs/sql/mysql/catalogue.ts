@@ -1,6 +1,6 @@
 /** The tables, settings, transaction control and maintenance of MySQL and MariaDB with InnoDB, from their manuals. */
 import { form, type Catalogue, type Form } from '../catalogue.ts';
-import { INSERT_FORMS, RANGE_FORMS, READ_FORMS, SELECT_FORMS, writes } from './steps.ts';
+import { INSERT_FORMS, RANGE_FORMS, READ_FORMS, SELECT_FORMS, writeForms } from './steps.ts';
 import { STORE_STATEMENTS, STORE_SCHEMA } from './store.ts';
 
 /** `lists` holds a list or a register in `val`; `sk` repeats `id`. `members` holds the rows that predicates select. */
@@ -80,8 +80,8 @@ export const catalogue: Catalogue = {
       form('rollback', 'rollback', { aborts: true, weight: 0.1 }),
     ],
     r: READ_FORMS,
-    append: writes(`concat(val, ',{value}')`),
-    w: writes(`'{value}'`),
+    append: writeForms(`concat(val, ',{value}')`),
+    w: writeForms(`'{value}'`),
     insert: INSERT_FORMS,
     select: SELECT_FORMS,
     range: RANGE_FORMS,

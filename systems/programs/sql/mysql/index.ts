@@ -1,7 +1,7 @@
 /** The protocol of MySQL and MariaDB through the client library `mysql2`, which users install in their project. */
 import { connect as connectTo, type Socket } from 'node:net';
 import type { Address } from '../../../program.ts';
-import { fromProject } from '../../wire/project-module.ts';
+import { requireFromProject } from '../../wire/project-module.ts';
 import type { Connection, Dialect, Login, NoEffect, Row } from '../dialect.ts';
 import { catalogue } from './catalogue.ts';
 
@@ -20,7 +20,7 @@ interface Mysql {
 }
 
 const mysql2 = (): Mysql =>
-  fromProject('mysql2', 'MySQL and MariaDB', (require) => require('mysql2/promise')) as Mysql;
+  requireFromProject('mysql2', 'MySQL and MariaDB', (require) => require('mysql2/promise')) as Mysql;
 
 /**
  * Errors that the server raises before it commits or replicates a write ("InnoDB Error Handling" in MySQL's manual).

@@ -39,7 +39,7 @@ export const READ_FORMS = [
 ];
 
 /** `next` is the SQL for the new value of `val`. */
-export function writes(next: string): readonly Form[] {
+export function writeForms(next: string): readonly Form[] {
   const row = `into lists{table} (id, sk, val) values ({key}, {key}, '{value}')`;
   const insert = `insert ${row}`;
   const upsert = `${insert} on duplicate key update val = ${next}`;

@@ -1,7 +1,7 @@
 /** PostgreSQL's tables, settings and transaction control, from the manual's reference of SQL commands. */
 import { form, type Catalogue, type Form } from '../catalogue.ts';
 import { MAINTENANCE_FORMS } from './maintenance.ts';
-import { INSERT_FORMS, RANGE_FORMS, READ_FORMS, SELECT_FORMS, writes } from './steps.ts';
+import { INSERT_FORMS, RANGE_FORMS, READ_FORMS, SELECT_FORMS, writeForms } from './steps.ts';
 import { STORE_STATEMENTS, STORE_SCHEMA } from './store.ts';
 
 /** `lists` holds a list or a register in `val`; `sk` repeats `id`. `members` holds the rows that predicates select. */
@@ -152,8 +152,8 @@ export const catalogue: Catalogue = {
       }),
     ],
     r: READ_FORMS,
-    append: writes('append', (old) => `${old} || ',' || `),
-    w: writes('write', () => ''),
+    append: writeForms('append', (old) => `${old} || ',' || `),
+    w: writeForms('write', () => ''),
     insert: INSERT_FORMS,
     select: SELECT_FORMS,
     range: RANGE_FORMS,

@@ -2,7 +2,7 @@
 import type { EventEmitter } from 'node:events';
 import { Socket } from 'node:net';
 import type { Address } from '../../../program.ts';
-import { fromProject } from '../../wire/project-module.ts';
+import { requireFromProject } from '../../wire/project-module.ts';
 import type { Connection, Dialect, Login, NoEffect, Row } from '../dialect.ts';
 import { catalogue } from './catalogue.ts';
 
@@ -32,7 +32,8 @@ interface PgLibrary {
   readonly Client: new (options: { readonly [option: string]: unknown }) => PgClient;
 }
 
-const loadPg = (): PgLibrary => fromProject('pg', 'PostgreSQL', (require) => require('pg')) as PgLibrary;
+const loadPg = (): PgLibrary =>
+  requireFromProject('pg', 'PostgreSQL', (require) => require('pg')) as PgLibrary;
 
 /**
  * SQLSTATEs that are raised before the commit record is written. In `CommitTransaction` (xact.c), deferred constraints

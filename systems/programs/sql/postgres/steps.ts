@@ -135,7 +135,7 @@ export const READ_FORMS = [
 ];
 
 /** `prefix(old)` is the SQL that precedes the new value: a concatenation for an append, nothing for a register. */
-export function writes(verb: string, prefix: (old: string) => string): readonly Form[] {
+export function writeForms(verb: string, prefix: (old: string) => string): readonly Form[] {
   const next = (old: string): string => `${prefix(old)}'{value}'`;
   const into = 'insert into lists{table} as t (id, sk, val)';
   const insert = `${into} values ({key}, {key}, '{value}')`;

@@ -9,7 +9,7 @@ export const isInstalled = (program: string): boolean =>
   !execaSync('sh', ['-c', 'command -v "$0"', program], { reject: false }).failed;
 
 /** Returns a temporary folder with a copy of the fixtures, after running each command in it. */
-export async function built(...commands: readonly string[]): Promise<string> {
+export async function buildFixtures(...commands: readonly string[]): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-holds-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   cpSync(new URL('../fixtures', import.meta.url), folder, { recursive: true });

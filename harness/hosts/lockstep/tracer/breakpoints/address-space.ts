@@ -1,6 +1,6 @@
 /** The executable and the libraries that a process has mapped, from its `exec` on. */
 import { readFileSync, readlinkSync } from 'node:fs';
-import type { Binaries, Binary } from '../../binaries/binary.ts';
+import type { BinaryCache, Binary } from '../../binaries/binary.ts';
 import type { Process } from '../world/thread.ts';
 import { LoadedFile } from './loaded-file.ts';
 
@@ -8,7 +8,7 @@ const CODE_MAPPING = /^([\da-f]+)-([\da-f]+) r-xp ([\da-f]+) \S+ (\d+) +(\/.*)$/
 /** Shared mappings, except for the virtual clock and the C library's tables of locales. */
 const SHARED_MAPPING = /^\S+ r.-s \S+ \S+ \d+ +(?! |\/usr\/)/m;
 const DELETED_SUFFIX = ' (deleted)';
-const PAGE = 4096;
+const PAGE_BYTES = 4096;
 /** How many sites are compared to confirm that a file is the one in memory. */
 const SAMPLED_SITES = 8;
 
@@ -29,12 +29,12 @@ export class AddressSpace {
   readonly #memoryId: object;
   /** Several after `clone` with CLONE_VM. Some may have ended or called `exec` since. */
   #processes: readonly Process[];
-  readonly #binaries: Binaries;
+  readonly #binaries: BinaryCache;
   /** By the inode and the address at which the file starts. */
   #mappings = new Map<string, Mapping>();
   #sharesMemory: boolean | undefined = false;
 
-  constructor(process: Process, binaries: Binaries, parent?: AddressSpace) {
+  constructor(process: Process, binaries: BinaryCache, parent?: AddressSpace) {
     this.#processes = [process];
     this.#memoryId = process.memoryId;
     this.#binaries = binaries;
@@ -124,7 +124,7 @@ export class AddressSpace {
       const segment = binary?.segments.find(
         (each) =>
           each.isExecutable &&
-          each.offset - (each.offset % PAGE) <= offset &&
+          each.offset - (each.offset % PAGE_BYTES) <= offset &&
           offset < each.offset + each.size,
       );
       if (binary === undefined || segment === undefined) continue;

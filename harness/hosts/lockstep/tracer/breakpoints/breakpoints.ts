@@ -1,24 +1,24 @@
 /** Recognizes and passes the breakpoints of all probes, and follows processes through `fork`, `exec` and `dlopen`. */
-import type { Binaries } from '../../binaries/binary.ts';
+import type { BinaryCache } from '../../binaries/binary.ts';
 import { syscallNumber } from '../../syscall-names.ts';
 import { signals } from '../kernel/libc.ts';
 import { EVENT, isStop, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import type { Process, Thread } from '../world/thread.ts';
 import { AddressSpace } from './address-space.ts';
-import type { Hit, Probe } from './probe.ts';
+import type { BreakpointHit, Probe } from './probe.ts';
 
 const [MMAP, SHMAT] = [syscallNumber('mmap'), syscallNumber('shmat')];
 const [PROT_EXEC, MAP_SHARED] = [4, 1];
 
 export class Breakpoints {
   readonly #probes: Probe[] = [];
-  readonly #binaries: Binaries;
+  readonly #binaries: BinaryCache;
   readonly #spaces = new WeakMap<Process, AddressSpace>();
   /** The threads that stand at a site which the probes have seen, and must not trap there again. */
-  readonly #threadsAtSite = new WeakMap<Thread, Hit>();
+  readonly #threadsAtSite = new WeakMap<Thread, BreakpointHit>();
 
-  constructor(binaries: Binaries) {
+  constructor(binaries: BinaryCache) {
     this.#binaries = binaries;
   }
 
@@ -39,7 +39,7 @@ export class Breakpoints {
     if (!this.#isProbed(thread)) return;
     const space = this.spaceOf(thread.process);
     if (thread.position !== 'elsewhere' && (thread.syscall === MMAP || thread.syscall === SHMAT))
-      map(thread, space);
+      completeMapping(thread, space);
     for (let index = 0; index < this.#probes.length; index++)
       this.#probes[index]!.prepare(thread, space, 1 << index);
   }
@@ -122,7 +122,7 @@ const isTrap = (status: number, event: number): boolean =>
   isStop(status) && stopEvent(status) === event && stopSignal(status) === signals.SIGTRAP;
 
 /** Completes `mmap` or `shmat`, so that probes see the new memory before the program uses it. */
-function map(thread: Thread, space: AddressSpace): void {
+function completeMapping(thread: Thread, space: AddressSpace): void {
   if (thread.position === 'before') thread.finish(thread.execute());
   const start = thread.register(REGISTER.rax);
   if (thread.syscall === SHMAT || (thread.int(3) & MAP_SHARED) !== 0) space.mappedShared();

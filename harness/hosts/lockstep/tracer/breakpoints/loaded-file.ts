@@ -48,20 +48,20 @@ export class LoadedFile {
   /** Makes `sites` the only breakpoints of `owner` in this file. The file must still be mapped. */
   set(memory: Memory, owner: number, sites: ReadonlySet<number> | ReadonlyMap<number, unknown>): void {
     const earlier = this.#chosen.get(owner) ?? [];
-    const changed = earlier.filter((site) => !sites.has(site) && this.#disown(site, owner));
+    const changed = earlier.filter((site) => !sites.has(site) && this.#removeOwner(site, owner));
     for (const site of sites.keys()) {
       if (this.#owners[site] === 0) changed.push(site);
       this.#owners[site]! |= owner;
     }
     this.#chosen.set(owner, [...sites.keys()]);
-    this.#patch(memory, Uint32Array.from(changed).sort());
+    this.#patchByte(memory, Uint32Array.from(changed).sort());
   }
 
   /** Instead of `set`, for very many breakpoints. `sites` must be in ascending order. */
   add(memory: Memory, owner: number, sites: Uint32Array): void {
     this.#ownerBits |= owner;
     for (let index = 0; index < sites.length; index++) this.#owners[sites[index]!]! |= owner;
-    this.#patch(memory, sites);
+    this.#patchByte(memory, sites);
   }
 
   wasAddedBy(owner: number): boolean {
@@ -70,12 +70,12 @@ export class LoadedFile {
 
   /** Undoes `add` for some sites. The file must still be mapped. */
   removeAll(memory: Memory, owner: number, sites: readonly number[]): void {
-    this.#patch(memory, Uint32Array.from(sites.filter((site) => this.#disown(site, owner))).sort());
+    this.#patchByte(memory, Uint32Array.from(sites.filter((site) => this.#removeOwner(site, owner))).sort());
   }
 
   /** Removes a breakpoint that a thread has just hit, unless another probe wants it. */
   remove(memory: Memory, owner: number, site: number): void {
-    if (this.#disown(site, owner)) this.restore(memory, site);
+    if (this.#removeOwner(site, owner)) this.restore(memory, site);
   }
 
   /** Writes the instruction's own byte, which lets a thread pass the site. */
@@ -89,14 +89,14 @@ export class LoadedFile {
   }
 
   /** Returns whether `owner` was the site's last owner. */
-  #disown(site: number, owner: number): boolean {
+  #removeOwner(site: number, owner: number): boolean {
     const owners = this.#owners[site]!;
     this.#owners[site] = owners & ~owner;
     return owners === owner;
   }
 
   /** Leaves alone a byte that the program has changed itself. */
-  #patch(memory: Memory, sites: Uint32Array): void {
+  #patchByte(memory: Memory, sites: Uint32Array): void {
     const { addresses, bytes } = this.binary.sites;
     for (let first = 0, end = 1; first < sites.length; first = end++) {
       while (end < sites.length && addresses[sites[end]!]! - addresses[sites[end - 1]!]! < MAX_SITE_GAP)

@@ -14,12 +14,12 @@ export interface Probe {
    */
   prepare(thread: Thread, space: AddressSpace, owner: number): void;
   /** Called with the thread stopped before the instruction. May park the thread. Returns whether the breakpoint stays. */
-  onHit(thread: Thread, hit: Hit): boolean;
+  onHit(thread: Thread, hit: BreakpointHit): boolean;
   /** Called at the start of each step of a program. May park the thread, which ends the step. */
   beforeTurn?(thread: Thread, space: AddressSpace): void;
 }
 
-export interface Hit {
+export interface BreakpointHit {
   readonly space: AddressSpace;
   readonly file: LoadedFile;
   /** An index into the sites of the file's binary. */

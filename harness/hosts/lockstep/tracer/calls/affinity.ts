@@ -1,6 +1,6 @@
 /** The set of processors that a thread may use. It only determines what the thread is told; the tracer schedules all threads. */
 import { errno } from '../kernel/libc.ts';
-import { ints } from '../kernel/memory.ts';
+import { encodeInts } from '../kernel/memory.ts';
 import { cpuBits } from '../world/processors.ts';
 import type { Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
@@ -31,7 +31,7 @@ export const affinityCalls: Family = {
   }),
   getcpu: quiet((thread, { processors }) => {
     for (const [index, value] of [processors.currentOf(thread), 0].entries())
-      if (thread.arg(index) !== 0) thread.memory.store(thread.arg(index), ints(value));
+      if (thread.arg(index) !== 0) thread.memory.store(thread.arg(index), encodeInts(value));
     return 0;
   }),
 };

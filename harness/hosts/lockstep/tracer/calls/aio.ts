@@ -35,13 +35,13 @@ const IOCB_FLAG_RESFD = 1;
 const IOCB_CMD_POLL = 5;
 const EVENT_SIZE = 32;
 
-const sync = Object.entries(durabilityCalls).find(([names]) => /\bfsync\b/.test(names))![1];
+const fsyncHandler = Object.entries(durabilityCalls).find(([names]) => /\bfsync\b/.test(names))![1];
 /** By opcode. `isSingle` requests name a buffer instead of an array of buffers. */
 const OPERATIONS: Readonly<Record<number, readonly [call: string, handler: Handler, isSingle?: boolean]>> = {
   0: ['preadv2', readCalls['preadv2']!, true],
   1: ['pwritev2', step(writeWithFlags), true],
-  2: ['fsync', sync],
-  3: ['fdatasync', sync],
+  2: ['fsync', fsyncHandler],
+  3: ['fdatasync', fsyncHandler],
   7: ['preadv2', readCalls['preadv2']!],
   8: ['pwritev2', step(writeWithFlags)],
 };
@@ -71,7 +71,7 @@ export const aioCalls: Family = {
     if (count < 0) return -errno.EINVAL;
     for (let done = 0; done < count; done++) {
       const result = yield* subCall(thread, thread.syscall, {}, () =>
-        submit(thread, world, events, readLong(thread.memory.load(thread.arg(2) + done * 8, 8))),
+        submitRequest(thread, world, events, readLong(thread.memory.load(thread.arg(2) + done * 8, 8))),
       );
       if (result < 0) return done > 0 ? done : result;
     }
@@ -79,8 +79,8 @@ export const aioCalls: Family = {
   }),
   // Every request has already completed.
   io_cancel: quiet(() => -errno.EINVAL),
-  io_getevents: step((thread, world) => collect(thread, world, 0)),
-  io_pgetevents: step((thread, world) => collect(thread, world, indirectMaskAt(thread, thread.arg(5)))),
+  io_getevents: step((thread, world) => collectEvents(thread, world, 0)),
+  io_pgetevents: step((thread, world) => collectEvents(thread, world, indirectMaskAt(thread, thread.arg(5)))),
 };
 
 function eventsOf(thread: Thread): Buffer[] {
@@ -89,7 +89,7 @@ function eventsOf(thread: Thread): Buffer[] {
   return events;
 }
 
-function* submit(thread: Thread, world: World, events: Buffer[], address: number): Task {
+function* submitRequest(thread: Thread, world: World, events: Buffer[], address: number): Task {
   const { descriptors } = thread.process;
   const request = thread.memory.load(address, IOCB_OFFSETS.size);
   const [opcode, fd] = [request.readUInt16LE(IOCB_OFFSETS.opcode), request.readInt32LE(IOCB_OFFSETS.fd)];
@@ -125,7 +125,7 @@ function* submit(thread: Thread, world: World, events: Buffer[], address: number
   return 0;
 }
 
-function* collect(thread: Thread, { clock }: World, mask: number): Task {
+function* collectEvents(thread: Thread, { clock }: World, mask: number): Task {
   const { memory } = thread;
   const [least, most, timeout] = [thread.arg(1), thread.arg(2), thread.arg(4)];
   const until = timeout === 0 ? Infinity : clock.after(memory.duration(timeout));

@@ -4,7 +4,7 @@ import { readLong } from '../kernel/memory.ts';
 import { STAT_SIZE, STATFS_SIZE, STATX_SIZE } from '../world/file-status.ts';
 import { PASS, type Outcome, type Thread } from '../world/thread.ts';
 import { quiet, type Family, type Handler } from './handler.ts';
-import { locate, statusAt, type PathArgument } from './paths.ts';
+import { resolvePath, statusAt, type PathArgument } from './paths.ts';
 
 const AT_SYMLINK_NOFOLLOW = 0x100;
 const [UTIME_NOW, UTIME_OMIT] = [2 ** 30 - 1, 2 ** 30 - 2];
@@ -19,7 +19,7 @@ const byDescriptor: ChangedInode = (thread) => thread.descriptor(0)?.inode;
 const byPath =
   (argument: PathArgument, flags: (thread: Thread) => number = () => 0): ChangedInode =>
   (thread) =>
-    statusAt(locate(thread, argument), flags(thread) & AT_SYMLINK_NOFOLLOW)?.inode;
+    statusAt(resolvePath(thread, argument), flags(thread) & AT_SYMLINK_NOFOLLOW)?.inode;
 
 const attributeChangeHandler = (subject: ChangedInode): Handler =>
   quiet((thread, { fileStatus }) => {
@@ -54,16 +54,16 @@ const settingTimes = (subject: ChangedInode, timesAt: number, hasSpecialValues =
 
 export const attributeCalls: Family = {
   'stat lstat fstat': quiet((thread, { fileStatus }) =>
-    rewrite(thread, 1, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
+    rewriteResult(thread, 1, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
   ),
   newfstatat: quiet((thread, { fileStatus }) =>
-    rewrite(thread, 2, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
+    rewriteResult(thread, 2, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
   ),
   statx: quiet((thread, { fileStatus }) =>
-    rewrite(thread, 4, STATX_SIZE, (statx) => fileStatus.normalizeExtended(statx)),
+    rewriteResult(thread, 4, STATX_SIZE, (statx) => fileStatus.normalizeExtended(statx)),
   ),
   'statfs fstatfs': quiet((thread, { fileStatus }) =>
-    rewrite(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
+    rewriteResult(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
   ),
   chmod: attributeChangeHandler(byPath(PATH)),
   fchmod: attributeChangeHandler(byDescriptor),
@@ -89,7 +89,7 @@ export const attributeCalls: Family = {
 };
 
 /** Runs the call and edits the structure that it has written to argument `index`. */
-function rewrite(thread: Thread, index: number, size: number, edit: (struct: Buffer) => void): Outcome {
+function rewriteResult(thread: Thread, index: number, size: number, edit: (struct: Buffer) => void): Outcome {
   if (thread.isDriver) return PASS;
   const result = thread.execute();
   if (result < 0) return result;

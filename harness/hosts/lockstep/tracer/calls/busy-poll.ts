@@ -4,7 +4,7 @@
  */
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import type { Handle, Handler } from './handler.ts';
+import type { HandlerFunction, Handler } from './handler.ts';
 
 /** From these lengths of a series on, each poll ends the step; and each poll sleeps. */
 const [YIELDS_FROM, SLEEPS_FROM] = [3, 16_384];
@@ -12,7 +12,7 @@ const [YIELDS_FROM, SLEEPS_FROM] = [3, 16_384];
 const SLEEP_INTERVAL = 16;
 
 /** Returns the handler of a call whose argument `index` is a timeout in ms. `handle` gets the calls that can wait. */
-export function pollingHandler(index: number, handle: Handle): Handler {
+export function pollingHandler(index: number, handle: HandlerFunction): Handler {
   return {
     isQuiet: (thread) => thread.int(index) === 0 && seriesOf(thread, 0) < YIELDS_FROM,
     handle(thread, world) {
@@ -20,7 +20,7 @@ export function pollingHandler(index: number, handle: Handle): Handler {
       if (thread.isDriver) return PASS;
       const length = seriesOf(thread, thread.polls.length >= YIELDS_FROM ? 1 : 0) + 1;
       thread.polls = { length, turn: thread.turns };
-      return length % SLEEP_INTERVAL === 0 || length >= SLEEPS_FROM ? sleep(thread, world) : PASS;
+      return length % SLEEP_INTERVAL === 0 || length >= SLEEPS_FROM ? sleepBetweenPolls(thread, world) : PASS;
     },
   };
 }
@@ -33,7 +33,7 @@ function seriesOf({ polls, turns }: Thread, ownTurns: number): number {
   return turns - polls.turn <= ownTurns ? polls.length : 0;
 }
 
-function* sleep(thread: Thread, { clock }: World): Task {
+function* sleepBetweenPolls(thread: Thread, { clock }: World): Task {
   yield { until: clock.now };
   thread.polls = { ...thread.polls, turn: thread.turns };
   return PASS;

@@ -34,12 +34,12 @@ const waitsForLock = (thread: Thread): boolean =>
 
 export const descriptorCalls: Family = {
   close: quiet((thread, world) => close(thread.process, world, thread.int(0))),
-  dup: quiet(duplicate),
+  dup: quiet(duplicateDescriptor),
   'dup2 dup3': quiet((thread, world) => {
     const hasBadFlags = thread.syscall === DUP3 && (thread.int(2) & ~O_CLOEXEC) !== 0;
     if (thread.int(0) === thread.int(1) || hasBadFlags || thread.descriptor(0) === undefined) return PASS;
     close(thread.process, world, thread.int(1));
-    return duplicate(thread, world);
+    return duplicateDescriptor(thread, world);
   }),
   close_range: quiet((thread, world) => {
     if ((thread.int(2) & ~CLOSE_RANGE_UNSHARE) !== 0) return PASS;
@@ -53,7 +53,7 @@ export const descriptorCalls: Family = {
     handle(thread, world) {
       if (waitsForLock(thread)) return waitForRecordLock(thread, world);
       const duplicates = thread.int(1) === FCNTL.duplicate || thread.int(1) === FCNTL.duplicateCloseOnExec;
-      if (duplicates) return duplicate(thread, world);
+      if (duplicates) return duplicateDescriptor(thread, world);
       return SIGNAL_REQUEST_COMMANDS.includes(thread.int(1)) ? askForSignals(thread, world) : PASS;
     },
   },
@@ -73,7 +73,7 @@ function askForSignals(thread: Thread, { kernelSignals, threads }: World): Outco
   return PASS;
 }
 
-function duplicate(thread: Thread, world: World): Outcome {
+function duplicateDescriptor(thread: Thread, world: World): Outcome {
   const { descriptors, tracedReads } = thread.process;
   const substitute = descriptors.known.get(thread.int(0))?.substitute;
   const checksReads = tracedReads.has(thread.int(0)) && thread.descriptor(0)?.kind === 'random';

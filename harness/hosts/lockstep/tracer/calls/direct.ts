@@ -11,16 +11,16 @@ const AT_FDCWD = -100;
 /** Has no effect on a regular file, and stays in its flags. */
 const O_ASYNC = 0x2000;
 
-let flag: number | undefined;
+let cachedDirectFlag: number | undefined;
 /** The descriptors that lacked the flag at their first transfer. They are not examined again. */
 const bufferedDescriptors = new WeakSet<Descriptor>();
 
 /** Returns the flag that stands for O_DIRECT. Before Linux 6.6, file systems in memory refuse the real one. */
 export function directFlag({ clock }: World): number {
-  if (flag !== undefined) return flag;
+  if (cachedDirectFlag !== undefined) return cachedDirectFlag;
   const fd = sys.openat(AT_FDCWD, Buffer.from(`${clock.file}\0`), constants.O_DIRECT);
   if (fd >= 0) sys.close(fd);
-  return (flag = fd >= 0 ? constants.O_DIRECT : O_ASYNC);
+  return (cachedDirectFlag = fd >= 0 ? constants.O_DIRECT : O_ASYNC);
 }
 
 export function isDirect(file: Descriptor): boolean {

@@ -11,8 +11,8 @@ import { sharedMappingsIn } from '../world/mappings.ts';
 import { errno, sys } from '../kernel/libc.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { quiet, step, subCall, type Family, type Handle, type Handler } from './handler.ts';
-import { locate, placeOf, statusAt } from './paths.ts';
+import { quiet, step, subCall, type Family, type HandlerFunction, type Handler } from './handler.ts';
+import { resolvePath, diskPathOf, statusAt } from './paths.ts';
 
 /** The maximum duration of a sync. Syncs take time so that a premature reply can arrive before the sync ends. */
 const MAX_SYNC_DURATION = 2 * MILLISECOND;
@@ -27,14 +27,14 @@ const PROT_WRITE = 2;
 const FALLOCATE = { keepSize: 1, punchHole: 2 } as const;
 
 /** Adds the virtual modification time to a call that changes the size of a file. */
-const resizeHandler = (inodeOf: (thread: Thread) => string | undefined, handle: Handle): Handler =>
+const resizeHandler = (inodeOf: (thread: Thread) => string | undefined, handle: HandlerFunction): Handler =>
   step(function* (thread, world): Task {
     const inode = thread.isDriver ? undefined : inodeOf(thread);
     const result = yield* subCall(thread, thread.syscall, {}, () => handle(thread, world));
     if (result === 0) world.fileStatus.written(inode);
     return result;
   });
-const namedFile = (thread: Thread): string | undefined => statusAt(locate(thread, { path: 0 }))?.inode;
+const namedFile = (thread: Thread): string | undefined => statusAt(resolvePath(thread, { path: 0 }))?.inode;
 const openFile = (thread: Thread): string | undefined => thread.descriptor(0)?.inode;
 
 export const durabilityCalls: Family = {
@@ -42,7 +42,7 @@ export const durabilityCalls: Family = {
     const descriptor = thread.descriptor(0);
     if (thread.isDriver || (descriptor?.kind !== 'file' && descriptor?.kind !== 'folder')) return PASS;
     if ((descriptor.flags & O_PATH) !== 0 || descriptor.isInProc) return PASS;
-    return sync(world, world.disks.opened(descriptor));
+    return syncFile(world, world.disks.opened(descriptor));
   }),
   'sync syncfs': step((thread, world) => {
     if (thread.syscall === SYNCFS && thread.descriptor(0) === undefined) return -errno.EBADF;
@@ -63,15 +63,15 @@ export const durabilityCalls: Family = {
     return PASS;
   }),
   truncate: resizeHandler(namedFile, (thread, world) => {
-    const place = placeOf(thread, world, { path: 0 });
-    return place === undefined ? PASS : resize(place, thread.arg(1), () => thread.execute());
+    const place = diskPathOf(thread, world, { path: 0 });
+    return place === undefined ? PASS : resizeFile(place, thread.arg(1), () => thread.execute());
   }),
   ftruncate: resizeHandler(openFile, (thread, { disks }) => {
     const descriptor = thread.isDriver ? undefined : thread.descriptor(0);
     const file = descriptor && disks.opened(descriptor);
     return file === undefined ? PASS : resizeOpen(file, thread.arg(1), () => thread.execute());
   }),
-  fallocate: resizeHandler(openFile, allocate),
+  fallocate: resizeHandler(openFile, allocateAsHole),
 };
 
 export function writeFile(
@@ -98,11 +98,11 @@ export function writeFile(
     });
     if (written < 0 || !(isSynced || (flags & constants.O_DSYNC) !== 0)) return written;
     // A synchronous write makes only its own pages durable.
-    return (yield* sync(world, file, { from, to: from + written })) || written;
+    return (yield* syncFile(world, file, { from, to: from + written })) || written;
   })();
 }
 
-export function* resize({ disk, file }: DiskPath, size: number, execute: () => number): Task {
+export function* resizeFile({ disk, file }: DiskPath, size: number, execute: () => number): Task {
   const opened = disk.open(file);
   if (opened === undefined) return execute();
   try {
@@ -117,7 +117,7 @@ function resizeOpen(file: OpenFile, size: number, execute: () => number): Task<n
 }
 
 /** Leaves a hole where the kernel would reserve space, because data folders are in memory. */
-function allocate(thread: Thread, { disks, refusals }: World): Outcome | Task {
+function allocateAsHole(thread: Thread, { disks, refusals }: World): Outcome | Task {
   const descriptor = thread.descriptor(0);
   const [mode, from, to] = [thread.int(1), thread.arg(2), thread.arg(2) + thread.arg(3)];
   const isWritable = ((descriptor?.flags ?? 0) & (constants.O_WRONLY | constants.O_RDWR)) !== 0;
@@ -146,7 +146,7 @@ function* syncMappings(thread: Thread, world: World): Task {
   for (const mapping of sharedMappingsIn(thread.tid, { from, to: from + thread.arg(1) })) {
     const file = world.disks.openInode(mapping.device, mapping.inode);
     try {
-      const error = yield* sync(world, file, mapping);
+      const error = yield* syncFile(world, file, mapping);
       if (error < 0) return error;
     } finally {
       file?.disk.close(file);
@@ -155,7 +155,7 @@ function* syncMappings(thread: Thread, world: World): Task {
   return result;
 }
 
-function* sync(world: World, file: OpenFile | undefined, range?: Range): Task<number> {
+function* syncFile(world: World, file: OpenFile | undefined, range?: Range): Task<number> {
   if (file !== undefined)
     return yield* file.disk.operate(operationOn(file, 'sync'), () =>
       file.disk.sync(file, syncEnd(world), range),

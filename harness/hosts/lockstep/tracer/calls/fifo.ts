@@ -4,7 +4,7 @@
  */
 import { constants, fstatSync } from 'node:fs';
 import { errno, sys } from '../kernel/libc.ts';
-import type { Changes } from '../kernel/tracee.ts';
+import type { ArgumentChanges } from '../kernel/tracee.ts';
 import type { Task, Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { interruptedResult } from './handler.ts';
@@ -21,7 +21,7 @@ interface FifoOpening {
   readonly inode: string;
   readonly flags: number;
   /** Returns the arguments with which the call opens another path. */
-  readonly redirect: (path: string) => Changes;
+  readonly redirect: (path: string) => ArgumentChanges;
 }
 
 export function* openFifo(

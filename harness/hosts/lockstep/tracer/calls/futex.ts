@@ -2,7 +2,7 @@
 import { MONOTONIC, REALTIME } from '../world/clock.ts';
 import { ANY_BITS, type Futex, type Waiter } from '../world/futexes.ts';
 import { CallError, errno } from '../kernel/libc.ts';
-import { ints } from '../kernel/memory.ts';
+import { encodeInts } from '../kernel/memory.ts';
 import { PASS, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { step, type Family } from './handler.ts';
@@ -49,7 +49,7 @@ function futex(thread: Thread, world: World): Outcome | Task {
   };
   switch (operation) {
     case OPERATION.wait:
-      return wait(
+      return waitOnFutex(
         thread,
         world,
         at(0),
@@ -57,7 +57,9 @@ function futex(thread: Thread, world: World): Outcome | Task {
         timeout === 0 ? Infinity : clock.after(memory.duration(timeout)),
       );
     case OPERATION.waitBits:
-      return thread.int(5) === 0 ? -errno.EINVAL : wait(thread, world, at(0), thread.int(5), deadline());
+      return thread.int(5) === 0
+        ? -errno.EINVAL
+        : waitOnFutex(thread, world, at(0), thread.int(5), deadline());
     case OPERATION.wake:
       return futexes.wake(at(0), Math.max(1, value));
     case OPERATION.wakeBits:
@@ -72,12 +74,12 @@ function futex(thread: Thread, world: World): Outcome | Task {
       return wakeAndUpdate(thread, world, at(0), at(4));
     case OPERATION.lock:
     case OPERATION.lockWithClock:
-      return lock(thread, world, at(0), deadline());
+      return lockFutex(thread, world, at(0), deadline());
     case OPERATION.tryLock:
       return tryLock(thread, world, at(0));
     case OPERATION.unlock:
       if ((readFutexWord(thread, at(0)) & OWNER) !== thread.tid) return -errno.EPERM;
-      memory.store(thread.arg(0), ints(0));
+      memory.store(thread.arg(0), encodeInts(0));
       futexes.wake(at(0), Infinity);
       return 0;
     case OPERATION.waitToRequeue:
@@ -114,11 +116,11 @@ function tryLock(thread: Thread, { threads }: World, futex: Futex): number {
   const owner = value & OWNER;
   if (owner === thread.tid) return -errno.EDEADLK;
   if (owner !== 0) return threads.find(owner) === undefined ? -errno.ESRCH : -errno.EAGAIN;
-  thread.memory.store(futex.address, ints(thread.tid | (value & (OWNER_DIED | WAITERS))));
+  thread.memory.store(futex.address, encodeInts(thread.tid | (value & (OWNER_DIED | WAITERS))));
   return 0;
 }
 
-function* lock(thread: Thread, world: World, futex: Futex, until: number): Task {
+function* lockFutex(thread: Thread, world: World, futex: Futex, until: number): Task {
   for (;;) {
     const result = tryLock(thread, world, futex);
     if (result !== -errno.EAGAIN) return result;
@@ -128,7 +130,7 @@ function* lock(thread: Thread, world: World, futex: Futex, until: number): Task 
       expected: readFutexWord(thread, futex) | WAITERS,
       bits: ANY_BITS,
     };
-    thread.memory.store(futex.address, ints(waiter.expected));
+    thread.memory.store(futex.address, encodeInts(waiter.expected));
     world.futexes.add(waiter);
     try {
       const wakeup = yield { until };
@@ -139,7 +141,7 @@ function* lock(thread: Thread, world: World, futex: Futex, until: number): Task 
   }
 }
 
-function* wait(thread: Thread, { futexes }: World, futex: Futex, bits: number, until: number): Task {
+function* waitOnFutex(thread: Thread, { futexes }: World, futex: Futex, bits: number, until: number): Task {
   const expected = thread.int(2);
   if (readFutexWord(thread, futex) !== expected) return -errno.EAGAIN;
   const waiter: Waiter = { thread, futex, expected, bits };

@@ -1,16 +1,16 @@
 /** The type of a system call handler, and helpers for waiting that several handlers share. */
 import { syscallNumber } from '../../syscall-names.ts';
 import { CallError, errno } from '../kernel/libc.ts';
-import type { Changes } from '../kernel/tracee.ts';
+import type { ArgumentChanges } from '../kernel/tracee.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { RESTART, type Outcome, type Task, type Thread, type Wait, type Wakeup } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 
-export type Handle = (thread: Thread, world: World) => Outcome | Task;
+export type HandlerFunction = (thread: Thread, world: World) => Outcome | Task;
 
 export interface Handler {
-  readonly handle: Handle;
+  readonly handle: HandlerFunction;
   /**
    * A quiet call does not end the step: it takes no time, and no other thread runs before it. Lookups and reads of
    * files are quiet, so that their number, which depends on paths and on the machine, cannot change the schedule.
@@ -21,8 +21,8 @@ export interface Handler {
 /** Handlers by the names of their system calls. A key may list several names. */
 export type Family = Readonly<Record<string, Handler>>;
 
-export const step = (handle: Handle): Handler => ({ handle, isQuiet: () => false });
-export const quiet = (handle: Handle): Handler => ({ handle, isQuiet: () => true });
+export const step = (handle: HandlerFunction): Handler => ({ handle, isQuiet: () => false });
+export const quiet = (handle: HandlerFunction): Handler => ({ handle, isQuiet: () => true });
 
 /** Makes the kernel restart the call after a signal handler with SA_RESTART, and return EINTR otherwise. */
 const ERESTARTSYS = 512;
@@ -82,7 +82,7 @@ export function* keepOpenDuring<Result>(descriptor: Descriptor, task: Task<Resul
 export function* subCall(
   thread: Thread,
   syscall: number,
-  args: Changes,
+  args: ArgumentChanges,
   handle: () => Outcome | Task,
 ): Task<number> {
   const restore = thread.replaceCall(syscall, args);

@@ -1,5 +1,5 @@
 /** The handlers of all system calls that stop a thread. */
-import { isKnownSyscall, syscallNumber, words } from '../../syscall-names.ts';
+import { isKnownSyscall, syscallNumber, splitWords } from '../../syscall-names.ts';
 import { PASS } from '../world/thread.ts';
 import { affinityCalls } from './affinity.ts';
 import { aioCalls } from './aio.ts';
@@ -58,7 +58,7 @@ const FAMILIES = [
 
 const HANDLERS = new Map(
   FAMILIES.flatMap((family) => Object.entries(family)).flatMap(([names, handler]) =>
-    words(names).map((name) => [syscallNumber(name), handler] as const),
+    splitWords(names).map((name) => [syscallNumber(name), handler] as const),
   ),
 );
 

@@ -1,6 +1,6 @@
 /** System calls that query the machine. Every run sees an idle machine with the same amount of memory. */
 import { errno } from '../kernel/libc.ts';
-import { longs, SECOND, timespec } from '../kernel/memory.ts';
+import { longs, SECOND, encodeTimespec } from '../kernel/memory.ts';
 import { MEMORY_BYTES } from '../world/system-files.ts';
 import type { Thread } from '../world/thread.ts';
 import { quiet, type Family } from './handler.ts';
@@ -15,7 +15,7 @@ export const machineCalls: Family = {
   sched_rr_get_interval: quiet((thread, { threads }) => {
     if (thread.int(0) < 0) return -errno.EINVAL;
     if (thread.int(0) > 0 && threads.find(thread.int(0)) === undefined) return -errno.ESRCH;
-    return write(thread, 1, timespec(0));
+    return write(thread, 1, encodeTimespec(0));
   }),
   getrusage: quiet((thread, { cpu }) => {
     const [who, { process }] = [thread.int(0), thread];
@@ -44,7 +44,7 @@ export const machineCalls: Family = {
 
 /** Returns an `rusage` with `time` ns of user time. */
 export function usageOf(time: number): Buffer {
-  return Buffer.concat([timespec(time, 1000), longs(0, 0, RESIDENT_KIB)], RUSAGE_SIZE);
+  return Buffer.concat([encodeTimespec(time, 1000), longs(0, 0, RESIDENT_KIB)], RUSAGE_SIZE);
 }
 
 function write(thread: Thread, index: number, bytes: Buffer): 0 {

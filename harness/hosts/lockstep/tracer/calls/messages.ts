@@ -30,7 +30,7 @@ const CONTROL_HEADER = 16;
 const [SOL_SOCKET, SCM_RIGHTS] = [1, 1];
 
 /** A `msghdr`, or the same information from the arguments of another call. */
-export interface Envelope {
+export interface MessageHeader {
   readonly vectors: Vectors;
   readonly name?: number;
   readonly nameLength?: number;
@@ -56,7 +56,7 @@ export function severalBuffers(thread: Thread): Vectors {
   return thread.memory.vectors(thread.arg(1), thread.int(2));
 }
 
-export function envelopeAt({ memory }: Thread, address: number): Required<Envelope> {
+export function envelopeAt({ memory }: Thread, address: number): Required<MessageHeader> {
   const header = memory.load(address, MSGHDR_LAYOUT.size);
   const count = readLong(header, MSGHDR_LAYOUT.count);
   if (count < 0 || count > MAX_VECTORS) throw new CallError(errno.EMSGSIZE);
@@ -77,7 +77,7 @@ export function transferPart(
   thread: Thread,
   { clock }: World,
   syscall: number,
-  { vectors, name = 0, nameLength = 0, control = 0, controlLength = 0 }: Envelope,
+  { vectors, name = 0, nameLength = 0, control = 0, controlLength = 0 }: MessageHeader,
   { done, flags }: { readonly done: number; readonly flags: number },
 ): readonly [result: number, header: number] {
   const rest: number[] = [];
@@ -102,7 +102,7 @@ export function readFor({ memory }: Thread, { fd }: Descriptor, vectors: Vectors
 /** Returns the control messages of level SOL_SOCKET. */
 export function controlMessages(
   { memory }: Thread,
-  { control = 0, controlLength = 0 }: Envelope,
+  { control = 0, controlLength = 0 }: MessageHeader,
 ): ControlMessage[] {
   const bytes = memory.read(control, Math.min(controlLength, MAX_CONTROL));
   const messages: ControlMessage[] = [];

@@ -6,7 +6,7 @@ import { errno } from '../kernel/libc.ts';
 import { reserveTmpInodes } from '../tmp-inodes.ts';
 import { PASS, type Task } from '../world/thread.ts';
 import { step, subCall, type Family, type Handler } from './handler.ts';
-import { locate, parentOf, placeOf, statusAt, type PathArgument } from './paths.ts';
+import { resolvePath, parentOf, diskPathOf, statusAt, type PathArgument } from './paths.ts';
 
 const RENAME_EXCHANGE = 2;
 const AT_SYMLINK_NOFOLLOW = 0x100;
@@ -14,10 +14,10 @@ const FIRST_PATH = { path: 0 } as const;
 const FIRST_PATH_AT = { folder: 0, path: 1 } as const;
 const SECOND_AT = { folder: 2, path: 3 } as const;
 
-const creating = (argument: PathArgument): Handler =>
+const createHandler = (argument: PathArgument): Handler =>
   step((thread, world) => {
     reserveTmpInodes(world);
-    const place = placeOf(thread, world, argument);
+    const place = diskPathOf(thread, world, argument);
     if (place === undefined || place.disk.stat(place.file) !== undefined) return PASS;
     const { disk, file } = place;
     return disk.operate({ operation: 'create', file }, () => disk.create(file, () => thread.execute()));
@@ -25,7 +25,7 @@ const creating = (argument: PathArgument): Handler =>
 
 const removeHandler = (argument: PathArgument): Handler =>
   step((thread, world) => {
-    const place = placeOf(thread, world, argument);
+    const place = diskPathOf(thread, world, argument);
     if (place?.disk.stat(place.file) === undefined || place.file === '.') return PASS;
     const { disk, file } = place;
     return disk.operate({ operation: 'remove', file }, () => disk.remove(file, () => thread.execute()));
@@ -33,7 +33,7 @@ const removeHandler = (argument: PathArgument): Handler =>
 
 const renameHandler = (source: PathArgument, target: PathArgument, flagsAt?: number): Handler =>
   step((thread, world) => {
-    const [from, to] = [placeOf(thread, world, source), placeOf(thread, world, target)];
+    const [from, to] = [diskPathOf(thread, world, source), diskPathOf(thread, world, target)];
     // A node's disk is a separate mount, so the kernel refuses a rename into or out of the disk.
     if (from?.disk.stat(from.file) === undefined || from.disk !== to?.disk) return PASS;
     if (flagsAt !== undefined && (thread.int(flagsAt) & RENAME_EXCHANGE) !== 0)
@@ -48,7 +48,7 @@ const renameHandler = (source: PathArgument, target: PathArgument, flagsAt?: num
 const withTimestamps = (handler: Handler, names: readonly PathArgument[], isNew = false): Handler =>
   step(function* (thread, world): Task {
     const { fileStatus } = world;
-    const locations = thread.isDriver ? [] : names.map((name) => locate(thread, name));
+    const locations = thread.isDriver ? [] : names.map((name) => resolvePath(thread, name));
     const inodes = (): (string | undefined)[] =>
       locations.map((each) => statusAt(each, AT_SYMLINK_NOFOLLOW)?.inode);
     const [before, folders] = [inodes(), locations.map((each) => statusAt(parentOf(each))?.inode)];
@@ -63,7 +63,7 @@ const withTimestamps = (handler: Handler, names: readonly PathArgument[], isNew 
   });
 
 const stampedCreateHandler = (name: PathArgument, isNew = true): Handler =>
-  withTimestamps(creating(name), [name], isNew);
+  withTimestamps(createHandler(name), [name], isNew);
 
 export const nameCalls: Family = {
   'mkdir mknod': stampedCreateHandler(FIRST_PATH),

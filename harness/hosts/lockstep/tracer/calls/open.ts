@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { syscallNumber } from '../../syscall-names.ts';
 import { trapCpuid } from '../instructions.ts';
 import { errno } from '../kernel/libc.ts';
-import type { Changes } from '../kernel/tracee.ts';
+import type { ArgumentChanges } from '../kernel/tracee.ts';
 import { SDK_OUTPUT, setSdkOutputAside } from '../sdk-output.ts';
 import { reserveTmpInodes } from '../tmp-inodes.ts';
 import { kindOfDevice } from '../world/descriptors.ts';
@@ -13,10 +13,10 @@ import { PASS, RESTART, type Outcome, type Task, type Thread } from '../world/th
 import type { World } from '../world/world.ts';
 import { traceReads } from './descriptors.ts';
 import { directFlag } from './direct.ts';
-import { resize } from './durability.ts';
+import { resizeFile } from './durability.ts';
 import { openFifo } from './fifo.ts';
 import { subCall, type Family, type Handler } from './handler.ts';
-import { locate, normalizePath, parentOf, pathOf, statusAt, type PathArgument } from './paths.ts';
+import { resolvePath, normalizePath, parentOf, pathOf, statusAt, type PathArgument } from './paths.ts';
 
 const { O_CREAT, O_TRUNC, O_EXCL, O_WRONLY, O_RDWR, O_DIRECT, O_DIRECTORY, O_NOFOLLOW } = constants;
 const [O_PATH, O_TMPFILE] = [0x200000, 0x400000];
@@ -35,7 +35,7 @@ function openHandler(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handle
       const contents =
         (flags & (O_WRONLY | O_RDWR)) === 0 ? systemFile(normalizePath(path, thread), thread, world) : REAL;
       if (contents !== REAL)
-        return contents === MISSING ? -errno.ENOENT : substitute(thread, world, argument, contents);
+        return contents === MISSING ? -errno.ENOENT : openSubstitute(thread, world, argument, contents);
       if ((flags & (O_PATH | O_DIRECTORY)) !== 0 && (flags & O_TMPFILE) === 0) return PASS;
       const changes =
         flagsAt !== undefined && (flags & O_DIRECT) !== 0
@@ -62,15 +62,17 @@ interface OpenRequest {
   readonly argument: PathArgument;
   readonly path: string;
   readonly flags: number;
-  readonly changes: Changes;
+  readonly changes: ArgumentChanges;
 }
 
 function open(thread: Thread, world: World, { argument, path, flags, changes }: OpenRequest): Outcome | Task {
   const { fileStatus, kernelSignals, clock } = world;
-  const location = locate(thread, argument);
+  const location = resolvePath(thread, argument);
   const status = statusAt(location, (flags & O_NOFOLLOW) === 0 ? 0 : AT_SYMLINK_NOFOLLOW);
   if (status?.type === constants.S_IFIFO && (flags & O_EXCL) === 0) {
-    const redirect = (other: string): Changes => ({ [argument.path]: clock.lend(Buffer.from(`${other}\0`)) });
+    const redirect = (other: string): ArgumentChanges => ({
+      [argument.path]: clock.lend(Buffer.from(`${other}\0`)),
+    });
     return openFifo(thread, world, { location, inode: status.inode, flags, redirect });
   }
   const creates = (flags & O_TMPFILE) !== 0 || (status === undefined && (flags & O_CREAT) !== 0);
@@ -81,7 +83,7 @@ function open(thread: Thread, world: World, { argument, path, flags, changes }: 
   const checksReads = kind === 'random' || (flags & O_DIRECT) !== 0;
   const truncates = status?.type === constants.S_IFREG && (flags & O_TRUNC) !== 0;
   const execute = (): number => thread.execute(changes);
-  const start = (): Outcome | Task => change(world, thread, path, flags, execute) ?? PASS;
+  const start = (): Outcome | Task => diskChangeOf(world, thread, path, flags, execute) ?? PASS;
   if (!checksReads && !creates && !truncates) return start();
   return (function* (): Task {
     const fd = yield* subCall(thread, thread.syscall, changes, start);
@@ -95,7 +97,7 @@ function open(thread: Thread, world: World, { argument, path, flags, changes }: 
 }
 
 /** Returns undefined unless the call creates or truncates a file on a node's disk. */
-function change(
+function diskChangeOf(
   { disks }: World,
   { tid }: Thread,
   path: string,
@@ -106,7 +108,7 @@ function change(
   if (place === undefined) return undefined;
   const { disk, file } = place;
   if (disk.stat(file) !== undefined)
-    return (flags & O_TRUNC) === 0 || (flags & O_EXCL) !== 0 ? undefined : resize(place, 0, execute);
+    return (flags & O_TRUNC) === 0 || (flags & O_EXCL) !== 0 ? undefined : resizeFile(place, 0, execute);
   if ((flags & O_CREAT) === 0) return undefined;
   // Another thread may create the file while this thread is held at a moment.
   const create = (): number => (disk.stat(file) === undefined ? disk.create(file, execute) : execute());
@@ -114,7 +116,7 @@ function change(
 }
 
 /** Opens a temporary file with `contents` in place of the requested one. */
-function substitute(
+function openSubstitute(
   thread: Thread,
   { folder, clock }: World,
   { path }: PathArgument,

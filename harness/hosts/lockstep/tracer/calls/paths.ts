@@ -12,7 +12,7 @@ import type { World } from '../world/world.ts';
 const AT_FDCWD = -100;
 const AT_EMPTY_PATH = 0x1000;
 const SLASH = 0x2f;
-const stat = Buffer.alloc(STAT_SIZE);
+const statBuffer = Buffer.alloc(STAT_SIZE);
 
 /** The positions of a path argument and of the folder descriptor that it is relative to. */
 export interface PathArgument {
@@ -39,7 +39,7 @@ export function normalizePath(path: string, { tid }: Thread): string {
  * Returns the node's disk that a path argument lies on, and the path within that disk. Returns undefined for a thread
  * of the driver, whose file operations are not subject to disk faults.
  */
-export function placeOf(thread: Thread, { disks }: World, argument: PathArgument): DiskPath | undefined {
+export function diskPathOf(thread: Thread, { disks }: World, argument: PathArgument): DiskPath | undefined {
   return thread.isDriver ? undefined : disks.at(pathOf(thread, argument), thread.tid);
 }
 
@@ -58,7 +58,7 @@ export interface Status {
   readonly device: number;
 }
 
-export function locate(thread: Thread, { path, folder }: PathArgument): Location {
+export function resolvePath(thread: Thread, { path, folder }: PathArgument): Location {
   const given = thread.arg(path) === 0 ? '' : thread.memory.path(thread.arg(path)).toString('latin1');
   const fd = folder === undefined ? AT_FDCWD : thread.int(folder);
   const own = `/proc/${thread.tid}`;
@@ -85,7 +85,7 @@ export function parentOf({ folder, path }: Location): Location {
 
 /** Returns undefined if there is no such file. `flags` are those of `fstatat`. */
 export function statusAt({ folder, path }: Location, flags = 0): Status | undefined {
-  if (sys.fstatat(folder, path, stat, flags | AT_EMPTY_PATH) < 0) return undefined;
-  const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
-  return { inode: inodeOf(stat), type, device: readLong(stat, STAT.special) };
+  if (sys.fstatat(folder, path, statBuffer, flags | AT_EMPTY_PATH) < 0) return undefined;
+  const type = statBuffer.readUInt32LE(STAT.mode) & constants.S_IFMT;
+  return { inode: inodeOf(statBuffer), type, device: readLong(statBuffer, STAT.special) };
 }

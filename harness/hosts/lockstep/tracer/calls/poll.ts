@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { CallError, errno, POLLIN, POLLOUT, POLLPRI } from '../kernel/libc.ts';
-import { longs, readLong, SECOND, timespec } from '../kernel/memory.ts';
+import { longs, readLong, SECOND, encodeTimespec } from '../kernel/memory.ts';
 import { isInterrupted } from '../world/signals.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
@@ -45,7 +45,7 @@ export const pollCalls: Family = {
     ];
     if (descriptors === undefined || until <= world.clock.now) return PASS;
     yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
-    return collect(thread, world, until, 2, 1);
+    return pollWithoutWaiting(thread, world, until, 2, 1);
   }),
   select: step((thread, world) => select(thread, world, 1000, 0)),
   pselect6: step((thread, world) => select(thread, world, 1, indirectMaskAt(thread, thread.arg(5)))),
@@ -116,7 +116,7 @@ function* select(thread: Thread, world: World, unit: number, mask: number): Task
   if (descriptors === undefined || until <= world.clock.now) return PASS;
   for (;;) {
     const wakeup = yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
-    const result = collect(thread, world, until, 4, unit);
+    const result = pollWithoutWaiting(thread, world, until, 4, unit);
     if (result !== 0 || wakeup !== 'ready') return result;
     // `poll` always reports a hang-up, but `select` does so only in the set of readable descriptors.
     descriptors = descriptors.filter(([each, events]) => each.fd >= 0 && !each.isReady(events));
@@ -125,9 +125,15 @@ function* select(thread: Thread, world: World, unit: number, mask: number): Task
 }
 
 /** Runs a call without waiting, and writes the remaining time back to its timeout, which is argument `index`. */
-function collect(thread: Thread, { clock }: World, until: number, index: 2 | 4, unit: number): number {
+function pollWithoutWaiting(
+  thread: Thread,
+  { clock }: World,
+  until: number,
+  index: 2 | 4,
+  unit: number,
+): number {
   if (thread.arg(index) !== 0)
-    thread.memory.write(thread.arg(index), timespec(remainingOf(until, clock.now), unit));
+    thread.memory.write(thread.arg(index), encodeTimespec(remainingOf(until, clock.now), unit));
   return thread.execute({ [index]: clock.noTimeout });
 }
 

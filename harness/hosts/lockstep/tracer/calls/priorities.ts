@@ -1,7 +1,7 @@
 /** Priorities and scheduling policies. Programs read back what they set, but only the tracer schedules threads. */
 import { statSync } from 'node:fs';
 import { CallError, errno, sys } from '../kernel/libc.ts';
-import { ints, readLong } from '../kernel/memory.ts';
+import { encodeInts, readLong } from '../kernel/memory.ts';
 import { DEFAULT_PRIORITY, RESET_ON_FORK, type Priority, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { quiet, type Family } from './handler.ts';
@@ -16,7 +16,7 @@ const IO_CLASS = { shift: 13, realTime: 1, last: 3 } as const;
 const SCHED_ATTR_LAYOUT = { policy: 4, nice: 16, realTime: 20, size: 48 } as const;
 const RLIMIT = { nice: 13, realTime: 14 } as const;
 
-type Target = Pick<Thread, 'tid' | 'priority'>;
+type PriorityTarget = Pick<Thread, 'tid' | 'priority'>;
 
 export const priorityCalls: Family = {
   // Returns 20 minus the nice value, because negative results are errors.
@@ -31,7 +31,7 @@ export const priorityCalls: Family = {
     const nice = niceOf(thread.int(2));
     const targets = selectedThreads(thread, world, thread.int(0), thread.int(1));
     if (!isRoot(thread) && !targets.every((target) => mayBeNice(target, nice))) return -errno.EACCES;
-    return change(targets, { nice });
+    return changePriority(targets, { nice });
   }),
   ioprio_get: quiet(
     (thread, world) => selectedThreads(thread, world, thread.int(0) - 1, thread.int(1))[0]!.priority.io,
@@ -40,7 +40,7 @@ export const priorityCalls: Family = {
     const io = thread.int(2);
     if (io >>> IO_CLASS.shift > IO_CLASS.last) return -errno.EINVAL;
     if (io >>> IO_CLASS.shift === IO_CLASS.realTime && !isRoot(thread)) return -errno.EPERM;
-    return change(selectedThreads(thread, world, thread.int(0) - 1, thread.int(1)), { io });
+    return changePriority(selectedThreads(thread, world, thread.int(0) - 1, thread.int(1)), { io });
   }),
   sched_getscheduler: quiet((thread, world) => namedThread(thread, world).priority.policy),
   sched_setscheduler: quiet((thread, world) =>
@@ -48,7 +48,7 @@ export const priorityCalls: Family = {
   ),
   sched_getparam: quiet((thread, world) => {
     if (thread.arg(1) === 0) return -errno.EINVAL;
-    thread.memory.store(thread.arg(1), ints(namedThread(thread, world).priority.realTime));
+    thread.memory.store(thread.arg(1), encodeInts(namedThread(thread, world).priority.realTime));
     return 0;
   }),
   sched_setparam: quiet((thread, world) => {
@@ -59,7 +59,7 @@ export const priorityCalls: Family = {
     if (thread.arg(1) === 0 || thread.int(2) < SCHED_ATTR_LAYOUT.size || thread.int(3) !== 0)
       return -errno.EINVAL;
     const { policy, nice, realTime } = namedThread(thread, world).priority;
-    const attributes = ints(SCHED_ATTR_LAYOUT.size, policy & ~RESET_ON_FORK, 0, 0, nice, realTime);
+    const attributes = encodeInts(SCHED_ATTR_LAYOUT.size, policy & ~RESET_ON_FORK, 0, 0, nice, realTime);
     thread.memory.store(thread.arg(1), Buffer.concat([attributes], SCHED_ATTR_LAYOUT.size));
     return 0;
   }),
@@ -76,7 +76,7 @@ export const priorityCalls: Family = {
     const policy = attributes.readInt32LE(SCHED_ATTR_LAYOUT.policy);
     return (
       setPolicy(thread, target, policy, attributes.readInt32LE(SCHED_ATTR_LAYOUT.realTime)) ||
-      change([target], { nice })
+      changePriority([target], { nice })
     );
   }),
 };
@@ -86,7 +86,12 @@ const isRoot = ({ tid }: Thread): boolean => process.getuid!() === 0 && statSync
 const niceOf = (wanted: number): number => Math.min(Math.max(wanted, NICE.least), NICE.most);
 
 /** Returns the threads that the first two arguments of `getpriority` name. */
-function selectedThreads(thread: Thread, { threads }: World, which: number, who: number): readonly Target[] {
+function selectedThreads(
+  thread: Thread,
+  { threads }: World,
+  which: number,
+  who: number,
+): readonly PriorityTarget[] {
   if (which < PRIO_PROCESS || which > PRIO_USER) throw new CallError(errno.EINVAL);
   const group = who === 0 ? sys.getpgid(thread.tid) : who;
   const found = threads.all.filter(({ tid, process: { group: node } }) => {
@@ -101,7 +106,7 @@ function selectedThreads(thread: Thread, { threads }: World, which: number, who:
 }
 
 /** Returns the thread that the first argument of a `sched_` call names. */
-function namedThread(thread: Thread, world: World): Target {
+function namedThread(thread: Thread, world: World): PriorityTarget {
   if (thread.int(0) < 0) throw new CallError(errno.EINVAL);
   return selectedThreads(thread, world, PRIO_PROCESS, thread.int(0))[0]!;
 }
@@ -111,27 +116,27 @@ function parameterAt(thread: Thread, index: number): number {
   return thread.memory.load(thread.arg(index), 4).readInt32LE();
 }
 
-function setPolicy(caller: Thread, target: Target, policy: number, realTime: number): number {
+function setPolicy(caller: Thread, target: PriorityTarget, policy: number, realTime: number): number {
   const isRealTime = REAL_TIME_POLICIES.includes(policy & ~RESET_ON_FORK);
   const isValid = isRealTime
     ? realTime >= 1 && realTime <= MAX_REAL_TIME
     : OTHER_POLICIES.includes(policy & ~RESET_ON_FORK) && realTime === 0;
   if (!isValid) return -errno.EINVAL;
   if (isRealTime && !isRoot(caller) && realTime > limitOf(target, RLIMIT.realTime)) return -errno.EPERM;
-  return change([target], { policy, realTime });
+  return changePriority([target], { policy, realTime });
 }
 
-function mayBeNice(target: Target, nice: number): boolean {
+function mayBeNice(target: PriorityTarget, nice: number): boolean {
   return nice >= target.priority.nice || 20 - nice <= limitOf(target, RLIMIT.nice);
 }
 
-function limitOf({ tid }: Target, resource: number): number {
+function limitOf({ tid }: PriorityTarget, resource: number): number {
   const limits = Buffer.alloc(16);
   sys.prlimit(tid, resource, null, limits);
   return readLong(limits) < 0 ? Infinity : readLong(limits);
 }
 
-function change(targets: readonly Target[], changes: Partial<Priority>): 0 {
+function changePriority(targets: readonly PriorityTarget[], changes: Partial<Priority>): 0 {
   for (const target of targets) target.priority = { ...target.priority, ...changes };
   return 0;
 }

@@ -1,6 +1,6 @@
 /** Ending processes and waiting for them. The kernel reports the creation of threads and processes as events. */
 import { errno, signals, sys } from '../kernel/libc.ts';
-import { ints } from '../kernel/memory.ts';
+import { encodeInts } from '../kernel/memory.ts';
 import { infoOf, type JobChange } from '../world/jobs.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import { PROCESS_CHANGED } from '../world/threads.ts';
@@ -39,7 +39,7 @@ function waitForStatus(thread: Thread, world: World): number | Task {
   if (change === undefined)
     return (options & WAIT.noHang) === 0 ? retry(world, { channel: PROCESS_CHANGED }) : 0;
   const status = change.signal === signals.SIGCONT ? CONTINUED_STATUS : (change.signal << 8) | 0x7f;
-  if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), ints(status));
+  if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), encodeInts(status));
   return replaceChildUsage(thread, change.process.pid, thread.arg(3));
 }
 

@@ -3,7 +3,7 @@
  * registers and detaches. A thread has only one tracer, so every other use of `ptrace` is refused.
  */
 import { errno, signals, sys } from '../kernel/libc.ts';
-import { ints, longs } from '../kernel/memory.ts';
+import { encodeInts, longs } from '../kernel/memory.ts';
 import { PASS, type Thread } from '../world/thread.ts';
 import { quiet, stateOf, step, type Family } from './handler.ts';
 import { CLONE_UNTRACED } from './lists.ts';
@@ -50,7 +50,7 @@ export const ptraceCalls: Family = {
 /** Serves `wait4` for a thread that the caller has attached to. Returns undefined for any other. */
 export function waitForAttached(thread: Thread): number | undefined {
   if (!attachedTo(thread.process).has(thread.int(0))) return undefined;
-  if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), ints((signals.SIGSTOP << 8) | 0x7f));
+  if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), encodeInts((signals.SIGSTOP << 8) | 0x7f));
   return thread.int(0);
 }
 

@@ -26,7 +26,7 @@ const systemV = (flagsAt: 3 | 4, wouldBlock: number): Handler =>
   });
 
 /** `events` tell that the call would not block. */
-const posix = (events: number): Handler =>
+const posixQueueHandler = (events: number): Handler =>
   step(function* (thread, { clock }): Task {
     const [queue, timeout, { group }] = [thread.descriptor(0), thread.arg(4), thread.process];
     const until = timeout === 0 ? Infinity : clock.at(REALTIME, group, thread.memory, timeout);
@@ -44,8 +44,8 @@ export const queueCalls: Family = {
   msgrcv: systemV(4, errno.ENOMSG),
   // The seccomp filter stops this call only for IPC_STAT.
   msgctl: quiet((thread, world) => withVirtualTimes(thread, world, thread.arg(2), TIME_OFFSETS)),
-  mq_timedsend: posix(POLLOUT),
-  mq_timedreceive: posix(POLLIN),
+  mq_timedsend: posixQueueHandler(POLLOUT),
+  mq_timedreceive: posixQueueHandler(POLLIN),
   mq_notify: quiet(({ process }, { kernelSignals }) => {
     kernelSignals.owners.add(process);
     return PASS;

@@ -28,10 +28,10 @@ const [TCGETS, TIOCGPTN] = [0x5401, 0x80045430];
 const TERMIOS_OFFSETS = { localFlags: 12, time: 22, minimum: 23, size: 36 } as const;
 const ICANON = 2;
 
-type Buffers = (thread: Thread) => Vectors;
+type BuffersOf = (thread: Thread) => Vectors;
 
 const readHandler = (
-  buffers: Buffers,
+  buffers: BuffersOf,
   offsetOf: (thread: Thread) => number | undefined = () => undefined,
 ): Handler => ({
   handle: (thread, world) => read(thread, world, buffers, offsetOf(thread)),
@@ -69,18 +69,19 @@ export const readCalls: Family = {
     const flags = thread.int(2);
     const isContradictory = (flags & GRND.random) !== 0 && (flags & GRND.insecure) !== 0;
     if ((flags & ~GRND.all) !== 0 || isContradictory) return -errno.EINVAL;
-    return fill(thread, [[thread.arg(0), thread.arg(1) < 0 ? MAX_READ_BYTES : thread.arg(1)]]);
+    return fillWithRandomBytes(thread, [[thread.arg(0), thread.arg(1) < 0 ? MAX_READ_BYTES : thread.arg(1)]]);
   }),
 };
 
-function read(thread: Thread, world: World, buffers: Buffers, offset: number | undefined): Outcome | Task {
+function read(thread: Thread, world: World, buffers: BuffersOf, offset: number | undefined): Outcome | Task {
   const descriptor = thread.descriptor(0);
   if (descriptor === undefined || descriptor.kind === 'folder' || (offset ?? 0) < 0) return PASS;
   if (descriptor.kind === 'file') {
     if (!thread.isDriver) world.fileStatus.read(descriptor.inode);
     return isDirect(descriptor) ? readDirectly(descriptor, buffers(thread), offset) : PASS;
   }
-  if (descriptor.kind === 'random') return descriptor.isReadable ? fill(thread, buffers(thread)) : PASS;
+  if (descriptor.kind === 'random')
+    return descriptor.isReadable ? fillWithRandomBytes(thread, buffers(thread)) : PASS;
   if (offset !== undefined) return PASS;
   if (descriptor.substitute instanceof SignalDescriptor)
     return readSignals(thread, world, descriptor, buffers(thread));
@@ -120,6 +121,6 @@ function terminalTimeout({ fd }: Descriptor): number {
   return isTimed ? settings[TERMIOS_OFFSETS.time]! * 100 * MILLISECOND : Infinity;
 }
 
-function fill({ memory, process }: Thread, vectors: Vectors): number {
+function fillWithRandomBytes({ memory, process }: Thread, vectors: Vectors): number {
   return memory.scatter(vectors, process.randomBytes(Math.min(lengthOf(vectors), MAX_READ_BYTES)));
 }

@@ -1,6 +1,6 @@
 /** Receiving from sockets, and accepting connections. */
 import { errno, POLLIN, sys } from '../kernel/libc.ts';
-import { ints, lengthOf, longs, readLong } from '../kernel/memory.ts';
+import { encodeInts, lengthOf, longs, readLong } from '../kernel/memory.ts';
 import { MILLISECOND, REALTIME } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { isListening, MSG_DONTWAIT, timeoutOf, typeOf } from '../world/sockets.ts';
@@ -19,7 +19,7 @@ import {
   RECVMSG,
   singleBuffer,
   transferPart,
-  type Envelope,
+  type MessageHeader,
 } from './messages.ts';
 
 const MSG = { outOfBand: 1, peek: 2, waitAll: 0x100, errorQueue: 0x2000, waitForOne: 0x10000 } as const;
@@ -51,7 +51,7 @@ export function* receive(
   thread: Thread,
   world: World,
   socket: Descriptor,
-  envelope: Envelope & { readonly header?: number },
+  envelope: MessageHeader & { readonly header?: number },
   flags: number,
 ): Task {
   const wantsAll = (flags & MSG.waitAll) !== 0 && typeOf(socket).isStream;
@@ -74,7 +74,7 @@ function failsAtOnce({ fd }: Descriptor): boolean {
   return result < 0 && result !== -errno.EAGAIN;
 }
 
-function hasEnough(socket: Descriptor, { vectors }: Envelope): boolean {
+function hasEnough(socket: Descriptor, { vectors }: MessageHeader): boolean {
   const available = new Int32Array(1);
   return (
     sys.ioctl(socket.fd, FIONREAD, available) < 0 ||
@@ -88,7 +88,7 @@ function* receiveAll(
   thread: Thread,
   world: World,
   socket: Descriptor,
-  envelope: Envelope & { readonly header?: number },
+  envelope: MessageHeader & { readonly header?: number },
   { flags, until }: { readonly flags: number; readonly until: number },
 ): Task {
   const { memory } = thread;
@@ -130,7 +130,7 @@ function receiveMessage(thread: Thread, world: World): Outcome | Task {
 }
 
 /** Replaces the kernel's timestamps with the virtual time, and recognizes the timers that the message has passed. */
-function correctControl(thread: Thread, world: World, envelope: Envelope): void {
+function correctControl(thread: Thread, world: World, envelope: MessageHeader): void {
   const messages = controlMessages(thread, envelope);
   const [seconds, ns] = world.clock.reading(REALTIME, thread.process.group);
   for (const { type, address, data } of messages) {
@@ -157,7 +157,7 @@ function* receiveBatch(thread: Thread, world: World): Task {
     const args = { 1: header, 2: flags & ~MSG.waitForOne };
     const result = yield* subCall(thread, RECVMSG, args, () => receiveMessage(thread, world));
     if (result < 0) return done > 0 ? done : result;
-    memory.store(header + MMSGHDR_LAYOUT.result, ints(result));
+    memory.store(header + MMSGHDR_LAYOUT.result, encodeInts(result));
     if ((flags & MSG.waitForOne) !== 0) flags |= MSG_DONTWAIT;
     done++;
   }

@@ -29,20 +29,20 @@ export const missingCall = quiet((thread, { refusals }) => refusals.refuse(threa
 export const refusedCalls: Family = {
   [MISSING_CALLS]: missingCall,
   [OBSOLETE_CALLS]: quiet(() => -errno.ENOSYS),
-  [PRIVILEGED_CALLS]: quiet(forbid),
+  [PRIVILEGED_CALLS]: quiet(refusePrivilegedCall),
   adjtimex: quiet((thread, world) => adjustClock(thread, world, thread.arg(0))),
   clock_adjtime: quiet((thread, world) =>
     thread.int(0) === REALTIME ? adjustClock(thread, world, thread.arg(1)) : -errno.EOPNOTSUPP,
   ),
 };
 
-function forbid(thread: Thread, { refusals }: World): number {
+function refusePrivilegedCall(thread: Thread, { refusals }: World): number {
   return process.getuid!() === 0 ? refusals.refuse(thread, errno.EPERM) : -errno.EPERM;
 }
 
 /** Reports a synchronized clock without error, and refuses to change it. */
 function adjustClock(thread: Thread, world: World, address: number): number {
-  if (thread.memory.load(address, 4).readInt32LE() !== 0) return forbid(thread, world);
+  if (thread.memory.load(address, 4).readInt32LE() !== 0) return refusePrivilegedCall(thread, world);
   const [seconds, ns] = world.clock.reading(REALTIME, thread.process.group);
   const state = Buffer.alloc(TIMEX.size);
   longs(seconds, Math.floor(ns / 1000), 10_000).copy(state, TIMEX.time);

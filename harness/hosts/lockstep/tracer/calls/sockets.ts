@@ -5,7 +5,7 @@ import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { errno } from '../kernel/libc.ts';
 import type { LinkState } from '../world/links.ts';
-import { ints, SECOND } from '../kernel/memory.ts';
+import { encodeInts, SECOND } from '../kernel/memory.ts';
 import { IPPROTO_TCP, isInternet, localOf, portOf, sendAtOnce, timeoutOf, typeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
@@ -112,7 +112,7 @@ function readTcpOption(thread: Thread, world: World, socket: Descriptor): number
     options.get(`${thread.int(2)} ${socket.inode}`) ??
     options.get(`${thread.int(2)} ${listenerOf(thread, socket)}`);
   const length = thread.memory.load(thread.arg(4), 4).readInt32LE();
-  thread.memory.store(thread.arg(3), ints(value ?? 0).subarray(0, length));
+  thread.memory.store(thread.arg(3), encodeInts(value ?? 0).subarray(0, length));
   return 0;
 }
 

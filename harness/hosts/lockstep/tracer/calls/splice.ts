@@ -147,7 +147,7 @@ function upcomingBytes(thread: Thread, { source, target, sourcePointer, lengthAt
 }
 
 /** Returns the first bytes of a pipe without removing them, or the error of reading it. */
-function peek({ fd }: Descriptor, length: number): Buffer | number {
+function peekPipe({ fd }: Descriptor, length: number): Buffer | number {
   const ends = new Int32Array(2);
   sys.pipe(ends, O_NONBLOCK);
   const copied = sys.tee(fd, ends[1]!, length < 0 ? MAX_BYTES.other : length, SPLICE_F.nonblock);
@@ -163,7 +163,7 @@ function copyFile(thread: Thread, world: World, move: Transfer): Outcome | Task 
 }
 
 function spliceToFile(thread: Thread, world: World, move: Transfer): number | Task<number> {
-  const bytes = peek(move.source, thread.arg(move.lengthAt));
+  const bytes = peekPipe(move.source, thread.arg(move.lengthAt));
   return typeof bytes === 'number' ? attemptTransfer(thread, move) : intoFile(thread, world, move, bytes);
 }
 
@@ -183,7 +183,7 @@ function intoFile(
 
 function spliceToSocket(thread: Thread, world: World, move: Transfer): number {
   const { source, target } = move;
-  const bytes = peek(source, thread.arg(move.lengthAt));
+  const bytes = peekPipe(source, thread.arg(move.lengthAt));
   if (typeof bytes === 'number') return bytes;
   const sent = writeSome(thread, world, target, bytes);
   if (sent === -errno.EPIPE) return attemptTransfer(thread, move);

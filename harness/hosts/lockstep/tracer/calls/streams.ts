@@ -10,7 +10,7 @@ import { MSG_DONTWAIT, send, timeoutOf, typeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { keepOpenDuring, interruptedResult, untilUsable } from './handler.ts';
-import { SENDMSG, transferPart, type Envelope } from './messages.ts';
+import { SENDMSG, transferPart, type MessageHeader } from './messages.ts';
 
 /** A pipe that is writable takes this many bytes without blocking, and a local stream socket half as many. */
 const PIPE_BUF = 4096;
@@ -89,7 +89,7 @@ export function sendInThread(
   thread: Thread,
   world: World,
   socket: Descriptor,
-  envelope: Envelope,
+  envelope: MessageHeader,
   flags: number,
 ): Outcome | Task {
   const { vectors } = envelope;

@@ -1,6 +1,6 @@
 /** Reading clocks and sleeping. */
 import { CallError, errno } from '../kernel/libc.ts';
-import { longs, SECOND, timespec } from '../kernel/memory.ts';
+import { longs, SECOND, encodeTimespec } from '../kernel/memory.ts';
 import { isSystemClock, MILLISECOND, REALTIME, THREAD_CPU } from '../world/clock.ts';
 import type { Task, Thread } from '../world/thread.ts';
 import type { TimeBase } from '../world/timers.ts';
@@ -13,22 +13,22 @@ const READ_ONLY_CLOCKS = [4, 5, 6];
 
 export const timeCalls: Family = {
   clock_gettime: quiet((thread, world) => {
-    thread.memory.store(thread.arg(1), longs(...read(thread.int(0), thread, world)));
+    thread.memory.store(thread.arg(1), longs(...readClock(thread.int(0), thread, world)));
     return 0;
   }),
   gettimeofday: quiet((thread, world) => {
-    const [seconds, ns] = read(REALTIME, thread, world);
+    const [seconds, ns] = readClock(REALTIME, thread, world);
     if (thread.arg(0) !== 0) thread.memory.store(thread.arg(0), longs(seconds, Math.floor(ns / 1000)));
     if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), longs(0));
     return 0;
   }),
   time: quiet((thread, world) => {
-    const [seconds] = read(REALTIME, thread, world);
+    const [seconds] = readClock(REALTIME, thread, world);
     if (thread.arg(0) !== 0) thread.memory.store(thread.arg(0), longs(seconds));
     return seconds;
   }),
   nanosleep: step((thread, world) =>
-    sleep(thread, world, world.clock.after(thread.memory.duration(thread.arg(0))), thread.arg(1)),
+    sleepUntil(thread, world, world.clock.after(thread.memory.duration(thread.arg(0))), thread.arg(1)),
   ),
   clock_nanosleep: step((thread, world) => {
     const { memory, process } = thread;
@@ -38,8 +38,8 @@ export const timeCalls: Family = {
     if (!isSystemClock(id))
       return sleepOnCpuClock(world, base, memory.duration(thread.arg(2)) + (isAbsolute ? 0 : base.now()));
     return isAbsolute
-      ? sleep(thread, world, world.clock.at(id, process.group, memory, thread.arg(2)), 0)
-      : sleep(thread, world, world.clock.after(memory.duration(thread.arg(2))), thread.arg(3));
+      ? sleepUntil(thread, world, world.clock.at(id, process.group, memory, thread.arg(2)), 0)
+      : sleepUntil(thread, world, world.clock.after(memory.duration(thread.arg(2))), thread.arg(3));
   }),
   // A short sleep, so that time passes quickly while a thread yields in a loop.
   sched_yield: step(function* (thread, { clock, holds }) {
@@ -56,7 +56,7 @@ export function baseOf(id: number, thread: Thread, { clock, timers, cpu }: World
   return isSystemClock(id) ? { timers, now: () => clock.now } : cpu.clock(id, thread);
 }
 
-function read(id: number, thread: Thread, { clock, cpu }: World): [seconds: number, ns: number] {
+function readClock(id: number, thread: Thread, { clock, cpu }: World): [seconds: number, ns: number] {
   const { group } = thread.process;
   clock.tick(group);
   if (isSystemClock(id)) return clock.reading(id, group);
@@ -64,9 +64,9 @@ function read(id: number, thread: Thread, { clock, cpu }: World): [seconds: numb
   return [Math.floor(ns / SECOND), ns % SECOND];
 }
 
-function* sleep(thread: Thread, { clock }: World, until: number, remainder: number): Task {
+function* sleepUntil(thread: Thread, { clock }: World, until: number, remainder: number): Task {
   if ((yield { until }) !== 'signal') return 0;
-  if (remainder !== 0) thread.memory.store(remainder, timespec(remainingOf(until, clock.now)));
+  if (remainder !== 0) thread.memory.store(remainder, encodeTimespec(remainingOf(until, clock.now)));
   return -errno.EINTR;
 }
 

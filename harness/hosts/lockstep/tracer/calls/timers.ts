@@ -2,9 +2,9 @@
 import { constants } from 'node:fs';
 import { syscallNumber } from '../../syscall-names.ts';
 import { CallError, errno, signals, sys } from '../kernel/libc.ts';
-import { ints, SECOND, timespec } from '../kernel/memory.ts';
+import { encodeInts, SECOND, encodeTimespec } from '../kernel/memory.ts';
 import { isSystemClock, PROCESS_CPU } from '../world/clock.ts';
-import type { Descriptor, Substitute } from '../world/descriptors.ts';
+import type { Descriptor, SubstituteDescriptor } from '../world/descriptors.ts';
 import { clearEvents, countEvent, ITIMER_SIGNALS, masksOf, signalBit, signalSent } from '../world/signals.ts';
 import type { Process, Thread } from '../world/thread.ts';
 import { IntervalTimer, type TimeBase } from '../world/timers.ts';
@@ -24,7 +24,7 @@ const TIMERFD_CLOCKS = [0, 1, 7, 8, 9];
 const TIMERFD_FLAGS = 3;
 
 /** Replaces a timerfd. Reading an eventfd likewise returns and resets a count. */
-class TimerDescriptor implements Substitute {
+class TimerDescriptor implements SubstituteDescriptor {
   users = 0;
   readonly timer: IntervalTimer;
   readonly events: Descriptor;
@@ -49,22 +49,22 @@ export const timerCalls: Family = {
     return remaining === 0 ? 0 : Math.max(1, Math.round(remaining / SECOND));
   }),
   setitimer: quiet((thread, world) =>
-    replace(thread, world, intervalTimerOf(thread, world, thread.int(0)), {
+    replaceTimerSetting(thread, world, intervalTimerOf(thread, world, thread.int(0)), {
       at: 1,
       flags: 0,
       unit: MICROSECOND,
     }),
   ),
   getitimer: quiet((thread, world) =>
-    report(thread, intervalTimerOf(thread, world, thread.int(0)), MICROSECOND),
+    storeTimerSetting(thread, intervalTimerOf(thread, world, thread.int(0)), MICROSECOND),
   ),
   timer_create: quiet(createTimer),
   timer_settime: quiet((thread, world) =>
     thread.arg(2) === 0
       ? -errno.EINVAL
-      : replace(thread, world, posixTimerOf(thread), { at: 2, flags: thread.int(1), unit: 1 }),
+      : replaceTimerSetting(thread, world, posixTimerOf(thread), { at: 2, flags: thread.int(1), unit: 1 }),
   ),
-  timer_gettime: quiet((thread) => report(thread, posixTimerOf(thread), 1)),
+  timer_gettime: quiet((thread) => storeTimerSetting(thread, posixTimerOf(thread), 1)),
   timer_getoverrun: quiet((thread) => posixTimerOf(thread).overruns),
   timer_delete: quiet((thread) => {
     posixTimerOf(thread).disarm();
@@ -86,11 +86,11 @@ export const timerCalls: Family = {
     if (thread.arg(2) === 0) return -errno.EFAULT;
     if ((thread.int(1) & ~TIMERFD_FLAGS) !== 0) return -errno.EINVAL;
     const { timer, events } = timerDescriptorOf(thread);
-    replace(thread, world, timer, { at: 2, flags: thread.int(1), unit: 1 });
+    replaceTimerSetting(thread, world, timer, { at: 2, flags: thread.int(1), unit: 1 });
     clearEvents(events);
     return 0;
   }),
-  timerfd_gettime: quiet((thread) => report(thread, timerDescriptorOf(thread).timer, 1)),
+  timerfd_gettime: quiet((thread) => storeTimerSetting(thread, timerDescriptorOf(thread).timer, 1)),
 };
 
 function timerDescriptorOf(thread: Thread): TimerDescriptor {
@@ -122,7 +122,8 @@ function createTimer(thread: Thread, world: World): number {
   const base = baseOf(thread.int(0), thread, world, 'timer');
   const id = Math.max(-1, ...process.timers.keys()) + 1;
   // Without a `sigevent`, the timer sends SIGALRM with its id.
-  const event = thread.arg(1) === 0 ? ints(id, 0, signals.SIGALRM, 0, 0) : memory.load(thread.arg(1), 20);
+  const event =
+    thread.arg(1) === 0 ? encodeInts(id, 0, signals.SIGALRM, 0, 0) : memory.load(thread.arg(1), 20);
   const [signal, notify, tid] = [event.readInt32LE(8), event.readInt32LE(12), event.readInt32LE(16)];
   const target = notify === SIGEV.threadId ? world.threads.find(tid) : undefined;
   const isValid =
@@ -137,14 +138,17 @@ function createTimer(thread: Thread, world: World): number {
     const isQueued = hasSent && isPending(process, target, signal);
     timer.overruns = isQueued ? timer.overruns + expirations : expirations - 1;
     if (isQueued) return;
-    const info = Buffer.concat([ints(signal, 0, SI_TIMER, 0, id, timer.overruns), event.subarray(0, 8)], 128);
+    const info = Buffer.concat(
+      [encodeInts(signal, 0, SI_TIMER, 0, id, timer.overruns), event.subarray(0, 8)],
+      128,
+    );
     if (target === undefined) sys.queueToProcess(process.pid, signal, info);
     else sys.queueToThread(process.pid, tid, signal, info);
     hasSent = true;
     signalSent(process, target);
   };
   const timer = new IntervalTimer(base, fire, thread.int(0));
-  memory.store(thread.arg(2), ints(id));
+  memory.store(thread.arg(2), encodeInts(id));
   process.timers.set(id, timer);
   return 0;
 }
@@ -155,7 +159,7 @@ function isPending({ threads }: Process, target: Thread | undefined, signal: num
 }
 
 /** Sets a timer from the interval and first expiry in argument `at`, and stores its old setting in the next argument. */
-function replace(
+function replaceTimerSetting(
   thread: Thread,
   { clock }: World,
   timer: IntervalTimer,
@@ -175,11 +179,11 @@ function replace(
   return 0;
 }
 
-function report(thread: Thread, timer: IntervalTimer, unit: number): number {
+function storeTimerSetting(thread: Thread, timer: IntervalTimer, unit: number): number {
   thread.memory.store(thread.arg(1), settingOf(timer, unit));
   return 0;
 }
 
 function settingOf({ interval, remaining }: IntervalTimer, unit: number): Buffer {
-  return Buffer.concat([timespec(interval, unit), timespec(remaining, unit)]);
+  return Buffer.concat([encodeTimespec(interval, unit), encodeTimespec(remaining, unit)]);
 }

@@ -3,7 +3,7 @@ import { constants, fstatSync } from 'node:fs';
 import { CLIENTS } from '../../../../../nemesis/host.ts';
 import { CONTROL_FD } from '../../protocol.ts';
 import { errno, sys } from '../kernel/libc.ts';
-import { ints, type Vectors } from '../kernel/memory.ts';
+import { encodeInts, type Vectors } from '../kernel/memory.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { peerOf, typeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
@@ -20,7 +20,7 @@ import {
   SENDMSG,
   severalBuffers,
   singleBuffer,
-  type Envelope,
+  type MessageHeader,
 } from './messages.ts';
 import { sendInThread, writeDevice, writeOutside, writeStream } from './streams.ts';
 
@@ -28,7 +28,7 @@ const RWF = { dataSync: 2, sync: 4, noWait: 8, append: 16 } as const;
 const [MSG_OOB, MSG_DONTWAIT] = [1, 0x40];
 const MAX_ADDRESS = 128;
 
-interface Message extends Envelope {
+interface Message extends MessageHeader {
   /** The flags of `send`. */
   readonly flags?: number;
   /** The position in a file. Defaults to the current one. */
@@ -67,7 +67,7 @@ export const writeCalls: Family = {
         sendMessage(thread, world),
       );
       if (sent < 0) return done > 0 ? done : sent;
-      thread.memory.store(header + MMSGHDR_LAYOUT.result, ints(sent));
+      thread.memory.store(header + MMSGHDR_LAYOUT.result, encodeInts(sent));
     }
     return count === 0 ? PASS : count;
   }),
@@ -167,7 +167,7 @@ function sendDatagram(
   { network }: World,
   socket: Descriptor,
   bytes: Buffer,
-  { name = 0, nameLength = 0 }: Envelope,
+  { name = 0, nameLength = 0 }: MessageHeader,
 ): Outcome {
   network.ensurePort(socket);
   const to = name === 0 ? undefined : thread.memory.read(name, Math.min(nameLength, MAX_ADDRESS));

@@ -5,7 +5,7 @@ import { CLIENTS } from '../../../../../nemesis/host.ts';
 import { COVERAGE_FILE, type CoverageOptions, type RunCoverage } from '../../coverage/run-coverage.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
-import type { Hit, Probe } from '../breakpoints/probe.ts';
+import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
 import { MILLISECOND, type Clock } from '../world/clock.ts';
 import type { Thread } from '../world/thread.ts';
 import { CoveredBinary } from './covered-binary.ts';
@@ -31,17 +31,17 @@ export class Coverage implements Probe {
   readonly #options: CoverageOptions;
   readonly #isForNodes: boolean;
   /** In ns. */
-  readonly #from: number;
+  readonly #startTime: number;
   /** By binary id. */
   readonly #binaries = new Map<string, CoveredBinary>();
   readonly #spaces = new WeakMap<AddressSpace, SpaceState>();
   /** How many of its binary's hits have been removed from each file. */
-  readonly #removed = new WeakMap<LoadedFile, number>();
+  readonly #removedCounts = new WeakMap<LoadedFile, number>();
   #hits = 0;
 
   constructor(clock: Clock, options: CoverageOptions, isForNodes: boolean) {
     [this.#clock, this.#options, this.#isForNodes] = [clock, options, isForNodes];
-    this.#from = (options.from ?? 0) * MILLISECOND;
+    this.#startTime = (options.from ?? 0) * MILLISECOND;
   }
 
   prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {
@@ -51,20 +51,21 @@ export class Coverage implements Probe {
       const path = (isIncluded && startedAs(process.pid)) || space.executable;
       this.#spaces.set(space, (state = { isIncluded, path, version: -1, hits: 0 }));
     }
-    if (!state.isIncluded || this.#clock.now < this.#from) return;
+    if (!state.isIncluded || this.#clock.now < this.#startTime) return;
     if (state.version === space.version && this.#hits - state.hits < MIN_REMOVED) return;
     [state.version, state.hits] = [space.version, this.#hits];
     for (const file of space.scan(coversFile)) {
       const path = file.path === space.executable ? state.path : file.path;
       const binary = this.#binaries.get(file.binary.id) ?? new CoveredBinary(file, path, this.#options);
       this.#binaries.set(file.binary.id, binary);
-      if (file.wasAddedBy(owner)) file.removeAll(memory, owner, binary.hits.slice(this.#removed.get(file)));
+      if (file.wasAddedBy(owner))
+        file.removeAll(memory, owner, binary.hits.slice(this.#removedCounts.get(file)));
       else file.add(memory, owner, binary.waiting());
-      this.#removed.set(file, binary.hits.length);
+      this.#removedCounts.set(file, binary.hits.length);
     }
   }
 
-  onHit({ process }: Thread, { space, file, site }: Hit): boolean {
+  onHit({ process }: Thread, { space, file, site }: BreakpointHit): boolean {
     const node = this.#isForNodes ? process.group.name : undefined;
     if (this.#binaries.get(file.binary.id)!.record(site, this.#clock.now / MILLISECOND, node)) {
       this.#hits++;

@@ -19,7 +19,7 @@ export class CoveredBinary {
   /** 1 for each site that is to be recorded and has not run. */
   readonly #isWaiting: Uint8Array;
   readonly #times: number[] = [];
-  readonly #entered: EnteredFunction[] = [];
+  readonly #enteredFunctions: EnteredFunction[] = [];
 
   constructor({ binary, source }: LoadedFile, path: string, { level, skipped, hasMaps }: CoverageOptions) {
     [this.#binary, this.#path] = [binary, path];
@@ -55,7 +55,7 @@ export class CoveredBinary {
     if ((flags[site]! & SITE_FLAGS.firstBlock) !== 0) {
       const [functions, address] = [functionsOf.get(this.#binary)!, addresses[site]!];
       const { name, origin } = functions[indexAt(functions, address)] ?? {};
-      this.#entered.push({ name, address, time, node, isOwn: origin === 'own' });
+      this.#enteredFunctions.push({ name, address, time, node, isOwn: origin === 'own' });
     }
     return true;
   }
@@ -63,6 +63,13 @@ export class CoveredBinary {
   result(): BinaryCoverage {
     const { id, sites } = this.#binary;
     const blocks = this.hits.map((site) => sites.addresses[site]!);
-    return { id, path: this.#path, blocks, times: this.#times, functions: this.#entered, map: this.#map };
+    return {
+      id,
+      path: this.#path,
+      blocks,
+      times: this.#times,
+      functions: this.#enteredFunctions,
+      map: this.#map,
+    };
   }
 }

@@ -10,18 +10,18 @@ const INTERPRETERS = anyOf(String.raw`
   (?:python|pypy|ruby|perl|php|lua|luajit|tclsh)[\d.-]* [gm]?awk java dotnet mono(?:-sgen)?
   node(?:js)? deno bun beam(?:\.smp)? erlexec erl_child_setup inet_gethost epmd`);
 /** Programs that the scripts around a server use. */
-const UTILITIES = anyOf(String.raw`
+const SHELL_UTILITIES = anyOf(String.raw`
   setsid pivot_root umount flock stdbuf su runuser sudo coreutils cat cp mv rm ln ls mkdir mktemp rmdir chmod chown touch sync id whoami uname
   hostname date dirname basename readlink realpath stat find [ef]?grep sed tr cut sort uniq head tail tee wc expr
   seq test true false echo printf getent getconf locale nproc ps kill tar gzip curl wget nc`);
 /** General-purpose libraries: cryptography, compression, text, allocation and services of the system. */
-const LIBRARIES = anyOf(String.raw`
+const GENERAL_LIBRARIES = anyOf(String.raw`
   ssl crypto? gcrypt gpg-error gnutls nettle hogweed gmp tasn1 p11-kit sasl2 k(?:rb5\w*|5crypto|eyutils) gssapi\w*
   com_err l(?:dap|ber)[\w.-]* pam audit cap(?:-ng)? selinux acl attr systemd z lzma lz4 zstd bz2 snappy brotli\w* icu\w+
   iconv unistring idn2 pcre[\w-]* xml2 xslt readline edit tinfo\w* ncurses\w* ffi uuid numa atomic util anl nsl
   jemalloc tcmalloc\w* mimalloc curl nghttp2 ssh2 psl rtmp`);
-const OTHER_PROGRAM = new RegExp(`^(?:${INTERPRETERS}|${UTILITIES})$`);
-const OTHER_LIBRARY = new RegExp(`^lib${LIBRARIES}\\.so`);
+const OTHER_PROGRAM = new RegExp(`^(?:${INTERPRETERS}|${SHELL_UTILITIES})$`);
+const OTHER_LIBRARY = new RegExp(`^lib${GENERAL_LIBRARIES}\\.so`);
 
 export const coversProgram = (path: string): boolean =>
   !isTool(path) && !isLauncher(path) && !OTHER_PROGRAM.test(basename(path));

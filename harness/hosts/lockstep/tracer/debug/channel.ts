@@ -1,18 +1,18 @@
 /** The tracer's end of a debugger's socket. It blocks, so the whole run waits for the debugger. */
 import type { DebugRequest } from '../../debug-protocol.ts';
-import { checked, errno, libcFunction, POLLIN, sys } from '../kernel/libc.ts';
+import { throwIfError, errno, libcFunction, POLLIN, sys } from '../kernel/libc.ts';
 
 const [AF_UNIX, SOCK_STREAM, SOCK_CLOEXEC, MSG_NOSIGNAL] = [1, 1, 0x80000, 0x4000];
 const socket = libcFunction('int socket(int, int, int)');
 
 export class Channel {
-  readonly #fd = checked('socket', socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  readonly #fd = throwIfError('socket', socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   readonly #chunk = Buffer.alloc(65_536);
   #unread = Buffer.alloc(0);
 
   constructor(path: string) {
     const address = Buffer.from(`${String.fromCharCode(AF_UNIX)}\0${path}\0`);
-    checked(`connecting to ${path}`, sys.connect(this.#fd, address, address.length));
+    throwIfError(`connecting to ${path}`, sys.connect(this.#fd, address, address.length));
   }
 
   /** Whether a request has arrived, or the debugger has closed the socket. */

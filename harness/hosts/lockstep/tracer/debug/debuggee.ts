@@ -1,10 +1,10 @@
 /** Carries out a debugger's orders. At a stop it blocks the tracer, so no thread runs and no virtual time passes. */
 import {
   END,
-  type Order,
-  type Queries,
-  type Report,
-  type Stop,
+  type DebugOrder,
+  type DebugQueries,
+  type DebugReport,
+  type StopReport,
   type Stretch,
   type Target,
 } from '../../debug-protocol.ts';
@@ -19,33 +19,33 @@ import { Channel } from './channel.ts';
 import { Journey } from './journey.ts';
 import { Programs } from './programs.ts';
 import { queriesOf } from './queries.ts';
-import { Stepper, type ThreadEvent, type Wanted } from './stepper.ts';
+import { Stepper, type ThreadEvent, type WantedEvents } from './stepper.ts';
 import { Trail, type MoveKind } from './trail.ts';
 
-const NOTHING: Wanted = { breakpoints: new Set(), watches: [], isStepping: false };
-const SIGNAL: MoveKind = { kind: 'signal' };
+const NO_EVENTS: WantedEvents = { breakpoints: new Set(), watches: [], isStepping: false };
+const SIGNAL_MOVE: MoveKind = { kind: 'signal' };
 /** Times in a history are rounded. A step lasts longer than this, in ns. */
-const ROUNDING = 1000;
+const TIME_ROUNDING_NS = 1000;
 
-type Details = Pick<Stop, 'signal' | 'watch' | 'end'>;
+type StopDetails = Pick<StopReport, 'signal' | 'watch' | 'end'>;
 
 export class Debuggee implements Tool {
   readonly #world: World;
   readonly #channel: Channel;
   readonly #programs: Programs;
-  readonly #queries: Queries;
+  readonly #queries: DebugQueries;
   readonly #trail = new Trail();
   readonly #stepper = new Stepper({
-    wanted: (thread) => this.#wanted(thread),
+    wanted: (thread) => this.#wantedEvents(thread),
     onEvent: (...args) => this.#onEvent(...args),
   });
   readonly #stretches = new WeakMap<
     Thread,
     { readonly last: Stretch; readonly previous: Stretch | undefined }
   >();
-  #order: Order = { kind: 'finish' };
+  #order: DebugOrder = { kind: 'finish' };
   #journey: Journey | undefined;
-  #traps = NOTHING;
+  #traps = NO_EVENTS;
   /** The thread of the current stretch, and the last one that was debugged. */
   #current: Thread | undefined;
   #lastDebugged: Thread | undefined;
@@ -60,7 +60,7 @@ export class Debuggee implements Tool {
     const { target = {} } = (this.#channel.receive() ?? {}) as { readonly target?: Target };
     this.#programs = new Programs(target, world.threads);
     this.#queries = queriesOf(world, this.#programs, (thread) => this.#previousOf(thread));
-    this.#serve();
+    this.#answerQueries();
   }
 
   onStep(): void {
@@ -75,7 +75,7 @@ export class Debuggee implements Tool {
     trail.beginStretch(this.#world.log.steps + 1);
     this.#programs.note(thread, trail.position);
     const hasReached = order.kind === 'seek' && this.#hasReached(order);
-    if (journey?.hasMissed === true || (hasReached && !this.#programs.choose())) return this.#miss();
+    if (journey?.hasMissed === true || (hasReached && !this.#programs.choose())) return this.#reportMissed();
     this.#stretches.set(thread, { last: trail.stretch, previous: this.#stretches.get(thread)?.last });
     if (!this.#programs.isDebugged(thread)) return;
     this.#current = this.#lastDebugged = thread;
@@ -85,7 +85,7 @@ export class Debuggee implements Tool {
     // An interrupt may arrive after the debugger has left, and must not stop the rest of the run.
     else if (order.kind !== 'resume') return;
     else if (this.#isInterrupted && this.#mayStop(thread)) this.#stop(thread, 'interrupt');
-    else if (this.#wanted(thread).breakpoints.has(address)) this.#stop(thread, 'breakpoint');
+    else if (this.#wantedEvents(thread).breakpoints.has(address)) this.#stop(thread, 'breakpoint');
   }
 
   beforeResume(thread: Thread): void {
@@ -103,13 +103,13 @@ export class Debuggee implements Tool {
 
   onSignal(thread: Thread, signal: number): void {
     if (thread.isDriver || !CRASH_SIGNALS.includes(signal)) return;
-    this.#trail.count(SIGNAL);
-    this.#programs.note(thread, this.#trail.positionOf(SIGNAL));
+    this.#trail.count(SIGNAL_MOVE);
+    this.#programs.note(thread, this.#trail.positionOf(SIGNAL_MOVE));
     if (thread !== this.#current) return;
     const order = this.#order;
-    this.#journey?.onEvent(thread, [SIGNAL], { address: undefined, isInstruction: false, watches: [] });
+    this.#journey?.onEvent(thread, [SIGNAL_MOVE], { address: undefined, isInstruction: false, watches: [] });
     const isWanted = order.kind === 'resume' && !order.passed.includes(signal) && this.#mayStop(thread);
-    if (isWanted) this.#trail.endMove(SIGNAL);
+    if (isWanted) this.#trail.endMove(SIGNAL_MOVE);
     if (isWanted || this.#journey?.hasArrived === true) this.#stop(thread, 'signal', { signal });
   }
 
@@ -118,7 +118,7 @@ export class Debuggee implements Tool {
     this.#current = undefined;
     if (this.#isClosed) return;
     const order = this.#order;
-    if (order.kind === 'go to' && order.position.step !== END.step) return this.#miss();
+    if (order.kind === 'go to' && order.position.step !== END.step) return this.#reportMissed();
     // After a deadlock, a timeout or a spin, the threads show the failure.
     if (end.kind !== 'exited' && end.kind !== 'killed' && order.kind !== 'finish') {
       this.#programs.choose();
@@ -126,18 +126,18 @@ export class Debuggee implements Tool {
       const thread = threads.find((each) => each === this.#lastDebugged) ?? threads[0];
       if (thread !== undefined) this.#stop(thread, 'end', { end });
     }
-    this.#channel.send({ kind: 'ended', end, programs: this.#programs.seen } satisfies Report);
+    this.#channel.send({ kind: 'ended', end, programs: this.#programs.seen } satisfies DebugReport);
   }
 
-  #hasReached({ moment }: Order & { readonly kind: 'seek' }): boolean {
+  #hasReached({ moment }: DebugOrder & { readonly kind: 'seek' }): boolean {
     if ('step' in moment) return this.#trail.stretch.step >= moment.step;
-    return this.#world.clock.now > moment.time * MILLISECOND + ROUNDING;
+    return this.#world.clock.now > moment.time * MILLISECOND + TIME_ROUNDING_NS;
   }
 
-  #wanted(thread: Thread): Wanted {
+  #wantedEvents(thread: Thread): WantedEvents {
     const order = this.#order;
-    if (order.kind !== 'resume') return this.#journey?.wanted ?? NOTHING;
-    if (!this.#mayStop(thread)) return NOTHING;
+    if (order.kind !== 'resume') return this.#journey?.wanted ?? NO_EVENTS;
+    if (!this.#mayStop(thread)) return NO_EVENTS;
     return order.stepped === thread.tid ? { ...this.#traps, isStepping: true } : this.#traps;
   }
 
@@ -160,7 +160,7 @@ export class Debuggee implements Tool {
       else this.#poll();
       return;
     }
-    const isHit = this.#wanted(thread).breakpoints.has(address ?? -1);
+    const isHit = this.#wantedEvents(thread).breakpoints.has(address ?? -1);
     if (!isInstruction && !isHit && watches.length === 0) return;
     this.#trail.endMove(kinds[0]!);
     this.#stop(thread, watches.length > 0 ? 'watch' : isInstruction ? 'instruction' : 'breakpoint', {
@@ -173,7 +173,7 @@ export class Debuggee implements Tool {
     return thread === this.#current ? previous : last;
   }
 
-  #stop(thread: Thread, reason: Stop['reason'], details: Details = {}): void {
+  #stop(thread: Thread, reason: StopReport['reason'], details: StopDetails = {}): void {
     const { clock, log } = this.#world;
     this.#channel.send({
       kind: 'stop',
@@ -188,25 +188,25 @@ export class Debuggee implements Tool {
       hash: this.#hash,
       hits: this.#journey?.hits ?? [],
       instructions: this.#journey?.instructions ?? 0,
-    } satisfies Report);
+    } satisfies DebugReport);
     if (reason === 'signal') this.#stepper.standStill(thread);
-    this.#serve();
+    this.#answerQueries();
     this.#endIfClosed();
   }
 
-  #miss(): void {
+  #reportMissed(): void {
     const previous = this.#lastDebugged && this.#stretches.get(this.#lastDebugged)?.previous;
     this.#channel.send({
       kind: 'missed',
       instructions: this.#journey?.instructions ?? 0,
       previous,
-    } satisfies Report);
-    while (!this.#isClosed) this.#serve();
+    } satisfies DebugReport);
+    while (!this.#isClosed) this.#answerQueries();
     this.#endIfClosed();
   }
 
   /** Answers queries until an order arrives. */
-  #serve(): void {
+  #answerQueries(): void {
     this.#isInterrupted = false;
     for (let request; (request = this.#channel.receive()) !== undefined;) {
       if ('query' in request)
@@ -215,7 +215,7 @@ export class Debuggee implements Tool {
       const order = (this.#order = request.order);
       this.#journey = order.kind === 'go to' ? new Journey(order, this.#trail) : undefined;
       if (order.kind === 'resume')
-        this.#traps = { ...NOTHING, ...order.traps, breakpoints: new Set(order.traps.breakpoints) };
+        this.#traps = { ...NO_EVENTS, ...order.traps, breakpoints: new Set(order.traps.breakpoints) };
       return;
     }
     this.#isClosed = true;

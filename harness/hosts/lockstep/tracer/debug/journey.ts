@@ -1,25 +1,31 @@
 /** Carries out `go to`: repeats the moves of a position, and lists the hits of a debugger's traps on the way. */
-import { MAX_HITS, type Hit, type Move, type Order, type Watch } from '../../debug-protocol.ts';
+import {
+  MAX_HITS,
+  type TrapHit,
+  type Move,
+  type DebugOrder,
+  type WatchedRange,
+} from '../../debug-protocol.ts';
 import type { Thread } from '../world/thread.ts';
-import type { ThreadEvent, Wanted } from './stepper.ts';
+import type { ThreadEvent, WantedEvents } from './stepper.ts';
 import { compareStretches, keyOf, type MoveKind, type Trail } from './trail.ts';
 
 /** A thread that hits a breakpoint this often in a row with the same registers waits in a loop. */
 const MAX_REPEATS = 200;
 
 export class Journey {
-  readonly hits: Hit[] = [];
+  readonly hits: TrapHit[] = [];
   /** The instructions of the last move, if they are counted. */
   instructions = 0;
-  readonly #order: Order & { readonly kind: 'go to' };
+  readonly #order: DebugOrder & { readonly kind: 'go to' };
   readonly #trail: Trail;
   #moves: readonly Move[];
   #breakpoints = new Set<number>();
-  #wanted: Wanted | undefined;
+  #wantedEvents: WantedEvents | undefined;
   #isLastStretch = false;
   readonly #repeats = new Map<number, { readonly registers: string; readonly count: number }>();
 
-  constructor(order: Order & { readonly kind: 'go to' }, trail: Trail) {
+  constructor(order: DebugOrder & { readonly kind: 'go to' }, trail: Trail) {
     this.#order = order;
     this.#trail = trail;
     this.#moves = order.position.moves;
@@ -33,11 +39,11 @@ export class Journey {
     return compareStretches(this.#trail.stretch, this.#order.position) > 0;
   }
 
-  get wanted(): Wanted {
+  get wanted(): WantedEvents {
     const [move] = this.#isLastStretch ? this.#moves : [];
     const { traps, counts = false } = this.#order;
     const watches = [...(move?.kind === 'watch' ? [move.watch] : []), ...(traps?.watches ?? [])];
-    return (this.#wanted ??= {
+    return (this.#wantedEvents ??= {
       breakpoints: new Set([...this.#breakpoints, ...(move?.kind === 'address' ? [move.address] : [])]),
       watches: [...new Map(watches.map((watch) => [keyOf({ kind: 'watch', watch }), watch])).values()],
       isStepping: move?.kind === 'instruction' || (move !== undefined && counts && this.#moves.length === 1),
@@ -48,9 +54,10 @@ export class Journey {
   beginStretch(address: number): void {
     this.#isLastStretch = compareStretches(this.#trail.stretch, this.#order.position) === 0;
     this.#breakpoints = new Set(this.#order.traps?.breakpoints);
-    this.#wanted = undefined;
+    this.#wantedEvents = undefined;
     this.#repeats.clear();
-    if (!this.hasArrived && this.#breakpoints.has(address)) this.#list({ position: this.#trail.position });
+    if (!this.hasArrived && this.#breakpoints.has(address))
+      this.#recordHit({ position: this.#trail.position });
   }
 
   /** `events` are the ways to name what has happened, best first. The trail has counted them. */
@@ -67,21 +74,21 @@ export class Journey {
     const watch = watches.find((each) => this.#isListed(each));
     // A write at the destination itself lies before it.
     if (watch !== undefined || (!isLast && this.#breakpoints.has(address ?? -1)))
-      this.#list({ position: trail.positionOf(events[0]!), watch });
+      this.#recordHit({ position: trail.positionOf(events[0]!), watch });
     if (this.#breakpoints.has(address ?? -1)) this.#leaveIfSpinning(thread, address!);
     if (!isMoveOver) return;
     trail.endMove(move);
     this.#moves = this.#moves.slice(1);
-    this.#wanted = undefined;
+    this.#wantedEvents = undefined;
   }
 
-  #isListed({ address, length }: Watch): boolean {
+  #isListed({ address, length }: WatchedRange): boolean {
     return (
       this.#order.traps?.watches.some((each) => each.address === address && each.length === length) === true
     );
   }
 
-  #list(hit: Hit): void {
+  #recordHit(hit: TrapHit): void {
     if (this.hits.push(hit) === 2 * MAX_HITS) this.hits.splice(0, MAX_HITS);
   }
 
@@ -92,6 +99,6 @@ export class Journey {
     this.#repeats.set(address, { registers, count });
     if (count < MAX_REPEATS) return;
     this.#breakpoints.delete(address);
-    this.#wanted = undefined;
+    this.#wantedEvents = undefined;
   }
 }

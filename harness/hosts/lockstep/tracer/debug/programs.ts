@@ -13,7 +13,7 @@ export class Programs {
   readonly #target: Target;
   readonly #threads: Threads;
   readonly #executables = new WeakMap<Process, string>();
-  readonly #seen = new Map<string, Omit<ProgramSeen, 'isDebugged'>>();
+  readonly #seenPrograms = new Map<string, Omit<ProgramSeen, 'isDebugged'>>();
 
   constructor(target: Target, threads: Threads) {
     this.#target = target;
@@ -22,7 +22,7 @@ export class Programs {
   }
 
   get seen(): readonly ProgramSeen[] {
-    return [...this.#seen.values()].map((each) => ({
+    return [...this.#seenPrograms.values()].map((each) => ({
       ...each,
       isDebugged: each.executable === this.executable,
     }));
@@ -40,7 +40,7 @@ export class Programs {
   note({ process }: Thread, last: Position): void {
     if (!this.#isOfNode(process)) return;
     const executable = this.#executableOf(process);
-    this.#seen.set(executable, { executable, last, stretches: this.#stretchesOf(executable) + 1 });
+    this.#seenPrograms.set(executable, { executable, last, stretches: this.#stretchesOf(executable) + 1 });
     const { program } = this.#target;
     if (this.executable === undefined && program !== undefined && isNamed(process, executable, program))
       this.executable = executable;
@@ -62,7 +62,7 @@ export class Programs {
   }
 
   #stretchesOf(executable: string): number {
-    return this.#seen.get(executable)?.stretches ?? 0;
+    return this.#seenPrograms.get(executable)?.stretches ?? 0;
   }
 
   #isOfNode({ group }: Process): boolean {

@@ -1,6 +1,6 @@
 /** Answers a debugger's questions about stopped threads. Nothing here changes them. */
 import { closeSync, fstatSync, readFileSync, readSync } from 'node:fs';
-import type { Queries, Stretch } from '../../debug-protocol.ts';
+import type { DebugQueries, Stretch } from '../../debug-protocol.ts';
 import { syscallName } from '../../syscall-names.ts';
 import { isCode, mappingsOf, openInRoot } from '../kernel/maps.ts';
 import { floatRegisters, generalRegisters, signalInfo } from '../kernel/registers.ts';
@@ -16,7 +16,7 @@ export function queriesOf(
   { threads, breakpoints }: World,
   programs: Programs,
   previousOf: (thread: Thread) => Stretch | undefined,
-): Queries {
+): DebugQueries {
   const ifAlive =
     <Args extends unknown[], Answer>(query: (thread: Thread, ...args: Args) => Answer | undefined) =>
     (tid: number, ...args: Args): Answer | null => {
@@ -52,7 +52,12 @@ export function queriesOf(
   };
 }
 
-function readFile(tid: number, path: string, offset: number, length: number): ReturnType<Queries['file']> {
+function readFile(
+  tid: number,
+  path: string,
+  offset: number,
+  length: number,
+): ReturnType<DebugQueries['file']> {
   const own = OWN_FILE.exec(path)?.[1];
   if (own !== undefined) {
     const bytes = readFileSync(`/proc/${tid}/${own}`);

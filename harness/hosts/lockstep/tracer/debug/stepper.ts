@@ -2,7 +2,7 @@
  * Runs a thread with a debugger's breakpoints. They are in memory only while that thread runs, so neither the other
  * processes nor the probes see them.
  */
-import type { Watch } from '../../debug-protocol.ts';
+import type { WatchedRange } from '../../debug-protocol.ts';
 import { signals } from '../kernel/libc.ts';
 import { mappingsOf, type Mapping } from '../kernel/maps.ts';
 import { Memory } from '../kernel/memory.ts';
@@ -17,12 +17,12 @@ const INT3 = Uint8Array.of(0xcc);
 /** Values of `si_code`: after a step over a system call, a step, a watchpoint, and a step into a signal handler. */
 const DEBUG_TRAPS = [1, 2, 4, 5];
 const [R11, TRAP_FLAG] = [6, 0x100];
-const CREATIONS: readonly number[] = [EVENT.fork, EVENT.vfork, EVENT.clone];
+const CLONE_EVENTS: readonly number[] = [EVENT.fork, EVENT.vfork, EVENT.clone];
 
 /** The events that are of interest until the next one has occurred. */
-export interface Wanted {
+export interface WantedEvents {
   readonly breakpoints: ReadonlySet<number>;
-  readonly watches: readonly Watch[];
+  readonly watches: readonly WatchedRange[];
   readonly isStepping: boolean;
 }
 
@@ -31,11 +31,11 @@ export interface ThreadEvent {
   readonly address: number | undefined;
   /** Whether this is the next instruction of a thread that is being stepped. */
   readonly isInstruction: boolean;
-  readonly watches: readonly Watch[];
+  readonly watches: readonly WatchedRange[];
 }
 
 export interface StepperOwner {
-  wanted(thread: Thread): Wanted;
+  wanted(thread: Thread): WantedEvents;
   onEvent(thread: Thread, event: ThreadEvent): void;
 }
 
@@ -46,7 +46,7 @@ export class Stepper {
   readonly #watchpoints = new Watchpoints();
   readonly #code = new WeakMap<Process, readonly Mapping[]>();
   /** The instruction that the thread stands at, if its arrival there has been reported. */
-  #reported: number | undefined;
+  #reportedAddress: number | undefined;
   /** Whether the thread may still be in a system call, so that a step only returns from it. */
   #isReturning = false;
   /** Whether the thread has hit a probe's breakpoint. It arrives there only after the probe has held it, if it does. */
@@ -64,28 +64,29 @@ export class Stepper {
 
   /** Call when the thread has stopped for a reason of the owner's. Returns its address. */
   standStill(thread: Thread): number {
-    return (this.#reported = instructionOf(thread));
+    return (this.#reportedAddress = instructionOf(thread));
   }
 
   beforeResume(thread: Thread): void {
-    if (this.#isAtProbe && instructionOf(thread) !== this.#reported) this.#arrive(thread, false, []);
+    if (this.#isAtProbe && instructionOf(thread) !== this.#reportedAddress)
+      this.#handleArrival(thread, false, []);
     this.#isAtProbe = false;
     this.#watchpoints.arm(thread, this.#owner.wanted(thread).watches);
   }
 
   resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: OnBusy): number {
     // The tracer has emulated an instruction, or has run one for a probe.
-    if (instructionOf(thread) !== this.#reported) {
+    if (instructionOf(thread) !== this.#reportedAddress) {
       const [{ isStepping }, hits] = [this.#owner.wanted(thread), this.#watchpoints.takeHits(thread)];
-      this.#reported = undefined;
-      if (isStepping || hits.length > 0) this.#arrive(thread, isStepping, hits);
+      this.#reportedAddress = undefined;
+      if (isStepping || hits.length > 0) this.#handleArrival(thread, isStepping, hits);
     }
     for (let pending = signal; ; pending = 0) {
       const { breakpoints, watches, isStepping } = this.#owner.wanted(thread);
       this.#watchpoints.arm(thread, watches);
       const status =
-        isStepping || breakpoints.has(this.#reported ?? -1)
-          ? this.#step(thread, pending, mayEnd, isStepping)
+        isStepping || breakpoints.has(this.#reportedAddress ?? -1)
+          ? this.#stepOnce(thread, pending, mayEnd, isStepping)
           : this.#run(thread, breakpoints, () => thread.resume(pending, mayEnd, onBusy));
       if (status === undefined) continue;
       this.#isAtProbe = isTrap(status) && thread.hasTrapped();
@@ -97,17 +98,17 @@ export class Stepper {
   }
 
   /** Returns undefined if the stop was the debugger's. */
-  #step(thread: Thread, signal: number, mayEnd: boolean, isStepping: boolean): number | undefined {
+  #stepOnce(thread: Thread, signal: number, mayEnd: boolean, isStepping: boolean): number | undefined {
     const status = thread.resume(signal, mayEnd, undefined, 'singleStep');
-    const hasEntered = stopEvent(status) === EVENT.seccomp || CREATIONS.includes(stopEvent(status));
+    const hasEntered = stopEvent(status) === EVENT.seccomp || CLONE_EVENTS.includes(stopEvent(status));
     if (!hasEntered && !isDebugTrap(thread, status)) return status;
     hideTrapFlag(thread);
     if (hasEntered && isStepping)
       this.#owner.onEvent(thread, { address: undefined, isInstruction: true, watches: [] });
     if (hasEntered) return status;
-    const hasReturned = this.#isReturning && instructionOf(thread) === this.#reported;
+    const hasReturned = this.#isReturning && instructionOf(thread) === this.#reportedAddress;
     this.#isReturning = false;
-    if (!hasReturned) this.#arrive(thread, isStepping, this.#watchpoints.takeHits(thread), true);
+    if (!hasReturned) this.#handleArrival(thread, isStepping, this.#watchpoints.takeHits(thread), true);
     return undefined;
   }
 
@@ -119,7 +120,7 @@ export class Stepper {
     );
     const restore = (to: Memory): void => originals.forEach((byte, address) => to.write(address, byte));
     for (const address of originals.keys()) memory.write(address, INT3);
-    [this.#reported, this.#isReturning] = [undefined, false];
+    [this.#reportedAddress, this.#isReturning] = [undefined, false];
     let status: number;
     try {
       status = resume();
@@ -127,7 +128,7 @@ export class Stepper {
       // After `exec`, this descriptor still refers to the old program.
       restore(memory);
     }
-    if (CREATIONS.includes(stopEvent(status))) {
+    if (CLONE_EVENTS.includes(stopEvent(status))) {
       const child = new Memory(thread.newThread());
       restore(child);
       child.close();
@@ -137,21 +138,26 @@ export class Stepper {
       const address = instructionOf(thread) - 1;
       if ((originals.get(address)?.[0] ?? INT3[0]) === INT3[0]) return status;
       pokeUser(thread.tid, REGISTER.rip, address);
-      this.#arrive(thread, false, []);
+      this.#handleArrival(thread, false, []);
       return undefined;
     }
     const hits = this.#watchpoints.takeHits(thread);
     if (hits.length === 0) return status;
-    this.#arrive(thread, false, hits, true);
+    this.#handleArrival(thread, false, hits, true);
     return undefined;
   }
 
   /** With `defers`, the arrival at a probe's breakpoint is left for later, as it is if the thread runs into it. */
-  #arrive(thread: Thread, isInstruction: boolean, watches: readonly Watch[], defers = false): void {
+  #handleArrival(
+    thread: Thread,
+    isInstruction: boolean,
+    watches: readonly WatchedRange[],
+    defers = false,
+  ): void {
     const address = instructionOf(thread);
     const isDeferred = defers && !isInstruction && thread.memory.read(address, 1)[0] === INT3[0];
-    this.#reported = isDeferred ? undefined : address;
-    this.#owner.onEvent(thread, { address: this.#reported, isInstruction, watches });
+    this.#reportedAddress = isDeferred ? undefined : address;
+    this.#owner.onEvent(thread, { address: this.#reportedAddress, isInstruction, watches });
   }
 
   /** A library may not be loaded yet, and its place may hold data. */

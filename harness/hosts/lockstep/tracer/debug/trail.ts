@@ -1,11 +1,11 @@
 /** Keeps the `Position` of the running thread. */
-import type { Move, Position, Stretch, Watch } from '../../debug-protocol.ts';
+import type { Move, Position, Stretch, WatchedRange } from '../../debug-protocol.ts';
 
 /** A move without its count. */
 export type MoveKind =
   | { readonly kind: 'instruction' | 'signal' }
   | { readonly kind: 'address'; readonly address: number }
-  | { readonly kind: 'watch'; readonly watch: Watch };
+  | { readonly kind: 'watch'; readonly watch: WatchedRange };
 
 export function keyOf(move: MoveKind): string {
   if (move.kind === 'address') return String(move.address);

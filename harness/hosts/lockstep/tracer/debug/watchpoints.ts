@@ -1,24 +1,24 @@
 /** Watches memory with the processor's debug registers. They see what a thread's instructions access, but not the kernel. */
-import type { Watch } from '../../debug-protocol.ts';
+import type { WatchedRange } from '../../debug-protocol.ts';
 import { peekUser, pokeUser } from '../kernel/registers.ts';
 import type { Thread } from '../world/thread.ts';
 
 /** Indices in `struct user`. */
 const [FIRST_ADDRESS, STATUS, CONTROL] = [106, 112, 113];
-const SLOTS = 4;
+const DEBUG_REGISTERS = 4;
 const LENGTH_BITS: Readonly<Record<number, number>> = { 1: 0, 2: 1, 4: 3, 8: 2 };
-const NONE: readonly Watch[] = [];
+const NO_WATCHES: readonly WatchedRange[] = [];
 
 export class Watchpoints {
-  readonly #armed = new WeakMap<Thread, readonly Watch[]>();
+  readonly #armedWatches = new WeakMap<Thread, readonly WatchedRange[]>();
 
-  arm(thread: Thread, wanted: readonly Watch[]): void {
-    const armed = this.#armed.get(thread) ?? NONE;
+  arm(thread: Thread, wanted: readonly WatchedRange[]): void {
+    const armed = this.#armedWatches.get(thread) ?? NO_WATCHES;
     if (armed === wanted || armed.length + wanted.length === 0) return;
-    this.#armed.set(thread, wanted);
+    this.#armedWatches.set(thread, wanted);
     let control = 0;
     pokeUser(thread.tid, CONTROL, 0);
-    wanted.slice(0, SLOTS).forEach(({ address, length, includesReads }, slot) => {
+    wanted.slice(0, DEBUG_REGISTERS).forEach(({ address, length, includesReads }, slot) => {
       pokeUser(thread.tid, FIRST_ADDRESS + slot, address);
       control |=
         (1 << (2 * slot)) | (((LENGTH_BITS[length]! << 2) | (includesReads ? 3 : 1)) << (16 + 4 * slot));
@@ -28,16 +28,16 @@ export class Watchpoints {
   }
 
   /** Returns the watches that the thread's last instruction has hit, once. */
-  takeHits(thread: Thread): readonly Watch[] {
-    const armed = this.#armed.get(thread) ?? NONE;
-    if (armed.length === 0) return NONE;
+  takeHits(thread: Thread): readonly WatchedRange[] {
+    const armed = this.#armedWatches.get(thread) ?? NO_WATCHES;
+    if (armed.length === 0) return NO_WATCHES;
     const status = peekUser(thread.tid, STATUS);
     pokeUser(thread.tid, STATUS, 0);
-    return armed.filter((_, slot) => slot < SLOTS && (status & (1 << slot)) !== 0);
+    return armed.filter((_, slot) => slot < DEBUG_REGISTERS && (status & (1 << slot)) !== 0);
   }
 
   /** The kernel clears the registers in `exec`. */
   afterExec(thread: Thread): void {
-    this.#armed.delete(thread);
+    this.#armedWatches.delete(thread);
   }
 }

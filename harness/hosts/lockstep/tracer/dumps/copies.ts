@@ -9,7 +9,7 @@ export function copyIfTransient(tid: number, paths: readonly string[], folder: s
   try {
     if (!files.some(({ path, fd }) => isTransient(path, fd))) return false;
     mkdirSync(folder, { recursive: true });
-    for (const { path, fd } of files) copy(fd, folder, basename(path));
+    for (const { path, fd } of files) copyOpenFile(fd, folder, basename(path));
     return true;
   } finally {
     for (const { fd } of files) closeSync(fd);
@@ -21,7 +21,7 @@ function isTransient(path: string, fd: number): boolean {
   return outside?.dev !== inside.dev || outside.ino !== inside.ino || inside.dev === statSync('/tmp').dev;
 }
 
-function copy(fd: number, folder: string, name: string): void {
+function copyOpenFile(fd: number, folder: string, name: string): void {
   if (existsSync(join(folder, name))) return;
   copyFileSync(`/proc/self/fd/${fd}`, join(folder, name));
   // A program asks for `libz.so.1`, and maps `libz.so.1.2.13`.

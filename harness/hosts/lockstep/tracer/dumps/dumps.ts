@@ -26,7 +26,7 @@ const MAX_CRASHES = 4;
 /** The most processes that are dumped for one deadlock or stall. */
 const MAX_DUMPED_PROCESSES = 8;
 
-type Reason = Pick<Dump, 'cause' | 'event'> & CoreCause;
+type DumpReason = Pick<Dump, 'cause' | 'event'> & CoreCause;
 
 export class Dumps implements Observer {
   readonly #world: World;
@@ -34,7 +34,7 @@ export class Dumps implements Observer {
   readonly #isForNodes: boolean;
   readonly #dumps: Dump[] = [];
   readonly #servers = new WeakSet<Process>();
-  readonly #reported = new WeakSet<Process>();
+  readonly #reportedProcesses = new WeakSet<Process>();
   /** The thread that last handled a crash signal. A handler often sends the signal again, to the whole process. */
   readonly #handlers = new WeakMap<Process, Thread>();
   #crashes = 0;
@@ -67,11 +67,11 @@ export class Dumps implements Observer {
     if (((caught | ignored) & signalBit(signal)) !== 0n) return void this.#handlers.set(process, thread);
     const handler = this.#handlers.get(process);
     const isSentAgain = handler?.hasEnded === false && /kill/.test(syscallName(handler.syscall));
-    this.#crash(isSentAgain ? handler : thread, `received ${signalName(signal)}`, { signal });
+    this.#dumpCrash(isSentAgain ? handler : thread, `received ${signalName(signal)}`, { signal });
   }
 
   onStall(thread: Thread, isSpinning: boolean): void {
-    const reason: Reason = isSpinning
+    const reason: DumpReason = isSpinning
       ? { cause: 'spin', event: 'was spinning' }
       : { cause: 'stall', event: 'was blocked in the kernel' };
     this.#takeDump(thread.process, reason, thread);
@@ -89,11 +89,11 @@ export class Dumps implements Observer {
   }
 
   #reportedCrash(thread: Thread, event: string, cause: CoreCause = {}): void {
-    if (!this.#reported.has(thread.process)) this.#crash(thread, event, cause);
-    this.#reported.add(thread.process);
+    if (!this.#reportedProcesses.has(thread.process)) this.#dumpCrash(thread, event, cause);
+    this.#reportedProcesses.add(thread.process);
   }
 
-  #crash(thread: Thread, event: string, cause: CoreCause): void {
+  #dumpCrash(thread: Thread, event: string, cause: CoreCause): void {
     const { process } = thread;
     if (this.#isTested(process) && (process === this.#world.root || this.#crashes++ < MAX_CRASHES))
       this.#takeDump(process, { cause: 'crash', event, ...cause }, thread);
@@ -104,7 +104,7 @@ export class Dumps implements Observer {
   }
 
   /** Takes the first process of each node, then the second, and so on. */
-  #takeAll(reason: Reason): void {
+  #takeAll(reason: DumpReason): void {
     const all = [...this.#world.threads.processes.values()].filter((process) => this.#isTested(process));
     const own = all.filter(({ memory }) => !isLauncher(executableOf(memory.tid)));
     const processes = own.length > 0 ? own : all;
@@ -116,7 +116,7 @@ export class Dumps implements Observer {
       this.#takeDump(process, reason);
   }
 
-  #takeDump(process: Process, reason: Reason, culprit?: Thread): void {
+  #takeDump(process: Process, reason: DumpReason, culprit?: Thread): void {
     try {
       this.#dumps.push(this.#dumpOf(process, reason, culprit));
     } catch (error) {
@@ -125,7 +125,7 @@ export class Dumps implements Observer {
     }
   }
 
-  #dumpOf(process: Process, reason: Reason, culprit: Thread | undefined): Dump {
+  #dumpOf(process: Process, reason: DumpReason, culprit: Thread | undefined): Dump {
     const { pid, memory, group } = process;
     const threads = [...process.threads].sort(
       (one, other) => Number(other === culprit) - Number(one === culprit),

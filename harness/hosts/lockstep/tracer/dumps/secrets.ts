@@ -8,7 +8,7 @@ const URL_WITH_PASSWORD = /:\/\/[^/\s]*:[^/\s]*@/;
 const MIN_LENGTH = 6;
 /** The field of `stat` with the address of the environment. */
 const ENVIRONMENT_START = 47;
-const MASK = '*';
+const MASK_CHARACTER = '*';
 
 /**
  * Returns a function that masks a copy of the process's memory from `address` on: all values in the environment, and
@@ -29,8 +29,10 @@ export function maskerOf(tid: number): (bytes: Buffer, address: number) => void 
     .map(({ value }) => Buffer.from(value, 'latin1'));
   return (bytes, address) => {
     const within = (at: number): number => Math.min(Math.max(0, at - address), bytes.length);
-    for (const { value, from } of variables) bytes.fill(MASK, within(from), within(from + value.length));
+    for (const { value, from } of variables)
+      bytes.fill(MASK_CHARACTER, within(from), within(from + value.length));
     for (const secret of secrets)
-      for (let at = 0; (at = bytes.indexOf(secret, at)) >= 0;) bytes.fill(MASK, at, (at += secret.length));
+      for (let at = 0; (at = bytes.indexOf(secret, at)) >= 0;)
+        bytes.fill(MASK_CHARACTER, at, (at += secret.length));
   };
 }

@@ -2,7 +2,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { Mapping } from '../kernel/maps.ts';
 
-export const PAGE = 4096;
+export const PAGE_BYTES = 4096;
 /** Bits in the last byte of an entry of `pagemap`. */
 const [PRESENT, SWAPPED, OF_FILE] = [0x80, 0x40, 0x20];
 /** Larger mappings are reserved address space, such as the shadow memory of a sanitizer. */
@@ -11,7 +11,7 @@ const MAX_MAPPING = 64 * 2 ** 30;
 const MAX_CORE = 2 ** 30;
 /** Touched pages that are at most this many pages apart share a segment. */
 const MAX_PAGE_GAP = 16;
-const ENTRIES = 65_536;
+const PAGEMAP_ENTRIES = 65_536;
 
 export interface Segment {
   readonly start: number;
@@ -74,17 +74,23 @@ function runsIn(
   maxGap: number,
 ): { from: number; to: number }[] {
   const runs: { from: number; to: number }[] = [];
-  const pages = (end - start) / PAGE;
-  const entries = Buffer.allocUnsafe(Math.min(pages, ENTRIES) * 8);
-  for (let first = 0; first < pages; first += ENTRIES) {
+  const pages = (end - start) / PAGE_BYTES;
+  const entries = Buffer.allocUnsafe(Math.min(pages, PAGEMAP_ENTRIES) * 8);
+  for (let first = 0; first < pages; first += PAGEMAP_ENTRIES) {
     const count =
-      readSync(pagemap, entries, 0, Math.min(ENTRIES, pages - first) * 8, (start / PAGE + first) * 8) / 8;
+      readSync(
+        pagemap,
+        entries,
+        0,
+        Math.min(PAGEMAP_ENTRIES, pages - first) * 8,
+        (start / PAGE_BYTES + first) * 8,
+      ) / 8;
     for (let index = 0; index < count; index++) {
       if (!isWanted(entries[index * 8 + 7]!, first + index)) continue;
-      const address = start + (first + index) * PAGE;
+      const address = start + (first + index) * PAGE_BYTES;
       const last = runs.at(-1);
-      if (last !== undefined && address - last.to <= maxGap * PAGE) last.to = address + PAGE;
-      else runs.push({ from: address, to: address + PAGE });
+      if (last !== undefined && address - last.to <= maxGap * PAGE_BYTES) last.to = address + PAGE_BYTES;
+      else runs.push({ from: address, to: address + PAGE_BYTES });
     }
   }
   return runs;

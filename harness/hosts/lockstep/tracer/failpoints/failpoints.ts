@@ -6,10 +6,10 @@ import { noFunctionText } from '../../binaries/similar-names.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { Breakpoints } from '../breakpoints/breakpoints.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
-import type { Hit, Probe } from '../breakpoints/probe.ts';
+import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
 import type { Group, Process, Thread } from '../world/thread.ts';
 
-interface Watch {
+interface FailpointWatch {
   readonly group: Group;
   readonly name: string;
   /** How many more calls it takes to reach the moment. */
@@ -21,7 +21,7 @@ interface Watch {
 
 export class Failpoints implements Probe {
   readonly #breakpoints: Breakpoints;
-  readonly #watches = new Map<number, Watch>();
+  readonly #watches = new Map<number, FailpointWatch>();
   /** Increases when a watch begins. */
   #version = 0;
   /** The versions of each space and of the watches for which its breakpoints were set. */
@@ -79,7 +79,7 @@ export class Failpoints implements Probe {
       file.set(memory, owner, new Set(names.flatMap((name) => this.#entriesOf(file, name))));
   }
 
-  onHit(thread: Thread, { file, site }: Hit): boolean {
+  onHit(thread: Thread, { file, site }: BreakpointHit): boolean {
     const watches = this.#watchesOf(thread.process.group).filter(({ name }) =>
       this.#entriesOf(file, name).includes(site),
     );
@@ -92,7 +92,7 @@ export class Failpoints implements Probe {
     return watches.some(({ left }) => left > 0);
   }
 
-  #watchesOf(group: Group): Watch[] {
+  #watchesOf(group: Group): FailpointWatch[] {
     return [...this.#watches.values()].filter((watch) => watch.group === group && watch.left > 0);
   }
 
@@ -118,11 +118,11 @@ export class Failpoints implements Probe {
 }
 
 /** Matching takes long in a large binary, and each new process and each new watch asks again. */
-const matches = new WeakMap<readonly FunctionRange[], Map<string, readonly FunctionRange[]>>();
+const matchCache = new WeakMap<readonly FunctionRange[], Map<string, readonly FunctionRange[]>>();
 
 function functionsMatching(functions: readonly FunctionRange[], name: string): readonly FunctionRange[] {
-  const known = matches.get(functions) ?? new Map<string, readonly FunctionRange[]>();
-  matches.set(functions, known);
+  const known = matchCache.get(functions) ?? new Map<string, readonly FunctionRange[]>();
+  matchCache.set(functions, known);
   if (!known.has(name)) {
     const isMatch = functionMatcher(name);
     known.set(

@@ -7,10 +7,10 @@ import type { Group, Thread } from '../world/thread.ts';
 import { FrequentSites } from './frequent-sites.ts';
 import {
   drawDuration,
-  fraction,
+  randomFraction,
   logScale,
   policyText,
-  shareOf,
+  armedShare,
   withinReach,
   type HoldPolicy,
 } from './hold-policy.ts';
@@ -144,7 +144,7 @@ class DrawnSites implements ArmedSites {
 
   #draw(): void {
     const [random, count] = [this.#random, this.#candidates.length];
-    const share = Math.min(shareOf(this.#policy, count), MAX_ARMED_SITES / count);
+    const share = Math.min(armedShare(this.#policy, count), MAX_ARMED_SITES / count);
     const runs = this.#policy.patchedPages;
     const covered = runs * RUN_LENGTH;
     if (this.#policy.name !== 'periodic' || count <= covered) return this.#drawFrom(0, count, share);
@@ -159,9 +159,9 @@ class DrawnSites implements ArmedSites {
   #drawFrom(start: number, end: number, share: number): void {
     const [{ firing }, random] = [this.#policy, this.#random];
     const gap = (): number =>
-      share >= 1 ? 0 : Math.floor(Math.log(1 - fraction(random)) / Math.log(1 - share));
+      share >= 1 ? 0 : Math.floor(Math.log(1 - randomFraction(random)) / Math.log(1 - share));
     for (let index = start + gap(); index < end; index += 1 + gap()) {
-      const late = (): number => Math.floor(logScale(1, MAX_SITE_PASSES, fraction(random)));
+      const late = (): number => Math.floor(logScale(1, MAX_SITE_PASSES, randomFraction(random)));
       const first = firing === 'late' ? late() : firing === 'early' ? 1 + random.int(3) : 1;
       this.sites.set(this.#candidates[index]!, { passes: 0, first, duration: undefined });
     }

@@ -26,7 +26,7 @@ export class FrequentSites implements ArmedSites {
   /** The node's steps before the last draw. */
   #steps = -Infinity;
   /** How many draws in a row no thread has passed. */
-  #missed = 0;
+  #missedDraws = 0;
 
   constructor(candidates: Uint32Array, policy: HoldPolicy, random: Random, now: number) {
     [this.#candidates, this.#policy, this.#random] = [candidates, policy, random];
@@ -42,8 +42,8 @@ export class FrequentSites implements ArmedSites {
     if (this.#passes === 0 && now < this.#idleUntil) return;
     if (this.#passes === 0) this.#count = Math.min(MAX_SITES, this.#count * 2);
     else if (this.#passes > MAX_PASSES) this.#count = Math.ceil(this.#count / 2);
-    this.#missed = this.#passes === 0 ? this.#missed + 1 : 0;
-    const isIdle = this.#missed > MAX_MISSED;
+    this.#missedDraws = this.#passes === 0 ? this.#missedDraws + 1 : 0;
+    const isIdle = this.#missedDraws > MAX_MISSED;
     [this.#from, this.#passes, this.#idleUntil] = [due, 0, isIdle ? now + IDLE_PERIOD : 0];
     this.#steps = steps;
     this.version++;

@@ -3,12 +3,12 @@ import { MAX_CONCURRENT_THREADS, type Hold, type ThreadName } from '../../holds/
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND, type Clock } from '../world/clock.ts';
 import type { Thread, Wait } from '../world/thread.ts';
-import { HeldTime, PROGRAM_LIMITS, Timeouts, UNSEEN_TIMEOUT_LIMIT } from './hold-limits.ts';
+import { HeldTime, PROGRAM_LIMITS, ObservedTimeouts, UNSEEN_TIMEOUT_LIMIT } from './hold-limits.ts';
 
 /** A hold that the limits would cut to less than this is left out, in ns. */
 const MIN_HOLD_NS = 5000;
 
-export interface Held extends ThreadName {
+export interface HeldRecord extends ThreadName {
   readonly hold: Hold;
   readonly file: LoadedFile;
   /** In ns. */
@@ -18,7 +18,7 @@ export interface Held extends ThreadName {
 }
 
 /** What one program has used of `PROGRAM_LIMITS`. */
-export class Allowance {
+export class HoldAllowance {
   readonly time = new HeldTime();
   holds = 0;
 
@@ -29,19 +29,19 @@ export class Allowance {
   }
 }
 
-interface Active {
+interface ActiveHold {
   readonly thread: Thread;
   readonly wait: Wait;
-  readonly held: Held;
-  readonly allowance: Allowance | undefined;
+  readonly held: HeldRecord;
+  readonly allowance: HoldAllowance | undefined;
 }
 
 export class HeldThreads {
   readonly #clock: Clock;
   readonly #cpus: number;
   readonly #time = new HeldTime();
-  readonly #timeouts = new Timeouts();
-  #active: Active[] = [];
+  readonly #timeouts = new ObservedTimeouts();
+  #active: ActiveHold[] = [];
 
   constructor(clock: Clock, cpus: number) {
     this.#clock = clock;
@@ -58,7 +58,12 @@ export class HeldThreads {
   }
 
   /** Returns undefined if the limits leave no time. */
-  hold(thread: Thread, hold: Hold, file: LoadedFile, allowance: Allowance | undefined): Held | undefined {
+  hold(
+    thread: Thread,
+    hold: Hold,
+    file: LoadedFile,
+    allowance: HoldAllowance | undefined,
+  ): HeldRecord | undefined {
     const { now } = this.#clock;
     if (allowance?.isSpent(now) === true) return undefined;
     const left = allowance === undefined ? Infinity : PROGRAM_LIMITS.heldTime - allowance.time.before(now);
@@ -93,7 +98,7 @@ export class HeldThreads {
       if (other.hasEnded) held.end = Math.min(held.end, now);
     }
     this.#active = this.#active.filter(({ thread: other, wait }) => other.wait === wait && !other.hasEnded);
-    if (until !== undefined) this.#shorten(this.#latestEnd());
+    if (until !== undefined) this.#shortenHolds(this.#latestEnd());
   }
 
   #latestEnd(): number {
@@ -101,7 +106,7 @@ export class HeldThreads {
     return now + Math.max(0, this.#timeouts.limit(now) - this.#time.before(now));
   }
 
-  #shorten(end: number): void {
+  #shortenHolds(end: number): void {
     for (const { thread, wait, held, allowance } of this.#active) {
       if (held.end <= end) continue;
       held.end = end;

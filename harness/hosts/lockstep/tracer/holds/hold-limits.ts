@@ -35,7 +35,7 @@ export class HeldTime {
 }
 
 /** The timeouts that the threads of one group have started. */
-export class Timeouts {
+export class ObservedTimeouts {
   /** Until each deadline, the group's held time may not exceed `limit`. */
   #running: { readonly deadline: number; readonly limit: number }[] = [];
 

@@ -63,10 +63,10 @@ const NODE_POLICIES = [undefined, 'periodic', 'frequent'] as const;
 const NODE_PAUSE = 9;
 /** In sites. */
 const LEAST_REACH = 256;
-const RESOLUTION = 1 << 20;
+const RANDOM_RESOLUTION = 1 << 20;
 const MICROSECOND = 1000;
 
-export const fraction = (random: Random): number => random.int(RESOLUTION) / RESOLUTION;
+export const randomFraction = (random: Random): number => random.int(RANDOM_RESOLUTION) / RANDOM_RESOLUTION;
 /** Maps a number in [0, 1) to [least, most), so that each order of magnitude is equally likely. */
 export const logScale = (least: number, most: number, at: number): number => least * (most / least) ** at;
 
@@ -82,8 +82,8 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
   const common = {
     name,
     kind: pick(['sync', 'memory'] as const),
-    sparseness: fraction(random),
-    reach: name === 'periodic' || name === 'frequent' ? 1 : Math.min(1, 2 * fraction(random)),
+    sparseness: randomFraction(random),
+    reach: name === 'periodic' || name === 'frequent' ? 1 : Math.min(1, 2 * randomFraction(random)),
     hasSiteDurations: false,
     spared: pick(['none', 'creators', 'creators', 'half'] as const),
     delaysThreads: false,
@@ -147,7 +147,7 @@ export function withinReach({ reach }: HoldPolicy, sites: Uint32Array, isGo: boo
 }
 
 /** Returns which share of a file's `count` sites is armed. */
-export function shareOf({ name, sparseness }: HoldPolicy, count: number): number {
+export function armedShare({ name, sparseness }: HoldPolicy, count: number): number {
   switch (name) {
     case 'counted':
       return Math.min(1, logScale(4096, 16, sparseness) / count);
@@ -164,7 +164,7 @@ export function shareOf({ name, sparseness }: HoldPolicy, count: number): number
 }
 
 export function drawDuration({ shortest, longest }: HoldPolicy, random: Random): number {
-  return Math.round(logScale(shortest, longest, fraction(random)) / MICROSECOND) * MICROSECOND;
+  return Math.round(logScale(shortest, longest, randomFraction(random)) / MICROSECOND) * MICROSECOND;
 }
 
 export function policyText({ name, kind, longest }: HoldPolicy): string {

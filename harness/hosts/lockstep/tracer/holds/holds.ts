@@ -13,8 +13,8 @@ import {
 import { syscallNumber } from '../../syscall-names.ts';
 import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
-import type { Hit, Probe } from '../breakpoints/probe.ts';
-import type { Observer, Step } from '../schedule/observer.ts';
+import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
+import type { Observer, ObservedStep } from '../schedule/observer.ts';
 import { MILLISECOND, type Clock } from '../world/clock.ts';
 import type { Streams } from '../world/streams.ts';
 import type { Group, Thread } from '../world/thread.ts';
@@ -22,7 +22,7 @@ import type { Threads } from '../world/threads.ts';
 import type { Timers } from '../world/timers.ts';
 import { BusyLoops } from './busy-loops.ts';
 import { DrawnHolds } from './drawn-holds.ts';
-import { Allowance, HeldThreads } from './held-threads.ts';
+import { HoldAllowance, HeldThreads } from './held-threads.ts';
 import { HoldLog } from './hold-log.ts';
 import { drawPolicy } from './hold-policy.ts';
 import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
@@ -36,7 +36,7 @@ const HOLDS_PER_SPIN = 100;
 const MAX_DRY_PASSES = 1000;
 
 /** The parts of the world that holds depend on. */
-interface World {
+interface HoldsWorld {
   readonly clock: Clock;
   readonly threads: Threads;
   readonly timers: Timers;
@@ -66,7 +66,7 @@ interface SpaceState {
 }
 
 export class Holds implements Probe, Observer {
-  readonly #world: World;
+  readonly #world: HoldsWorld;
   readonly #isForNodes: boolean;
   readonly #isDry: boolean;
   readonly #scope: Scope;
@@ -75,16 +75,16 @@ export class Holds implements Probe, Observer {
   readonly #groups = new Map<Group, GroupState>();
   readonly #spaces = new WeakMap<AddressSpace, SpaceState>();
   /** By `AddressSpace.program`. Nodes have none, because the pause after each hold limits them. */
-  readonly #allowances = new WeakMap<object, Allowance>();
+  readonly #allowances = new WeakMap<object, HoldAllowance>();
   readonly #compilers = new Set<string>();
   readonly #exitingThreads = new WeakSet<Thread>();
-  #lastAllowance: Allowance | undefined;
+  #lastAllowance: HoldAllowance | undefined;
   readonly #loops: BusyLoops | undefined;
   #hasBreakpoints = false;
   #dryPasses = 0;
 
   constructor(
-    world: World,
+    world: HoldsWorld,
     { list, only, isDry = false, locates = false, slowsLoops = false }: HoldOptions,
     isForNodes: boolean,
   ) {
@@ -129,7 +129,7 @@ export class Holds implements Probe, Observer {
     }
   }
 
-  onHit(thread: Thread, { space, file, site }: Hit): boolean {
+  onHit(thread: Thread, { space, file, site }: BreakpointHit): boolean {
     // In a dry run the breakpoints stay, so that a program that can notice them does so, whatever the timing.
     if (this.#isDry) return ++this.#dryPasses < MAX_DRY_PASSES;
     if (this.#allowanceOf(space)?.isSpent(this.#world.clock.now) === true) return false;
@@ -141,7 +141,7 @@ export class Holds implements Probe, Observer {
       return false;
     }
     armed?.pass(site, (request) =>
-      this.#hold(thread, space, file, file.binary.sites.addresses[site]!, request),
+      this.#tryHold(thread, space, file, file.binary.sites.addresses[site]!, request),
     );
     return armed?.sites.has(site) === true;
   }
@@ -161,10 +161,10 @@ export class Holds implements Probe, Observer {
     const pass = (events.get(key) ?? 0) + 1;
     events.set(key, pass);
     const duration = this.#source.delay(at, executable, group, pass);
-    if (duration !== undefined) this.#hold(thread, space, executable, at, { from: 0, pass, duration });
+    if (duration !== undefined) this.#tryHold(thread, space, executable, at, { from: 0, pass, duration });
   }
 
-  onStep({ thread }: Step): void {
+  onStep({ thread }: ObservedStep): void {
     if (this.#source === undefined) return;
     const state = this.#groupOf(thread.process.group);
     state.steps++;
@@ -195,7 +195,7 @@ export class Holds implements Probe, Observer {
   }
 
   /** Returns whether the request is settled. Otherwise the site may ask again at its next pass. */
-  #hold(
+  #tryHold(
     thread: Thread,
     space: AddressSpace,
     file: LoadedFile,
@@ -251,8 +251,9 @@ export class Holds implements Probe, Observer {
     return state;
   }
 
-  #allowanceOf({ program }: AddressSpace): Allowance | undefined {
-    if (!this.#isForNodes && !this.#allowances.has(program)) this.#allowances.set(program, new Allowance());
+  #allowanceOf({ program }: AddressSpace): HoldAllowance | undefined {
+    if (!this.#isForNodes && !this.#allowances.has(program))
+      this.#allowances.set(program, new HoldAllowance());
     return this.#allowances.get(program);
   }
 

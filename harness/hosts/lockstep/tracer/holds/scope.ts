@@ -6,19 +6,19 @@ import { SITE_FLAGS } from '../../binaries/sites.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { HoldPolicy } from './hold-policy.ts';
 
-const COMPILERS =
+const COMPILER_PATH =
   /\/(?:cc1(?:plus)?|clang(?:\+\+)?(?:-\d+)?|rustc|(?:rust-|ld\.)?lld|ld(?:\.\w+)?|mold)$|\/pkg\/tool\/\w+\/(?:compile|link)$/;
 const BUILD_TOOLS =
   /\/(?:go|cargo(?:-\w+)?|rustup|rustdoc|g?make|ninja|cmake|ctest|ccache|sccache|bazel)$|\/pkg\/tool\/\w+\/\w+$/;
 /** Language runtimes and system libraries. A hold before or after a call into them has nearly the same effect. */
-const RUNTIMES = new RegExp(
+const RUNTIME_LIBRARIES = new RegExp(
   `^(?:ld-[\\w.-]+|lib(?:c|m|dl|rt|pthread|resolv|nss_\\w+|gcc_s|stdc\\+\\+|c\\+\\+(?:abi)?|unwind|[altm]san|ubsan|` +
     `clang_rt[\\w.-]*|std-\\w+|LLVM[\\w.-]*|node|jvm|coreclr|clrjit)(?:-[\\d.]+)?)\\.so|^(?:node(?:js)?|deno|bun)$`,
 );
 
-export const isCompiler = (path: string): boolean => COMPILERS.test(path);
+export const isCompiler = (path: string): boolean => COMPILER_PATH.test(path);
 export const isTool = (path: string): boolean => isCompiler(path) || BUILD_TOOLS.test(path);
-export const isRuntime = (path: string): boolean => RUNTIMES.test(basename(path));
+export const isRuntime = (path: string): boolean => RUNTIME_LIBRARIES.test(basename(path));
 
 export class Scope {
   readonly #matchedPatterns = new Set<string>();

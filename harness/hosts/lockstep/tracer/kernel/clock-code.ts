@@ -112,7 +112,7 @@ const FUNCTIONS = {
 export const CODE = Buffer.from(Object.values(FUNCTIONS).flat().join(''), 'hex');
 
 /** Returns the instructions that redirect each vDSO function, by symbol name. */
-export function jumps(): ReadonlyMap<string, Buffer> {
+export function vdsoJumps(): ReadonlyMap<string, Buffer> {
   let address = SHARED_ADDRESS + CODE_OFFSET;
   return new Map(
     Object.entries(FUNCTIONS).map(([name, instructions]) => {

@@ -1,5 +1,5 @@
 /** Builds the seccomp filter that stops a thread before every system call that the tracer must see. */
-import { syscallNumber, words } from '../../syscall-names.ts';
+import { syscallNumber, splitWords } from '../../syscall-names.ts';
 import { CLONE_UNTRACED, PASSED, CONDITIONAL_STOPS } from '../calls/lists.ts';
 import { errno } from './libc.ts';
 
@@ -10,34 +10,34 @@ const [NUMBER, ARCHITECTURE, ARGUMENTS] = [0, 4, 16];
 const X86_64 = 0xc000003e;
 const [MAP_SHARED, MAP_ANONYMOUS, PROT_EXEC] = [1, 0x20, 4];
 
-type Instruction = readonly [code: number, ifTrue: number, ifFalse: number, value: number];
+type BpfInstruction = readonly [code: number, ifTrue: number, ifFalse: number, value: number];
 
-const load = (offset: number): Instruction => [LOAD, 0, 0, offset];
-const result = (action: number): Instruction => [RETURN, 0, 0, action];
+const loadWord = (offset: number): BpfInstruction => [LOAD, 0, 0, offset];
+const returnAction = (action: number): BpfInstruction => [RETURN, 0, 0, action];
 /** Returns instructions that run `body` for the system call `name`. `body` must end with a return instruction. */
-const ifCall = (name: string, ...body: Instruction[]): Instruction[] => [
+const ifCall = (name: string, ...body: BpfInstruction[]): BpfInstruction[] => [
   [JUMP_IF_EQUAL, 0, body.length, syscallNumber(name)],
   ...body,
 ];
 
 /** Stops a call only if an argument has one of `values`. */
-const ifOneOf = (argument: number, values: readonly number[]): Instruction[] => [
-  load(ARGUMENTS + argument * 8),
-  ...values.flatMap((value): Instruction[] => [[JUMP_IF_EQUAL, 0, 1, value], result(TRACE)]),
-  result(ALLOW),
+const ifOneOf = (argument: number, values: readonly number[]): BpfInstruction[] => [
+  loadWord(ARGUMENTS + argument * 8),
+  ...values.flatMap((value): BpfInstruction[] => [[JUMP_IF_EQUAL, 0, 1, value], returnAction(TRACE)]),
+  returnAction(ALLOW),
 ];
 
 /** Stops a call only if an argument has a bit of `mask`. */
-const ifSet = (argument: number, mask: number): Instruction[] => [
-  load(ARGUMENTS + argument * 8),
+const ifSet = (argument: number, mask: number): BpfInstruction[] => [
+  loadWord(ARGUMENTS + argument * 8),
   [JUMP_IF_SET, 0, 1, mask],
-  result(TRACE),
-  result(ALLOW),
+  returnAction(TRACE),
+  returnAction(ALLOW),
 ];
 
 /** Stops `mmap` for shared memory, and for the code of a library. */
-const SHARED_OR_CODE: readonly Instruction[] = [
-  load(ARGUMENTS + 3 * 8),
+const SHARED_OR_CODE: readonly BpfInstruction[] = [
+  loadWord(ARGUMENTS + 3 * 8),
   [JUMP_IF_SET, 3, 0, MAP_SHARED],
   [JUMP_IF_SET, 3, 0, MAP_ANONYMOUS],
   ...ifSet(2, PROT_EXEC),
@@ -46,29 +46,31 @@ const SHARED_OR_CODE: readonly Instruction[] = [
 /** Returns the filter as an array of `sock_filter`. */
 export function seccompFilter(): Buffer {
   return encode([
-    load(ARCHITECTURE),
+    loadWord(ARCHITECTURE),
     [JUMP_IF_EQUAL, 1, 0, X86_64],
-    result(FAIL | errno.ENOSYS),
-    load(NUMBER),
-    ...words('futex read write nanosleep epoll_pwait').flatMap((name) => ifCall(name, result(TRACE))),
+    returnAction(FAIL | errno.ENOSYS),
+    loadWord(NUMBER),
+    ...splitWords('futex read write nanosleep epoll_pwait').flatMap((name) =>
+      ifCall(name, returnAction(TRACE)),
+    ),
     ...ifCall('mmap', ...SHARED_OR_CODE),
     ...ifCall('clone', ...ifSet(0, CLONE_UNTRACED)),
     ...ifCall('rt_sigaction', ...ifSet(1, 0xffffffff)),
     ...CONDITIONAL_STOPS.flatMap(([name, argument, values]) => ifCall(name, ...ifOneOf(argument, values))),
-    ...words(PASSED).flatMap((name) => ifCall(name, result(ALLOW))),
+    ...splitWords(PASSED).flatMap((name) => ifCall(name, returnAction(ALLOW))),
     // The C library tries this call in every thread, and never depends on it.
-    ...ifCall('rseq', result(FAIL | errno.ENOSYS)),
-    result(TRACE),
+    ...ifCall('rseq', returnAction(FAIL | errno.ENOSYS)),
+    returnAction(TRACE),
   ]);
 }
 
 /** Returns a filter that also stops `pread` on descriptor `fd`. Of all filters, the strictest one applies. */
 export function readFilter(fd: number): Buffer {
-  const calls = words('pread64 preadv').flatMap((name) => ifCall(name, ...ifOneOf(0, [fd])));
-  return encode([load(NUMBER), ...calls, result(ALLOW)]);
+  const calls = splitWords('pread64 preadv').flatMap((name) => ifCall(name, ...ifOneOf(0, [fd])));
+  return encode([loadWord(NUMBER), ...calls, returnAction(ALLOW)]);
 }
 
-function encode(program: readonly Instruction[]): Buffer {
+function encode(program: readonly BpfInstruction[]): Buffer {
   const bytes = Buffer.alloc(program.length * 8);
   program.forEach(([code, ifTrue, ifFalse, value], index) => {
     bytes.writeUInt16LE(code, index * 8);

@@ -8,15 +8,15 @@ export const signals = constants.signals;
 
 type Pointer = NodeJS.TypedArray | null;
 /** `n` is a number, `p` a buffer and `s` a string. */
-type Arguments<Shape extends string> = Shape extends `${infer First}${infer Rest}`
-  ? [First extends 'n' ? number : First extends 's' ? string | null : Pointer, ...Arguments<Rest>]
+type ArgumentTypes<Shape extends string> = Shape extends `${infer First}${infer Rest}`
+  ? [First extends 'n' ? number : First extends 's' ? string | null : Pointer, ...ArgumentTypes<Rest>]
   : [];
 
 const TYPES: Readonly<Record<string, string>> = { n: 'long', p: 'void *', s: 'const char *' };
 // The symbols of the running process, so that both glibc and musl work.
 const libc = koffi.load(null);
 
-function bind<Shape extends string>(name: string, shape: Shape): (...args: Arguments<Shape>) => number {
+function bind<Shape extends string>(name: string, shape: Shape): (...args: ArgumentTypes<Shape>) => number {
   const number = syscallNumber(name);
   const call = libc.func('syscall', 'long', ['long', ...[...shape].map((letter) => TYPES[letter]!)]);
   return (...args) => {
@@ -92,14 +92,14 @@ export function libcFunction(prototype: string): (...args: unknown[]) => number 
 }
 
 /** Returns a view of the tracer's own memory. */
-export function view(address: number, length: number): ArrayBuffer {
+export function memoryView(address: number, length: number): ArrayBuffer {
   return koffi.view(BigInt(address), length);
 }
 
 /** Returns a function that runs machine code in the tracer. The code takes two integers and a pointer. */
 export function machineFunction(code: Buffer): (first: number, second: number, third: Pointer) => void {
-  const address = checked('mmap', sys.mmap(0, code.length, 7, 0x22, -1, 0));
-  code.copy(Buffer.from(view(address, code.length)));
+  const address = throwIfError('mmap', sys.mmap(0, code.length, 7, 0x22, -1, 0));
+  code.copy(Buffer.from(memoryView(address, code.length)));
   const type = koffi.proto('void', ['uint32_t', 'uint32_t', 'void *']);
   return (...args) => void koffi.call(BigInt(address), type, ...args);
 }
@@ -115,7 +115,7 @@ export class CallError extends Error {
 }
 
 /** Returns `result`, or throws if it is an error. */
-export function checked(what: string, result: number): number {
+export function throwIfError(what: string, result: number): number {
   if (result >= 0) return result;
   const name = Object.entries(errno).find(([, number]) => number === -result)?.[0];
   throw new Error(`${what} failed: ${name ?? result}`);

@@ -1,6 +1,6 @@
 /** Reads and writes the memory of a traced process. */
 import { closeSync, openSync } from 'node:fs';
-import { CallError, checked, errno, sys, view } from './libc.ts';
+import { CallError, throwIfError, errno, sys, memoryView } from './libc.ts';
 
 const PAGE = 4096;
 const MAX_PATH = 4096;
@@ -17,8 +17,8 @@ export type Vectors = readonly (readonly [address: number, length: number])[];
 
 /** `process_vm_readv` takes addresses instead of buffers, so bytes pass through a mapping whose address is known. */
 const WINDOW_SIZE = 65_536;
-const WINDOW_ADDRESS = checked('mmap', sys.mmap(0, WINDOW_SIZE, 3, 0x22, -1, 0));
-const window = Buffer.from(view(WINDOW_ADDRESS, WINDOW_SIZE));
+const WINDOW_ADDRESS = throwIfError('mmap', sys.mmap(0, WINDOW_SIZE, 3, 0x22, -1, 0));
+const sharedWindow = Buffer.from(memoryView(WINDOW_ADDRESS, WINDOW_SIZE));
 const [localVector, remoteVector] = [longs(WINDOW_ADDRESS, 0), longs(0, 0)];
 
 /** Reads a signed 64-bit integer. Addresses, sizes and offsets are exact, because they stay below 2^53. */
@@ -39,12 +39,12 @@ export function longs(...values: readonly number[]): Buffer {
 }
 
 /** Returns a duration in ns as a `timespec`, or as a `timeval` if `unit` is 1000. */
-export function timespec(ns: number, unit = 1): Buffer {
+export function encodeTimespec(ns: number, unit = 1): Buffer {
   return longs(Math.min(Math.floor(ns / SECOND), MAX_SECONDS), Math.floor((ns % SECOND) / unit));
 }
 
 /** Returns `values` as consecutive 32-bit integers. */
-export function ints(...values: readonly number[]): Buffer {
+export function encodeInts(...values: readonly number[]): Buffer {
   return Buffer.from(Int32Array.from(values).buffer);
 }
 
@@ -68,7 +68,7 @@ export class Memory {
   /** Returns fewer than `length` bytes if the range is not mapped. */
   read(address: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(Math.min(Math.max(0, length), MAX_TRANSFER));
-    const read = sys.pread(this.#file, bytes, bytes.length, address);
+    const read = sys.pread(this.#memoryFile, bytes, bytes.length, address);
     return read === length ? bytes : bytes.subarray(0, Math.max(0, read));
   }
 
@@ -79,7 +79,7 @@ export class Memory {
   }
 
   write(address: number, bytes: Uint8Array): void {
-    sys.pwrite(this.#file, bytes, bytes.length, address);
+    sys.pwrite(this.#memoryFile, bytes, bytes.length, address);
   }
 
   load(address: number, length: number): Buffer {
@@ -93,8 +93,8 @@ export class Memory {
     const bytes = Buffer.allocUnsafe(Math.min(length, MAX_TRANSFER));
     for (let at = 0; at < bytes.length; at += WINDOW_SIZE) {
       const size = Math.min(WINDOW_SIZE, bytes.length - at);
-      const read = Math.max(0, this.#transfer(sys.readMemory, address + at, size));
-      window.copy(bytes, at, 0, read);
+      const read = Math.max(0, this.#transferBytes(sys.readMemory, address + at, size));
+      sharedWindow.copy(bytes, at, 0, read);
       if (read < size) return bytes.subarray(0, at + read);
     }
     return bytes;
@@ -102,8 +102,8 @@ export class Memory {
 
   store(address: number, bytes: Buffer): void {
     for (let at = 0; at < bytes.length; at += WINDOW_SIZE) {
-      const size = bytes.copy(window, 0, at);
-      if (this.#transfer(sys.writeMemory, address + at, size) < size) throw new CallError(errno.EFAULT);
+      const size = bytes.copy(sharedWindow, 0, at);
+      if (this.#transferBytes(sys.writeMemory, address + at, size) < size) throw new CallError(errno.EFAULT);
     }
   }
 
@@ -154,14 +154,14 @@ export class Memory {
     this.#fd = undefined;
   }
 
-  #transfer(call: typeof sys.readMemory, address: number, length: number): number {
+  #transferBytes(call: typeof sys.readMemory, address: number, length: number): number {
     writeLong(localVector, 8, length);
     writeLong(remoteVector, 0, address);
     writeLong(remoteVector, 8, length);
     return call(this.tid, localVector, 1, remoteVector, 1, 0);
   }
 
-  get #file(): number {
+  get #memoryFile(): number {
     return (this.#fd ??= openSync(`/proc/${this.tid}/mem`, 'r+'));
   }
 }

@@ -5,17 +5,17 @@ import { readLong } from './memory.ts';
 const PTRACE = { peekUser: 3, pokeUser: 6, getRegs: 12, getFpRegs: 14, getSignalInfo: 0x4202 } as const;
 const wordBuffer = Buffer.alloc(8);
 
-function request(kind: number, tid: number, size: number): Buffer | undefined {
+function ptraceRead(kind: number, tid: number, size: number): Buffer | undefined {
   const bytes = Buffer.alloc(size);
   return sys.ptraceData(kind, tid, 0, bytes) < 0 ? undefined : bytes;
 }
 
 /** Returns `user_regs_struct`, or undefined if the thread is not stopped. */
-export const generalRegisters = (tid: number): Buffer | undefined => request(PTRACE.getRegs, tid, 216);
+export const generalRegisters = (tid: number): Buffer | undefined => ptraceRead(PTRACE.getRegs, tid, 216);
 /** Returns `user_fpregs_struct`. */
-export const floatRegisters = (tid: number): Buffer | undefined => request(PTRACE.getFpRegs, tid, 512);
+export const floatRegisters = (tid: number): Buffer | undefined => ptraceRead(PTRACE.getFpRegs, tid, 512);
 /** Returns the `siginfo_t` of the signal that the thread is stopped for. */
-export const signalInfo = (tid: number): Buffer | undefined => request(PTRACE.getSignalInfo, tid, 128);
+export const signalInfo = (tid: number): Buffer | undefined => ptraceRead(PTRACE.getSignalInfo, tid, 128);
 
 /** `index` counts the words of `struct user`, which begins with the general registers. */
 export function peekUser(tid: number, index: number): number {

@@ -1,5 +1,5 @@
 /** Starts a process with `posix_spawn`. Node.js would use `fork`, whose cost grows with the tracer's memory. */
-import { checked, libcFunction, sys } from './libc.ts';
+import { throwIfError, libcFunction, sys } from './libc.ts';
 import { suspendTraps } from './traps.ts';
 
 const F_DUPFD_CLOEXEC = 1030;
@@ -8,7 +8,7 @@ const FLAGS = 0x4 | 0x8 | 0x80;
 /** Larger than the C library's structures. */
 const STRUCT_SIZE = 1024;
 
-const posix = {
+const posixSpawn = {
   spawn: libcFunction('int posix_spawn(void *, const char *, void *, void *, const char **, const char **)'),
   initActions: libcFunction('int posix_spawn_file_actions_init(void *)'),
   addDup2: libcFunction('int posix_spawn_file_actions_adddup2(void *, int, int)'),
@@ -18,10 +18,10 @@ const posix = {
   setDefaults: libcFunction('int posix_spawnattr_setsigdefault(void *, void *)'),
 };
 
-const attributes = Buffer.alloc(STRUCT_SIZE);
-posix.initAttributes(attributes);
-posix.setFlags(attributes, FLAGS);
-posix.setDefaults(attributes, Buffer.alloc(128, 0xff));
+const spawnAttributes = Buffer.alloc(STRUCT_SIZE);
+posixSpawn.initAttributes(spawnAttributes);
+posixSpawn.setFlags(spawnAttributes, FLAGS);
+posixSpawn.setDefaults(spawnAttributes, Buffer.alloc(128, 0xff));
 
 /** Runs `/bin/sh -c script args...`, with `fds` as its descriptors 0, 1, 2 and so on. Returns its process id. */
 export function spawnShell(
@@ -31,17 +31,17 @@ export function spawnShell(
   fds: readonly number[],
 ): number {
   const actions = Buffer.alloc(STRUCT_SIZE);
-  posix.initActions(actions);
+  posixSpawn.initActions(actions);
   // Copies above the targets, so that setting one descriptor cannot replace the source of another.
-  const copies = fds.map((fd) => checked('fcntl', sys.fcntl(fd, F_DUPFD_CLOEXEC, fds.length)));
-  copies.forEach((copy, target) => posix.addDup2(actions, copy, target));
+  const copies = fds.map((fd) => throwIfError('fcntl', sys.fcntl(fd, F_DUPFD_CLOEXEC, fds.length)));
+  copies.forEach((copy, target) => posixSpawn.addDup2(actions, copy, target));
   const pid = new Int32Array(1);
   const argv = ['/bin/sh', '-c', script, 'faultline', ...args, null];
   const variables = [...Object.entries(env).map(([name, value]) => `${name}=${value}`), null];
   suspendTraps();
-  const error = posix.spawn(pid, '/bin/sh', actions, attributes, argv, variables);
-  posix.destroyActions(actions);
+  const error = posixSpawn.spawn(pid, '/bin/sh', actions, spawnAttributes, argv, variables);
+  posixSpawn.destroyActions(actions);
   for (const copy of copies) sys.close(copy);
-  checked('starting /bin/sh', -error);
+  throwIfError('starting /bin/sh', -error);
   return pid[0]!;
 }

@@ -1,6 +1,6 @@
 /** Waits for traced threads to stop, and detects a thread that never does. */
 import { readFileSync } from 'node:fs';
-import { checked, errno, interruptCallsWith, signals, sys } from './libc.ts';
+import { throwIfError, errno, interruptCallsWith, signals, sys } from './libc.ts';
 import { longs, SECOND } from './memory.ts';
 
 const WAIT_ALL = 0x40000000;
@@ -42,7 +42,7 @@ export class Stops {
   /** `limit` is how long a thread may keep its turn, in seconds. */
   constructor(limit: number) {
     this.#limit = limit;
-    checked('setitimer', sys.setitimer(0, longs(0, WATCH_INTERVAL, 0, WATCH_INTERVAL), null));
+    throwIfError('setitimer', sys.setitimer(0, longs(0, WATCH_INTERVAL, 0, WATCH_INTERVAL), null));
   }
 
   /** Stops the watchdog. */
@@ -63,11 +63,11 @@ export class Stops {
       const stopped = sys.wait4(awaited, this.#status, WAIT_ALL, null);
       if (stopped === -errno.ECHILD && awaited !== ANY_CHILD) continue;
       if (stopped === -errno.EINTR) {
-        const status = (watchdog ??= this.#watchdog(tid))() ? onBusy?.() : undefined;
+        const status = (watchdog ??= this.#createWatchdog(tid))() ? onBusy?.() : undefined;
         if (status !== undefined) return status;
         continue;
       }
-      checked('wait4', stopped);
+      throwIfError('wait4', stopped);
       const status = this.#status[0]!;
       // A thread that calls `exec` takes over the id of its process.
       if (stopped === tid || stopEvent(status) === EVENT.exec) return status;
@@ -87,7 +87,7 @@ export class Stops {
    * Returns a periodic check that measures the thread's CPU time and sleep instead of wall time, so that a loaded
    * machine or a slow disk does not end a run. The check returns true each time that the thread's CPU time has doubled.
    */
-  #watchdog(tid: number): () => boolean {
+  #createWatchdog(tid: number): () => boolean {
     const start = activityOf(tid).cpu;
     let [asleep, busy] = [0, FIRST_BUSY_NS];
     return () => {

@@ -47,7 +47,7 @@ export class ThreadEndedError extends Error {
 }
 
 /** Replacement arguments by position. */
-export type Changes = Readonly<Partial<Record<0 | 1 | 2 | 3 | 4 | 5, number>>>;
+export type ArgumentChanges = Readonly<Partial<Record<0 | 1 | 2 | 3 | 4 | 5, number>>>;
 
 export class Tracee {
   tid: number;
@@ -192,7 +192,7 @@ export class Tracee {
    * `finish` or `restart` must follow, and restores the original arguments. Calls after the first one at a stop cost
    * more, and run with all signals blocked.
    */
-  execute(changes?: Changes, syscall = this.syscall): number {
+  execute(changes?: ArgumentChanges, syscall = this.syscall): number {
     if (this.position === 'after') {
       const instruction = this.register(REGISTER.rip) - SYSCALL_LENGTH;
       return this.withoutSignals(() => this.#runAt(instruction, syscall, changes ?? {}));
@@ -205,7 +205,7 @@ export class Tracee {
     }
     this.toSyscallStop();
     this.position = 'after';
-    return this.#result(saved);
+    return this.#takeResult(saved);
   }
 
   /** Runs a system call through the `syscall` instruction at `instruction`. The thread must be stopped after a call. */
@@ -214,7 +214,7 @@ export class Tracee {
   }
 
   /** Makes the thread appear to stand at another call, until the returned function is called. */
-  replaceCall(syscall: number, changes: Changes): () => void {
+  replaceCall(syscall: number, changes: ArgumentChanges): () => void {
     const [registers, original, wasReplaced] = [this.#registers.slice(), this.syscall, this.#isReplaced];
     this.#setArguments(changes);
     [this.syscall, this.#isReplaced] = [syscall, true];
@@ -258,7 +258,7 @@ export class Tracee {
     }
   }
 
-  #runAt(instruction: number, syscall: number, changes: Changes): number {
+  #runAt(instruction: number, syscall: number, changes: ArgumentChanges): number {
     const saved = this.#registers.slice();
     this.#setArguments(changes);
     this.setRegister(REGISTER.rip, instruction);
@@ -266,7 +266,7 @@ export class Tracee {
     this.storeRegisters();
     this.toSyscallStop();
     this.toSyscallStop();
-    const result = this.#result(saved);
+    const result = this.#takeResult(saved);
     this.storeRegisters();
     return result;
   }
@@ -277,11 +277,11 @@ export class Tracee {
     return info[2]!;
   }
 
-  #setArguments(changes: Changes): void {
+  #setArguments(changes: ArgumentChanges): void {
     for (const [index, value] of Object.entries(changes)) this.setRegister(ARGUMENTS[Number(index)]!, value);
   }
 
-  #result(saved: Int32Array): number {
+  #takeResult(saved: Int32Array): number {
     this.loadRegisters();
     const result = this.register(REGISTER.rax);
     this.#registers.set(saved);

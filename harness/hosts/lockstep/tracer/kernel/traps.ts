@@ -6,7 +6,7 @@
  * that the instruction succeeds, and `renewTraps` turns them on again. A child process would inherit the trap but not
  * the handler, so the tracer must call `suspendTraps` before it starts one.
  */
-import { checked, libcFunction, signals, sys, view } from './libc.ts';
+import { throwIfError, libcFunction, signals, sys, memoryView } from './libc.ts';
 import { longs } from './memory.ts';
 
 export const [PR_SET_TSC, PR_TSC_SIGSEGV] = [26, 2];
@@ -34,12 +34,12 @@ const HANDLER_CODE = Buffer.from(
 );
 
 const sigaction = libcFunction('int sigaction(int, void *, void *)');
-const address = checked('mmap', sys.mmap(0, HANDLER_CODE.length, 7, 0x22, -1, 0));
-const code = new Uint8Array(view(address, HANDLER_CODE.length));
-code.set(HANDLER_CODE);
-const firedFlag = code.subarray(-1);
-const action = Buffer.concat([longs(address)], SIGACTION_LAYOUT.size);
-action.writeUInt32LE(SA_RESETHAND, SIGACTION_LAYOUT.flags);
+const handlerAddress = throwIfError('mmap', sys.mmap(0, HANDLER_CODE.length, 7, 0x22, -1, 0));
+const handlerMemory = new Uint8Array(memoryView(handlerAddress, HANDLER_CODE.length));
+handlerMemory.set(HANDLER_CODE);
+const firedFlag = handlerMemory.subarray(-1);
+const signalAction = Buffer.concat([longs(handlerAddress)], SIGACTION_LAYOUT.size);
+signalAction.writeUInt32LE(SA_RESETHAND, SIGACTION_LAYOUT.flags);
 let isActive = false;
 
 export function withTraps<Result>(work: () => Result): Result {
@@ -72,7 +72,7 @@ function setTraps(): void {
   // A garbage collection between these calls reads the clock, which undoes those before it.
   do {
     firedFlag[0] = 0;
-    sigaction(signals.SIGSEGV, action, null);
+    sigaction(signals.SIGSEGV, signalAction, null);
     sys.prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
     sys.archPrctl(ARCH_SET_CPUID, 0);
   } while (firedFlag[0] !== 0);

@@ -15,7 +15,7 @@ export class DeadlineHeap<Item extends HeapElement> {
   }
 
   add(item: Item): void {
-    this.#settle(item, this.#items.length);
+    this.#siftFrom(item, this.#items.length);
   }
 
   /** Does nothing if `item` is not in the heap. */
@@ -24,25 +24,25 @@ export class DeadlineHeap<Item extends HeapElement> {
     if (index < 0) return;
     item.heapIndex = -1;
     const last = this.#items.pop()!;
-    if (last !== item) this.#settle(last, index);
+    if (last !== item) this.#siftFrom(last, index);
   }
 
   /** Stores `item`, starting from the free position `index`. */
-  #settle(item: Item, index: number): void {
+  #siftFrom(item: Item, index: number): void {
     const items = this.#items;
     while (index > 0 && items[(index - 1) >> 1]!.deadline > item.deadline)
-      index = this.#move((index - 1) >> 1, index);
+      index = this.#moveItem((index - 1) >> 1, index);
     for (let child = index * 2 + 1; child < items.length; child = index * 2 + 1) {
       if (child + 1 < items.length && items[child + 1]!.deadline < items[child]!.deadline) child++;
       if (items[child]!.deadline >= item.deadline) break;
-      index = this.#move(child, index);
+      index = this.#moveItem(child, index);
     }
     items[index] = item;
     item.heapIndex = index;
   }
 
   /** Returns the position that became free. */
-  #move(from: number, to: number): number {
+  #moveItem(from: number, to: number): number {
     const item = this.#items[from]!;
     this.#items[to] = item;
     item.heapIndex = to;

@@ -22,7 +22,7 @@ function program(isGo?: () => boolean): (number: number, call: string, until: nu
   };
 }
 
-test('the monitor oversleeps while the other threads only wait for work', () => {
+test("the sleep of Go's sysmon thread is extended while all other threads are idle", () => {
   const park = program(() => true);
   const monitor = park(2, 'nanosleep', SHORT);
   expect(park(1, 'futex', Infinity).deadline).toBe(Infinity);
@@ -31,7 +31,7 @@ test('the monitor oversleeps while the other threads only wait for work', () => 
   expect(park(2, 'futex', SHORT).deadline).toBe(SHORT);
 });
 
-test('the monitor wakes on time twice after another thread has blocked in a system call', () => {
+test("Go's sysmon thread wakes on time twice after another thread has blocked in a system call", () => {
   const park = program(() => true);
   const monitor = park(2, 'nanosleep', SHORT);
   park(1, 'fdatasync', LONG);
@@ -41,7 +41,7 @@ test('the monitor wakes on time twice after another thread has blocked in a syst
 });
 
 test.runIf(process.platform === 'linux')(
-  'the second thread of a program in another language wakes on time',
+  'the sleep of a second thread is not extended in a program that is not written in Go',
   () => {
     expect(program()(2, 'nanosleep', SHORT).deadline).toBe(SHORT);
   },

@@ -4,13 +4,15 @@
  * that is blocked in a system call, so it wakes on time after that has happened.
  */
 import { ElfFile } from '../../binaries/elf.ts';
-import { syscallNumber, words } from '../../syscall-names.ts';
+import { syscallNumber, splitWords } from '../../syscall-names.ts';
 import { MILLISECOND, type Clock } from '../world/clock.ts';
 import type { Process, Thread } from '../world/thread.ts';
 
 const NANOSLEEP = syscallNumber('nanosleep');
 /** The calls in which Go's scheduler waits for work. */
-const IDLE_CALLS = new Set(words('futex epoll_wait epoll_pwait nanosleep sched_yield').map(syscallNumber));
+const IDLE_CALLS = new Set(
+  splitWords('futex epoll_wait epoll_pwait nanosleep sched_yield').map(syscallNumber),
+);
 /** The monitor is the first thread that a Go program creates. */
 const MONITOR_NUMBER = 2;
 /** The longest sleep that the monitor asks for by itself. */
@@ -18,7 +20,7 @@ const LONG_SLEEP = 10 * MILLISECOND;
 /** The monitor takes a processor away at its second look. */
 const PROMPT_SLEEPS = 2;
 
-interface Monitor {
+interface MonitorState {
   readonly thread: Thread;
   /** The deadline that the current sleep would have had. */
   due: number;
@@ -29,7 +31,7 @@ interface Monitor {
 export class GoMonitors {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #isGo: (thread: Thread) => boolean;
-  readonly #monitors = new WeakMap<Process, Monitor>();
+  readonly #monitors = new WeakMap<Process, MonitorState>();
   readonly #examinedThreads = new WeakSet<Thread>();
 
   constructor(clock: Pick<Clock, 'now'>, isGo = runsGo) {
@@ -40,11 +42,11 @@ export class GoMonitors {
   /** Call before a thread is parked until `deadline`. Returns the deadline to use. */
   adjust(thread: Thread, deadline: number): number {
     const call = thread.position === 'before' ? thread.syscall : -1;
-    if (call === NANOSLEEP && thread.number === MONITOR_NUMBER) this.#examine(thread);
+    if (call === NANOSLEEP && thread.number === MONITOR_NUMBER) this.#examineThread(thread);
     const monitor = this.#monitors.get(thread.process);
     if (monitor === undefined) return deadline;
     if (monitor.thread !== thread) {
-      if (!IDLE_CALLS.has(call)) this.#alert(monitor);
+      if (!IDLE_CALLS.has(call)) this.#wakeMonitor(monitor);
       return deadline;
     }
     monitor.due = deadline;
@@ -52,13 +54,13 @@ export class GoMonitors {
     return Math.max(deadline, this.#clock.now + LONG_SLEEP);
   }
 
-  #alert(monitor: Monitor): void {
+  #wakeMonitor(monitor: MonitorState): void {
     const { thread, due } = monitor;
     monitor.promptSleeps = PROMPT_SLEEPS - (thread.wait === undefined ? 0 : 1);
     if (thread.wait !== undefined && thread.deadline > due) thread.park(thread.wait, due);
   }
 
-  #examine(thread: Thread): void {
+  #examineThread(thread: Thread): void {
     if (this.#examinedThreads.has(thread)) return;
     this.#examinedThreads.add(thread);
     if (this.#isGo(thread)) this.#monitors.set(thread.process, { thread, due: 0, promptSleeps: 0 });

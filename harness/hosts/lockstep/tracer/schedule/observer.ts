@@ -7,7 +7,7 @@ export interface Observer {
   /** Called when any thread, the driver's too, has stopped before a system call. Its arguments can be read. */
   onCall?(thread: Thread): void;
   /** Called after each step of a program. `syscall` is the call that began the step, or -1. */
-  onStep?(step: Step): void;
+  onStep?(step: ObservedStep): void;
   /** Called when a thread is stopped before it receives a signal. */
   onSignal?(thread: Thread, signal: number): void;
   /** Called when a thread has not given up its turn, which ends the run. The thread is stopped. */
@@ -16,7 +16,7 @@ export interface Observer {
   onEnd?(end: TracerEnd): void;
 }
 
-export interface Step {
+export interface ObservedStep {
   readonly thread: Thread;
   /** The id of the thread at the start of the step. `exec` can change it. */
   readonly tid: number;

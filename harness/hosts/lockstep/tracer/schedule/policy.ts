@@ -31,7 +31,7 @@ export class RandomWalk implements Policy {
   readonly #streams: Streams;
   readonly #switchOdds: number;
   readonly #monitors: GoMonitors | undefined;
-  #last: Thread | undefined;
+  #lastThread: Thread | undefined;
 
   /** With `monitors`, Go programs take fewer steps. */
   constructor(streams: Streams, monitors?: GoMonitors) {
@@ -41,10 +41,10 @@ export class RandomWalk implements Policy {
   }
 
   choose(ready: readonly Thread[]): Thread {
-    if (ready.length === 1) return (this.#last = ready[0]!);
-    const [last, random] = [this.#last, this.#streams.threads];
+    if (ready.length === 1) return (this.#lastThread = ready[0]!);
+    const [last, random] = [this.#lastThread, this.#streams.threads];
     if (last !== undefined && ready.includes(last) && random.int(this.#switchOdds) > 0) return last;
-    return (this.#last = ready[random.int(ready.length)]!);
+    return (this.#lastThread = ready[random.int(ready.length)]!);
   }
 
   preempts(thread: Thread): boolean {

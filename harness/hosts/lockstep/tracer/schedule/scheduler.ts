@@ -4,7 +4,7 @@ import { syscallName } from '../../syscall-names.ts';
 import { generalRegisters } from '../kernel/registers.ts';
 import { isStop, StalledThreadError } from '../kernel/stops.ts';
 import { signalName } from '../world/signals.ts';
-import { describe, type Thread } from '../world/thread.ts';
+import { describeThread, type Thread } from '../world/thread.ts';
 import { Unsupported, type World } from '../world/world.ts';
 import type { Observer } from './observer.ts';
 import type { Policy } from './policy.ts';
@@ -68,7 +68,7 @@ export class Scheduler implements TurnContext {
       if (next < Infinity) clock.now = Math.min(next, limit);
       else if (world.rootStatus === undefined) return IDLE;
     }
-    return endOf(world.rootStatus);
+    return decodeWaitStatus(world.rootStatus);
   }
 
   #runThread(thread: Thread): TracerEnd | undefined {
@@ -80,8 +80,8 @@ export class Scheduler implements TurnContext {
     try {
       takeTurn(thread, this);
     } catch (error) {
-      const reason = `${describe(thread)} ${reasonOf(error, thread)}`;
-      if (error instanceof StalledThreadError && halt(thread))
+      const reason = `${describeThread(thread)} ${reasonOf(error, thread)}`;
+      if (error instanceof StalledThreadError && stopThread(thread))
         for (const observer of this.observers) observer.onStall?.(thread, error.isSpinning);
       return { kind: 'unsupported', reason };
     }
@@ -97,13 +97,13 @@ export class Scheduler implements TurnContext {
     const { all } = this.world.threads;
     const listed = all
       .slice(0, MAX_LISTED)
-      .map((thread) => `${describe(thread)} in ${syscallName(thread.syscall)}`);
+      .map((thread) => `${describeThread(thread)} in ${syscallName(thread.syscall)}`);
     return [...listed, ...(all.length > MAX_LISTED ? [`${all.length - MAX_LISTED} more`] : [])].join(', ');
   }
 }
 
 /** Stops a thread that may still be running. Returns false if it has ended instead, or does not stop. */
-function halt(thread: Thread): boolean {
+function stopThread(thread: Thread): boolean {
   try {
     return generalRegisters(thread.tid) !== undefined || isStop(thread.interrupt());
   } catch (error) {
@@ -125,7 +125,7 @@ function reasonOf(error: unknown, thread: Thread): string {
     : `is blocked in the kernel, in or after ${call}`;
 }
 
-function endOf(status: number): TracerEnd {
+function decodeWaitStatus(status: number): TracerEnd {
   const number = status & 0x7f;
   if (number === 0) return { kind: 'exited', code: status >> 8 };
   return { kind: 'killed', signal: signalName(number) };

@@ -41,13 +41,13 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
   try {
     if (!world.breakpoints.beforeTurn(thread)) return;
     for (let calls = 0; ; calls++) {
-      if (thread.position !== 'elsewhere' && !serve(thread, context)) return;
+      if (thread.position !== 'elsewhere' && !handlePendingCall(thread, context)) return;
       if (!runToNextCall(thread, context)) return;
       for (const observer of observers) observer.onCall?.(thread);
       if (thread.process.isStopped) return;
       if (thread.isDriver && calls < MAX_DRIVER_CALLS) continue;
-      if (thread.isDriver) return park(thread, { until: world.clock.after(MILLISECOND) }, context);
-      if (isPolling(thread)) return park(thread, { until: world.clock.after(MILLISECOND) }, context);
+      if (thread.isDriver) return parkThread(thread, { until: world.clock.after(MILLISECOND) }, context);
+      if (isPolling(thread)) return parkThread(thread, { until: world.clock.after(MILLISECOND) }, context);
       if (policy.preempts(thread, calls)) return;
     }
   } catch (error) {
@@ -64,7 +64,7 @@ function isPolling(thread: Thread): boolean {
 }
 
 /** Handles the thread's pending system call. Returns false if the thread has to wait. */
-function serve(thread: Thread, context: TurnContext): boolean {
+function handlePendingCall(thread: Thread, context: TurnContext): boolean {
   let outcome: Outcome | undefined;
   try {
     outcome = runHandler(thread, context);
@@ -89,12 +89,12 @@ function runHandler(thread: Thread, context: TurnContext): Outcome | undefined {
   while (next.done !== true && isInterrupted(thread, next.value)) next = task.next('signal');
   if (next.done === true) return next.value;
   thread.task = task;
-  park(thread, next.value, context);
+  parkThread(thread, next.value, context);
   return undefined;
 }
 
 /** Makes the thread wait. A thread that is not stopped at a system call then continues where it was. */
-function park(thread: Thread, wait: Wait, { world, policy }: TurnContext): void {
+function parkThread(thread: Thread, wait: Wait, { world, policy }: TurnContext): void {
   const until = Math.max(wait.until ?? Infinity, world.clock.now);
   thread.park(wait, thread.isDriver ? until : policy.deadline(thread, until));
 }
@@ -112,7 +112,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
   world.tool?.beginStretch(thread);
   for (let signal = 0, counterReads = 0; counterReads < MAX_COUNTER_READS;) {
     clock.show(process.group, world.processors.currentOf(thread));
-    const status = resume(thread, signal, isExiting, world);
+    const status = resumeUntilStop(thread, signal, isExiting, world);
     if (status === undefined) return false;
     if (!isStop(status)) {
       if (leavesProcess) threads.threadEnded(thread);
@@ -123,7 +123,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
       const holdEnd = world.holds?.endOfBusyWait(thread, true);
       if (holdEnd === undefined && ++thread.spins > SPIN_LIMITS.most) throw new StalledThreadError(true);
       world.cpu.spun(thread);
-      park(
+      parkThread(
         thread,
         { until: holdEnd ?? clock.after(MILLISECOND * 2 ** Math.max(0, thread.spins - SPIN_LIMITS.short)) },
         context,
@@ -144,7 +144,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
         const child = threads.addChild(thread).process;
         child.vforkParent = thread;
         breakpoints.afterFork(process, child);
-        park(thread, { ignoresSignals: true }, context);
+        parkThread(thread, { ignoresSignals: true }, context);
         return false;
       }
       case EVENT.fork:
@@ -173,7 +173,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
  * Runs the thread to its next stop, and returns the wait status. Breakpoints do not count as stops, because they must not
  * affect the run. Returns undefined if the thread was parked at one.
  */
-function resume(
+function resumeUntilStop(
   thread: Thread,
   signal: number,
   isExiting: boolean,

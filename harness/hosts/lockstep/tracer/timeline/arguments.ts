@@ -29,17 +29,19 @@ export function argumentsOf(
 ): (result: number | null) => string[] {
   const letters = [...signatureOf(syscall)];
   const isOutput = (letter: string): boolean => letter < 'a';
-  const inputs = letters.map((letter, index) => format(thread, isOutput(letter) ? 'x' : letter, raw, index));
+  const inputs = letters.map((letter, index) =>
+    formatArgument(thread, isOutput(letter) ? 'x' : letter, raw, index),
+  );
   return (result) =>
     letters.map((letter, index) =>
       isOutput(letter) && result !== null && result >= 0
-        ? format(thread, letter.toLowerCase(), raw, index, result)
+        ? formatArgument(thread, letter.toLowerCase(), raw, index, result)
         : inputs[index]!,
     );
 }
 
 /** `filled` is the number of bytes that the call has stored. */
-function format(thread: Thread, letter: string, raw: Buffer, index: number, filled?: number): string {
+function formatArgument(thread: Thread, letter: string, raw: Buffer, index: number, filled?: number): string {
   const { memory } = thread;
   const [value, int] = [readLong(raw, index * 8), raw.readInt32LE(index * 8)];
   const next = (): number => readLong(raw, index * 8 + 8);
@@ -58,7 +60,7 @@ function format(thread: Thread, letter: string, raw: Buffer, index: number, fill
     case 'w':
       return `FUTEX_${FUTEX_OPERATIONS[int & 0x7f] ?? int & 0x7f}`;
     case 'p':
-      return quoted(memory.path(value));
+      return quoteBytes(memory.path(value));
     case 't': {
       const time = memory.struct(value, 16);
       return `${readLong(time)}.${String(readLong(time, 8)).padStart(9, '0')} s`;
@@ -98,10 +100,10 @@ function dataText(
   const bytes = Buffer.concat(
     vectors.map(([address, size]) => memory.read(address, Math.min(size, MAX_BYTES))),
   );
-  return quoted(bytes.subarray(0, Math.min(length, MAX_BYTES))) + (length > MAX_BYTES ? '...' : '');
+  return quoteBytes(bytes.subarray(0, Math.min(length, MAX_BYTES))) + (length > MAX_BYTES ? '...' : '');
 }
 
-function quoted(bytes: Buffer): string {
+function quoteBytes(bytes: Buffer): string {
   const escape = (byte: string): string =>
     ESCAPES[byte] ?? `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`;
   return `"${bytes.toString('latin1').replaceAll(/[^ -~]|["\\]/g, escape)}"`;
@@ -124,7 +126,7 @@ function descriptorText({ tid, process }: Thread, fd: number): string {
 function addressText(address: Buffer): string {
   const [family, port] = [address.readUInt16LE(), address.length < 4 ? 0 : address.readUInt16BE(2)];
   if (family === AF_INET) return `${address.subarray(4, 8).join('.')}:${port}`;
-  if (family === AF_UNIX) return quoted(address.subarray(2, address.indexOf(0, 3)));
+  if (family === AF_UNIX) return quoteBytes(address.subarray(2, address.indexOf(0, 3)));
   if (family !== AF_INET6) return `family ${family}`;
   const groups = address.toString('hex', 8, 24).match(/..../g)!.join(':');
   return groups.startsWith('0000:0000:0000:0000:0000:ffff')

@@ -7,9 +7,9 @@
  *
  * A capital letter is the same, but filled by the call.
  */
-import { syscallNumber, words } from '../../syscall-names.ts';
+import { syscallNumber, splitWords } from '../../syscall-names.ts';
 
-const CALLS: Readonly<Record<string, string>> = {
+const CALLS_BY_SIGNATURE: Readonly<Record<string, string>> = {
   '': `getpid gettid getppid getuid geteuid getgid getegid getpgrp setsid sched_yield pause fork vfork sync rt_sigreturn
     munlockall inotify_init restart_syscall`,
   fBn: 'read',
@@ -99,8 +99,8 @@ const CALLS: Readonly<Record<string, string>> = {
 };
 
 const SIGNATURES = new Map(
-  Object.entries(CALLS).flatMap(([signature, names]) =>
-    words(names).map((name) => [syscallNumber(name), signature] as const),
+  Object.entries(CALLS_BY_SIGNATURE).flatMap(([signature, names]) =>
+    splitWords(names).map((name) => [syscallNumber(name), signature] as const),
   ),
 );
 

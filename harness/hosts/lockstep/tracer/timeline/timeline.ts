@@ -19,20 +19,20 @@ import { argumentsOf } from './arguments.ts';
 
 const GET_SYSCALL_INFO = 0x420e;
 /** Offsets in `ptrace_syscall_info`, its size, and the kind of stop at the exit of a call. */
-const INFO = { instruction: 8, number: 24, args: 32, size: 88, exit: 2 } as const;
+const SYSCALL_INFO_LAYOUT = { instruction: 8, number: 24, args: 32, size: 88, exit: 2 } as const;
 /** The scheduler notices a thread that spins only if the thread runs without stops. */
 const MAX_CALLS_IN_STRETCH = 2000;
 const BUFFERED_LINES = 1024;
-const ERRORS = new Map(
+const ERRNO_NAMES = new Map(
   [...Object.entries(errno).reverse(), ['ERESTARTSYS', 512] as const, ['ERESTARTNOHAND', 514] as const].map(
     ([name, code]) => [-code, name],
   ),
 );
 
-type Who = Omit<EntryOrigin, 'time' | 'step'>;
+type CallerIdentity = Omit<EntryOrigin, 'time' | 'step'>;
 
-interface Call {
-  readonly who: Who;
+interface PendingCall {
+  readonly who: CallerIdentity;
   readonly syscall: number;
   /** The address after the `syscall` instruction. */
   readonly instruction: number;
@@ -45,10 +45,10 @@ export class Timeline implements Tool {
   readonly #folder: string;
   readonly #options: TimelineOptions;
   readonly #isForNodes: boolean;
-  readonly #calls = new Map<Thread, Call>();
+  readonly #calls = new Map<Thread, PendingCall>();
   readonly #lines: string[] = [];
-  readonly #info = Buffer.alloc(INFO.size);
-  #who: Who | undefined;
+  readonly #syscallInfo = Buffer.alloc(SYSCALL_INFO_LAYOUT.size);
+  #currentCaller: CallerIdentity | undefined;
   #step = 0;
   #callsInStretch = 0;
   #outputSize = 0;
@@ -66,7 +66,7 @@ export class Timeline implements Tool {
     // After a fault has killed the only node, the next step may be much later.
     if (thread.isDriver) return this.#endKilledCalls();
     const program = readFileSync(`/proc/${process.pid}/comm`, 'utf8').trim();
-    this.#who = {
+    this.#currentCaller = {
       node: this.#isForNodes ? process.group.name : undefined,
       program,
       pid: process.pid,
@@ -77,7 +77,7 @@ export class Timeline implements Tool {
     this.#step = this.#world.log.steps + 1;
     // The tracer has run the call itself, so the kernel reports no exit.
     if (thread.position === 'after')
-      this.#return(thread, peekUser(tid, REGISTER.rip), peekUser(tid, REGISTER.rax));
+      this.#recordReturn(thread, peekUser(tid, REGISTER.rip), peekUser(tid, REGISTER.rax));
   }
 
   resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: OnBusy): number {
@@ -90,14 +90,15 @@ export class Timeline implements Tool {
         this.#callsInStretch < MAX_CALLS_IN_STRETCH ? 'syscall' : 'cont',
       );
       if (!isStop(status)) return status;
-      if (stopEvent(status) === EVENT.exec) this.#return(thread, 0, 0);
+      if (stopEvent(status) === EVENT.exec) this.#recordReturn(thread, 0, 0);
       if (stopEvent(status) === EVENT.seccomp || stopSignal(status) === SYSCALL_STOP) this.#atCall(thread);
       if (stopSignal(status) !== SYSCALL_STOP) return status;
     }
   }
 
   onSignal(thread: Thread, signal: number): void {
-    if (this.#isListed(thread)) this.#add(this.#who!, { kind: 'signal', signal: signalName(signal) });
+    if (this.#isListed(thread))
+      this.#add(this.#currentCaller!, { kind: 'signal', signal: signalName(signal) });
   }
 
   onStep(): void {
@@ -107,12 +108,12 @@ export class Timeline implements Tool {
 
   onEnd(): void {
     this.#noteOutput();
-    for (const thread of this.#calls.keys()) this.#return(thread, 0, null);
+    for (const thread of this.#calls.keys()) this.#recordReturn(thread, 0, null);
     this.#flush();
   }
 
   #endKilledCalls(): void {
-    for (const thread of this.#calls.keys()) if (thread.hasEnded) this.#return(thread, 0, null);
+    for (const thread of this.#calls.keys()) if (thread.hasEnded) this.#recordReturn(thread, 0, null);
   }
 
   #isListed({ process: { group } }: Thread): boolean {
@@ -120,20 +121,24 @@ export class Timeline implements Tool {
   }
 
   #atCall(thread: Thread): void {
-    const info = this.#info;
-    sys.ptraceData(GET_SYSCALL_INFO, thread.tid, INFO.size, info);
-    const [instruction, number] = [readLong(info, INFO.instruction), readLong(info, INFO.number)];
-    if (info[0] === INFO.exit) {
-      this.#return(thread, instruction, number);
-      if (++this.#callsInStretch === MAX_CALLS_IN_STRETCH) this.#add(this.#who!, { kind: 'omission' });
+    const info = this.#syscallInfo;
+    sys.ptraceData(GET_SYSCALL_INFO, thread.tid, SYSCALL_INFO_LAYOUT.size, info);
+    const [instruction, number] = [
+      readLong(info, SYSCALL_INFO_LAYOUT.instruction),
+      readLong(info, SYSCALL_INFO_LAYOUT.number),
+    ];
+    if (info[0] === SYSCALL_INFO_LAYOUT.exit) {
+      this.#recordReturn(thread, instruction, number);
+      if (++this.#callsInStretch === MAX_CALLS_IN_STRETCH)
+        this.#add(this.#currentCaller!, { kind: 'omission' });
       return;
     }
     // A call stops the thread twice, and once more each time that the tracer restarts it.
     const call = this.#calls.get(thread);
     if (call?.instruction === instruction && call.syscall === number) return;
-    const args = argumentsOf(thread, number, Buffer.from(info.subarray(INFO.args)));
+    const args = argumentsOf(thread, number, Buffer.from(info.subarray(SYSCALL_INFO_LAYOUT.args)));
     this.#calls.set(thread, {
-      who: this.#who!,
+      who: this.#currentCaller!,
       syscall: number,
       instruction,
       began: this.#world.clock.now,
@@ -141,7 +146,7 @@ export class Timeline implements Tool {
     });
   }
 
-  #return(thread: Thread, instruction: number, result: number | null): void {
+  #recordReturn(thread: Thread, instruction: number, result: number | null): void {
     const call = this.#calls.get(thread);
     const isRestarted = instruction + 2 === call?.instruction && result === call.syscall;
     if (call === undefined || isRestarted) return;
@@ -149,7 +154,7 @@ export class Timeline implements Tool {
     const { from = 0, until = Infinity } = this.#options;
     const { who, syscall, began, args } = call;
     if (this.#world.clock.now < from * MILLISECOND || this.#world.clock.now > until * MILLISECOND) return;
-    const error = ERRORS.get(result ?? 0);
+    const error = ERRNO_NAMES.get(result ?? 0);
     this.#add(who, {
       kind: 'call',
       call: syscallName(syscall),
@@ -162,11 +167,12 @@ export class Timeline implements Tool {
 
   #noteOutput(): void {
     const size = this.#isForNodes ? 0 : statSync(join(this.#folder, OUTPUT_FILE)).size;
-    if (size > this.#outputSize && this.#who !== undefined) this.#add(this.#who, { kind: 'output', size });
+    if (size > this.#outputSize && this.#currentCaller !== undefined)
+      this.#add(this.#currentCaller, { kind: 'output', size });
     this.#outputSize = size;
   }
 
-  #add(who: Who, details: EntryDetails): void {
+  #add(who: CallerIdentity, details: EntryDetails): void {
     const { clock } = this.#world;
     if (
       this.#lines.push(`${JSON.stringify({ time: clock.now, step: this.#step, ...who, ...details })}\n`) ===

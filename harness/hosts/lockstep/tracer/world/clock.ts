@@ -3,8 +3,8 @@ import { chmodSync, openSync, writeFileSync } from 'node:fs';
 import type { Skew } from '../../../../../nemesis/host.ts';
 import { EPOCH } from '../../protocol.ts';
 import { CODE, CODE_OFFSET, DATA_OFFSETS, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-code.ts';
-import { checked, sys, view } from '../kernel/libc.ts';
-import { ints, readLong, SECOND, writeLong, type Memory } from '../kernel/memory.ts';
+import { throwIfError, sys, memoryView } from '../kernel/libc.ts';
+import { encodeInts, readLong, SECOND, writeLong, type Memory } from '../kernel/memory.ts';
 
 export const MILLISECOND = 1e6;
 /** The uptime at the start of a run, in seconds. */
@@ -51,10 +51,10 @@ export class Clock {
     this.file = file;
     writeFileSync(file, Buffer.concat([Buffer.alloc(CODE_OFFSET), CODE], SHARED_SIZE));
     chmodSync(file, 0o666); // nodes may run as other users
-    const address = checked('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
+    const address = throwIfError('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
     this.#address = address;
-    this.#page = Buffer.from(view(address, SHARED_SIZE));
-    ints(...READING_DURATIONS).copy(this.#page, DATA_OFFSETS.durations);
+    this.#page = Buffer.from(memoryView(address, SHARED_SIZE));
+    encodeInts(...READING_DURATIONS).copy(this.#page, DATA_OFFSETS.durations);
   }
 
   /** Call before each step, with the CPU time of the process and the thread. Readings take `scale` times as long. */
@@ -120,7 +120,7 @@ export class Clock {
   reading(id: number, owner: ClockOwner): [seconds: number, ns: number] {
     const ns = this.now + this.#offsetOf(id, owner);
     const seconds = Math.floor(ns / SECOND);
-    return [originOf(id) + seconds, ns - seconds * SECOND];
+    return [clockOriginOf(id) + seconds, ns - seconds * SECOND];
   }
 
   /** Returns the virtual time after `duration` ns. */
@@ -135,7 +135,7 @@ export class Clock {
 
   /** Like `at`, but returns the ns from now, which may be negative. */
   until(id: number, owner: ClockOwner, memory: Memory, address: number): number {
-    return memory.duration(address, 1, originOf(id)) - this.#offsetOf(id, owner) - this.now;
+    return memory.duration(address, 1, clockOriginOf(id)) - this.#offsetOf(id, owner) - this.now;
   }
 
   /** In seconds, with a fraction. */
@@ -172,9 +172,9 @@ export function firstUptimeOf({ restartedAt }: ClockOwner): number {
 
 /** Returns whether `id` names a clock that shows the wall time or the uptime. */
 export function isSystemClock(id: number): boolean {
-  return originOf(id) !== 0;
+  return clockOriginOf(id) !== 0;
 }
 
-function originOf(id: number): number {
+function clockOriginOf(id: number): number {
   return WALL_CLOCKS.includes(id) ? EPOCH : UPTIME_CLOCKS.includes(id) ? INITIAL_UPTIME : 0;
 }

@@ -23,7 +23,7 @@ const KINDS: Readonly<Record<number, Kind>> = {
 type Kind = 'file' | 'folder' | 'pipe' | 'socket' | 'random' | 'terminal' | 'other';
 
 /** A timer or signal descriptor. The process holds an eventfd in its place, which the tracer makes readable. */
-export interface Substitute {
+export interface SubstituteDescriptor {
   /** The number of descriptors that refer to the substitute, in all processes. */
   users: number;
   dispose(): void;
@@ -39,7 +39,7 @@ export class Descriptor {
   /** Identifies the file, pipe or socket. */
   readonly inode: string;
   readonly isInProc: boolean;
-  substitute: Substitute | undefined;
+  substitute: SubstituteDescriptor | undefined;
   /** Releases what other parts of the tracer keep for this descriptor. */
   onClose: (() => void) | undefined;
   /** Whether the process has closed the original. A call that waits for the file keeps it open, as on Linux. */
@@ -176,7 +176,7 @@ export class Descriptors {
     return descriptor;
   }
 
-  attach(number: number, substitute: Substitute | undefined): void {
+  attach(number: number, substitute: SubstituteDescriptor | undefined): void {
     const descriptor = substitute && this.get(number);
     if (descriptor === undefined || substitute === undefined) return;
     descriptor.substitute = substitute;

@@ -10,7 +10,7 @@ import { errnoOf } from '../../../program/disk/errno.ts';
 import { Files } from '../../../program/disk/files.ts';
 import { OperationGate } from '../../../program/disk/gate.ts';
 import { Health } from '../../../program/disk/health.ts';
-import { ROOT } from '../../../program/disk/inodes.ts';
+import { ROOT_INODE } from '../../../program/disk/inodes.ts';
 import { dataLoss } from '../../../program/disk/losses.ts';
 import type { Range } from '../../../program/disk/pages.ts';
 import type { DiskTime } from '../../../program/disk/time.ts';
@@ -162,14 +162,14 @@ export class TracedDisk {
 
   resize({ id, handle }: OpenFile, size: number, execute: () => number): number {
     if (handle === undefined || size < 0) return execute();
-    return this.#erase(id, { from: size, to: Infinity }, execute, (perform) =>
+    return this.#eraseRange(id, { from: size, to: Infinity }, execute, (perform) =>
       this.files.resize(handle, size, perform),
     );
   }
 
   punch({ id, handle }: OpenFile, hole: Range, execute: () => number): number {
     if (handle === undefined) return execute();
-    return this.#erase(id, hole, execute, (perform) => this.files.punch(handle, hole, perform));
+    return this.#eraseRange(id, hole, execute, (perform) => this.files.punch(handle, hole, perform));
   }
 
   create(file: string, execute: () => number): number {
@@ -192,14 +192,21 @@ export class TracedDisk {
     return 0;
   }
 
-  #erase(id: number, range: Range, execute: () => number, change: (perform: () => void) => void): number {
+  #eraseRange(
+    id: number,
+    range: Range,
+    execute: () => number,
+    change: (perform: () => void) => void,
+  ): number {
     let result = 0;
     this.mapped.erasing(id, range, () => change(() => void (result = requireSuccess(execute))));
     return result;
   }
 
   #idOf(file: string): number {
-    return file === '.' ? ROOT : this.files.folders.lookup(this.#idOf(dirname(file)), basename(file)).id;
+    return file === '.'
+      ? ROOT_INODE
+      : this.files.folders.lookup(this.#idOf(dirname(file)), basename(file)).id;
   }
 
   /** Parks the thread until `start` has called its callback, and returns the callback's argument. */

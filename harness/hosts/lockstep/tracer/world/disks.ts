@@ -67,7 +67,7 @@ export class Disks {
     return undefined;
   }
 
-  /** Returns undefined for a file that is on no disk, or that was removed for good before the first call. */
+  /** Returns undefined for a file that is on no disk, or that was removed permanently before the first call. */
   opened(descriptor: Descriptor): OpenFile | undefined {
     if (this.#disks.size === 0 || (descriptor.kind !== 'file' && descriptor.kind !== 'folder'))
       return undefined;

@@ -41,9 +41,9 @@ const CLOCK_LAG = 20;
 /** The id that an ordinary user's sandbox shows for every other user and group. */
 const OVERFLOW_ID = 65_534;
 
-type Field = 'accessed' | 'modified' | 'changed' | 'born';
+type TimestampField = 'accessed' | 'modified' | 'changed' | 'born';
 /** Virtual times. `given` stands for an access time that a program has chosen, and that the kernel holds. */
-type Times = { [Name in Field]?: number | undefined } & { given?: boolean };
+type FileTimes = { [Name in TimestampField]?: number | undefined } & { given?: boolean };
 type TimeSetting = 'now' | 'omitted' | 'given';
 
 export class FileStatus {
@@ -51,7 +51,7 @@ export class FileStatus {
   readonly #started: number;
   #reached = 0;
   /** By inode. */
-  readonly #times = new Map<string, Times>();
+  readonly #times = new Map<string, FileTimes>();
   readonly #devices = new Map<number, number>();
   readonly #endpoints = new Map<string, number>();
   readonly #ownIds = [process.getuid!(), process.getgid!()];
@@ -63,7 +63,7 @@ export class FileStatus {
   }
 
   /** Sets times of a file to the present. */
-  stamp(inode: string | undefined, fields: readonly Field[]): void {
+  stamp(inode: string | undefined, fields: readonly TimestampField[]): void {
     if (inode === undefined) return;
     const times = this.#timesOf(inode);
     for (const field of fields) times[field] = this.#clock.now;
@@ -111,12 +111,12 @@ export class FileStatus {
         stat.writeUInt32LE(0, field);
     // A file that has changed without the tracer noticing counts as changed when it is first examined.
     if (this.#isRecent(stat, STAT.modified))
-      virtual((this.#timesOf(inode).modified ??= this.#clock.now)).copy(stat, STAT.modified);
+      encodeVirtualTime((this.#timesOf(inode).modified ??= this.#clock.now)).copy(stat, STAT.modified);
     const { accessed, changed, born, given = false } = this.#times.get(inode) ?? {};
     const modified = stat.subarray(STAT.modified, STAT.modified + 16);
     if (!given || this.#isRecent(stat, STAT.accessed))
-      (accessed === undefined ? modified : virtual(accessed)).copy(stat, STAT.accessed);
-    (changed === undefined ? modified : virtual(changed)).copy(stat, STAT.changed);
+      (accessed === undefined ? modified : encodeVirtualTime(accessed)).copy(stat, STAT.accessed);
+    (changed === undefined ? modified : encodeVirtualTime(changed)).copy(stat, STAT.changed);
     return born;
   }
 
@@ -136,7 +136,12 @@ export class FileStatus {
     for (const [name, size] of shared) statx.copy(stat, STAT[name], STATX[name], STATX[name] + size);
     const born = this.normalize(stat);
     for (const [name, size] of shared) stat.copy(statx, STATX[name], STAT[name], STAT[name] + size);
-    (born === undefined ? stat.subarray(STAT.modified) : virtual(born)).copy(statx, STATX.born, 0, 12);
+    (born === undefined ? stat.subarray(STAT.modified) : encodeVirtualTime(born)).copy(
+      statx,
+      STATX.born,
+      0,
+      12,
+    );
     const device = readLong(stat, STAT.device);
     if (major === 0) statx.writeUInt32LE(device, STATX.minor);
     writeLong(statx, STATX.mount, device);
@@ -151,7 +156,7 @@ export class FileStatus {
     writeLong(statfs, STATFS.id, 0);
   }
 
-  #timesOf(inode: string): Times {
+  #timesOf(inode: string): FileTimes {
     if (!this.#times.has(inode)) this.#times.set(inode, {});
     return this.#times.get(inode)!;
   }
@@ -170,7 +175,7 @@ export function inodeOf(stat: Buffer): string {
   return `${readLong(stat, STAT.device)}:${readLong(stat, STAT.inode)}`;
 }
 
-function virtual(time: number): Buffer {
+function encodeVirtualTime(time: number): Buffer {
   return longs(EPOCH + Math.floor(time / SECOND), time % SECOND);
 }
 

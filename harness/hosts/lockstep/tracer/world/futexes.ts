@@ -57,7 +57,7 @@ export class Futexes {
     const found: Waiter[] = [];
     for (const waiter of this.#waiters) {
       if (found.length >= count) break;
-      if (waiter.thread.wait !== undefined && (waiter.bits & bits) !== 0 && isSame(waiter.futex, futex))
+      if (waiter.thread.wait !== undefined && (waiter.bits & bits) !== 0 && isSameFutex(waiter.futex, futex))
         found.push(waiter);
     }
     return found;
@@ -65,19 +65,19 @@ export class Futexes {
 }
 
 const PAGE = 4096;
-const places = new WeakMap<Futex, MappedRange | undefined>();
+const sharedRangeCache = new WeakMap<Futex, MappedRange | undefined>();
 
-function isSame(one: Futex, other: Futex): boolean {
+function isSameFutex(one: Futex, other: Futex): boolean {
   if (one.process.memoryId === other.process.memoryId && one.address === other.address) return true;
   if (one.isPrivate || other.isPrivate || one.address % PAGE !== other.address % PAGE) return false;
-  const [a, b] = [placeOf(one), placeOf(other)];
+  const [a, b] = [sharedRangeOf(one), sharedRangeOf(other)];
   return a !== undefined && a.device === b?.device && a.inode === b.inode && a.from === b.from;
 }
 
 /** Returns the position of a futex in shared memory. As in the kernel, it is looked up once for each call. */
-function placeOf(futex: Futex): MappedRange | undefined {
+function sharedRangeOf(futex: Futex): MappedRange | undefined {
   const { process, address } = futex;
-  if (!places.has(futex))
-    places.set(futex, sharedMappingsIn(process.memory.tid, { from: address, to: address + 1 })[0]);
-  return places.get(futex);
+  if (!sharedRangeCache.has(futex))
+    sharedRangeCache.set(futex, sharedMappingsIn(process.memory.tid, { from: address, to: address + 1 })[0]);
+  return sharedRangeCache.get(futex);
 }

@@ -3,7 +3,7 @@
  * tracer also informs the parent.
  */
 import { signals, sys } from '../kernel/libc.ts';
-import { ints } from '../kernel/memory.ts';
+import { encodeInts } from '../kernel/memory.ts';
 import { ITIMER_SIGNALS, masksOf, signalBit, signalSent } from './signals.ts';
 import type { Process, Thread } from './thread.ts';
 import { PROCESS_CHANGED, type Threads } from './threads.ts';
@@ -65,7 +65,7 @@ export class Jobs {
   correctInfo(receiver: Process, info: Buffer): void {
     const [signal, code, sender] = [info.readInt32LE(), info.readInt32LE(8), info.readInt32LE(16)];
     if (ITIMER_SIGNALS.includes(signal) && code === SI_USER && sender === process.pid)
-      ints(SI_KERNEL, 0, 0, 0).copy(info, 8);
+      encodeInts(SI_KERNEL, 0, 0, 0).copy(info, 8);
     if (signal !== signals.SIGCHLD) return;
     const change = this.#signalledChanges.get(receiver);
     this.#signalledChanges.delete(receiver);
@@ -116,5 +116,5 @@ export class Jobs {
 /** Returns the start of the `siginfo_t` that describes a change. */
 export function infoOf({ process: { pid }, signal }: JobChange): Buffer {
   const code = signal === signals.SIGCONT ? CLD_CONTINUED : CLD_STOPPED;
-  return ints(signals.SIGCHLD, 0, code, 0, pid, process.getuid!(), signal);
+  return encodeInts(signals.SIGCHLD, 0, code, 0, pid, process.getuid!(), signal);
 }

@@ -4,7 +4,14 @@
  */
 import { fstatSync, writeSync } from 'node:fs';
 import type { Files } from '../../../program/disk/files.ts';
-import { dataPages, PAGE, touches, ZERO_PAGE, type Pages, type Range } from '../../../program/disk/pages.ts';
+import {
+  dataPages,
+  PAGE,
+  overlapsPage,
+  ZERO_PAGE,
+  type Pages,
+  type Range,
+} from '../../../program/disk/pages.ts';
 
 /** Stores to a file with more data count as written back at once, which the kernel may do at any time. */
 const MAX_COPY_BYTES = 16 * 1024 * 1024;
@@ -34,7 +41,7 @@ export class MappedFiles {
 
   /** Call after a sync of one file or a part of it, or of all files. */
   synced(id?: number, range = WHOLE_FILE): void {
-    for (const [each, mapped] of this.#filesByInode) if ((id ?? each) === each) refresh(mapped, range);
+    for (const [each, mapped] of this.#filesByInode) if ((id ?? each) === each) refreshPages(mapped, range);
   }
 
   /** Runs `change`, which removes a range of a file, after the stores that came before it are in the undo log. */
@@ -42,7 +49,7 @@ export class MappedFiles {
     const mapped = this.#filesByInode.get(id);
     if (mapped !== undefined) this.#recordStores(mapped, range);
     change();
-    if (mapped !== undefined) refresh(mapped, range);
+    if (mapped !== undefined) refreshPages(mapped, range);
   }
 
   /** Enters all unsynced stores into the undo logs. Call at a power loss, which ends all mappings. */
@@ -61,18 +68,18 @@ export class MappedFiles {
     for (const page of new Set([...now.keys(), ...pages.keys()])) {
       const [old, current] = [pages.get(page) ?? ZERO_PAGE, now.get(page) ?? ZERO_PAGE];
       const length = Math.min(PAGE, size - page * PAGE);
-      if (!touches(page, range) || length <= 0 || old.equals(current)) continue;
+      if (!overlapsPage(page, range) || length <= 0 || old.equals(current)) continue;
       writeSync(handle, old, 0, length, page * PAGE);
       this.#files.write(handle, page * PAGE, current.subarray(0, length));
     }
   }
 }
 
-function refresh(mapped: MappedFile, range: Range): void {
+function refreshPages(mapped: MappedFile, range: Range): void {
   const { handle, pages } = mapped;
   const fresh = copyOf(handle, pages === undefined ? WHOLE_FILE : range);
   if (fresh !== undefined)
-    for (const [page, bytes] of pages ?? []) if (!touches(page, range)) fresh.set(page, bytes);
+    for (const [page, bytes] of pages ?? []) if (!overlapsPage(page, range)) fresh.set(page, bytes);
   mapped.pages = fresh;
 }
 

@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, openSync } from 'node:fs';
-import { checked, sys } from '../kernel/libc.ts';
+import { throwIfError, sys } from '../kernel/libc.ts';
 
 /** The capacity of one folder. */
 const SIZE = '4g';
@@ -15,7 +15,7 @@ export class MemoryFolders {
 
   add(folder: string): void {
     const original = `/proc/${process.pid}/fd/${openSync(folder, 'r')}/.`;
-    checked(`mounting ${folder}`, sys.mount('faultline', folder, 'tmpfs', 0, `mode=755,size=${SIZE}`));
+    throwIfError(`mounting ${folder}`, sys.mount('faultline', folder, 'tmpfs', 0, `mode=755,size=${SIZE}`));
     cpSync(original, folder, { recursive: true, verbatimSymlinks: true });
     this.#folders.set(folder, original);
   }

@@ -11,7 +11,7 @@ const MAX_WRITE_GAP = 2 * MILLISECOND;
 /** Shorter writes are never split, because threads may rely on them not being interleaved. */
 const ATOMIC_WRITE = 4096;
 
-interface Watch {
+interface MomentWatch {
   readonly node: string;
   readonly moment: Moment;
   /** How many more occurrences it takes to reach the moment. */
@@ -24,7 +24,7 @@ interface Watch {
 
 export class NetworkMoments {
   readonly #links: Links;
-  readonly #watches = new Map<number, Watch>();
+  readonly #watches = new Map<number, MomentWatch>();
 
   constructor(links: Links) {
     this.#links = links;
@@ -48,7 +48,7 @@ export class NetworkMoments {
   /** Call after `socket` was connected or accepted. Waits if that reaches a moment. */
   *established(thread: Thread, socket: Descriptor, operation: 'connect' | 'accept'): Task<void> {
     if (!this.#leadsToNode(socket)) return;
-    for (const watch of this.#watchesOf(thread, operation)) yield* this.#occur(watch, thread);
+    for (const watch of this.#watchesOf(thread, operation)) yield* this.#reachMoment(watch, thread);
   }
 
   /**
@@ -70,12 +70,12 @@ export class NetworkMoments {
       const isReached = isSplit || sent >= limit;
       // A transfer counts once, however long it continues.
       watch.transfers.set(socket, { bytes: isReached ? -Infinity : sent + length, at: now });
-      if (isReached) return { after: Math.max(0, limit - sent), task: this.#occur(watch, thread) };
+      if (isReached) return { after: Math.max(0, limit - sent), task: this.#reachMoment(watch, thread) };
     }
     return undefined;
   }
 
-  *#occur(watch: Watch, thread: Thread): Task<void> {
+  *#reachMoment(watch: MomentWatch, thread: Thread): Task<void> {
     // The watch may have ended, or another thread may have reached the moment, while this thread waited.
     if (![...this.#watches.values()].includes(watch) || --watch.left !== 0) return;
     watch.thread = thread;
@@ -87,7 +87,7 @@ export class NetworkMoments {
     return (this.#links.of(socket)?.to ?? CLIENTS) !== CLIENTS;
   }
 
-  #watchesOf({ process }: Thread, operation: Moment['operation']): Watch[] {
+  #watchesOf({ process }: Thread, operation: Moment['operation']): MomentWatch[] {
     return [...this.#watches.values()].filter(
       ({ node, moment, left }) => node === process.group.name && moment.operation === operation && left > 0,
     );

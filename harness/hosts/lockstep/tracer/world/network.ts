@@ -133,7 +133,7 @@ export class Network {
       disconnect(socket);
       return -errno.ECONNRESET;
     }
-    if (this.#hold(socket, link, bytes)) {
+    if (this.#holdBack(socket, link, bytes)) {
       link.offered += bytes.length;
       return bytes.length;
     }
@@ -158,7 +158,7 @@ export class Network {
     for (let copies = this.#faultOccurs(link, shape.duplicate) ? 2 : 1; copies > 0; copies--) {
       const copy = socket.duplicate();
       this.#timers.set(
-        this.#arrival(shape, this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY : 0),
+        this.#arrivalTime(shape, this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY : 0),
         () => {
           if (link.cut === undefined) link.delivered += Math.max(0, send(copy, bytes, address));
           copy.close();
@@ -171,13 +171,13 @@ export class Network {
   /** Returns true if the shutdown will happen later, behind the held data. */
   holdShutdown(socket: Descriptor, how: number): boolean {
     const link = this.#linkOfStream(socket);
-    return link !== undefined && this.#hold(socket, link, how);
+    return link !== undefined && this.#holdBack(socket, link, how);
   }
 
   /** Call before a descriptor is closed. Returns true if the tracer keeps the connection open for now. */
   beforeClose(socket: Descriptor): boolean {
     const link = this.#linkOfStream(socket);
-    return link !== undefined && this.#hold(socket, link, Buffer.alloc(0));
+    return link !== undefined && this.#holdBack(socket, link, Buffer.alloc(0));
   }
 
   /** Whether closing or shutting down any socket could have to wait. */
@@ -191,7 +191,7 @@ export class Network {
     return isInternet && isStream ? this.links.of(socket) : undefined;
   }
 
-  #hold(socket: Descriptor, link: LinkState, content: Buffer | number): boolean {
+  #holdBack(socket: Descriptor, link: LinkState, content: Buffer | number): boolean {
     const { inode } = socket;
     let outbox = this.#outboxes.get(inode);
     if (outbox === undefined && link.cut !== 'stall' && link.shape === null) return false;
@@ -202,7 +202,7 @@ export class Network {
     const isLost = this.#faultOccurs(link, shape?.loss);
     this.#faultOccurs(link, shape?.duplicate);
     const extra = (isLost ? RESEND_DELAY : 0) + (this.#faultOccurs(link, shape?.reorder) ? REORDER_DELAY : 0);
-    outbox.add(content, shape === null ? this.#clock.now : this.#arrival(shape, extra));
+    outbox.add(content, shape === null ? this.#clock.now : this.#arrivalTime(shape, extra));
     return true;
   }
 
@@ -212,7 +212,7 @@ export class Network {
     return strikes;
   }
 
-  #arrival({ delay, jitter }: Shape, extra: number): number {
+  #arrivalTime({ delay, jitter }: Shape, extra: number): number {
     const ms = delay + extra + (jitter * this.#random.int(RANDOM_RESOLUTION)) / RANDOM_RESOLUTION;
     return this.#clock.now + Math.round(ms * MILLISECOND);
   }

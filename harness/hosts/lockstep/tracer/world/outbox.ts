@@ -6,7 +6,7 @@ import type { LinkState } from './links.ts';
 import { disconnect, send } from './sockets.ts';
 import type { Timers } from './timers.ts';
 
-interface Item {
+interface OutboxItem {
   readonly at: number;
   /** A number is the argument of `shutdown`. Empty bytes only keep the socket open, which delays its FIN. */
   content: Buffer | number;
@@ -18,7 +18,7 @@ export class Outbox {
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #onEmpty: () => void;
-  readonly #items: Item[] = [];
+  readonly #items: OutboxItem[] = [];
   #cancel: (() => void) | undefined;
 
   /** Keeps its own copy of `socket`, so that the data still arrives if the sender closes it or crashes. */
@@ -53,7 +53,7 @@ export class Outbox {
   }
 
   /** Returns false if the receiver's buffer is full. Data for a broken connection is dropped. */
-  #deliver(item: Item): boolean {
+  #deliver(item: OutboxItem): boolean {
     const { content } = item;
     if (typeof content === 'number') sys.shutdown(this.#socket.fd, content);
     if (typeof content === 'number' || content.length === 0) return true;

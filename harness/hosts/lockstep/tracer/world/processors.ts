@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Random } from '../../../../../nemesis/random.ts';
-import { checked, sys } from '../kernel/libc.ts';
+import { throwIfError, sys } from '../kernel/libc.ts';
 import type { Thread } from './thread.ts';
 
 /** A seed picks one of these. More processors add idle threads, and few schedules that four do not have. */
@@ -37,7 +37,7 @@ export class Processors {
   /** Covers `CPU_FOLDER` with a description of these processors, each a core of its own. */
   mount(): void {
     if (!existsSync(CPU_FOLDER)) return;
-    checked(`mounting ${CPU_FOLDER}`, sys.mount('faultline', CPU_FOLDER, 'tmpfs', 0, 'mode=755'));
+    throwIfError(`mounting ${CPU_FOLDER}`, sys.mount('faultline', CPU_FOLDER, 'tmpfs', 0, 'mode=755'));
     const all = cpuList(this.all);
     const topology = (cpu: number): Record<string, string | number> => ({
       core_id: cpu,

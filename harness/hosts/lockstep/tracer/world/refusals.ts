@@ -4,11 +4,11 @@
  * as the cause only if the process did nothing but report an error and end, or if it named the error shortly before.
  */
 import { REFUSED_CALL } from '../../protocol.ts';
-import { syscallName, syscallNumber, words } from '../../syscall-names.ts';
+import { syscallName, syscallNumber, splitWords } from '../../syscall-names.ts';
 import { errno, signals } from '../kernel/libc.ts';
-import { describe, type Process, type Thread } from './thread.ts';
+import { describeThread, type Process, type Thread } from './thread.ts';
 
-const callsOf = (names: string): ReadonlySet<number> => new Set(words(names).map(syscallNumber));
+const callsOf = (names: string): ReadonlySet<number> => new Set(splitWords(names).map(syscallNumber));
 const WRITES = callsOf('write writev');
 /** The calls of a program that is ending. */
 const EXIT_CALLS = callsOf('exit exit_group futex kill tkill tgkill wait4 waitid');
@@ -55,7 +55,7 @@ export class Refusals {
     if (thread.isDriver) return -error;
     const call = syscallName(thread.syscall);
     this.#latest.set(thread.process, {
-      description: `${describe(thread)} ${REFUSED_CALL} ${call}`,
+      description: `${describeThread(thread)} ${REFUSED_CALL} ${call}`,
       pattern: new RegExp(`${ERROR_TEXTS[error]}|${call.replace(/_setup$/, '')}`, 'i'),
       isNamed: false,
       isInherited: false,

@@ -3,7 +3,7 @@
  * and end the wait. The kernel still queues and delivers the signals.
  */
 import { readFileSync } from 'node:fs';
-import type { Descriptor, Substitute } from './descriptors.ts';
+import type { Descriptor, SubstituteDescriptor } from './descriptors.ts';
 import { signals, sys } from '../kernel/libc.ts';
 import { longs } from '../kernel/memory.ts';
 import type { Process, Thread, Wait } from './thread.ts';
@@ -32,7 +32,7 @@ const IGNORED_BY_DEFAULT = [signals.SIGCHLD, signals.SIGCONT, signals.SIGURG, si
 const SIGNAL_MASK_LINES = /SigPnd:\t(\w+)\nShdPnd:\t(\w+)\nSigBlk:\t(\w+)\nSigIgn:\t(\w+)\nSigCgt:\t(\w+)/;
 
 /** Replaces a signalfd, whose readiness the kernel would compute from the signals of the tracer that polls it. */
-export class SignalDescriptor implements Substitute {
+export class SignalDescriptor implements SubstituteDescriptor {
   users = 0;
   mask: bigint;
 

@@ -25,15 +25,15 @@ export interface SocketType {
   readonly isStream: boolean;
 }
 
-const types = new WeakMap<Descriptor, SocketType>();
+const socketTypeCache = new WeakMap<Descriptor, SocketType>();
 
 export function typeOf(socket: Descriptor): SocketType {
-  let type = types.get(socket);
+  let type = socketTypeCache.get(socket);
   if (type === undefined) {
-    const domain = option(socket, OPTION.domain).readInt32LE();
-    const isStream = option(socket, OPTION.type).readInt32LE() === SOCK_STREAM;
+    const domain = readSocketOption(socket, OPTION.domain).readInt32LE();
+    const isStream = readSocketOption(socket, OPTION.type).readInt32LE() === SOCK_STREAM;
     type = { isInternet: domain === AF_INET || domain === AF_INET6, isStream };
-    types.set(socket, type);
+    socketTypeCache.set(socket, type);
   }
   return type;
 }
@@ -41,12 +41,12 @@ export function typeOf(socket: Descriptor): SocketType {
 /** Returns the timeout of blocking calls in ns, or Infinity. */
 export function timeoutOf(descriptor: Descriptor, direction: 'receiveTimeout' | 'sendTimeout'): number {
   if (descriptor.kind !== 'socket') return Infinity;
-  const value = option(descriptor, OPTION[direction]);
+  const value = readSocketOption(descriptor, OPTION[direction]);
   return readLong(value) * SECOND + readLong(value, 8) * 1000 || Infinity;
 }
 
 export function isListening(socket: Descriptor): boolean {
-  return option(socket, OPTION.listens).readInt32LE() !== 0;
+  return readSocketOption(socket, OPTION.listens).readInt32LE() !== 0;
 }
 
 /** Returns undefined for a socket that is not connected. */
@@ -94,7 +94,7 @@ export function sendAtOnce({ fd }: Descriptor): void {
 /** Resets a connection or abandons an attempt, and clears the resulting error. */
 export function disconnect(socket: Descriptor): void {
   sys.connect(socket.fd, Buffer.alloc(16), 16);
-  option(socket, OPTION.error);
+  readSocketOption(socket, OPTION.error);
 }
 
 /** Sends without blocking. Returns the number of bytes sent, or a negative error number. */
@@ -120,7 +120,7 @@ function awaitDelivery({ fd }: Descriptor): void {
   }
 }
 
-function option({ fd }: Descriptor, name: number): Buffer {
+function readSocketOption({ fd }: Descriptor, name: number): Buffer {
   const value = Buffer.alloc(16);
   sys.getsockopt(fd, SOL_SOCKET, name, value, Int32Array.of(16));
   return value;

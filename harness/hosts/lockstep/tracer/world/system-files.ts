@@ -15,7 +15,7 @@ const RESIDENT_PAGES = 16_384;
 export const REAL = 0;
 /** The file does not exist. */
 export const MISSING = 1;
-type Contents = string | typeof REAL | typeof MISSING;
+type FileContents = string | typeof REAL | typeof MISSING;
 
 interface Request {
   /** The real file's path, as the tracer reaches it. */
@@ -27,54 +27,57 @@ interface Request {
 const PROCESS_FOLDER = String.raw`/proc/\d+(?:/task/\d+)?`;
 const withoutCounts = ({ path }: Request): string => readRealFile(path).replace(/(?<=\s|:)\d+(?=\s)/g, '0');
 const uptimeOf = ({ thread, world }: Request): number => world.clock.uptimeOf(thread.process.group);
-const kilobytes = (fields: Record<string, number>): string =>
+const formatKilobyteFields = (fields: Record<string, number>): string =>
   Object.entries(fields)
     .map(([name, bytes]) => `${`${name}:`.padEnd(16)}${String(bytes / 1024).padStart(8)} kB\n`)
     .join('');
 
 /** The first match applies. */
-const FILES: readonly (readonly [pattern: string, contents: Contents | ((request: Request) => Contents)])[] =
+const FILES: readonly (readonly [
+  pattern: string,
+  contents: FileContents | ((request: Request) => FileContents),
+])[] = [
+  [`${PROCESS_FOLDER}/stat`, processStat],
+  [`${PROCESS_FOLDER}/status`, processStatus],
+  [`${PROCESS_FOLDER}/statm`, `${RESIDENT_PAGES * 4} ${RESIDENT_PAGES} 0 0 0 ${RESIDENT_PAGES} 0\n`],
   [
-    [`${PROCESS_FOLDER}/stat`, processStat],
-    [`${PROCESS_FOLDER}/status`, processStatus],
-    [`${PROCESS_FOLDER}/statm`, `${RESIDENT_PAGES * 4} ${RESIDENT_PAGES} 0 0 0 ${RESIDENT_PAGES} 0\n`],
-    [
-      `${PROCESS_FOLDER}/(io|schedstat|sched)|(/proc|${PROCESS_FOLDER})/net/(dev|snmp6?|netstat|sockstat6?)`,
-      withoutCounts,
-    ],
-    [`${PROCESS_FOLDER}/(smaps|smaps_rollup|numa_maps|pagemap)`, ''],
-    [`${PROCESS_FOLDER}/cgroup`, '0::/\n'],
-    [`${PROCESS_FOLDER}/mountinfo`, '1 0 0:1 / / rw - ext4 /dev/root rw\n'],
-    [`(/proc|${PROCESS_FOLDER})/mounts|/etc/mtab`, '/dev/root / ext4 rw 0 0\n'],
-    [`${PROCESS_FOLDER}(/.*)?`, REAL],
-    ['/proc/stat', machineStat],
-    [
-      '/proc/uptime',
-      (request) => `${uptimeOf(request).toFixed(2)} ${firstUptimeOf(request.thread.process.group)}.00\n`,
-    ],
-    ['/proc/loadavg', '0.00 0.00 0.00 1/100 100\n'],
-    ['/proc/cpuinfo', ({ world }) => world.processors.describe()],
-    ['/proc/meminfo', memoryInfo()],
-    ['/proc/(vmstat|sys/fs/(file-nr|inode-nr|dentry-state))', withoutCounts],
-    ['/proc/(diskstats|swaps|interrupts|softirqs)', ''],
-    ['/proc/sys/kernel/random/uuid', ({ thread }) => uuid(thread.process.randomBytes(16))],
-    // A node that can lose power has its own file mounted there.
-    [
-      '/proc/sys/kernel/random/boot_id',
-      ({ thread, world }) => (world.disks.find(thread.process.group.name) ? REAL : uuid(Buffer.alloc(16, 1))),
-    ],
-    ['/proc/sys/kernel/random/entropy_avail', '256\n'],
-    ['/proc(/(sys|net)(/.*)?|/(version|filesystems|cmdline|devices|misc))?', REAL],
-    // A program from an image has its own /sys, so it gets a copy of the file.
-    [`${CPU_FOLDER}(/.*)?`, ({ path }) => (statSync(path).isFile() ? readRealFile(path) : REAL)],
-    ['/sys/kernel/mm/transparent_hugepage/(enabled|defrag|hpage_pmd_size)', REAL],
-    ['/(proc|sys)/.*', MISSING],
-  ];
+    `${PROCESS_FOLDER}/(io|schedstat|sched)|(/proc|${PROCESS_FOLDER})/net/(dev|snmp6?|netstat|sockstat6?)`,
+    withoutCounts,
+  ],
+  [`${PROCESS_FOLDER}/(smaps|smaps_rollup|numa_maps|pagemap)`, ''],
+  [`${PROCESS_FOLDER}/cgroup`, '0::/\n'],
+  [`${PROCESS_FOLDER}/mountinfo`, '1 0 0:1 / / rw - ext4 /dev/root rw\n'],
+  [`(/proc|${PROCESS_FOLDER})/mounts|/etc/mtab`, '/dev/root / ext4 rw 0 0\n'],
+  [`${PROCESS_FOLDER}(/.*)?`, REAL],
+  ['/proc/stat', machineStat],
+  [
+    '/proc/uptime',
+    (request) => `${uptimeOf(request).toFixed(2)} ${firstUptimeOf(request.thread.process.group)}.00\n`,
+  ],
+  ['/proc/loadavg', '0.00 0.00 0.00 1/100 100\n'],
+  ['/proc/cpuinfo', ({ world }) => world.processors.describe()],
+  ['/proc/meminfo', memoryInfo()],
+  ['/proc/(vmstat|sys/fs/(file-nr|inode-nr|dentry-state))', withoutCounts],
+  ['/proc/(diskstats|swaps|interrupts|softirqs)', ''],
+  ['/proc/sys/kernel/random/uuid', ({ thread }) => formatUuid(thread.process.randomBytes(16))],
+  // A node that can lose power has its own file mounted there.
+  [
+    '/proc/sys/kernel/random/boot_id',
+    ({ thread, world }) =>
+      world.disks.find(thread.process.group.name) ? REAL : formatUuid(Buffer.alloc(16, 1)),
+  ],
+  ['/proc/sys/kernel/random/entropy_avail', '256\n'],
+  ['/proc(/(sys|net)(/.*)?|/(version|filesystems|cmdline|devices|misc))?', REAL],
+  // A program from an image has its own /sys, so it gets a copy of the file.
+  [`${CPU_FOLDER}(/.*)?`, ({ path }) => (statSync(path).isFile() ? readRealFile(path) : REAL)],
+  ['/sys/kernel/mm/transparent_hugepage/(enabled|defrag|hpage_pmd_size)', REAL],
+  ['/(proc|sys)/.*', MISSING],
+];
 const RULES = FILES.map(([pattern, contents]) => [new RegExp(`^(?:${pattern})$`), contents] as const);
 const HARNESS_RULES = RULES.slice(0, 1);
 
 /** Returns what `thread` gets when it opens the absolute path `given`. */
-export function systemFile(given: string, thread: Thread, world: World): Contents {
+export function systemFile(given: string, thread: Thread, world: World): FileContents {
   if (!/^\/(proc|sys|etc\/mtab)/.test(given)) return REAL;
   const { pid } = thread.process;
   const path = given
@@ -159,7 +162,7 @@ function memoryInfo(): string {
     Shmem: 0,
     Slab: 0,
   };
-  return kilobytes({
+  return formatKilobyteFields({
     MemTotal: MEMORY_BYTES,
     MemFree: free,
     MemAvailable: free,
@@ -168,6 +171,6 @@ function memoryInfo(): string {
   });
 }
 
-function uuid(bytes: Buffer): string {
+function formatUuid(bytes: Buffer): string {
   return `${bytes.toString('hex').replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-')}\n`;
 }

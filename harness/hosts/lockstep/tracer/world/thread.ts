@@ -235,7 +235,7 @@ export class Thread extends Tracee {
 }
 
 /** Names a thread for a message, such as `n1 (etcd, thread 120)`. */
-export function describe({ tid, process }: Thread): string {
+export function describeThread({ tid, process }: Thread): string {
   const program = readFileSync(`/proc/${process.pid}/comm`, 'utf8').trim();
   return `${process.group.name} (${program}, thread ${tid})`;
 }

@@ -22,7 +22,7 @@ export class Threads {
   readonly #queue: ThreadQueue;
   readonly #bytesOf: (process: number) => Random;
   readonly #listener: ThreadsListener;
-  #created = 0;
+  #createdCount = 0;
   #threadCount = 0;
 
   /** `bytesOf` returns the stream of random bytes of the nth process. */
@@ -55,7 +55,7 @@ export class Threads {
   }
 
   addProcess(pid: number, group: Group, parent?: Process): Thread {
-    const process = new Process(pid, group, this.#bytesOf(this.#created++), parent);
+    const process = new Process(pid, group, this.#bytesOf(this.#createdCount++), parent);
     this.processes.set(pid, process);
     return this.#add(pid, process);
   }

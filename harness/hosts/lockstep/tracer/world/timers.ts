@@ -46,14 +46,14 @@ export class IntervalTimer {
   /** The clock that absolute expiry times refer to. */
   readonly clockId: number;
   readonly base: TimeBase;
-  readonly #fire: (expirations: number) => void;
+  readonly #onExpiry: (expirations: number) => void;
   #deadline: number | undefined;
   #cancel: (() => void) | undefined;
 
   constructor(base: TimeBase, fire: (expirations: number) => void, clockId = 0) {
     this.clockId = clockId;
     this.base = base;
-    this.#fire = fire;
+    this.#onExpiry = fire;
   }
 
   /** The ns until the next expiration, or 0 if the timer is not armed. */
@@ -76,7 +76,7 @@ export class IntervalTimer {
       const expirations = interval > 0 ? 1 + Math.floor((now - at) / interval) : 1;
       if (interval > 0) this.arm(at + expirations * interval, interval, now + MIN_PERIOD);
       else this.disarm();
-      this.#fire(expirations);
+      this.#onExpiry(expirations);
     });
   }
 }

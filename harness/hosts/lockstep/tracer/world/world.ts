@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { branchingOf, type Branch, type Branching } from '../../../../../nemesis/branching.ts';
 import { randomOf, subSeed, type Random } from '../../../../../nemesis/random.ts';
-import { Binaries } from '../../binaries/binary.ts';
+import { BinaryCache } from '../../binaries/binary.ts';
 import type { HoldOptions } from '../../holds/hold.ts';
 import type { StepLog } from '../../step-log.ts';
 import { Breakpoints } from '../breakpoints/breakpoints.ts';
@@ -32,7 +32,7 @@ import { Timers } from './timers.ts';
 export class Unsupported extends Error {}
 
 /** Depends only on the contents of files, so all runs of a tracer share it. */
-const binaries = new Binaries();
+const binaryCache = new BinaryCache();
 
 export interface WorldOptions {
   readonly seed: number;
@@ -68,7 +68,7 @@ export class World {
   readonly streams: Streams;
   readonly branching: Branching | undefined;
   readonly processors: Processors;
-  readonly breakpoints = new Breakpoints(binaries);
+  readonly breakpoints = new Breakpoints(binaryCache);
   /** Undefined if threads are not held. */
   holds: Holds | undefined;
   /** Undefined if the run takes no dumps. */
