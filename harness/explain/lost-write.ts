@@ -37,5 +37,6 @@ export function lostWriteSentence(
   if (after.some(({ act, saw }) => act.op > finalReads && lacksWrite(saw) && !mayLag(act)))
     return 'The write is also missing from every read after all faults were healed: it was acknowledged, and is lost.';
   if (crash === undefined) return undefined;
-  return `${write.node ?? 'A node'} was stopped after the acknowledgement, and no read returned that write afterwards: it is lost.`;
+  // Without a final read, a node that answered before it had replayed its log looks the same.
+  return `${write.node ?? 'A node'} was stopped after the acknowledgement, and no read returned that write afterwards: it is lost, or the read was answered before recovery had ended.`;
 }
