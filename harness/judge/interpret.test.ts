@@ -351,7 +351,7 @@ describe('initial values, nil and results', () => {
       /^invalid/,
     ],
     [
-      'one that answers a number',
+      'a cas that returns a number',
       'json',
       [...done(0, 'write', '1'), ...done(0, 'cas', '[3,2]', '3')],
       {},
