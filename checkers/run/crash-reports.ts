@@ -38,7 +38,7 @@ const FORMATS: readonly CrashFormat[] = [
   { heading: /^panic: /, cause: (line, following) => (isRecovered(line, following) ? undefined : line) },
   {
     heading: /^fatal error: (?!.*No such file)|^SIG(SEGV|BUS|ILL|FPE|ABRT): |^WARNING: DATA RACE/,
-    cause: wholeLine,
+    cause: headingAsCause,
   },
   // Rust. Newer releases print the thread's id, and the message on the next line.
   {
@@ -51,23 +51,23 @@ const FORMATS: readonly CrashFormat[] = [
     heading: /^Exception in thread ".*" /,
     cause: (line) => line.replace(/^Exception in thread ".*?" /, 'uncaught '),
   },
-  { heading: /^# +(SIG[A-Z]+|Internal Error) \(|^Found one Java-level deadlock/, cause: wholeLine },
+  { heading: /^# +(SIG[A-Z]+|Internal Error) \(|^Found one Java-level deadlock/, cause: headingAsCause },
   // Python: threads, processes, and the callbacks and tasks of asyncio.
   {
     heading:
       /^Exception in thread [^"].*:$|^Exception ignored in thread started by|^Process [\w-]+(:\d+)*:$|(^|:)(Exception in callback |Task exception was never retrieved|Unhandled exception in client_connected_cb)/,
     cause: (_, following) => pythonException(following),
   },
-  { heading: /^Fatal Python error: /, cause: wholeLine },
+  { heading: /^Fatal Python error: /, cause: headingAsCause },
   // Ruby
   { heading: /^#<Thread:.* terminated with exception/, cause: (line, [next]) => next ?? line },
   // Node.js and .NET
-  { heading: /^FATAL ERROR: .*(heap|Allocation|v8::)|^Unhandled exception\. /, cause: wholeLine },
+  { heading: /^FATAL ERROR: .*(heap|Allocation|v8::)|^Unhandled exception\. /, cause: headingAsCause },
   // C and C++
   {
     heading:
       /^\S+: \S+:\d+: .*Assertion .* failed|^Assertion failed: |^\*\*\* .* \*\*\*: terminated|^(free|malloc|realloc)\(\): |^double free or corruption/,
-    cause: wholeLine,
+    cause: headingAsCause,
   },
   {
     heading: /^terminate called /,
@@ -77,7 +77,7 @@ const FORMATS: readonly CrashFormat[] = [
     heading: /^(==\d+== ?)?(ERROR|WARNING): \w+Sanitizer: /,
     cause: (line, following) => following.find((one) => one.startsWith('SUMMARY: ')) ?? line,
   },
-  { heading: /^\S+:\d+:\d+: runtime error: /, cause: wholeLine },
+  { heading: /^\S+:\d+:\d+: runtime error: /, cause: headingAsCause },
   // A supervisor or a shell that outlives its child. Faults use SIGKILL and SIGTERM, which do not count.
   {
     heading:
@@ -114,7 +114,7 @@ export function crashReportsIn(output: Iterable<string>): readonly CrashReport[]
   return [...reports.values()];
 }
 
-function wholeLine(line: string): string {
+function headingAsCause(line: string): string {
   return line;
 }
 

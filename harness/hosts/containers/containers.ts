@@ -22,7 +22,7 @@ import { createSystemMounts } from './system-mounts.ts';
 
 /** In ms. */
 const JOB_TIMEOUT = 300_000;
-const JOB_OUTPUT = 'output.log';
+const JOB_OUTPUT_FILE = 'output.log';
 
 /** What a backend provides for containers. */
 export interface ContainerSupport extends Pick<ContainerFilesOptions, 'onMounted'> {
@@ -73,7 +73,7 @@ export class Containers {
       address: CLIENTS_ADDRESS,
       user: undefined,
       sdkOutput: undefined,
-      outputs: [JOB_OUTPUT],
+      outputs: [JOB_OUTPUT_FILE],
     }));
     const users = [...nodes, ...jobUsers];
     const results = [dirname(runFolder), dirname(dirname(runFolder))];
@@ -106,7 +106,7 @@ export class Containers {
     await container.files.mount();
     const log = join(this.#options.runFolder, 'jobs', `${name}.log`);
     mkdirSync(dirname(log), { recursive: true });
-    const pipe = new OutputPipe(container.pipeOf(JOB_OUTPUT), log);
+    const pipe = new OutputPipe(container.pipeOf(JOB_OUTPUT_FILE), log);
     const { argv, env } = container.wrap(this.#options.jobs[name]!.command);
     const child = spawn(argv[0]!, argv.slice(1), {
       env: { ...sandboxEnvironment(), ...env },
@@ -132,7 +132,8 @@ export class Containers {
   #bindsFor({ container, data }: ContainerNode): readonly BindSpec[] {
     const { support, planFolder } = this.#options;
     const writable = [...support.needed, ...(data === undefined ? [] : [data])];
-    const readOnly = planFolder !== undefined && isFree(planFolder, container) ? [planFolder] : [];
+    const readOnly =
+      planFolder !== undefined && isUnusedMountPoint(planFolder, container) ? [planFolder] : [];
     return [...writable, ...readOnly].map((path) => ({
       source: path,
       target: path,
@@ -142,7 +143,7 @@ export class Containers {
 }
 
 /** Returns whether a mount at `path` would leave the image's files and the container's volumes as they are. */
-function isFree(path: string, { root, mounts }: Container): boolean {
+function isUnusedMountPoint(path: string, { root, mounts }: Container): boolean {
   const overlaps = mounts.some(
     ({ type, target }) => isBelow(target, path) || (type !== 'tmpfs' && isBelow(path, target)),
   );

@@ -32,7 +32,7 @@ import { Supervisor } from '../os/supervisor.ts';
 /** Timeout for a node's clock or disk report, in ms. */
 const REPORT_TIMEOUT_MS = 2000;
 /** Process number for requests that are not part of the history. */
-const NO_PROCESS = 99_999;
+const UNRECORDED_PROCESS = 99_999;
 /** Node names are also used as directory names. */
 const NODE_NAME = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
 
@@ -117,7 +117,7 @@ class ProcessHost implements Host {
     await Promise.all(listening.map(({ node, address }) => node.begin(address)));
   }
 
-  clientEnv(seed: number, _client?: number, process = NO_PROCESS): ClientEnv {
+  clientEnv(seed: number, _client?: number, process = UNRECORDED_PROCESS): ClientEnv {
     if (this.#clients === undefined) throw new Error('the host has not started');
     return this.#clients.env(seed, process);
   }

@@ -265,7 +265,7 @@ export class OpsPane implements Pane {
       this.#cursor.moveTo(this.#length - 1, this.#length);
       return;
     }
-    this.#cursor.moveTo(this.#terms.length > 0 ? this.#search!.placeOf(row) : row, this.#length);
+    this.#cursor.moveTo(this.#terms.length > 0 ? this.#search!.matchIndexOf(row) : row, this.#length);
   }
 }
 

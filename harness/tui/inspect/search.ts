@@ -37,7 +37,7 @@ export class Search {
   }
 
   /** Returns the position of the first match at or after `row`, or `length` if none has been found. */
-  placeOf(row: number): number {
+  matchIndexOf(row: number): number {
     let [low, high] = [0, this.length];
     while (low < high) {
       const middle = (low + high) >> 1;

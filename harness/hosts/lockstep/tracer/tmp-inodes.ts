@@ -8,7 +8,7 @@ import { sys } from './kernel/libc.ts';
 import type { World } from './world/world.ts';
 
 /** Leaves room for the entries that a run needs beyond the maximum. */
-const LAST_RESERVED = MAX_TMP_ENTRIES + 24;
+const LAST_RESERVED_INODE = MAX_TMP_ENTRIES + 24;
 const TMP_PATH = Buffer.from('/tmp\0');
 const UNNAMED_FILE = 0x400000 | constants.O_DIRECTORY | constants.O_WRONLY;
 
@@ -22,5 +22,5 @@ export function reserveTmpInodes(world: World): void {
   if (fd < 0) return;
   const { ino } = fstatSync(fd);
   sys.close(fd);
-  for (let used = ino; used < LAST_RESERVED; used++) sys.close(sys.openat(0, TMP_PATH, UNNAMED_FILE));
+  for (let used = ino; used < LAST_RESERVED_INODE; used++) sys.close(sys.openat(0, TMP_PATH, UNNAMED_FILE));
 }

@@ -80,7 +80,7 @@ const settingForm = (name: string, ...assignments: readonly string[]): Form =>
     assignments.map((assignment) => `set ${assignment}`),
   );
 
-const CHEAP_WORKERS = [
+const PREFER_PARALLEL_PLANS = [
   'parallel_setup_cost = 0',
   'parallel_tuple_cost = 0',
   'min_parallel_table_scan_size = 0',
@@ -98,7 +98,7 @@ const SETTING_FORMS = [
   settingForm('no-nested-loops', 'enable_nestloop = off'),
   settingForm('merge-joins', 'enable_nestloop = off', 'enable_hashjoin = off'),
   settingForm('no-pruning', PREFER_INDEXES, 'enable_partition_pruning = off'),
-  settingForm('parallel-scans', ...CHEAP_WORKERS, 'min_parallel_index_scan_size = 0'),
+  settingForm('parallel-scans', ...PREFER_PARALLEL_PLANS, 'min_parallel_index_scan_size = 0'),
   settingForm('generic-plans', PREFER_INDEXES, 'plan_cache_mode = force_generic_plan'),
   settingForm('little-memory', PREFER_INDEXES, `work_mem = '64kB'`),
   settingForm('group-commit', PREFER_INDEXES, 'commit_delay = 2000', 'commit_siblings = 1'),

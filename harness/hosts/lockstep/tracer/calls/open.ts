@@ -8,7 +8,7 @@ import type { ArgumentChanges } from '../kernel/tracee.ts';
 import { SDK_OUTPUT, setSdkOutputAside } from '../sdk-output.ts';
 import { reserveTmpInodes } from '../tmp-inodes.ts';
 import { kindOfDevice } from '../world/descriptors.ts';
-import { MISSING, REAL, systemFile } from '../world/system-files.ts';
+import { NO_SUCH_FILE, USE_REAL_FILE, systemFile } from '../world/system-files.ts';
 import { PASS, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { traceReads } from './descriptors.ts';
@@ -33,9 +33,11 @@ function openHandler(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handle
       const path = pathOf(thread, argument);
       if (path === SDK_OUTPUT && (flags & O_CREAT) !== 0) setSdkOutputAside();
       const contents =
-        (flags & (O_WRONLY | O_RDWR)) === 0 ? systemFile(normalizePath(path, thread), thread, world) : REAL;
-      if (contents !== REAL)
-        return contents === MISSING ? -errno.ENOENT : openSubstitute(thread, world, argument, contents);
+        (flags & (O_WRONLY | O_RDWR)) === 0
+          ? systemFile(normalizePath(path, thread), thread, world)
+          : USE_REAL_FILE;
+      if (contents !== USE_REAL_FILE)
+        return contents === NO_SUCH_FILE ? -errno.ENOENT : openSubstitute(thread, world, argument, contents);
       if ((flags & (O_PATH | O_DIRECTORY)) !== 0 && (flags & O_TMPFILE) === 0) return PASS;
       const changes =
         flagsAt !== undefined && (flags & O_DIRECT) !== 0

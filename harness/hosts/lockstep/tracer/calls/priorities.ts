@@ -7,7 +7,7 @@ import type { World } from '../world/world.ts';
 import { quiet, type Family } from './handler.ts';
 
 const [PRIO_PROCESS, PRIO_PGRP, PRIO_USER] = [0, 1, 2];
-const NICE = { least: -20, most: 19 } as const;
+const NICE_RANGE = { least: -20, most: 19 } as const;
 const REAL_TIME_POLICIES = [1, 2];
 const OTHER_POLICIES = [0, 3, 5];
 const MAX_REAL_TIME = 99;
@@ -83,7 +83,7 @@ export const priorityCalls: Family = {
 
 /** A thread's folder in `/proc` belongs to its effective user. */
 const isRoot = ({ tid }: Thread): boolean => process.getuid!() === 0 && statSync(`/proc/${tid}`).uid === 0;
-const niceOf = (wanted: number): number => Math.min(Math.max(wanted, NICE.least), NICE.most);
+const niceOf = (wanted: number): number => Math.min(Math.max(wanted, NICE_RANGE.least), NICE_RANGE.most);
 
 /** Returns the threads that the first two arguments of `getpriority` name. */
 function selectedThreads(

@@ -20,7 +20,7 @@ const SHUT_RD = 0;
 const TCP_INFO = 11;
 const MAX_ADDRESS = 128;
 /** An address of family AF_UNIX without a name. */
-const UNNAMED = Buffer.of(1, 0);
+const UNNAMED_UNIX_ADDRESS = Buffer.of(1, 0);
 
 /**
  * The values of TCP_NODELAY and TCP_CORK that programs have set. The kernel is not told, because both options depend on
@@ -32,7 +32,7 @@ export const socketCalls: Family = {
   bind: quiet((thread, world) => {
     const { network } = world;
     const [socket, address] = [thread.descriptor(0), addressOf(thread)];
-    if (address.equals(UNNAMED)) return bindToNextName(thread, world);
+    if (address.equals(UNNAMED_UNIX_ADDRESS)) return bindToNextName(thread, world);
     if (!isInternet(address)) reserveTmpInodes(world);
     if (socket?.kind !== 'socket' || !isInternet(address) || portOf(address) !== 0) return PASS;
     return network.bindToNextPort(socket, address);
@@ -87,7 +87,10 @@ function addressOf(thread: Thread): Buffer {
 /** Binds a local socket to an abstract name, which the kernel would choose at random. */
 function bindToNextName(thread: Thread, { clock }: World): number {
   for (let number = 1; ; number++) {
-    const address = Buffer.concat([UNNAMED, Buffer.from(`\0${number.toString(16).padStart(5, '0')}`)]);
+    const address = Buffer.concat([
+      UNNAMED_UNIX_ADDRESS,
+      Buffer.from(`\0${number.toString(16).padStart(5, '0')}`),
+    ]);
     const result = thread.execute({ 1: clock.lend(address), 2: address.length });
     if (result !== -errno.EADDRINUSE) return result;
   }

@@ -12,13 +12,16 @@ type ArgumentTypes<Shape extends string> = Shape extends `${infer First}${infer 
   ? [First extends 'n' ? number : First extends 's' ? string | null : Pointer, ...ArgumentTypes<Rest>]
   : [];
 
-const TYPES: Readonly<Record<string, string>> = { n: 'long', p: 'void *', s: 'const char *' };
+const C_TYPE_BY_LETTER: Readonly<Record<string, string>> = { n: 'long', p: 'void *', s: 'const char *' };
 // The symbols of the running process, so that both glibc and musl work.
 const libc = koffi.load(null);
 
 function bind<Shape extends string>(name: string, shape: Shape): (...args: ArgumentTypes<Shape>) => number {
   const number = syscallNumber(name);
-  const call = libc.func('syscall', 'long', ['long', ...[...shape].map((letter) => TYPES[letter]!)]);
+  const call = libc.func('syscall', 'long', [
+    'long',
+    ...[...shape].map((letter) => C_TYPE_BY_LETTER[letter]!),
+  ]);
   return (...args) => {
     const result = call(number, ...(args as unknown[])) as number;
     return result === -1 ? -koffi.errno() : result;

@@ -4,7 +4,7 @@ import { suspendTraps } from './traps.ts';
 
 const F_DUPFD_CLOEXEC = 1030;
 /** Resets all signal handlers and the signal mask, and starts a session. */
-const FLAGS = 0x4 | 0x8 | 0x80;
+const SPAWN_FLAGS = 0x4 | 0x8 | 0x80;
 /** Larger than the C library's structures. */
 const STRUCT_SIZE = 1024;
 
@@ -20,7 +20,7 @@ const posixSpawn = {
 
 const spawnAttributes = Buffer.alloc(STRUCT_SIZE);
 posixSpawn.initAttributes(spawnAttributes);
-posixSpawn.setFlags(spawnAttributes, FLAGS);
+posixSpawn.setFlags(spawnAttributes, SPAWN_FLAGS);
 posixSpawn.setDefaults(spawnAttributes, Buffer.alloc(128, 0xff));
 
 /** Runs `/bin/sh -c script args...`, with `fds` as its descriptors 0, 1, 2 and so on. Returns its process id. */

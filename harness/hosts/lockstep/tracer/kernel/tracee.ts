@@ -195,7 +195,7 @@ export class Tracee {
   execute(changes?: ArgumentChanges, syscall = this.syscall): number {
     if (this.position === 'after') {
       const instruction = this.register(REGISTER.rip) - SYSCALL_LENGTH;
-      return this.withoutSignals(() => this.#runAt(instruction, syscall, changes ?? {}));
+      return this.withoutSignals(() => this.#runCallAt(instruction, syscall, changes ?? {}));
     }
     const saved = this.#registers.slice();
     if (changes !== undefined || this.#isReplaced) {
@@ -210,7 +210,7 @@ export class Tracee {
 
   /** Runs a system call through the `syscall` instruction at `instruction`. The thread must be stopped after a call. */
   inject(instruction: number, syscall: number, args: readonly number[]): number {
-    return this.#runAt(instruction, syscall, { 3: 0, 4: 0, 5: 0, ...args });
+    return this.#runCallAt(instruction, syscall, { 3: 0, 4: 0, 5: 0, ...args });
   }
 
   /** Makes the thread appear to stand at another call, until the returned function is called. */
@@ -258,7 +258,7 @@ export class Tracee {
     }
   }
 
-  #runAt(instruction: number, syscall: number, changes: ArgumentChanges): number {
+  #runCallAt(instruction: number, syscall: number, changes: ArgumentChanges): number {
     const saved = this.#registers.slice();
     this.#setArguments(changes);
     this.setRegister(REGISTER.rip, instruction);

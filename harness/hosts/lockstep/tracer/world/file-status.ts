@@ -35,7 +35,7 @@ const STATX = {
 } as const;
 const STATFS = { blocks: 16, free: 24, available: 32, files: 40, freeFiles: 48, id: 56 } as const;
 /** Bits of a device number that hold its major number. File systems in memory have none. */
-const MAJOR = 0xfff00;
+const MAJOR_NUMBER_MASK = 0xfff00;
 /** File times come from a coarse clock, which can lag by this many ms. */
 const CLOCK_LAG = 20;
 /** The id that an ordinary user's sandbox shows for every other user and group. */
@@ -102,7 +102,8 @@ export class FileStatus {
     const device = readLong(stat, STAT.device);
     const inode = inodeOf(stat);
     const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
-    if ((device & MAJOR) === 0) writeLong(stat, STAT.device, numberByAppearance(this.#devices, device));
+    if ((device & MAJOR_NUMBER_MASK) === 0)
+      writeLong(stat, STAT.device, numberByAppearance(this.#devices, device));
     if (type === constants.S_IFIFO || type === constants.S_IFSOCK)
       writeLong(stat, STAT.inode, numberByAppearance(this.#endpoints, inode));
     // Most files of others belong to root, and programs such as `ssh` check that.

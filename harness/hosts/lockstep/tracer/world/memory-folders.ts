@@ -7,7 +7,7 @@ import { cpSync, openSync } from 'node:fs';
 import { throwIfError, sys } from '../kernel/libc.ts';
 
 /** The capacity of one folder. */
-const SIZE = '4g';
+const FOLDER_CAPACITY = '4g';
 
 export class MemoryFolders {
   /** The path of each covered folder, and a path that still leads to the original. */
@@ -15,7 +15,10 @@ export class MemoryFolders {
 
   add(folder: string): void {
     const original = `/proc/${process.pid}/fd/${openSync(folder, 'r')}/.`;
-    throwIfError(`mounting ${folder}`, sys.mount('faultline', folder, 'tmpfs', 0, `mode=755,size=${SIZE}`));
+    throwIfError(
+      `mounting ${folder}`,
+      sys.mount('faultline', folder, 'tmpfs', 0, `mode=755,size=${FOLDER_CAPACITY}`),
+    );
     cpSync(original, folder, { recursive: true, verbatimSymlinks: true });
     this.#folders.set(folder, original);
   }

@@ -9,13 +9,13 @@ import { errno, signals } from '../kernel/libc.ts';
 import { describeThread, type Process, type Thread } from './thread.ts';
 
 const callsOf = (names: string): ReadonlySet<number> => new Set(splitWords(names).map(syscallNumber));
-const WRITES = callsOf('write writev');
+const WRITE_CALLS = callsOf('write writev');
 /** The calls of a program that is ending. */
 const EXIT_CALLS = callsOf('exit exit_group futex kill tkill tgkill wait4 waitid');
 /** The calls of a parent that collects the output of a failed child. */
 const COLLECTING_CALLS = callsOf('read poll ppoll select pselect6 epoll_wait epoll_pwait rt_sigsuspend');
 /** For how many of a process's steps a refusal counts as the cause, if the process has not named the error, and if it has. */
-const STEPS = { silent: 100, named: 2000 } as const;
+const BLAME_WINDOW_STEPS = { silent: 100, named: 2000 } as const;
 /** Longer writes are data, not messages. */
 const MAX_MESSAGE_BYTES = 16_384;
 const CRASH_SIGNALS: readonly number[] = [
@@ -59,7 +59,7 @@ export class Refusals {
       pattern: new RegExp(`${ERROR_TEXTS[error]}|${call.replace(/_setup$/, '')}`, 'i'),
       isNamed: false,
       isInherited: false,
-      stepsLeft: STEPS.silent,
+      stepsLeft: BLAME_WINDOW_STEPS.silent,
     });
     return -error;
   }
@@ -70,7 +70,7 @@ export class Refusals {
     const { syscall } = thread;
     const isEnding =
       EXIT_CALLS.has(syscall) ||
-      (WRITES.has(syscall) && [1, 2].includes(thread.int(0))) ||
+      (WRITE_CALLS.has(syscall) && [1, 2].includes(thread.int(0))) ||
       (refusal.isInherited &&
         COLLECTING_CALLS.has(syscall) &&
         (thread.task === undefined || thread.wakeup !== 'timeout'));
@@ -87,7 +87,7 @@ export class Refusals {
     )
       return;
     refusal.isNamed = true;
-    refusal.stepsLeft = STEPS.named;
+    refusal.stepsLeft = BLAME_WINDOW_STEPS.named;
   }
 
   /** `parent` is undefined for an orphan. */
@@ -101,7 +101,7 @@ export class Refusals {
       this.#latest.set(parent, {
         ...refusal,
         isInherited: true,
-        stepsLeft: refusal.isNamed ? STEPS.named : STEPS.silent,
+        stepsLeft: refusal.isNamed ? BLAME_WINDOW_STEPS.named : BLAME_WINDOW_STEPS.silent,
       });
   }
 }

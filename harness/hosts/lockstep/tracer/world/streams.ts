@@ -3,7 +3,7 @@ import type { Branching } from '../../../../../nemesis/branching.ts';
 import { randomOf, subSeed, type Random } from '../../../../../nemesis/random.ts';
 
 /** To add a stream, add its name here. Each process also has a stream of random bytes (`Process.random`). */
-const NAMES = [
+const STREAM_NAMES = [
   /** The thread of each step. */
   'threads',
   /** How late timed waits end. */
@@ -18,8 +18,10 @@ const NAMES = [
   'holds',
 ] as const;
 
-export type Streams = Readonly<Record<(typeof NAMES)[number], Random>>;
+export type Streams = Readonly<Record<(typeof STREAM_NAMES)[number], Random>>;
 
 export function streamsOf(seed: number, branching: Branching | undefined): Streams {
-  return Object.fromEntries(NAMES.map((name) => [name, randomOf(subSeed(seed, name), branching)])) as Streams;
+  return Object.fromEntries(
+    STREAM_NAMES.map((name) => [name, randomOf(subSeed(seed, name), branching)]),
+  ) as Streams;
 }

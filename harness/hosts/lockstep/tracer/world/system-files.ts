@@ -12,10 +12,10 @@ export const MEMORY_BYTES = 4 * 1024 ** 3;
 const RESIDENT_PAGES = 16_384;
 
 /** Open the real file. */
-export const REAL = 0;
+export const USE_REAL_FILE = 0;
 /** The file does not exist. */
-export const MISSING = 1;
-type FileContents = string | typeof REAL | typeof MISSING;
+export const NO_SUCH_FILE = 1;
+type FileContents = string | typeof USE_REAL_FILE | typeof NO_SUCH_FILE;
 
 interface Request {
   /** The real file's path, as the tracer reaches it. */
@@ -48,7 +48,7 @@ const FILES: readonly (readonly [
   [`${PROCESS_FOLDER}/cgroup`, '0::/\n'],
   [`${PROCESS_FOLDER}/mountinfo`, '1 0 0:1 / / rw - ext4 /dev/root rw\n'],
   [`(/proc|${PROCESS_FOLDER})/mounts|/etc/mtab`, '/dev/root / ext4 rw 0 0\n'],
-  [`${PROCESS_FOLDER}(/.*)?`, REAL],
+  [`${PROCESS_FOLDER}(/.*)?`, USE_REAL_FILE],
   ['/proc/stat', machineStat],
   [
     '/proc/uptime',
@@ -64,31 +64,31 @@ const FILES: readonly (readonly [
   [
     '/proc/sys/kernel/random/boot_id',
     ({ thread, world }) =>
-      world.disks.find(thread.process.group.name) ? REAL : formatUuid(Buffer.alloc(16, 1)),
+      world.disks.find(thread.process.group.name) ? USE_REAL_FILE : formatUuid(Buffer.alloc(16, 1)),
   ],
   ['/proc/sys/kernel/random/entropy_avail', '256\n'],
-  ['/proc(/(sys|net)(/.*)?|/(version|filesystems|cmdline|devices|misc))?', REAL],
+  ['/proc(/(sys|net)(/.*)?|/(version|filesystems|cmdline|devices|misc))?', USE_REAL_FILE],
   // A program from an image has its own /sys, so it gets a copy of the file.
-  [`${CPU_FOLDER}(/.*)?`, ({ path }) => (statSync(path).isFile() ? readRealFile(path) : REAL)],
-  ['/sys/kernel/mm/transparent_hugepage/(enabled|defrag|hpage_pmd_size)', REAL],
-  ['/(proc|sys)/.*', MISSING],
+  [`${CPU_FOLDER}(/.*)?`, ({ path }) => (statSync(path).isFile() ? readRealFile(path) : USE_REAL_FILE)],
+  ['/sys/kernel/mm/transparent_hugepage/(enabled|defrag|hpage_pmd_size)', USE_REAL_FILE],
+  ['/(proc|sys)/.*', NO_SUCH_FILE],
 ];
 const RULES = FILES.map(([pattern, contents]) => [new RegExp(`^(?:${pattern})$`), contents] as const);
 const HARNESS_RULES = RULES.slice(0, 1);
 
 /** Returns what `thread` gets when it opens the absolute path `given`. */
 export function systemFile(given: string, thread: Thread, world: World): FileContents {
-  if (!/^\/(proc|sys|etc\/mtab)/.test(given)) return REAL;
+  if (!/^\/(proc|sys|etc\/mtab)/.test(given)) return USE_REAL_FILE;
   const { pid } = thread.process;
   const path = given
     .replace(/^\/proc\/self(?=\/|$)/, `/proc/${pid}`)
     .replace(/^\/proc\/thread-self(?=\/|$)/, `/proc/${pid}/task/${thread.tid}`);
   const rules = thread.isDriver ? HARNESS_RULES : RULES;
-  const contents = rules.find(([pattern]) => pattern.test(path))?.[1] ?? REAL;
+  const contents = rules.find(([pattern]) => pattern.test(path))?.[1] ?? USE_REAL_FILE;
   try {
     return typeof contents === 'function' ? contents({ path, thread, world }) : contents;
   } catch {
-    return MISSING;
+    return NO_SUCH_FILE;
   }
 }
 
