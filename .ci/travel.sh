@@ -40,7 +40,7 @@ seed: 1
 PLAN
 in_ci run etcd.yaml || { cat "$scratch/log" && exit 1; }
 run=$(realpath --relative-to "$ci" "$ci/results/latest")
-in_ci exec --seeds 40 --no-shrink -- "$ci/workers" threads
+in_ci exec --seeds 100 --no-shrink -- "$ci/workers" threads
 seed=$(cd "$ci" && ls -d results/exec/*/seed-* | sed -n 1p)
 if grep -rqF $secret "$ci/results"; then echo 'a run folder holds the value of a variable' && exit 1; fi
 

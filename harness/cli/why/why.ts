@@ -117,9 +117,11 @@ function nextLines(folder: string, path: string, { timeline }: Why): readonly st
   const { from, to } = timeline.interval;
   const [run, isTraced] = [shellWord(path), readSummary(folder) !== undefined];
   const timeOf = (ms: number): string => `${Number(ms.toFixed(3))}ms`;
+  // A node that a fault stops would next run after the fault, so `debug` then starts at the failing operation.
+  const moment = timeline.events.some(({ kind }) => kind === 'fault') ? '' : ` --at ${timeOf(from.at)}`;
   return [
     `timeline:      faultline trace ${run} --time ${timeOf(from.at)}..${timeOf(to.at)}${isTraced ? ' --syscalls' : ''}`,
-    ...(isTraced ? [`to debug:      faultline debug ${run} --at ${timeOf(from.at)}`] : []),
+    ...(isTraced ? [`to debug:      faultline debug ${run}${moment}`] : []),
   ];
 }
 
