@@ -26,7 +26,7 @@ const EXPECTED_CAUSES: Readonly<Record<string, string>> = {
   'raft-kv/no-dedup': 'pause',
   'primary-backup/no-output-rule': 'partition',
   'primary-backup/no-dedup-after-failover': 'crash',
-  'primary-backup/nondeterminism-not-logged': 'crash',
+  'primary-backup/no-test-and-set': 'partition',
   'gfs/master-acks-before-log': 'crash',
 };
 

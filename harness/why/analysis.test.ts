@@ -20,6 +20,8 @@ interface Model {
   readonly disturbs?: number;
   readonly keepsPrefix?: boolean;
   readonly isCheap?: boolean;
+  /** Makes runs undecided. */
+  readonly isUndecided?: (run: Case) => boolean;
   readonly faultTimes?: readonly number[];
   /** The budget, as a number of runs. */
   readonly runs?: number;
@@ -63,7 +65,7 @@ async function analyzed(model: Model): Promise<Why> {
     withoutLaterHolds: (failure) => failure.case,
     run: async (run) => {
       now++;
-      return observe(run);
+      return { ...observe(run), ...(model.isUndecided?.(run) === true && { outcome: 'undecided' }) };
     },
     events: async () => [],
     useOwnVariables: async () => undefined,
@@ -132,6 +134,12 @@ test('`why` calls a factor necessary only if no run fails without it', async () 
     b: 'unnecessary',
     c: 'necessary',
   });
+});
+
+test('a factor is necessary even if one run of each pair is undecided', async () => {
+  const isUndecided = ({ parts, branches }: Case): boolean => (branches?.[0]?.seed ?? 0) % 2 === parts.length;
+  const why = await analyzed({ parts: ['a'], chance: (parts) => parts.length, isUndecided });
+  expect(conclusions(why)).toEqual({ a: 'necessary' });
 });
 
 test('`why` leaves a factor undecided if removing it only changes the schedule', async () => {

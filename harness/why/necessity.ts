@@ -109,15 +109,14 @@ function addPair<Case>(
 ): void {
   const at = test.times[0]!;
   test.pairs++;
-  if (without?.outcome === 'failed') test.without = addToTally(test.without, true);
-  if (withIt === undefined || without === undefined || without.outcome === 'failed') return;
+  if (without?.outcome === 'failed') return void (test.without = addToTally(test.without, true));
+  // Runs without a common prefix are independent, so one counts even if the other decided nothing.
+  if (at > 0 && (withIt === undefined || without === undefined)) return;
   // Only the run with the factor would have the prefix that is known to lead to the failure.
-  if (at > 0 && withIt.prefixUntil(at) !== without.prefixUntil(at))
-    Object.assign(test, { times: test.times.slice(1), with: NO_RUNS, without: NO_RUNS });
-  else {
-    test.with = addToTally(test.with, withIt.outcome === 'failed');
-    test.without = addToTally(test.without, false);
-  }
+  if (at > 0 && withIt!.prefixUntil(at) !== without!.prefixUntil(at))
+    return void Object.assign(test, { times: test.times.slice(1), with: NO_RUNS, without: NO_RUNS });
+  if (withIt !== undefined) test.with = addToTally(test.with, withIt.outcome === 'failed');
+  if (without !== undefined) test.without = addToTally(test.without, false);
 }
 
 function resultOf(
