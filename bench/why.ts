@@ -27,7 +27,7 @@ const EXPECTED_CAUSES: Readonly<Record<string, string>> = {
   'primary-backup/no-output-rule': 'partition',
   'primary-backup/no-dedup-after-failover': 'crash',
   'primary-backup/no-test-and-set': 'partition',
-  'gfs/master-acks-before-log': 'crash',
+  'txn-kv/begin-before-caught-up': 'partition',
 };
 
 const MAX_SEEDS = 20;
