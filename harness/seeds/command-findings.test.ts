@@ -77,6 +77,36 @@ test.each<[string, TracerEnd | number, string, string[]]>([
     'The following tests did not run:\n\t  2 - b (Skipped)\n\nThe following tests FAILED:\n\t  1 - a (Failed)\n\t 13 - c (d) (SEGFAULT)    slow\nErrors while running CTest\n',
     ['test: a: Failed', 'test: c (d): SEGFAULT'],
   ],
+  [
+    'Jest',
+    1,
+    'FAIL ./a.test.js\n  ● Console\n\n    console.log\n\n  ● queue › keeps order\n\n    lost\n\n  ● b\n\n    TypeError: no\n\nTests:       2 failed, 2 total\n',
+    ['test: queue › keeps order: lost', 'test: b: TypeError: no'],
+  ],
+  [
+    'Vitest',
+    1,
+    ' FAIL  a.test.js > queue > keeps order\nError: lost\n\n FAIL  a.test.js > b\nTypeError: no\n\n Test Files  1 failed (1)\n',
+    ['test: a.test.js > queue > keeps order: Error: lost', 'test: a.test.js > b: TypeError: no'],
+  ],
+  [
+    'Mocha',
+    2,
+    '  1) b\n  queue\n    2) keeps order\n\n  2 failing\n\n  1) b:\n     TypeError: no\n\n  2) queue\n       keeps order:\n     Error: lost\n',
+    ['test: b: TypeError: no', 'test: queue > keeps order: Error: lost'],
+  ],
+  [
+    'Maven',
+    1,
+    '[ERROR] Tests run: 2, Failures: 1, Errors: 1, Skipped: 0, Time elapsed: 0.1 s <<< FAILURE! -- in a.T\n[ERROR] a.T.add -- Time elapsed: 0.01 s <<< FAILURE!\njava.lang.AssertionError: lost\n[ERROR] get  Time elapsed: 0.01 s  <<< ERROR!\n[ERROR] Tests run: 2, Failures: 1, Errors: 1, Skipped: 0\n',
+    ['test: a.T.add: java.lang.AssertionError: lost', 'test: get'],
+  ],
+  [
+    'Gradle',
+    1,
+    '> Task :test FAILED\nQueueTest > add() FAILED\nQueueTest > get() FAILED\n\n3 tests completed, 2 failed\n',
+    ['test: QueueTest > add()', 'test: QueueTest > get()'],
+  ],
   ['TAP', 1, "ok 1 - a\nnot ok 2 - b # TODO\nnot ok 3 - c\n  error: 'lost'\n", ["test: c: 'lost'"]],
   [
     'a silent exit after a failed test',

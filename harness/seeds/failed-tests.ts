@@ -49,6 +49,17 @@ const RUNNER_FORMATS: readonly RunnerFormat[] = [
     after: EXCEPTION_LINE,
     end: /^(?:ℹ fail |✖ failing tests:)/,
   },
+  // Jest, Vitest, and Mocha after `withMochaTitlesJoined`
+  { failure: /^ {2}● (?!Console$)(.+)/, after: /^ {4}(\S.*)/, end: /^Tests: .* total$/ },
+  { failure: /^ FAIL {2}(.+)/, after: EXCEPTION_LINE, end: /^ Test Files / },
+  { failure: /^mocha failure: (.+):$/, after: EXCEPTION_LINE, end: /^/ },
+  // Maven, Gradle
+  {
+    failure: /^(?:\[ERROR\] )?(?!Tests run: )(\S.*?)(?: --| ) Time elapsed: .*<<< (?:FAILURE|ERROR)!$/,
+    after: EXCEPTION_LINE,
+    end: /Tests run: \d+, Failures: \d+, Errors: \d+, Skipped: \d+(?:, Flakes: \d+)?$/,
+  },
+  { failure: /^([\w.$]+ > .+) FAILED$/, after: EXCEPTION_LINE, end: /^\d+ tests? completed, / },
   // GoogleTest, JUnit 4
   {
     failure: /^\[ {2}FAILED {2}\] ([\w/]+\.[\w/]+)/,
@@ -77,7 +88,7 @@ export function failedTestsIn(output: Iterable<string>): FailedTests {
   let running: RunnerFormat | undefined;
   let hasEnded = false;
   let isComplete = true;
-  for (const whole of output) {
+  for (const whole of withMochaTitlesJoined(output)) {
     const line = whole.slice(0, MAX_LINE_LENGTH).trimEnd();
     const runner = ANY_FAILURE.test(line)
       ? RUNNER_FORMATS.find(({ failure }) => failure.test(line))
@@ -110,6 +121,23 @@ export function failedTestsIn(output: Iterable<string>): FailedTests {
     }
   }
   return { tests: withoutParents([...tests.values()]), isComplete: isComplete && running === undefined };
+}
+
+/** Mocha's final list spreads a title over one line for each suite. Yields each such title as one line. */
+function* withMochaTitlesJoined(output: Iterable<string>): Iterable<string> {
+  let remaining = 0;
+  let title: string[] | undefined;
+  for (const line of output) {
+    const start = remaining > 0 ? /^ {2}\d+\) (.*)/.exec(line)?.[1] : undefined;
+    if (start !== undefined) [title, remaining] = [[], remaining - 1];
+    if (title === undefined) {
+      remaining = Number(/^ {2}(\d+) failing\s*$/.exec(line)?.[1] ?? remaining);
+      yield line;
+    } else if (title.push((start ?? line).trim()) > CONTEXT_LINES || title.at(-1)!.endsWith(':')) {
+      yield `mocha failure: ${title.join(' > ')}`;
+      title = undefined;
+    }
+  }
 }
 
 /** A test or suite fails whenever one of its subtests does. */
