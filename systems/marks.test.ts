@@ -24,7 +24,7 @@ describe.each(Object.keys(systems))('%s', (name) => {
     for (const file of files) {
       if (!file.endsWith('.ts') || file.endsWith('.test.ts') || file.includes('testing/')) continue;
       for (const [, call] of readFileSync(new URL(file, import.meta.url), 'utf8').matchAll(
-        /\.#?reached\((.*)/g,
+        /\.#?reach(?:ed|Mark)\((.*)/g,
       )) {
         // Skip strings in comparisons, such as 'pre' in `reached(kind === 'pre' ? 'pre-vote' : 'candidate')`.
         for (const [, compared, text] of call!.matchAll(/(=== )?'([^']+)'/g)) {

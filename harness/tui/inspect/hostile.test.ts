@@ -101,7 +101,7 @@ test('escape sequences from a run folder never reach the screen, in any view', a
     };
     await see('2 runs in results');
     await see('[1 summary]', '\r');
-    await see('no order of the operations', 'v');
+    await see('no valid order allows it', 'v');
     await see('A fault was active', '\r');
     await see(/\[2 ops\]/, '\x1b');
     await see('[3 faults]', '3');
