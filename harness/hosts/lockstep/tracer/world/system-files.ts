@@ -97,11 +97,13 @@ function readRealFile(path: string): string {
 }
 
 /** Every traced thread is in state `t`, so the state letter comes from the tracer. */
-function stateOf({ path, thread, world }: Request, shown: string): string {
+function stateOf({ path, world }: Request, shown: string): string {
   const [, pid, tid = pid] = /^\/proc\/(\d+)(?:\/task\/(\d+))?/.exec(path)!;
-  const process = world.threads.processes.get(Number(pid));
-  if (process === undefined || shown === 'Z') return shown === 'Z' ? 'Z' : 'S';
-  return process.isStopped ? 'T' : Number(tid) === thread.tid ? 'R' : 'S';
+  const thread = world.threads.find(Number(tid));
+  if (thread === undefined || shown === 'Z') return shown === 'Z' ? 'Z' : 'S';
+  if (thread.process.isStopped) return 'T';
+  // A thread that is held or waits for its turn stands for one that was preempted, and that is not asleep.
+  return thread.wait === undefined || thread.wait.ignoresSignals === true ? 'R' : 'S';
 }
 
 /** Replaces the counts of faults, the times, the memory sizes and the processor. */
