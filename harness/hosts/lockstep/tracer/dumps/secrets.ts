@@ -9,6 +9,9 @@ const MIN_LENGTH = 6;
 /** The field of `stat` with the address of the environment. */
 const ENVIRONMENT_START = 47;
 const MASK_CHARACTER = '*';
+/** Each piece of a secret costs one pass over the memory. Any 16 bytes of a secret contain a whole piece. */
+const [PIECE_LENGTH, MAX_PIECES] = [8, 32];
+const MIN_FRAGMENT_LENGTH = 12;
 
 /**
  * Returns a function that masks a copy of the process's memory from `address` on: all values in the environment, and
@@ -31,8 +34,21 @@ export function maskerOf(tid: number): (bytes: Buffer, address: number) => void 
     const within = (at: number): number => Math.min(Math.max(0, at - address), bytes.length);
     for (const { value, from } of variables)
       bytes.fill(MASK_CHARACTER, within(from), within(from + value.length));
-    for (const secret of secrets)
-      for (let at = 0; (at = bytes.indexOf(secret, at)) >= 0;)
-        bytes.fill(MASK_CHARACTER, at, (at += secret.length));
+    for (const secret of secrets) maskCopies(bytes, secret);
   };
+}
+
+/** Also masks fragments, because vector registers copy 16 bytes or more at a time, and are saved on the stack. */
+function maskCopies(bytes: Buffer, secret: Buffer): void {
+  const pieces = Math.min(Math.max(1, Math.floor(secret.length / PIECE_LENGTH)), MAX_PIECES);
+  for (let offset = 0; offset < pieces * PIECE_LENGTH; offset += PIECE_LENGTH) {
+    const piece = secret.subarray(offset, offset + PIECE_LENGTH);
+    for (let at = 0; (at = bytes.indexOf(piece, at)) >= 0; at++) {
+      let [from, to] = [0, piece.length];
+      while (offset + from > 0 && bytes[at + from - 1] === secret[offset + from - 1]) from--;
+      while (offset + to < secret.length && bytes[at + to] === secret[offset + to]) to++;
+      if (to - from >= Math.min(MIN_FRAGMENT_LENGTH, secret.length))
+        bytes.fill(MASK_CHARACTER, at + from, at + to);
+    }
+  }
 }
