@@ -30,7 +30,9 @@ test('a node discards an incomplete last record of its log and keeps serving', a
   appendFileSync(log, readFileSync(log).subarray(0, 11));
   await trio.host.restart('n1');
   expect(trio.host.state('n1')).toBe('up');
-  await expect.poll(() => readFileSync(join(trio.directory, 'n1', 'node.log'), 'utf8')).toMatch(/torn/);
+  await expect
+    .poll(() => readFileSync(join(trio.directory, 'n1', 'node.log'), 'utf8'))
+    .toMatch(/incomplete end/);
   await trio.write(ENOUGH);
   await expect.poll(async () => (await trio.host.status('n1'))?.commit).toBeGreaterThanOrEqual(40);
   expect(statSync(log).size).toBeGreaterThan(whole - 1);
