@@ -17,7 +17,7 @@ import {
 import { ReplayClosed } from './replay.ts';
 import { START_MOMENT, type Session } from './session.ts';
 
-/** To step back into a stretch, its instructions are counted. That takes too long beyond this number. */
+/** A reverse step single-steps a replay to count the instructions before it. More than these take too long. */
 const MAX_INSTRUCTIONS = 500_000;
 
 export interface ReverseStop {

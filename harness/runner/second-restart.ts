@@ -16,6 +16,6 @@ export async function restartAgain(
   if (node === undefined || others.length > 0 || host.hasExitedInRestart?.(node) !== true) return;
   if (new Set(faults.map(({ lane }) => lane)).size < 2) return;
   history.record({ process: 'runner', type: 'info', f: 'second-restart', node });
-  // The host records another exit in the history.
+  // If the node exits again, the host records that in the history, so the error can be ignored.
   await host.restart(node).catch(() => undefined);
 }

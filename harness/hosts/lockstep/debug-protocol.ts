@@ -60,7 +60,7 @@ export type DebugOrder =
       readonly position: Position;
       /** Lists the hits of these traps on the way. */
       readonly traps?: Traps | undefined;
-      /** Makes the last move one instruction at a time, to count them. */
+      /** Single-steps the last move of the replay, to count its instructions. */
       readonly counts?: boolean;
     }
   | ResumeOrder

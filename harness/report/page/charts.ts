@@ -72,7 +72,7 @@ export function whyChart({ id, points, end, interval }: WhyChart, run: RunData |
     null,
   ];
   lineChart(id, {
-    // The last x extends the axis to the end of the run.
+    // An extra point extends the time axis to the end of the run.
     x: [...points.map(({ at }) => at), Math.max(end, points.at(-1)!.at + 0.001)],
     selectable: points.length,
     lines: [
