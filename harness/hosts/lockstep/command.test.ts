@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { compareRuns } from './comparison.ts';
+import { buildFixtures, isInstalled } from './holds/testing/compile.ts';
 import { lockstepAvailability } from './support.ts';
 import { trace as run } from './testing/trace.ts';
 
@@ -97,6 +98,26 @@ describe.runIf(available)('a command in lockstep', () => {
     const { output, end } = await run([process.execPath, '--single-threaded', '-e', script]);
     expect([output, end]).toEqual(['done\n', { kind: 'exited', code: 0 }]);
   });
+
+  test.runIf(isInstalled('cc'))(
+    'a thread that spins is stopped at various points of its loop, which are the same in every run',
+    { tags: ['deep'] },
+    async () => {
+      const program = join(await buildFixtures('cc -O2 -pthread -o spin two-phases.c'), 'spin');
+      const [first, again] = [await run([program]), await run([program])];
+      expect([first.output, first.end]).toEqual(['done\n', { kind: 'exited', code: 0 }]);
+      expect(again.hash).toBe(first.hash);
+    },
+  );
+
+  test.runIf(isInstalled('cc'))(
+    'a thread that spins until it has received 40 timer signals runs to its end',
+    { tags: ['deep'] },
+    async () => {
+      const program = join(await buildFixtures('cc -O2 -o spin signaled-spin.c'), 'spin');
+      expect((await run([program])).end).toEqual({ kind: 'exited', code: 0 });
+    },
+  );
 
   test.for([
     ['pipe A, B; <A>', { kind: 'deadlock', reason: 'the command (perl, thread 100) in read' }],

@@ -7,7 +7,7 @@ import type { ArmedSites, GroupActivity, HoldRequest } from './hold-source.ts';
 const MAX_SITES = 256;
 /** The sites are far apart, so arming and disarming this many costs almost as much as a step. */
 const SITES_PER_STEP = 4;
-/** Passes after the first of a draw rarely lead to a hold, and would favor the code that comes first in a request. */
+/** If threads pass more sites of one draw, the next has half as many. A large draw favors the code that a request runs first. */
 const MAX_PASSES = 3;
 /** After this many draws that no thread has passed, the file counts as idle, and a draw lasts up to this long, in ns. */
 const [MAX_MISSED, IDLE_PERIOD] = [12, 1000 * MILLISECOND];

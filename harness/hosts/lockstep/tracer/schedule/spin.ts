@@ -2,11 +2,12 @@
  * Lets a thread give way that spins until another thread finishes a short task, as the runtimes of Go and Erlang do.
  *
  * The tracer notices such a loop in real time. Stopping it is still repeatable if the loop changes nothing: its
- * registers then go through a fixed cycle, and the thread is always left at the same point of that cycle.
+ * registers then go through a fixed cycle, and the point of the cycle at which the thread is left depends only on how
+ * often it was stopped before. That point must vary: at a fixed one, the thread might always own the lock that the others need.
  */
 import { signals } from '../kernel/libc.ts';
 import { EVENT, isStop, stopEvent, stopSignal } from '../kernel/stops.ts';
-import type { Tracee } from '../kernel/tracee.ts';
+import type { Thread } from '../world/thread.ts';
 
 /** A wait status that the kernel never reports: the thread is stopped in a loop that changes nothing. */
 export const IN_CYCLE_STATUS = 0x7fff007f;
@@ -14,9 +15,11 @@ export const IN_CYCLE_STATUS = 0x7fff007f;
 const MAX_CYCLE = 800;
 /** How many times the cycle must be seen. */
 const ROUNDS = 3;
+/** Multiples of the golden ratio spread evenly over a cycle of any length. */
+const STRIDE = (Math.sqrt(5) - 1) / 2;
 
 /** Examines a running thread. Returns its status if it is left stopped, or undefined if it runs on. */
-export function stopInCycle(thread: Tracee): number | undefined {
+export function stopInCycle(thread: Thread): number | undefined {
   let status = thread.interrupt();
   if (stopEvent(status) !== EVENT.stop) return status;
   const cycle: string[] = [];
@@ -29,12 +32,14 @@ export function stopInCycle(thread: Tracee): number | undefined {
     const state = thread.snapshot();
     if (length === undefined && state === cycle[0]) {
       length = steps;
-      last = length * ROUNDS + cycle.indexOf(cycle.toSorted()[0]!);
+      const offset = Math.floor(((thread.cycleStops * STRIDE) % 1) * length);
+      last = length * ROUNDS + ((cycle.indexOf(cycle.toSorted()[0]!) + offset) % length);
     }
     if (length === undefined ? cycle.push(state) > MAX_CYCLE : state !== cycle[steps % length]) {
       thread.release();
       return undefined;
     }
   }
+  thread.cycleStops++;
   return IN_CYCLE_STATUS;
 }

@@ -21,10 +21,10 @@ const MAX_DRIVER_CALLS = 200_000;
 /** A thread is also preempted after this many reads of the processor's cycle counter. */
 const MAX_COUNTER_READS = 1000;
 /**
- * A spinning thread is put to sleep for 1 ms the first few times, and then for twice as long each time. If it still spins
- * after 4 s in all, the run ends.
+ * A spinning thread sleeps for 1 ms at a time until it has spun for `short`, and then for as long as it has spun. The run
+ * ends after `most`. The limits count time, because signals cut sleeps short, as when Go preempts a goroutine.
  */
-const SPIN_LIMITS = { short: 10, most: 21 } as const;
+const SPIN_LIMITS = { short: 10 * MILLISECOND, most: 4000 * MILLISECOND } as const;
 /** A long series of quiet calls may be a loop that polls for a file, so the thread then sleeps for 1 ms at intervals. */
 const QUIET_SERIES = { from: 10_000, interval: 100 } as const;
 
@@ -120,20 +120,15 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
       return false;
     }
     if (status === IN_CYCLE_STATUS) {
-      const holdEnd = world.holds?.endOfBusyWait(thread, true);
-      if (holdEnd === undefined && ++thread.spins > SPIN_LIMITS.most) throw new StalledThreadError(true);
+      const until = world.holds?.endOfBusyWait(thread, true) ?? endOfSpinSleep(thread, clock.now);
       world.cpu.spun(thread);
-      parkThread(
-        thread,
-        { until: holdEnd ?? clock.after(MILLISECOND * 2 ** Math.max(0, thread.spins - SPIN_LIMITS.short)) },
-        context,
-      );
+      parkThread(thread, { until }, context);
       return false;
     }
     signal = 0;
     switch (stopEvent(status)) {
       case EVENT.seccomp:
-        thread.spins = 0;
+        thread.spinningSince = undefined;
         thread.isBusy = clock.isBudgetSpent;
         return true;
       case EVENT.exec:
@@ -167,6 +162,13 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
     }
   }
   return false;
+}
+
+/** Throws `StalledThreadError` if the thread has spun for too long. */
+function endOfSpinSleep(thread: Thread, now: number): number {
+  const spent = now - (thread.spinningSince ??= now);
+  if (spent >= SPIN_LIMITS.most) throw new StalledThreadError(true);
+  return now + (spent < SPIN_LIMITS.short ? MILLISECOND : Math.min(spent, SPIN_LIMITS.most - spent));
 }
 
 /**

@@ -164,8 +164,10 @@ export class Thread extends Tracee {
   wakeup: Wakeup = 'ready';
   /** Set when a signal is sent, and cleared when none is pending. */
   mayHaveSignal = false;
-  /** How many times the thread was found spinning since its last system call. */
-  spins = 0;
+  /** When the thread was first found spinning since its last system call. */
+  spinningSince: number | undefined;
+  /** How often the thread was stopped while spinning. */
+  cycleStops = 0;
   /** How many quiet calls the thread has made in a row. */
   quietCalls = 0;
   /** Whether the thread has stopped because it read the clock many times without another system call. */
