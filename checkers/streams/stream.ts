@@ -32,6 +32,8 @@ export class Stream {
   #lastAdvance: { readonly op: number; readonly what: string };
   /** True after a poll of unknown outcome, which may have consumed items without returning them. */
   #mayHaveMissed = false;
+  /** After a progress notice past a gap: the lowest position that it overtook and that has not arrived since. */
+  #overtaken = Infinity;
 
   constructor(name: string, from: number, open: number, store: Store) {
     this.#name = name;
@@ -66,10 +68,13 @@ export class Stream {
     const got = `position ${position}`;
     const mayRepeat = this.#store.delivery === 'at-least-once';
     if (position < this.next && mayRepeat) return void (this.repeats += events.length);
+    // The notice was reported. Reporting its overtaken events too would hide real reordering under the same signature.
+    if (position < this.next && position >= this.#overtaken) return void (this.#overtaken = position + 1);
     if (position < this.next) {
       const kind = this.next === this.#startPosition ? 'event before the start' : 'event out of order';
       return this.#reportViolation(kind, `received ${got}`, poll);
     }
+    this.#overtaken = Infinity;
     this.#advancePast(events, position, got, poll);
     const keys = new Set(events.map(({ key }) => key));
     const known = this.#firstKnownFrom(position);
@@ -95,6 +100,7 @@ export class Stream {
       const change = `${changeText(missed.changes[0]!)} at position ${missed.position} (op ${missed.op})`;
       const kind = 'progress' in item ? 'progress past a gap' : 'missed event';
       this.#reportViolation(kind, `received ${got}`, poll, `, skipping ${change}`, missed.op);
+      if ('progress' in item) this.#overtaken = Math.min(this.#overtaken, this.next);
     }
     const next = positionAfter(item, this.next);
     if (next === this.next) return;

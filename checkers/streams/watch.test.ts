@@ -124,6 +124,13 @@ test.each([
   },
 );
 
+test('events that a progress notice overtook count as out of order only if they arrive in the wrong order', () => {
+  const summaryOf = (...items: Json[]): string =>
+    judged(historyOf(`${START}; ${poll(...items)}`.split('; ')));
+  expect(summaryOf({ progress: 5 }, A, B)).toMatch(/^progress past a gap: .* at position 2 \(op 0\)$/);
+  expect(summaryOf({ progress: 5 }, B, A)).toMatch(/\(also event out of order\)$/);
+});
+
 test('the watch summary names each additional kind of anomaly once', () => {
   const history = `${START}; ${poll(B, A, A, { ended: true, oldest: 9 })}`;
   expect(judged(historyOf(history.split('; ')))).toMatch(
