@@ -284,6 +284,8 @@ export type OptionSpec = {
   readonly about: string;
   /** If true, `shrink` keeps the plan's value. It always keeps options of kind `text`. */
   readonly fixed?: boolean;
+  /** For a program: values that change none of its guarantees. `explore` picks among them if the plan has the default. */
+  readonly alternatives?: readonly OptionValue[];
 } & (
   | { readonly kind: 'duration'; readonly default: number; readonly min: number; readonly max: number } // in ms
   | { readonly kind: 'count'; readonly default: number; readonly min: number; readonly max: number }

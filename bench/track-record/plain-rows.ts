@@ -57,7 +57,7 @@ export const PLAIN_PLANS: readonly PlainPlan[] = [
     rows: [
       etcdRow(19_179, 'a watch misses a deletion', /missed event.*skipping the deletion/),
       etcdRow(17_780, 'the revision decreases', /position went back/),
-      etcdRow(15_271, 'a watch goes back in time', /event out of order/),
+      etcdRow(15_271, 'a watch goes back in time', /event out of order: stream \S+ received position/),
       etcdRow(15_220, 'a progress notice overtakes events', /progress past a gap/),
     ],
   },

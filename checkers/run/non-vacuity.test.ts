@@ -182,6 +182,19 @@ test('the non-vacuity check reports manual interventions', () => {
   expect(summary).toBe('1 ok ops; the workload was paused for 1.5 s; ended early, at 2.0 s');
 });
 
+test('a run whose final operations ended at the step limit is inconclusive', () => {
+  const text = `
+  0    0      invoke put x 1
+  100  0      ok     put x
+  2000 runner info   ended-early
+  2100 runner info   final-reads
+  2500 runner info   step-limit`;
+  expect(check({ okOps: 1, faults: 0 }, text)).toEqual({
+    verdict: 'unknown',
+    lacks: [expect.stringContaining('raise `maxSteps`')],
+  });
+});
+
 test('a run with only final reads is inconclusive', () => {
   const text = `
   0    0      invoke put x 1

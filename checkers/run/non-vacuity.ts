@@ -26,6 +26,8 @@ import { WorkloadPauses } from './workload-pauses.ts';
 
 /** A compare-and-set that always mismatches is reported only if it was invoked at least this often. */
 const MIN_CAS_ATTEMPTS = 10;
+const OVERRUN_TEXT =
+  'the nodes stayed busy after `maxSteps` had ended the workload, so the final operations were cut short; look for a storm of messages, or raise `maxSteps`';
 const NEVER_STARTED_ADVICE = 'the run ended first; lower `after` or raise `time`';
 
 export interface Requirements {
@@ -84,6 +86,7 @@ export class NonVacuity implements Checker {
   #okOps = 0;
   #okFinalReads = 0;
   #endedEarly: number | undefined;
+  #hasOverrun = false;
   #lastOpTime = 0;
   /** Times of the first and the last client operation before the final reads. */
   #firstOpTime: number | undefined;
@@ -117,6 +120,7 @@ export class NonVacuity implements Checker {
       this.#pauses.push(op);
       this.#diagnosis.push(op);
       if (op.process === 'runner' && op.f === 'ended-early') this.#endedEarly = op.time;
+      if (op.process === 'runner' && op.f === 'step-limit') this.#hasOverrun = true;
       if (op.process === 'runner' && op.f === 'final-reads') this.#isFinal = true;
       if (op.process === 'host' && (op.f === 'node.exited' || op.f === 'node.halted'))
         this.#hasLostNode = true;
@@ -140,6 +144,7 @@ export class NonVacuity implements Checker {
     const untested = failed.filter((f) => !this.#isHarmless(f, on));
     const lacks = [
       ...(this.#lostControl === undefined ? [] : [this.#lostControl]),
+      ...(this.#hasOverrun ? [OVERRUN_TEXT] : []),
       ...this.#trafficProblems(untested),
       ...this.#idleLanes(on),
       ...faults.filter((fault) => !this.#isExcused(fault)).flatMap(missingEffectProblems),

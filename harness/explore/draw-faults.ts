@@ -31,7 +31,7 @@ export function drawFaults(
 ): NemesisEntry[] {
   const first = drawCatchUp(seed, lanes, space, scene);
   // A single further lane at most, because more would rarely let the others make progress without the node.
-  const others = first.length > 0 ? Math.min(1, lanes - first.length) : lanes;
+  const others = first.length > 0 ? Math.min(1, lanes - 2) : lanes;
   const rest = Array.from({ length: others }, (_, lane) =>
     drawLane(families, space, scene, stream(seed, 'explore', 'lane', lane)),
   );
@@ -57,9 +57,9 @@ export function drawParameters(fault: FaultName, drawing: FaultDrawContext): Dra
 }
 
 /**
- * Sometimes returns two entries: one node is cut off for half of the run, and meanwhile all nodes restart. The node must
+ * Sometimes returns entries that cut off one node for half of the run, and meanwhile restart its peers. The node must
  * then catch up from peers that have lost what they kept for it in memory, which usually takes a full state transfer.
- * Independent lanes rarely overlap in this way.
+ * Independent lanes rarely overlap in this way. The node itself mostly keeps running, with its clients and caches.
  */
 export function drawCatchUp(
   seed: number,
@@ -79,16 +79,21 @@ export function drawCatchUp(
   const percent = (least: number, most: number): string =>
     formatRoundedDuration((time * (least + random.int(most - least + 1))) / 100);
   const once = { every: formatRoundedDuration(2 * time) };
+  const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
+  const absent = pick(names, random);
+  const restart = { fault: pick(restarts, random), after: percent(45, 55), for: '0s', ...once };
+  const targets = chance(30, random) ? ['all'] : names.filter((name) => name !== absent);
   return [
-    nemesisEntry({ fault: 'partition', shape: 'one', after: percent(5, 10), for: percent(55, 65), ...once }),
-    nemesisEntry({
-      fault: pick(restarts, random),
-      target: 'all',
-      after: percent(45, 55),
-      for: '0s',
+    {
+      fault: 'partition',
+      shape: 'one',
+      target: absent,
+      after: percent(5, 10),
+      for: percent(55, 65),
       ...once,
-    }),
-  ];
+    },
+    ...targets.map((target) => ({ ...restart, target })),
+  ].map((fields) => nemesisEntry(fields));
 }
 
 /**

@@ -39,7 +39,7 @@ export function withFallback(
 }
 
 /** Returns the plan as it runs on `host`, which has no tracer. */
-export function onFallback({ holds: _, cpus: __, ...plan }: Plan, host: Plan['host']): Plan {
+export function onFallback({ holds: _, cpus: __, maxSteps: ___, ...plan }: Plan, host: Plan['host']): Plan {
   const possible = (entries: readonly NemesisEntry[]): NemesisEntry[] =>
     entries.filter(({ timing }) => timing.kind !== 'moment' || !isThreadMoment(timing.moment));
   const { startup } = plan;

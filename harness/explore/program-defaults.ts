@@ -29,9 +29,20 @@ export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry
     rate: DEFAULT_RATE,
     opTimeout: variesTimeout ? TIMEOUT_FACTORS.map((factor) => threeDigits(factor * opTimeout)) : [opTimeout],
     lanes: [1, 2, 3, 4],
+    options: alternativeOptions(plan, system),
     ...(faults.length > 0 && { faults }),
     ...plan.explore,
   };
+}
+
+/** Returns the options that the system lets a search vary. A plan with variants or subsets makes its own choices. */
+function alternativeOptions(plan: Plan, { options }: SystemEntry): NonNullable<Exploration['options']> {
+  if ((plan.explore?.variants ?? plan.explore?.subsets) !== undefined) return {};
+  return Object.fromEntries(
+    Object.entries(options).flatMap(([name, { alternatives, default: usual }]) =>
+      alternatives !== undefined && plan.system.options[name] === usual ? [[name, alternatives]] : [],
+    ),
+  );
 }
 
 /** Returns how the faults of a program are generated. `plan` is the plan without the defaults. */

@@ -8,6 +8,7 @@ import { catalogue } from './fixtures/plans.ts';
 import type { JudgedSeed, SeedOutcome } from './outcome.ts';
 import type { Space } from './space.ts';
 import { freshCandidate } from './strategy.ts';
+import { isRestart } from './draw-faults.ts';
 import { swarmOf, type SwarmOptions } from './swarm.ts';
 
 const SERVER = `
@@ -83,16 +84,25 @@ describe('defaults', () => {
   });
 
   test(
-    'some seeds restart all nodes while one is cut off, but only with faults that the plan allows',
+    'some seeds restart the peers of a node while it is cut off, but only with faults that the plan allows',
     { tags: ['deep'] },
     () => {
       const hasCatchUp = ({ nemesis: [cut, restart] }: Plan) => {
         if (cut?.timing.kind !== 'clock' || restart?.timing.kind !== 'clock') return false;
         const delay = restart.timing.after! - cut.timing.after!;
         const isDuringCut = cut.fault === 'partition' && delay > 0 && delay < cut.timing.for.min;
-        return isDuringCut && 'target' in restart && restart.target === 'all';
+        return isDuringCut && isRestart(restart.fault) && restart.timing.for.max === 0;
       };
-      expect(plansOf(swarm(''), 200).filter(hasCatchUp).length).toBeGreaterThanOrEqual(30);
+      const targetOf = (entry: object) => {
+        const { target } = entry as { target?: string | { node: string } };
+        return typeof target === 'object' ? target.node : target;
+      };
+      const targets = plansOf(swarm(''), 200)
+        .filter(hasCatchUp)
+        .map(({ nemesis }) => nemesis.slice(0, 3).map((entry) => targetOf(entry)));
+      expect(targets.filter(([, restarted]) => restarted === 'all').length).toBeGreaterThanOrEqual(5);
+      const spared = targets.filter((three) => three.toSorted().join() === 'n1,n2,n3');
+      expect(spared.length).toBeGreaterThanOrEqual(20);
       expect(faultsOf(plansOf(swarm('explore: { faults: [partition, pause] }')))).toEqual([
         'partition',
         'pause',

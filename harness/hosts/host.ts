@@ -97,6 +97,8 @@ export interface Host extends NemesisHost {
   messages?(): Promise<Iterable<ObservedMessage>>;
   /** Stops background loss, duplication, reordering and slowness, on hosts whose network has them. */
   calm?(): void;
+  /** Returns how many steps the nodes have run, on a host that runs them in lockstep. */
+  steps?(): number | undefined;
   /** Returns whether a node is down because it exited before a restart was complete. */
   hasExitedInRestart?(node: NodeId): boolean;
   /** Ends every node and everything else the host started; resolves when all of it is gone. Never rejects. */

@@ -70,6 +70,8 @@ export interface Plan {
   readonly fromCopy?: boolean | undefined;
   /** The number of processors that programs see in lockstep. Defaults to one that the seed picks. */
   readonly cpus?: number | undefined;
+  /** The number of steps in lockstep after which the workload and the faults end early. */
+  readonly maxSteps?: number | undefined;
   readonly holds?: PlanHolds | undefined;
   /** Patterns of the environment variables that programs inherit in lockstep. `inheritedBy` applies the default. */
   readonly inherit?: readonly string[] | undefined;

@@ -80,11 +80,10 @@ export function resolvePlan(
   ];
   if (problems.length > 0 || shape.plan === undefined) return { problems: inOrder(problems) };
   const plan = fillIn(shape.plan, file, catalogue);
-  const isIdle = Boolean(plan.holds) && !canHoldThreads(plan.host);
-  const idle = isIdle
-    ? `\`holds\` has no effect on host ${plan.host}, only for programs on ${holdingHost}`
-    : undefined;
-  const remark = [...given.notes, moved, idle].filter((note) => note !== undefined).join('; ');
+  const idle = (['holds', 'maxSteps'] as const)
+    .filter((field) => Boolean(plan[field]) && !canHoldThreads(plan.host))
+    .map((field) => `\`${field}\` has no effect on host ${plan.host}, only for programs on ${holdingHost}`);
+  const remark = [...given.notes, moved, ...idle].filter((note) => note !== undefined).join('; ');
   const length = text.length > SAFE_TEXT_LENGTH ? stringifyPlan(plan).length : 0;
   if (length > MAX_CHARS) {
     const message = `with defaults applied, as saved in the run folder, this plan has ${length} characters; the limit is ${MAX_CHARS}`;

@@ -233,6 +233,11 @@ export const planSchema = fields({
     .describe(
       'The number of processors that programs see. Needs lockstep, and selects it if no host is given. By default, the seed picks 1, 2 or 4.',
     ),
+  maxSteps: count(1, Number.MAX_SAFE_INTEGER)
+    .optional()
+    .describe(
+      'Ends the workload and the faults early once the nodes have run this many steps in lockstep. `explore` sets it from the steps of earlier seeds.',
+    ),
   holds: holdsSchema.optional(),
   inherit: inheritSchema.optional(),
   durableAfter: duration({ positive: true })

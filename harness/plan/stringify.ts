@@ -80,6 +80,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.traceStatus !== undefined && { traceStatus: plan.traceStatus }),
     ...(plan.fromCopy !== undefined && { fromCopy: plan.fromCopy }),
     ...(plan.cpus !== undefined && { cpus: plan.cpus }),
+    ...(plan.maxSteps !== undefined && { maxSteps: plan.maxSteps }),
     ...(plan.holds !== undefined && { holds: writtenHolds(plan.holds) }),
     ...(plan.inherit !== undefined && { inherit: [...plan.inherit] }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),

@@ -37,6 +37,7 @@ import { Load } from './load.ts';
 import { PerSecondStats } from './per-second-stats.ts';
 import { restartAgain } from './second-restart.ts';
 import { seedOf } from './seeds.ts';
+import { watchSteps } from './step-limit.ts';
 import { randomOf, subSeed, type Random } from '../../nemesis/random.ts';
 import {
   needsFrequentPolls,
@@ -91,7 +92,10 @@ export async function experiment(
   options: ExperimentOptions,
 ): Promise<readonly RecordedFault[]> {
   const { host, timeline, history } = stage;
-  const { signal, live, onEvent = doNothing } = options;
+  const { live, onEvent = doNothing } = options;
+  const limit = host.steps?.() === undefined ? undefined : plan.maxSteps;
+  const overrun = new AbortController();
+  const signal = limit === undefined ? options.signal : AbortSignal.any([options.signal, overrun.signal]);
   const ms = (): number => timeline.now();
   const seconds = options.onEvent && new PerSecondStats();
   const replies = new Occurrences();
@@ -115,9 +119,26 @@ export async function experiment(
       ? pollStatuses(stage, { record: isRecorded, every, onLook }, AbortSignal.any([signal, over.signal]))
       : Promise.resolve();
   asking.catch(() => undefined); // awaited below; avoids an unhandled rejection until then
-  // Aborted when the user ends the run early from the dashboard.
+  // Aborted at the step limit, or when the user ends the run from the dashboard.
   const early = new AbortController();
-  const sooner = live ? AbortSignal.any([signal, early.signal]) : signal;
+  const sooner = live || limit !== undefined ? AbortSignal.any([signal, early.signal]) : signal;
+  const endEarly = (): void => {
+    if (early.signal.aborted || !load.isRunning) return;
+    history.record({ process: 'runner', type: 'info', f: 'ended-early' });
+    onEvent({ kind: 'ending', ms: ms() });
+    early.abort();
+  };
+  const stopWatching =
+    limit === undefined
+      ? doNothing
+      : watchSteps({
+          limit,
+          steps: () => host.steps!()!,
+          timeline,
+          history,
+          onLimit: endEarly,
+          onOverrun: () => overrun.abort(),
+        });
   let hand: ManualFaults | undefined;
   try {
     seconds?.start(timeline, (second) => onEvent({ kind: 'second', second, ms: ms() }));
@@ -129,7 +150,7 @@ export async function experiment(
       { replies, clients: load.holds },
       (given) => (hand = given),
     );
-    live?.onHandle(createRunHandle(stage, load, () => hand, early, onEvent));
+    live?.onHandle({ ...createRunHandle(stage, load, () => hand, early.signal, onEvent), end: endEarly });
     const [happened] = await Promise.all([breaking, timeline.sleepUntil(start + plan.time, sooner)]);
     // Final reads are skipped if all nodes have ended, except in a simulation, where waiting is free and shows that the
     // system is stuck.
@@ -162,6 +183,7 @@ export async function experiment(
     }
     return happened;
   } finally {
+    stopWatching();
     over.abort('over');
     seconds?.stop();
     load.close();
@@ -225,9 +247,9 @@ function createRunHandle(
   { timeline, history }: RunContext,
   load: Load,
   hand: () => ManualFaults | undefined,
-  early: AbortController,
+  early: AbortSignal,
   onEvent: EventReporter['onEvent'],
-): RunHandle {
+): Omit<RunHandle, 'end'> {
   const note = (f: string): void => void history.record({ process: 'runner', type: 'info', f });
   const tell = (paused: boolean): void => onEvent({ kind: 'workload', paused, ms: timeline.now() });
   return {
@@ -243,14 +265,8 @@ function createRunHandle(
       load.resume();
       tell(false);
     },
-    startFault: (entry) => !early.signal.aborted && (hand()?.start(entry) ?? false),
+    startFault: (entry) => !early.aborted && (hand()?.start(entry) ?? false),
     healFault: () => hand()?.heal(),
-    end() {
-      if (early.signal.aborted || !load.isRunning) return;
-      note('ended-early');
-      onEvent({ kind: 'ending', ms: timeline.now() });
-      early.abort();
-    },
   };
 }
 

@@ -82,7 +82,7 @@ async function preparationPlan(plan: Plan): Promise<Plan> {
     ...plan.system.options,
     ...Object.fromEntries(irrelevant.map(([name, spec]) => [name, spec.default])),
   };
-  const { schedule: _, cpus: __, holds: ___, ...rest } = plan;
+  const { schedule: _, cpus: __, holds: ___, maxSteps: ____, ...rest } = plan;
   return {
     ...rest,
     system: { ...plan.system, options },

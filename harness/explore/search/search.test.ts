@@ -235,3 +235,24 @@ test('every generated seed of a program has a write function, whichever operatio
   expect(mixes.filter((ops) => !('put' in ops))).toEqual([]);
   expect(mixes.some((ops) => 'delete' in ops)).toBe(true);
 });
+
+describe('step limits', () => {
+  const usual: Answer = { virtual: 12_000, observed: { steps: 60_000 } };
+
+  test('each seed after the first may take four times the median steps, however many one storm took', () => {
+    const storm: Answer = { virtual: 12_000, observed: { steps: 9e6 } };
+    const plans = searched('', 6, ({ seed }) => (seed === 1 ? storm : usual));
+    expect(plans.map(({ maxSteps }) => maxSteps)).toEqual([undefined, ...Array<number>(5).fill(200_000)]);
+  });
+
+  test("the search keeps the plan's own step limit", () => {
+    expect(searched('maxSteps: 7000', 3, () => usual).map(({ maxSteps }) => maxSteps)).toEqual([
+      7000, 7000, 7000,
+    ]);
+  });
+
+  test('seeds that run in real time get no step limit', () => {
+    const plans = searched('', 3, () => ({ virtual: 12_000, observed: { steps: undefined } }));
+    expect(plans.filter(({ maxSteps }) => maxSteps !== undefined)).toEqual([]);
+  });
+});

@@ -19,6 +19,7 @@ import { costOf, featuresOf } from './feedback.ts';
 import { mutatorsFor } from './mutators/index.ts';
 import type { Mutator, Proposal } from './mutators/mutator.ts';
 import { Shares } from './shares.ts';
+import { StepLimits } from './step-limits.ts';
 import { WasteTracker } from './waste.ts';
 
 /** While many seeds are wasted, a seed is chosen from this many proposals. */
@@ -47,6 +48,7 @@ export class Search implements Strategy {
   readonly #shares: Shares;
   readonly #corpus = new Corpus();
   readonly #waste = new WasteTracker();
+  readonly #stepLimits = new StepLimits();
   readonly #proposals = new WeakMap<Candidate, MutatorProposal>();
   readonly #signatures = new Set<string>();
   readonly #results = new Map<string, MutatorResult>();
@@ -72,8 +74,9 @@ export class Search implements Strategy {
     const usefulness = ({ candidate }: MutatorProposal): number => (1 + this.#waste.oddsOf(candidate)) ** -2;
     const chosen = count === 1 ? proposals[0]! : pickWeighted(proposals, usefulness, random);
     chosen.onChosen?.();
-    this.#proposals.set(chosen.candidate, chosen);
-    return chosen.candidate;
+    const candidate = this.#stepLimits.apply(chosen.candidate);
+    this.#proposals.set(candidate, chosen);
+    return candidate;
   }
 
   learn(candidate: Candidate, outcome: JudgedSeed): void {
@@ -82,6 +85,7 @@ export class Search implements Strategy {
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
     for (const signature of unseen) this.#signatures.add(signature);
     this.#waste.add(candidate, (status !== 'valid' && unseen.length === 0) || outcome.omitted !== undefined);
+    this.#stepLimits.add(candidate, outcome);
 
     const features = featuresOf(outcome);
     const novelty = this.#corpus.count(features);

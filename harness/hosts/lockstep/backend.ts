@@ -86,6 +86,10 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
     };
   }
 
+  steps(): number {
+    return request('steps');
+  }
+
   dumpNodes(): void {
     request('dumpNodes');
   }

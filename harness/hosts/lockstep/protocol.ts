@@ -144,6 +144,8 @@ export interface TracerControl {
   endRun(): boolean;
   /** Takes a dump of the nodes' processes, if the run takes dumps. */
   dumpNodes(): void;
+  /** Returns the number of steps so far. */
+  steps(): number;
   /** Runs a command that sets up the sandbox, in the driver's namespaces. */
   runSetup(argv: readonly string[], input: string): SetupResult;
   setNetwork(layout: NetworkLayout): void;

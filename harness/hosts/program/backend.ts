@@ -80,6 +80,8 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   readonly functions?: NodeFunctions | undefined;
   /** Defined if the host can save the stacks of the nodes' threads. */
   dumpNodes?(): void;
+  /** Defined if the nodes run in lockstep. */
+  steps?(): number;
   /** Defined if nodes can run from images. Call after `up`. */
   containerSupport?(): ContainerSupport;
   /** Returns the addresses that a node is given for itself and for its peers. */

@@ -320,6 +320,10 @@ class ProgramHost implements Host {
     return holdFirstAt(this.nodes, (node) => functions.watch(node, moment, isUrgent), moment, signal);
   }
 
+  steps(): number | undefined {
+    return this.#backend.steps?.();
+  }
+
   dumpNodes(): void {
     this.#backend.dumpNodes?.();
   }

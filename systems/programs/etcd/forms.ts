@@ -79,6 +79,8 @@ const FORMS: { readonly [name: string]: Form } = {
 };
 
 export const FORM_NAMES = Object.keys(FORMS);
+/** The forms that never make a request fail. */
+export const TRANSPARENT_FORMS = FORM_NAMES.filter((name) => name !== 'beside-history');
 
 /** Parses the option `requests`. */
 export function formNames(option: string): readonly string[] {

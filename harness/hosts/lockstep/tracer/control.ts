@@ -54,6 +54,7 @@ function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boo
   return {
     endRun: () => (world.isOver = isDriverKept),
     dumpNodes: () => world.dumps?.stalled(),
+    steps: () => world.log.steps,
     runSetup: (argv, input) => runUntraced(argv, input, world.folder),
     setNetwork: (layout) => network.configure(layout),
     cut: (links, mode) => network.cut(links, mode),

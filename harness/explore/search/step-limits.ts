@@ -1,0 +1,35 @@
+/** Limits the steps of each seed by those of earlier seeds, so that one storm of messages cannot use up a campaign. */
+import { threeDigits } from '../../faults/draw.ts';
+import type { JudgedSeed } from '../outcome.ts';
+import type { Candidate } from '../strategy.ts';
+
+/** A seed may take this many times the usual number of steps. Bursts and frequent restarts need up to three times. */
+const ALLOWED_FACTOR = 4;
+/** A run below this many steps costs a few seconds, so ending it early would save little. */
+const MIN_LIMIT = 100_000;
+const MAX_SAMPLES = 25;
+
+export class StepLimits {
+  /** The steps per virtual ms of recent seeds, for each size of cluster and combination of variants. */
+  readonly #rates = new Map<string, readonly number[]>();
+
+  add(candidate: Candidate, { observed, virtual }: JudgedSeed): void {
+    if (observed?.steps === undefined || !(virtual > 0)) return;
+    const key = keyOf(candidate);
+    this.#rates.set(key, [...(this.#rates.get(key) ?? []), observed.steps / virtual].slice(-MAX_SAMPLES));
+  }
+
+  /** Returns the candidate unchanged if the user has set a limit, or if no similar seed has run in lockstep. */
+  apply(candidate: Candidate): Candidate {
+    const { space, plan } = candidate;
+    const rates = this.#rates.get(keyOf(candidate));
+    if (rates === undefined || space.base.maxSteps !== undefined) return candidate;
+    const median = rates.toSorted((a, b) => a - b)[(rates.length - 1) >> 1]!;
+    const maxSteps = Math.max(MIN_LIMIT, threeDigits(ALLOWED_FACTOR * median * plan.time));
+    return { ...candidate, plan: { ...plan, maxSteps } };
+  }
+}
+
+function keyOf({ space: { variants = [] }, plan }: Candidate): string {
+  return [plan.system.nodes, ...variants].join(' ');
+}

@@ -1,0 +1,43 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { Recorder } from '../../history/recorder.ts';
+import { RealTime } from './real-time.ts';
+import { watchSteps } from './step-limit.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+/** Watches a run whose count of steps is each of `counts` in turn. Returns what happened at each count. */
+function eventsAt(counts: readonly number[], stopsAfter = Infinity): string[] {
+  const events: string[] = [];
+  let count = 0;
+  const note = (what: string): void => void events.push(`${count}: ${what}`);
+  const stop = watchSteps({
+    limit: 1000,
+    steps: () => count,
+    timeline: new RealTime(),
+    history: { record: ({ f }) => note(f) } as Recorder,
+    onLimit: () => note('limit'),
+    onOverrun: () => note('overrun'),
+  });
+  for (count of counts) {
+    if (count > stopsAfter) stop();
+    vi.advanceTimersToNextTimer();
+  }
+  return events;
+}
+
+test('the step limit ends the workload once, and the run after half as many steps again', () => {
+  expect(eventsAt([999, 1000, 1499, 1500, 9000])).toEqual([
+    '1000: limit',
+    '1500: step-limit',
+    '1500: overrun',
+  ]);
+});
+
+test('a run that passes the step limit by far still gets steps for its final operations', () => {
+  expect(eventsAt([5000, 5400])).toEqual(['5000: limit']);
+});
+
+test('the step limit has no effect after the watch has stopped', () => {
+  expect(eventsAt([500, 2000, 9000], 500)).toEqual([]);
+});
