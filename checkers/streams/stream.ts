@@ -113,7 +113,7 @@ export class Stream {
     this.isOpen = false;
     if (oldest === undefined) return;
     const told = `was told that the oldest position is ${oldest}`;
-    if (oldest <= this.next)
+    if (oldest <= Math.min(this.next, this.#overtaken))
       this.#reportViolation('wrong end of stream', told, poll, ', although it needs nothing older');
     else if (!this.#store.wasTrimmed(oldest, end))
       this.#reportViolation('wrong end of stream', told, poll, ', although nothing had trimmed that far');

@@ -42,12 +42,14 @@ const TEMPLATE_LENGTH = 60;
 export function observeRun(path: string, { history, schedule }: TrialRun): RunObservations {
   const folder = new RunFolder(path);
   const traces = readFileOperations(folder);
+  const start = (history.find(isClientOp)?.time ?? 0) / 1e6;
+  const end = (history.findLast(({ f }) => f === 'final-reads')?.time ?? Infinity) / 1e6;
   return {
     features: [...templatesIn(outputIn(folder)), ...roleChangesIn(history)],
-    ...sequencesIn(traces),
+    ...sequencesIn(traces, end - start),
     writes: kindsOf(traces).flatMap((kind) => (kind.operation === 'write' ? operationText(kind) : [])),
     wasMomentHit: schedule.some(({ on }) => on !== undefined && isFileMoment(on)),
-    start: (history.find(isClientOp)?.time ?? 0) / 1e6,
+    start,
     steps: readSummary(path)?.steps,
   };
 }
@@ -77,13 +79,17 @@ function roleChangesIn(history: readonly Op[]): ReadonlySet<string> {
   return changes;
 }
 
-export function sequencesIn(traces: FileTraces): Pick<RunObservations, 'operations' | 'sequences'> {
+/** Leaves out the operations after `until`, in ms since the nodes were ready, because no fault can start then. */
+export function sequencesIn(
+  traces: FileTraces,
+  until = Infinity,
+): Pick<RunObservations, 'operations' | 'sequences'> {
   const operations: Record<string, number> = {};
   const sequences = new Map<string, readonly string[]>();
-  for (const { kinds, sequence } of Object.values(traces)) {
+  for (const { kinds, sequence, times } of Object.values(traces)) {
     // Skip writes: a power loss undoes an unsynced write anyway, so cutting the power before a write tests nothing new.
-    const texts = sequence.flatMap((index) =>
-      kinds[index]!.operation === 'write' ? [] : operationText(kinds[index]!),
+    const texts = sequence.flatMap((index, at) =>
+      kinds[index]!.operation === 'write' || times[at]! > until ? [] : operationText(kinds[index]!),
     );
     for (const [at, text] of texts.entries()) {
       operations[text] = (operations[text] ?? 0) + 1;

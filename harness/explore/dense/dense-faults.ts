@@ -50,7 +50,7 @@ export function drawDenseFaults(
   const start = chance(20, random('start')) ? 0 : scene.time / 12;
   const periodic =
     pace === undefined
-      ? drawFaults(seed, lanes, space, scene, families)
+      ? drawFaults(seed, lanes, space, { ...scene, time: faultEndTime(scene.time) }, families)
       : Array.from({ length: lanes }, (_, lane) =>
           drawPeriodic(
             pick(families, random('family', lane)),

@@ -110,6 +110,24 @@ describe('at-file-operation', () => {
     });
   });
 
+  test('a sequence that a repeatable run did not reach is not tried again', () => {
+    expect(searched('', 30, () => SNAPSHOT).filter(isRepetition)).toHaveLength(3);
+  });
+
+  test('the power loss at a rare sequence may start in the calm period, unlike the repeated one at a common sequence', () => {
+    const added = searched('', 30, isHit)
+      .filter(isRepetition)
+      .map(({ nemesis }) => nemesis.at(-1)!);
+    expect(added.map(({ timing }) => timing.until)).toEqual([7500, undefined, undefined]);
+  });
+
+  test('file operations after the end of the workload are no targets', () => {
+    const tracer = new FileTracer();
+    tracer.add(parseOperation('sync log')!, 900);
+    tracer.add(parseOperation('create snapshot')!, 1100);
+    expect(sequencesIn({ n1: tracer.trace }, 1000).sequences).toEqual([['sync log']]);
+  });
+
   test('no power loss is generated for a system that need not survive it', () => {
     expect(searched('explore: { faults: [crash] }', 20, isHit).filter(isRepetition)).toEqual([]);
   });

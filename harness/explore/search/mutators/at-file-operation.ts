@@ -5,6 +5,7 @@ import type { Random } from '../../../../nemesis/random.ts';
 import { pick } from '../../../faults/draw.ts';
 import { formatRoundedDuration } from '../../../faults/drawing.ts';
 import { nemesisEntry } from '../../../plan/index.ts';
+import { endingInTime } from '../../dense/calm.ts';
 import { rarityOf } from '../../observed.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { Candidate } from '../../strategy.ts';
@@ -22,13 +23,15 @@ interface SequenceTarget {
   readonly sequence: readonly string[];
   /** A run that showed the sequence. */
   parent: Candidate;
+  /** Whether another run of the parent would be the same run, so that a second try would miss the sequence again. */
+  isRepeatable: boolean;
   /** The number of runs that showed the sequence. */
   runs: number;
   tries: number;
   isOpen: boolean;
 }
 
-/** A sequence is abandoned after this many runs that tried to interrupt it but never reached it. */
+/** In real time, a sequence is abandoned after this many runs that tried to interrupt it but never reached it. */
 const MAX_TRIES = 2;
 const MAX_TARGETS = 20_000;
 
@@ -60,14 +63,15 @@ export class AtFileOperation implements Mutator {
         Object.assign(target, { isOpen: false, tries: target.tries + 1 });
       },
       onOutcome: ({ observed }) => {
-        if (observed?.wasMomentHit === false) target.isOpen = target.tries < MAX_TRIES;
+        if (observed?.wasMomentHit === false)
+          target.isOpen = !target.isRepeatable && target.tries < MAX_TRIES;
       },
     };
   }
 
   learn({ observed }: JudgedSeed, seed: Omit<ParentSeed, 'feature'> | undefined): void {
     if (observed === undefined || seed === undefined) return;
-    const parent = seed.candidate;
+    const { candidate: parent, isRepeatable } = seed;
     if (!familiesOf(parent.space).includes('power-loss') || !canAddFaults(parent, 1)) return;
     for (const [text, count] of Object.entries(observed.operations))
       this.#counts[text] = (this.#counts[text] ?? 0) + count;
@@ -77,10 +81,10 @@ export class AtFileOperation implements Mutator {
       const key = [cluster, ...sequence].join('\n');
       const known = this.#targets.get(key);
       if (known === undefined && this.#targets.size < MAX_TARGETS)
-        this.#targets.set(key, { sequence, parent, runs: 1, tries: 0, isOpen: true });
+        this.#targets.set(key, { sequence, parent, isRepeatable, runs: 1, tries: 0, isOpen: true });
       // A parent that already has such a power loss may end the node before the sequence.
       else if (known !== undefined)
-        Object.assign(known, { runs: known.runs + 1 }, !observed.wasMomentHit && { parent });
+        Object.assign(known, { runs: known.runs + 1 }, !observed.wasMomentHit && { parent, isRepeatable });
     }
   }
 }
@@ -93,11 +97,12 @@ function powerLossIn(
 ): NemesisEntry {
   const { operation, ...names } = parseOperation(sequence.at(-1)!)!;
   const following = sequence.slice(0, -1);
-  return nemesisEntry({
+  const entry = nemesisEntry({
     fault: 'power-loss',
     on: { before: operation, ...names, ...(following.length > 0 && { following }) },
     loses: pick(['unsynced', 'unsynced', 'torn', 'names'], random),
     for: formatRoundedDuration(plan.time / 20),
     every: formatRoundedDuration(isCommon ? plan.time / 8 : 2 * plan.time),
   });
+  return isCommon ? endingInTime(entry, plan.time) : entry;
 }

@@ -5,7 +5,6 @@ import { COMMON_SEEDS } from '../../../coverage/reached-code.ts';
 import { chance, logUniform, pick, pickWeighted } from '../../../faults/draw.ts';
 import { formatRoundedDuration } from '../../../faults/drawing.ts';
 import { nemesisEntry } from '../../../plan/index.ts';
-import { faultEndTime } from '../../dense/calm.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { Candidate } from '../../strategy.ts';
 import type { ParentSeed } from '../corpus.ts';
@@ -81,7 +80,7 @@ export class AtFunction implements Mutator {
       target.seeds++;
       if (parent === undefined) continue;
       const { candidate, start } = parent;
-      if (time >= start && time < start + faultEndTime(candidate.plan.time)) target.parent = candidate;
+      if (time >= start && time < start + candidate.plan.time) target.parent = candidate;
     }
   }
 }

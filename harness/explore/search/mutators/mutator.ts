@@ -1,7 +1,6 @@
 /** A mutator is one way to make the plan of a seed. */
 import type { NemesisEntry } from '../../../../nemesis/faults.ts';
 import type { Random } from '../../../../nemesis/random.ts';
-import { endingInTime } from '../../dense/calm.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { Space } from '../../space.ts';
 import { repetitionOf, type Candidate } from '../../strategy.ts';
@@ -41,7 +40,10 @@ export function canAddFaults({ plan, variation }: Candidate, count: number): boo
   return plan.schedule === undefined && variation.nemesis.length + count <= MAX_LANES;
 }
 
-/** Returns a repetition of `parent` with further faults, or undefined if that is no valid plan. */
+/**
+ * Returns a repetition of `parent` with further faults, or undefined if that is no valid plan. They may start in the calm
+ * period at the end of the run, because that is when the nodes recover from the other faults.
+ */
 export function withFaults(
   parent: Candidate,
   added: readonly NemesisEntry[],
@@ -49,13 +51,9 @@ export function withFaults(
 ): Candidate | undefined {
   const { space, variation, plan: before } = parent;
   if (!canAddFaults(parent, added.length)) return undefined;
-  const isDense = space.faults?.program?.dense !== undefined;
   const plan = {
     ...repetitionOf(before, seed),
-    nemesis: [
-      ...before.nemesis,
-      ...added.map((entry) => (isDense ? endingInTime(entry, before.time) : entry)),
-    ],
+    nemesis: [...before.nemesis, ...added],
     // A further fault may interrupt or prevent one that the plan injects only once.
     require: { ...before.require, faults: 'some' as const },
   };
