@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { blocksIn, blockWith } from './testing/blocks.ts';
 import { installPackage, repositoryRoot } from './testing/install.ts';
 
 const CHECKER = 'checkers/porcupine/README.md';
@@ -22,27 +23,19 @@ const EXAMPLES = {
   clientFields: ['docs/guides/clients.md', 'module: ./client.mjs'],
   machinesClient: ['docs/guides/machines.md', 'http: 8080'],
   composeClient: ['docs/guides/compose.md', 'http: 8080'],
+  clusterClient: ['docs/guides/clusters.md', 'to: front'],
   planModel: ['docs/reference/plan.md', 'model: stack'],
   statusRule: ['docs/reference/checks.md', 'commitsOwnTerm'],
+  sqlServer: ['docs/guides/sql.md', 'command: ./server'],
   sqlClient: ['docs/guides/sql.md', 'enable_seqscan'],
   check: ['docs/guides/javascript.md', 'check(operations)'],
   job: ['systems/mapreduce/README.md', 'export function map'],
   maelstromNode: ['docs/guides/maelstrom.md', '#!/usr/bin/env python3'],
 } as const;
 
-const blocksIn = (page: string) =>
-  [...readFileSync(join(repositoryRoot, page), 'utf8').matchAll(/^```([^\n]*)\n(.*?)^```$/gms)].map(
-    ([, fence, code]) => ({
-      fence: fence!,
-      code: code!,
-    }),
-  );
-
 function example(name: keyof typeof EXAMPLES): string {
   const [page, text] = EXAMPLES[name];
-  const found = blocksIn(page).filter(({ code }) => code.includes(text));
-  expect(found, `examples with ${text} in ${page}`).toHaveLength(1);
-  return found[0]!.code;
+  return blockWith(page, text);
 }
 
 test('every JavaScript example of a model or a client in the documentation has a test', () => {
@@ -65,6 +58,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   let project: string;
   beforeAll(async () => {
     project = await installPackage();
+    symlinkSync(join(repositoryRoot, 'node_modules', 'pg'), join(project, 'node_modules', 'pg'), 'dir');
   });
   afterAll(() => rmSync(project, { recursive: true, force: true }));
 
@@ -181,6 +175,27 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     },
   );
 
+  test.runIf(process.platform === 'linux')(
+    'the documented client of a cluster sends its operations only to the kind `front`',
+    async () => {
+      write('client.mjs', example('client'));
+      const { client } = (parse(example('clusterClient')) as { system: { client: object } }).system;
+      const front = {
+        command: `${JSON.stringify(process.execPath)} http-server.js {ip}`,
+        ready: { port: 8080 },
+      };
+      const kinds = { volume: { command: "sh -c 'echo up; exec sleep 1000'", ready: { log: 'up' } }, front };
+      const { options } = (parse(example('clientFields')) as { client: { options: object } }).client;
+      const workload = { name: 'kv', clients: 2, rate: '20/s', opTimeout: '20s' };
+      expect(await run({ system: { kinds, client: { ...client, options } }, workload, time: '2s' })).toMatch(
+        /\bVALID/,
+      );
+      expect(readFileSync(join(project, 'results/latest/history.jsonl'), 'utf8')).not.toContain(
+        '"type":"fail"',
+      );
+    },
+  );
+
   test('the documented workload with the model `stack` gives a valid run on a correct stack', async () => {
     const system = { name: join(repositoryRoot, 'dist/workloads/testing/one-stack.js') };
     const fields = parse(example('planModel')) as object;
@@ -199,7 +214,6 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   test.runIf(existsSync('/usr/lib/postgresql'))(
     'the documented SQL client appends to lists and reads them',
     async () => {
-      symlinkSync(join(repositoryRoot, 'node_modules', 'pg'), join(project, 'node_modules', 'pg'), 'dir');
       const operations = [
         { client: 0, at: '0ms', f: 'txn', value: [['append', 1, 1]] },
         {
@@ -218,6 +232,32 @@ describe('in the installed package', { tags: ['deep'] }, () => {
       expect(readFileSync(join(project, 'results/latest/history.jsonl'), 'utf8')).toMatch(
         /\["r",[^,]+,\[1,2\]\]/,
       );
+    },
+  );
+
+  test.runIf(existsSync('/usr/lib/postgresql'))(
+    'the documented plan for a SQL server of your own gives a valid run on PostgreSQL',
+    async () => {
+      // PostgreSQL refuses to run as root.
+      write(
+        'server',
+        `#!/bin/sh -e
+        bin=$(echo /usr/lib/postgresql/*/bin | cut -d ' ' -f 1)
+        if [ "$(id -u)" = 0 ]; then chown 65534 "$4"; as='setpriv --reuid=65534 --regid=65534 --clear-groups'; fi
+        cd "$4"
+        $as "$bin/initdb" -D pg -U root -A trust --no-sync
+        echo 'host all all all trust' >> pg/pg_hba.conf
+        echo 'create database test' | $as "$bin/postgres" --single -D pg postgres
+        exec $as "$bin/postgres" -D pg -h "\${2%:*}" -k ''`,
+      );
+      const { system, workload, ...rest } = parse(example('sqlServer')) as Record<string, object>;
+      const plan = {
+        ...rest,
+        system: { ...system, nodes: 1 },
+        workload: { ...workload, opTimeout: '20s' },
+        time: '3s',
+      };
+      expect(await run(plan)).toMatch(/\bVALID/);
     },
   );
 

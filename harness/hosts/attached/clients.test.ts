@@ -3,7 +3,9 @@ import { execaSync } from 'execa';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
+import { parse } from 'yaml';
 import { sendOnce } from '../../../systems/programs/kit/http.ts';
+import { blockWith } from '../../installed/testing/blocks.ts';
 import { findExecutable } from '../executables.ts';
 import { TEST_SECRET, Site, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
@@ -78,7 +80,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
   );
 
   test.runIf(existsSync(POSTGRES))(
-    'the built-in PostgreSQL client works against a running server',
+    'the built-in PostgreSQL client works against a running server, also with the documented plan',
     async () => {
       const site = new Site();
       const port = await freePort();
@@ -88,6 +90,11 @@ describe('built-in clients', { tags: ['deep'] }, () => {
       if (user.uid !== undefined) execaSync('chown', ['-hR', '65534', site.folder]);
       execaSync(`${bin}/initdb`, '-D pg -U tester -A scram-sha-256 --pwfile password --no-sync'.split(' '), {
         cwd: site.folder,
+        ...user,
+      });
+      execaSync(`${bin}/postgres`, '--single -D pg postgres'.split(' '), {
+        cwd: site.folder,
+        input: 'create database scratch',
         ...user,
       });
       writeFileSync(join(site.folder, 'pg/pg_hba.conf'), 'hostssl all all all scram-sha-256\n');
@@ -105,6 +112,18 @@ describe('built-in clients', { tags: ['deep'] }, () => {
         user,
       );
       await check(site, 'postgres', port, 'tester', 'list-append', /password authentication failed/);
+
+      writeFileSync(join(site.folder, 'ca.pem'), site.read('cert.pem'));
+      const documented = blockWith('docs/guides/running-systems.md', 'database: scratch');
+      const { system, ...fields } = parse(documented.replace('db.example', `'127.0.0.1:${port}'`)) as {
+        system: object;
+      };
+      const { exitCode, all } = await site.run(
+        system,
+        { ...fields, time: '2s' },
+        { DB_PASSWORD: TEST_SECRET },
+      );
+      expect(exitCode, all).toBe(0);
     },
   );
 
