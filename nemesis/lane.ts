@@ -72,12 +72,15 @@ interface Injection {
 
 export class Lane {
   readonly #name: LaneName;
+  /** Selects the lane's random streams. */
+  readonly #streamName: LaneName;
   readonly #context: LaneContext;
   /** Derived from the nemesis's signal, because Node.js warns if one signal has many listeners. */
   readonly #signal: AbortSignal;
 
-  constructor(name: LaneName, context: LaneContext) {
+  constructor(name: LaneName, context: LaneContext, streamName = name) {
     this.#name = name;
+    this.#streamName = streamName;
     this.#context = context;
     this.#signal = AbortSignal.any([context.signal]);
   }
@@ -298,7 +301,7 @@ export class Lane {
   }
 
   #randomStream(seed: number, label: string): Random {
-    return randomOf(subSeed(seed, `${this.#name}/${label}`), this.#context.branching);
+    return randomOf(subSeed(seed, `${this.#streamName}/${label}`), this.#context.branching);
   }
 
   #sleepUntil(ms: number): Promise<void> {

@@ -248,6 +248,16 @@ describe('a host that fails', () => {
     expect(scene.clock.now()).toBeLessThan(200_000);
   });
 
+  test('the number of the first lane does not change which faults are drawn', async () => {
+    const effectsFrom = async (firstLane: number) => {
+      const scene = new NemesisFixture(30_000);
+      const entries = [halvesPartition(clockTiming(2000, 500))];
+      const faults = await scene.clock.run(runNemesis({ ...scene.setting, seed: 1, entries, firstLane }));
+      return faults.map(({ effect }) => effect);
+    };
+    expect(await effectsFrom(5)).toEqual(await effectsFrom(4));
+  });
+
   test('a history write error ends the run, and all faults are healed', async () => {
     const scene = new NemesisFixture(30_000);
     const full = (entry: NemesisRecord): void => {

@@ -53,7 +53,7 @@ export interface NemesisContext {
 export interface NemesisOptions extends NemesisContext {
   readonly entries: readonly NemesisEntry[];
   readonly seed: number;
-  /** The number of the first entry's lane. Defaults to 0. */
+  /** The number of the first entry's lane. Defaults to 0, and does not affect which faults are drawn. */
   readonly firstLane?: number;
 }
 
@@ -72,7 +72,9 @@ export function runNemesis({
   ...setting
 }: NemesisOptions): Promise<readonly RecordedFault[]> {
   return withLanes(setting, (nemesis) =>
-    entries.map((entry, index) => nemesis.lane(firstLane + index, entry.timing.until).follow(entry, seed)),
+    entries.map((entry, index) =>
+      nemesis.lane(firstLane + index, entry.timing.until, index).follow(entry, seed),
+    ),
   );
 }
 
@@ -130,17 +132,21 @@ class Nemesis {
   }
 
   /** Returns a lane that ends at `until`, or else with the run. */
-  lane(name: LaneName, until = Infinity): Lane {
+  lane(name: LaneName, until = Infinity, streamName = name): Lane {
     const { setting, host, holds } = this;
-    return new Lane(name, {
-      ...setting,
-      host,
-      holds,
-      actions: this.#actions,
-      time: Math.min(setting.time, until),
-      signal: until < setting.time ? this.#signalAt(until) : this.signal,
-      onFault: (fault) => this.faults.push(fault),
-    });
+    return new Lane(
+      name,
+      {
+        ...setting,
+        host,
+        holds,
+        actions: this.#actions,
+        time: Math.min(setting.time, until),
+        signal: until < setting.time ? this.#signalAt(until) : this.signal,
+        onFault: (fault) => this.faults.push(fault),
+      },
+      streamName,
+    );
   }
 
   /** Returns a signal that aborts at `time`, or with the run. */
