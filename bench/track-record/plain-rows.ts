@@ -48,7 +48,11 @@ export const PLAIN_PLANS: readonly PlainPlan[] = [
     plan: 'etcd-set',
     rows: [
       etcdRow(14_370, 'a write is acknowledged before it is synced', /\blost\b/),
-      etcdRow(10_219, 'a member does not restart', /could not restart.*snap/),
+      etcdRow(
+        10_219,
+        'a member does not restart',
+        /could not restart.*(snap|state\.commit \d+ is out of range)/,
+      ),
     ],
   },
   {

@@ -39,33 +39,36 @@ function spaceWith(text = ''): Space {
 
 type Answer = Omit<Partial<JudgedSeed>, 'observed'> & { readonly observed?: Partial<RunObservations> };
 
+function outcomeWith({ observed, ...more }: Answer): JudgedSeed {
+  return {
+    ...{
+      kind: 'judged',
+      verdict: 'valid',
+      findings: [],
+      undecided: [],
+      ops: 1,
+      marks: {},
+      virtual: 1,
+      events: 0,
+    },
+    observed: {
+      features: [],
+      operations: {},
+      sequences: [],
+      wasMomentHit: false,
+      start: 500,
+      steps: 1,
+      ...observed,
+    },
+    ...more,
+  };
+}
+
 /** Returns the plans of the first `count` seeds. */
 function plansOf(search: Search, count: number, answer: (plan: Plan) => Answer): Plan[] {
   return Array.from({ length: count }, (_, seed) => {
     const candidate = search.candidateFor(seed);
-    const { observed, ...more } = answer(candidate.plan);
-    search.learn(candidate, {
-      ...{
-        kind: 'judged',
-        verdict: 'valid',
-        findings: [],
-        undecided: [],
-        ops: 1,
-        marks: {},
-        virtual: 1,
-        events: 0,
-      },
-      observed: {
-        features: [],
-        operations: {},
-        sequences: [],
-        wasMomentHit: false,
-        start: 500,
-        steps: 1,
-        ...observed,
-      },
-      ...more,
-    });
+    search.learn(candidate, outcomeWith(answer(candidate.plan)));
     return candidate.plan;
   });
 }
@@ -273,4 +276,19 @@ describe('step limits', () => {
     const plans = searched('', 3, () => ({ virtual: 12_000, observed: { steps: undefined } }));
     expect(plans.filter(({ maxSteps }) => maxSteps !== undefined)).toEqual([]);
   });
+});
+
+test('the descendants of the only valid fresh seed get about an eighth of the seeds', () => {
+  const search = new Search(spaceWith(), new Set());
+  const fresh = (): number => search.results.find(({ name }) => name === 'fresh')?.seeds ?? 0;
+  // Seed 1 is the only fresh seed that can be a parent. It and its descendants each reach something new.
+  for (let seed = 0; seed < 100; seed++) {
+    const candidate = search.candidateFor(seed);
+    const isParent = seed === 1 || candidate.drawnFor === undefined;
+    search.learn(
+      candidate,
+      outcomeWith({ verdict: isParent ? 'valid' : 'unknown', observed: { features: [`log ${seed}`] } }),
+    );
+  }
+  expect(100 - fresh()).toBe(15);
 });

@@ -16,6 +16,7 @@ import type { Candidate, Strategy } from '../strategy.ts';
 import { triage } from '../triage.ts';
 import { Corpus } from './corpus.ts';
 import { costOf, featuresOf } from './feedback.ts';
+import { Lineages } from './lineages.ts';
 import { mutatorsFor } from './mutators/index.ts';
 import type { Mutator, Proposal } from './mutators/mutator.ts';
 import { Shares } from './shares.ts';
@@ -47,6 +48,7 @@ export class Search implements Strategy {
   readonly #mutators: readonly Mutator[];
   readonly #shares: Shares;
   readonly #corpus = new Corpus();
+  readonly #lineages = new Lineages();
   readonly #waste = new WasteTracker();
   readonly #stepLimits = new StepLimits();
   readonly #proposals = new WeakMap<Candidate, MutatorProposal>();
@@ -75,6 +77,7 @@ export class Search implements Strategy {
     const chosen = count === 1 ? proposals[0]! : pickWeighted(proposals, usefulness, random);
     chosen.onChosen?.();
     const candidate = this.#stepLimits.apply(chosen.candidate);
+    this.#lineages.add(candidate, chosen.parent);
     this.#proposals.set(candidate, chosen);
     return candidate;
   }
@@ -110,7 +113,8 @@ export class Search implements Strategy {
 
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */
   #nextProposal(seed: number, source: number, random: Random): MutatorProposal {
-    const request = { space: this.#space, corpus: this.#corpus, seed, source, random };
+    const { hasRoom } = this.#lineages;
+    const request = { space: this.#space, corpus: this.#corpus, hasRoom, seed, source, random };
     const urgent = this.#mutators.filter((mutator) => mutator.isUrgent?.(request) === true);
     for (const mutator of [...urgent, ...this.#shares.inOrder(random)]) {
       const proposal = mutator.propose(request);

@@ -48,8 +48,8 @@ export class AtFileOperation implements Mutator {
    * Takes the rarest open sequence. Every fourth seed, starting with the first, takes the most common one instead, if
    * possible from a single node, where no peer can hide a lost write.
    */
-  propose({ seed, random }: Request): Proposal | undefined {
-    const open = [...this.#targets.values()].filter(({ isOpen }) => isOpen);
+  propose({ hasRoom, seed, random }: Request): Proposal | undefined {
+    const open = [...this.#targets.values()].filter(({ isOpen, parent }) => isOpen && hasRoom(parent));
     const rarity = new Map(open.map((target) => [target, rarityOf(target.sequence, this.#counts)]));
     open.sort((a, b) => rarity.get(a)! - rarity.get(b)! || a.runs - b.runs);
     const isCommon = this.#chosen % 4 === 0;
@@ -58,6 +58,7 @@ export class AtFileOperation implements Mutator {
     if (target === undefined || candidate === undefined) return undefined;
     return {
       candidate,
+      parent: target.parent,
       onChosen: () => {
         this.#chosen++;
         Object.assign(target, { isOpen: false, tries: target.tries + 1 });

@@ -39,11 +39,11 @@ export class AtFunction implements Mutator {
   readonly #targets = new Map<string, FunctionTarget>();
   #seeds = 0;
 
-  propose({ seed, random }: Request): Proposal | undefined {
+  propose({ hasRoom, seed, random }: Request): Proposal | undefined {
     if (this.#seeds < MIN_SEEDS) return undefined;
     const limit = Math.min(COMMON_SEEDS - 1, this.#seeds / 2);
     const rare = [...this.#targets.values()].filter(
-      ({ parent, seeds }) => parent !== undefined && seeds <= limit,
+      ({ parent, seeds }) => parent !== undefined && seeds <= limit && hasRoom(parent),
     );
     if (rare.length === 0) return undefined;
     const draw = (among: readonly FunctionTarget[]): FunctionTarget =>
@@ -63,7 +63,7 @@ export class AtFunction implements Mutator {
       faultAt(name, isHold ? 'hold' : ending!, parent.plan.time, random),
     );
     const candidate = withFaults(parent, faults, seed);
-    return candidate && { candidate, onChosen: () => targets.forEach((target) => target.tries++) };
+    return candidate && { candidate, parent, onChosen: () => targets.forEach((target) => target.tries++) };
   }
 
   learn({ code }: JudgedSeed, seed: Omit<ParentSeed, 'feature'> | undefined): void {

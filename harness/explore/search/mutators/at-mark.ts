@@ -35,7 +35,7 @@ export class AtMark implements Mutator {
       return { ...child, nemesis: [...others.slice(0, MAX_LANES - 1), ...lane] };
     });
     const printed = this.#printedMarks.get(mark);
-    return { candidate: withTracing(candidate), onChosen: () => printed && printed.tries++ };
+    return { candidate: withTracing(candidate), parent, onChosen: () => printed && printed.tries++ };
   }
 
   learn({ marks }: JudgedSeed, parent: Omit<ParentSeed, 'feature'> | undefined): void {
@@ -50,8 +50,8 @@ export class AtMark implements Mutator {
   }
 
   /** A program has few marks, so its common ones get faults too. */
-  #printedMark({ random }: Request): MarkTarget | undefined {
-    const all = [...this.#printedMarks.values()];
+  #printedMark({ hasRoom, random }: Request): MarkTarget | undefined {
+    const all = [...this.#printedMarks.values()].filter(({ parent }) => hasRoom(parent));
     return all.length === 0 ? undefined : pickWeighted(all, ({ tries }) => (1 + tries) ** -2, random);
   }
 }

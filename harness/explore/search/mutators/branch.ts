@@ -12,13 +12,16 @@ const MAX_BRANCHES = 4;
 export const branch: Mutator = {
   name: 'branch',
   weight: 1.5,
-  propose({ corpus, seed, random }) {
-    const parent = corpus.pick(random, canBranch);
+  propose({ corpus, hasRoom, seed, random }) {
+    const parent = corpus.pick(random, (one) => canBranch(one) && hasRoom(one.candidate));
     if (parent === undefined) return undefined;
     const { candidate, feature, start } = parent;
     const { space, variation, plan } = candidate;
     const at = Math.ceil(feature.time ?? start + plan.time * logUniform(0.1, LATEST_BRANCH_SHARE, random));
-    return { candidate: { space, variation, plan: branched(repetitionOf(plan, seed), { at, seed }) } };
+    return {
+      candidate: { space, variation, plan: branched(repetitionOf(plan, seed), { at, seed }) },
+      parent: candidate,
+    };
   },
 };
 

@@ -22,6 +22,8 @@ export interface Mutator {
 export interface Request {
   readonly space: Space;
   readonly corpus: Corpus;
+  /** Returns whether a seed may have another child. */
+  readonly hasRoom: (parent: Candidate) => boolean;
   /** The seed of the plan. */
   readonly seed: number;
   /** The number from which to draw a variation. It differs among the proposals for one seed. */
@@ -31,6 +33,7 @@ export interface Request {
 
 export interface Proposal {
   readonly candidate: Candidate;
+  readonly parent?: Candidate;
   readonly onChosen?: () => void;
   readonly onOutcome?: (outcome: JudgedSeed) => void;
 }

@@ -6,13 +6,13 @@ import { withTracing, type Mutator } from './mutator.ts';
 export const vary: Mutator = {
   name: 'vary',
   weight: 3,
-  propose({ corpus, seed, source, random }) {
-    const parent = corpus.pick(random);
+  propose({ corpus, hasRoom, seed, source, random }) {
+    const parent = corpus.pick(random, ({ candidate }) => hasRoom(candidate));
     if (parent === undefined) return undefined;
     const { space, variation } = parent.candidate;
     const candidate = validCandidate(space, seed, (salted) =>
       mutate(space, variation, salted === seed ? source : salted),
     );
-    return { candidate: withTracing(candidate) };
+    return { candidate: withTracing(candidate), parent: parent.candidate };
   },
 };

@@ -1,0 +1,26 @@
+/**
+ * Keeps the descendants of one fresh seed from taking over a program's campaign. They share its workload and most of its
+ * faults, and each of them reaches something rare, so they would otherwise keep supplying the parents.
+ */
+import type { Candidate } from '../strategy.ts';
+
+/** A lineage may have this many seeds, plus this share of all seeds. */
+const ALLOWANCE = { seeds: 3, share: 1 / 8 } as const;
+
+export class Lineages {
+  /** The seeds of one lineage share their counter. */
+  readonly #sizes = new WeakMap<Candidate, { seeds: number }>();
+  #seeds = 0;
+
+  add(candidate: Candidate, parent: Candidate | undefined): void {
+    const size = (parent && this.#sizes.get(parent)) ?? { seeds: 0 };
+    size.seeds++;
+    this.#seeds++;
+    this.#sizes.set(candidate, size);
+  }
+
+  /** A simulation has enough seeds for every lineage. */
+  readonly hasRoom = (parent: Candidate): boolean =>
+    !parent.space.isProgram ||
+    (this.#sizes.get(parent)?.seeds ?? 0) < ALLOWANCE.seeds + ALLOWANCE.share * this.#seeds;
+}
