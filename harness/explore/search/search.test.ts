@@ -247,6 +247,14 @@ test.each([
   expect(steered).toBeGreaterThan(0);
 });
 
+test('the search rarely repeats the value of an option that causes a repeated finding', DEEP, () => {
+  const space = { ...spaceWith(), options: { mode: ['safe', 'fast'] } };
+  const isFast = ({ system }: Plan): boolean => system.options['mode'] === 'fast';
+  const lost: Answer = { verdict: 'invalid', findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }] };
+  const plans = plansOf(new Search(space, new Set()), 60, (plan) => (isFast(plan) ? lost : {}));
+  expect(plans.slice(20).filter(isFast).length).toBeLessThan(10);
+});
+
 test('every generated seed of a program has a write function, whichever operations it omits', () => {
   const space = {
     ...spaceWith(),

@@ -2,6 +2,7 @@
  * Predicts whether a seed would be wasted: whether it would end at a finding that is already known, or without a
  * verdict. The model is naive Bayes over a few properties of the plan, such as its types of fault.
  */
+import { isRange } from '../../faults/draw.ts';
 import { isRestart } from '../draw-faults.ts';
 import type { Candidate } from '../strategy.ts';
 
@@ -53,10 +54,12 @@ export class WasteTracker {
   }
 }
 
-function propertiesOf({ space: { variants = [] }, plan }: Candidate): ReadonlySet<string> {
+function propertiesOf({ space, variation, plan }: Candidate): ReadonlySet<string> {
   const { nemesis, system, workload, startup } = plan;
+  const options = Object.entries(variation.options).filter(([name]) => !isRange(space.options[name]!));
   return new Set([
-    ...variants,
+    ...(space.variants ?? []),
+    ...options.map(([name, value]) => `option ${name} ${value}`),
     ...nemesis.flatMap((entry) => [
       entry.fault === 'do' ? `do ${entry.run}` : entry.fault,
       ...(isRestart(entry.fault) ? ['restart'] : []),
