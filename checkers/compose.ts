@@ -14,20 +14,24 @@ const OPS_PER_LIMIT_CHECK = 256;
 const UNINTERRUPTIBLE_CHECKERS = ['linearizable', 'sequential', 'draws'];
 
 export class CheckerSet {
-  readonly #watch: LimitWatch | undefined;
+  readonly #limitWatch: LimitWatch | undefined;
   #exceededBudget: OutOfBudget | undefined;
   #ops = 0;
   readonly #checkers: readonly (readonly [name: string, checker: Checker])[];
   /** The checkers that have not thrown. `push` is looked up once, because a lookup on many classes is slow. */
-  readonly #running: { readonly name: string; readonly checker: Checker; readonly push: Checker['push'] }[];
+  readonly #activeCheckers: {
+    readonly name: string;
+    readonly checker: Checker;
+    readonly push: Checker['push'];
+  }[];
   readonly #failures = new Map<string, unknown>();
   readonly #results = new Map<string, CheckResult>();
 
   /** `checkers` is keyed by name. Results are returned in the same order. */
   constructor(checkers: { readonly [name: string]: Checker }, limits?: Limits) {
-    this.#watch = limits && new LimitWatch(limits);
+    this.#limitWatch = limits && new LimitWatch(limits);
     this.#checkers = Object.entries(checkers);
-    this.#running = this.#checkers.map(([name, checker]) => ({ name, checker, push: checker.push }));
+    this.#activeCheckers = this.#checkers.map(([name, checker]) => ({ name, checker, push: checker.push }));
   }
 
   /** Whether a limit was reached, so that further ops are ignored. */
@@ -36,9 +40,9 @@ export class CheckerSet {
   }
 
   push(op: Op): void {
-    if (++this.#ops % OPS_PER_LIMIT_CHECK === 0) this.#exceededBudget ??= this.#watch?.exceeded();
+    if (++this.#ops % OPS_PER_LIMIT_CHECK === 0) this.#exceededBudget ??= this.#limitWatch?.exceeded();
     if (this.#exceededBudget !== undefined) return;
-    const running = this.#running;
+    const running = this.#activeCheckers;
     for (let at = 0; at < running.length; at++) {
       const { name, checker, push } = running[at]!;
       try {
@@ -78,9 +82,9 @@ export class CheckerSet {
     if (this.#exceededBudget !== undefined) return overLimit(name, this.#exceededBudget);
     if (this.#failures.has(name)) return crashResult(name, this.#failures.get(name));
     try {
-      const result = await (this.#watch === undefined || UNINTERRUPTIBLE_CHECKERS.includes(name)
+      const result = await (this.#limitWatch === undefined || UNINTERRUPTIBLE_CHECKERS.includes(name)
         ? checker.finish()
-        : this.#watch.run(() => checker.finish()));
+        : this.#limitWatch.run(() => checker.finish()));
       return withPlainSummary(result);
     } catch (error) {
       return error instanceof OutOfBudget ? overLimit(name, error) : crashResult(name, error);

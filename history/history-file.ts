@@ -27,7 +27,7 @@ export class HistoryFile {
   readonly #compressAbove: number;
   #output: OpenFile;
   /** The compressed copy while it catches up; `copied` counts plain bytes. */
-  #draft: (OpenFile & { copied: number }) | undefined;
+  #compressedCopy: (OpenFile & { copied: number }) | undefined;
   #isCompressed = false;
 
   /** Creates `path`, which must not exist. Every method throws the system's errors. */
@@ -46,28 +46,32 @@ export class HistoryFile {
     const from = this.#output.size;
     write(this.#output, isCompressed ? toBlock(lines) : lines);
     const to = this.#output.size;
-    if (!isCompressed && to > this.#compressAbove) this.#catchUp(2 * lines.length);
+    if (!isCompressed && to > this.#compressAbove) this.#compressBacklog(2 * lines.length);
     return { from, to, isCompressed };
   }
 
   /** Finishes a compression that has begun, and makes the file durable. */
   close(): void {
     try {
-      if (this.#draft !== undefined) this.#catchUp(Infinity);
+      if (this.#compressedCopy !== undefined) this.#compressBacklog(Infinity);
       fsyncSync(this.#output.fd);
     } finally {
       closeSync(this.#output.fd);
-      if (this.#draft !== undefined) {
-        closeSync(this.#draft.fd);
+      if (this.#compressedCopy !== undefined) {
+        closeSync(this.#compressedCopy.fd);
         rmSync(`${this.#path}.gz.draft`, { force: true });
       }
     }
   }
 
   /** Compresses at least `bytes` of the backlog. */
-  #catchUp(bytes: number): void {
+  #compressBacklog(bytes: number): void {
     const plain = this.#output;
-    const draft = (this.#draft ??= { fd: openSync(`${this.#path}.gz.draft`, 'w'), size: 0, copied: 0 });
+    const draft = (this.#compressedCopy ??= {
+      fd: openSync(`${this.#path}.gz.draft`, 'w'),
+      size: 0,
+      copied: 0,
+    });
     const piece = Buffer.allocUnsafe(PIECE_BYTES);
     for (const end = Math.min(plain.size, draft.copied + bytes); draft.copied < end;) {
       const read = readSync(plain.fd, piece, 0, piece.length, draft.copied);
@@ -81,7 +85,7 @@ export class HistoryFile {
     fsyncSync(draft.fd);
     renameSync(`${this.#path}.gz.draft`, `${this.#path}.gz`);
     this.#output = draft;
-    this.#draft = undefined;
+    this.#compressedCopy = undefined;
     this.#isCompressed = true;
     closeSync(plain.fd);
     rmSync(this.#path);

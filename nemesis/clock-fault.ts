@@ -160,18 +160,18 @@ export const clock: Fault<ClockEntry, z.infer<typeof effectSchema>> = {
 
 /** Alternately applies and releases a clock skew. With a period of 0, applies the skew once. */
 class Strobe {
-  readonly #hold: () => Promise<ReleaseHold>;
+  readonly #acquireHold: () => Promise<ReleaseHold>;
   readonly #period: number;
   readonly #clock: Clock;
   readonly #stopController = new AbortController();
-  #release: ReleaseHold | undefined;
-  #jumping: Promise<void> = Promise.resolve();
+  #releaseHold: ReleaseHold | undefined;
+  #jumpLoop: Promise<void> = Promise.resolve();
   #failure: unknown;
   /** Number of clock jumps in either direction. */
   jumps = 0;
 
   constructor(hold: () => Promise<ReleaseHold>, period: number, clock: Clock) {
-    this.#hold = hold;
+    this.#acquireHold = hold;
     this.#period = period;
     this.#clock = clock;
   }
@@ -179,16 +179,16 @@ class Strobe {
   async start(): Promise<void> {
     await this.#applySkew();
     if (this.#period > 0)
-      this.#jumping = this.#alternate().catch((error: unknown) => void (this.#failure = error));
+      this.#jumpLoop = this.#alternate().catch((error: unknown) => void (this.#failure = error));
   }
 
   /** Stops jumping and leaves the clocks skewed. */
   async settle(): Promise<void> {
     // Pass a reason, or `abort()` allocates a stack trace.
     if (this.#period > 0) this.#stopController.abort('over');
-    await this.#jumping;
+    await this.#jumpLoop;
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#release === undefined) await this.#applySkew();
+    if (this.#releaseHold === undefined) await this.#applySkew();
   }
 
   async stop(): Promise<void> {
@@ -200,19 +200,19 @@ class Strobe {
     for (;;) {
       await this.#clock.sleepUntil(this.#clock.now() + this.#period, signal);
       if (signal.aborted) return;
-      if (this.#release === undefined) await this.#applySkew();
+      if (this.#releaseHold === undefined) await this.#applySkew();
       else await this.#releaseSkew();
     }
   }
 
   async #applySkew(): Promise<void> {
-    this.#release = await this.#hold();
+    this.#releaseHold = await this.#acquireHold();
     this.jumps++;
   }
 
   async #releaseSkew(): Promise<void> {
-    await this.#release?.();
-    this.#release = undefined;
+    await this.#releaseHold?.();
+    this.#releaseHold = undefined;
     this.jumps++;
   }
 }

@@ -22,24 +22,24 @@ export interface ManualFault {
 
 /** Passes manual faults to their lane, one at a time. */
 export class ManualFaultQueue implements ManualFaults {
-  #current: (ManualFault & { readonly heal: AbortController }) | undefined;
+  #activeFault: (ManualFault & { readonly heal: AbortController }) | undefined;
   #onArrival: () => void = () => {};
 
   start(entry: NemesisEntry): boolean {
-    if (this.#current !== undefined) return false;
+    if (this.#activeFault !== undefined) return false;
     const heal = new AbortController();
-    this.#current = { entry, heal, healed: heal.signal };
+    this.#activeFault = { entry, heal, healed: heal.signal };
     this.#onArrival();
     return true;
   }
 
   heal(): void {
-    this.#current?.heal.abort();
+    this.#activeFault?.heal.abort();
   }
 
   /** Resolves with the next requested fault, or with undefined if `signal` aborts first. */
   async next(signal: AbortSignal): Promise<ManualFault | undefined> {
-    if (this.#current === undefined && !signal.aborted) {
+    if (this.#activeFault === undefined && !signal.aborted) {
       await new Promise<void>((resolve) => {
         this.#onArrival = () => {
           signal.removeEventListener('abort', this.#onArrival);
@@ -48,11 +48,11 @@ export class ManualFaultQueue implements ManualFaults {
         signal.addEventListener('abort', this.#onArrival);
       });
     }
-    return signal.aborted ? undefined : this.#current;
+    return signal.aborted ? undefined : this.#activeFault;
   }
 
   /** Marks the current fault as ended, so that another can start. */
   done(): void {
-    this.#current = undefined;
+    this.#activeFault = undefined;
   }
 }

@@ -43,7 +43,7 @@ class LockGenerator implements Generator {
   #createdCount: number;
   /** The locks held by each process. */
   readonly #heldLocks = new Map<number, string[]>();
-  readonly #open = new Map<Invocation, Attempt>();
+  readonly #pendingAttempts = new Map<Invocation, Attempt>();
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
@@ -62,7 +62,7 @@ class LockGenerator implements Generator {
     const among = f === 'release' ? held : others;
     const key = among[pick % among.length]!;
     const invocation = { f, key, value: holderName(process) };
-    this.#open.set(invocation, { process, key });
+    this.#pendingAttempts.set(invocation, { process, key });
     return invocation;
   }
 
@@ -71,9 +71,9 @@ class LockGenerator implements Generator {
   }
 
   completed(invocation: Invocation, { type }: Completion): void {
-    const attempt = this.#open.get(invocation);
+    const attempt = this.#pendingAttempts.get(invocation);
     if (attempt === undefined) return;
-    this.#open.delete(invocation);
+    this.#pendingAttempts.delete(invocation);
     const { process, key } = attempt;
     const held = this.#heldLocks.get(process) ?? [];
     if (type === 'info') {

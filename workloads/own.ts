@@ -121,14 +121,14 @@ class OwnGenerator implements Generator {
   readonly #objects: readonly ObjectState[];
   /** The functions that reveal the state: they need no argument and return a result. */
   readonly #reads: readonly string[];
-  readonly #isOfTexts: boolean;
+  readonly #usesStringValues: boolean;
 
   constructor(own: OwnWorkload, { keys, ops }: WorkloadOptions, random: Random) {
     const names = Object.keys(own.functions);
     this.#definition = own;
     this.#weights = new Weights(ops, names);
     this.#random = random;
-    this.#isOfTexts = takesText(own);
+    this.#usesStringValues = takesText(own);
     const hasKeys = models[own.model]!.make().keyOf !== undefined;
     this.#objects = Array.from({ length: hasKeys ? keys : 1 }, (_, index) => ({
       key: hasKeys ? keyName(index + 1) : undefined,
@@ -201,7 +201,7 @@ class OwnGenerator implements Generator {
     // Query a value that is plausibly present, so that both hits and misses occur.
     if (answers !== '') return 1 + this.#random.int(object.made + 1);
     const made = ++object.made;
-    const written = this.#isOfTexts ? ` ${made}` : made;
+    const written = this.#usesStringValues ? ` ${made}` : made;
     return takes === '[expected, new]' ? [object.last, written] : written;
   }
 }

@@ -31,7 +31,7 @@ class PredicateGenerator implements Generator {
   readonly #random: Random;
   readonly #rows: number;
   readonly #steps: number;
-  readonly #open: GroupState[];
+  readonly #openGroups: GroupState[];
   #groups = 0;
 
   constructor(
@@ -41,7 +41,7 @@ class PredicateGenerator implements Generator {
     this.#random = random;
     this.#rows = writesPerKey;
     this.#steps = txnLength;
-    this.#open = Array.from({ length: keys }, () => this.#newGroup());
+    this.#openGroups = Array.from({ length: keys }, () => this.#newGroup());
   }
 
   next(): Invocation {
@@ -66,8 +66,8 @@ class PredicateGenerator implements Generator {
 
   #drawStep(): Json {
     const random = this.#random;
-    const at = random.int(this.#open.length);
-    const { key, left } = this.#open[at]!;
+    const at = random.int(this.#openGroups.length);
+    const { key, left } = this.#openGroups[at]!;
     const choice = random.int(4);
     if (choice === 0) return ['select', key, null];
     if (choice === 1) {
@@ -75,7 +75,7 @@ class PredicateGenerator implements Generator {
       return ['select', [key, low, low + random.int(this.#rows - low + 1)], null];
     }
     const [row] = left.splice(random.int(left.length), 1);
-    if (left.length === 0) this.#open[at] = this.#newGroup();
+    if (left.length === 0) this.#openGroups[at] = this.#newGroup();
     return ['insert', key, row!];
   }
 

@@ -48,19 +48,19 @@ class WatchGenerator implements Generator {
   readonly #weights: Weights;
   readonly #random: Random;
   readonly #keys: number;
-  readonly #openAhead: number | undefined;
+  readonly #maxOpenOffset: number | undefined;
   readonly #watchers: readonly Watcher[];
-  #values = 0;
+  #valueCount = 0;
   #streams = 0;
   /** The highest acknowledged position, and the highest position that a trim has named. */
-  #newest = 0;
+  #newestPosition = 0;
   #trimmedUpTo = 0;
 
   constructor({ keys, ops, openAhead }: WorkloadOptions, random: Random) {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
     this.#random = random;
     this.#keys = keys;
-    this.#openAhead = openAhead;
+    this.#maxOpenOffset = openAhead;
     this.#watchers = Array.from({ length: WATCHER_COUNT }, () => ({
       stream: '',
       state: 'closed',
@@ -80,9 +80,9 @@ class WatchGenerator implements Generator {
       );
       return { f, value: keys.map((one) => [one, this.#nextValue()]) };
     }
-    if (f === 'trim' && this.#newest > this.#trimmedUpTo) {
+    if (f === 'trim' && this.#newestPosition > this.#trimmedUpTo) {
       const lag = this.#random.int(2) * this.#random.int(MAX_REWIND);
-      this.#trimmedUpTo = Math.max(this.#trimmedUpTo + 1, this.#newest - lag);
+      this.#trimmedUpTo = Math.max(this.#trimmedUpTo + 1, this.#newestPosition - lag);
       return { f, value: this.#trimmedUpTo };
     }
     const free = this.#watchers.filter(({ isBusy }) => !isBusy);
@@ -95,7 +95,7 @@ class WatchGenerator implements Generator {
 
   completed({ f, key }: Invocation, { type, value }: Completion): void {
     if (type === 'ok' && ['put', 'delete', 'batch'].includes(f))
-      this.#newest = Math.max(this.#newest, positionOf(value) ?? 0);
+      this.#newestPosition = Math.max(this.#newestPosition, positionOf(value) ?? 0);
     const watcher = this.#watchers.find(({ stream }) => stream === key);
     if (watcher === undefined) return;
     watcher.isBusy = false;
@@ -124,7 +124,7 @@ class WatchGenerator implements Generator {
     const items = itemsOf(value) ?? [];
     const before = this.#watchers.find(({ stream }) => stream === key)?.next ?? 0;
     const next = items.reduce((position, item) => positionAfter(item, position), before);
-    return this.#newest === 0 || next > this.#newest || items.some((item) => 'ended' in item);
+    return this.#newestPosition === 0 || next > this.#newestPosition || items.some((item) => 'ended' in item);
   }
 
   #watcherInvocation(watcher: Watcher, reconnects: boolean): Invocation {
@@ -135,12 +135,13 @@ class WatchGenerator implements Generator {
     if (this.#random.int(3) === 0) watcher.next = Math.max(0, watcher.next - this.#random.int(MAX_REWIND));
     // Mostly skip trimmed positions. Otherwise frequent trims would end every new stream before it delivers anything.
     if (watcher.next < this.#trimmedUpTo && this.#random.int(4) > 0) watcher.next = this.#trimmedUpTo;
-    if (this.#openAhead !== undefined) watcher.next = this.#newest + 1 + this.#random.int(this.#openAhead);
+    if (this.#maxOpenOffset !== undefined)
+      watcher.next = this.#newestPosition + 1 + this.#random.int(this.#maxOpenOffset);
     watcher.stream = `s${++this.#streams}`;
     return { f: 'open', key: watcher.stream, value: { from: watcher.next } };
   }
 
   #nextValue(): string {
-    return `v${++this.#values}`;
+    return `v${++this.#valueCount}`;
   }
 }

@@ -128,7 +128,7 @@ class RandomChoices {
   readonly #functions: readonly string[];
   readonly #limits: readonly number[];
   /** The `kv` workload stores strings, and `register` stores numbers. */
-  readonly #isText: boolean;
+  readonly #storesStrings: boolean;
   #freshValueCounter = 0;
 
   constructor(traffic: TrafficSettings) {
@@ -137,7 +137,7 @@ class RandomChoices {
     this.#functions = Object.keys(traffic.weights);
     let total = 0;
     this.#limits = this.#functions.map((f) => (total += traffic.weights[f]!));
-    this.#isText = 'get' in traffic.weights;
+    this.#storesStrings = 'get' in traffic.weights;
   }
 
   fraction(): number {
@@ -179,6 +179,6 @@ class RandomChoices {
   #nextValue(): Json {
     const { values } = this.#traffic;
     const number = values === 'unique' ? ++this.#freshValueCounter : this.int(values);
-    return this.#isText ? String(number) : number;
+    return this.#storesStrings ? String(number) : number;
   }
 }

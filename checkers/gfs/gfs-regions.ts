@@ -99,7 +99,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   readonly #observedReads = new Map<number, Map<RegionWrite, ObservedRead>>();
   readonly #badReads: BadRead[] = [];
   #reads = 0;
-  #boundedCount = 0;
+  #boundedReadCount = 0;
 
   invoked(invocation: Op): void {
     if (invocation.f !== 'write') return;
@@ -136,7 +136,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       writes: this.#writes.size,
       acknowledged: this.#acknowledgements.length,
       reads: this.#reads,
-      bounded: this.#boundedCount,
+      bounded: this.#boundedReadCount,
       bad: listed(bad, (read) => read),
     };
     if (bad[0]) {
@@ -160,7 +160,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     this.#reads++;
     const settled = this.#acknowledgedBy(invocation.time - MAX_STALENESS_NS);
     const floor = this.#acknowledgements[settled - 1]?.latest;
-    if (floor) this.#boundedCount++;
+    if (floor) this.#boundedReadCount++;
     const { index: read } = invocation;
     const bad = { read, value, node, write: null, after: floor?.invoked ?? null };
     if (value === null) {

@@ -30,7 +30,7 @@ export interface InvariantState {
 
 export class Breaches {
   readonly #invariantStates: { -readonly [K in keyof InvariantState]: InvariantState[K] }[];
-  readonly #answers = new Map<string, number>();
+  readonly #statusCountByNode = new Map<string, number>();
 
   constructor(invariants: readonly MakeInvariant[]) {
     this.#invariantStates = invariants.map((make) => ({
@@ -42,7 +42,7 @@ export class Breaches {
 
   /** The number of status responses per node; 0 for a node that was queried but never responded. */
   get responseCounts(): ReadonlyMap<string, number> {
-    return this.#answers;
+    return this.#statusCountByNode;
   }
 
   get all(): readonly InvariantState[] {
@@ -57,7 +57,10 @@ export class Breaches {
 
   #observeSample(sample: NodeSample): readonly InvariantViolation[] {
     const { node, time, index, status } = sample;
-    this.#answers.set(node, (this.#answers.get(node) ?? 0) + (status === undefined ? 0 : 1));
+    this.#statusCountByNode.set(
+      node,
+      (this.#statusCountByNode.get(node) ?? 0) + (status === undefined ? 0 : 1),
+    );
     deepFreeze(status?.facts);
     const found: InvariantViolation[] = [];
     for (const watched of this.#invariantStates) {

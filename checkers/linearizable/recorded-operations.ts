@@ -62,18 +62,18 @@ const VALUELESS_OUTPUTS: readonly (Output | undefined)[] = [undefined, {}, { ok:
 const VALUE_OUTPUT_CODE = VALUELESS_OUTPUTS.length;
 
 class Chunk {
-  #floats: Float64Array;
+  #floatColumns: Float64Array;
   #intColumns: Int32Array;
   readonly values: (Json | undefined)[] = [];
   readonly results: (Json | undefined)[] = [];
 
   constructor(operations: number) {
-    this.#floats = new Float64Array(FLOATS_PER_ROW * operations);
+    this.#floatColumns = new Float64Array(FLOATS_PER_ROW * operations);
     this.#intColumns = new Int32Array(INTS_PER_ROW * operations);
   }
 
   get floats(): Float64Array {
-    return this.#floats;
+    return this.#floatColumns;
   }
 
   get ints(): Int32Array {
@@ -83,9 +83,9 @@ class Chunk {
   /** Grows the chunk to hold an operation at position `at`. */
   growTo(at: number): void {
     if (INTS_PER_ROW * at < this.#intColumns.length) return;
-    const [floats, ints] = [this.#floats, this.#intColumns];
-    this.#floats = new Float64Array(2 * floats.length);
-    this.#floats.set(floats);
+    const [floats, ints] = [this.#floatColumns, this.#intColumns];
+    this.#floatColumns = new Float64Array(2 * floats.length);
+    this.#floatColumns.set(floats);
     this.#intColumns = new Int32Array(2 * ints.length);
     this.#intColumns.set(ints);
   }
@@ -101,15 +101,15 @@ export interface InputReader {
 /** Interns recurring strings as numbers. */
 class StringInterner {
   readonly texts: (string | undefined)[] = [];
-  readonly #numbers = new Map<string | undefined, number>();
-  #lastName: string | undefined;
+  readonly #numberByText = new Map<string | undefined, number>();
+  #lastText: string | undefined;
   #lastNumber = -1;
 
   of(text: string | undefined): number {
-    if (text === this.#lastName && this.#lastNumber >= 0) return this.#lastNumber;
-    let number = this.#numbers.get(text);
-    if (number === undefined) this.#numbers.set(text, (number = this.texts.push(text) - 1));
-    this.#lastName = text;
+    if (text === this.#lastText && this.#lastNumber >= 0) return this.#lastNumber;
+    let number = this.#numberByText.get(text);
+    if (number === undefined) this.#numberByText.set(text, (number = this.texts.push(text) - 1));
+    this.#lastText = text;
     this.#lastNumber = number;
     return number;
   }

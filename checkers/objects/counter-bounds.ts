@@ -74,7 +74,7 @@ interface Event {
 
 class CounterJudge implements ObjectJudge<CounterDetails> {
   readonly #initial: number;
-  readonly #open = new Map<ProcessId, AddEvent | ReadEvent>();
+  readonly #pendingByProcess = new Map<ProcessId, AddEvent | ReadEvent>();
   /** The events, in history order. Bounds are computed at the end, because an add's failure is known only later. */
   readonly #events: Event[] = [];
 
@@ -87,13 +87,13 @@ class CounterJudge implements ObjectJudge<CounterDetails> {
       invocation.f === 'add'
         ? { kind: 'add', delta: integerValueOf(invocation), outcome: 'open' }
         : { kind: 'read', invoked: invocation.index, answer: undefined };
-    this.#open.set(invocation.process, of);
+    this.#pendingByProcess.set(invocation.process, of);
     this.#events.push({ end: 'begins', of });
   }
 
   completed({ process }: Op, completion: Op): void {
-    const of = this.#open.get(process);
-    this.#open.delete(process);
+    const of = this.#pendingByProcess.get(process);
+    this.#pendingByProcess.delete(process);
     if (!of || completion.type === 'info') return;
     if (of.kind === 'add') of.outcome = completion.type === 'ok' ? 'ok' : 'fail';
     else if (completion.type === 'ok') {

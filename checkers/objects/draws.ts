@@ -45,7 +45,7 @@ export class Draws implements Checker {
   /** Maps a draw's completion index to its invocation index. */
   readonly #invocations = new Map<number, number>();
   /** The reason why the history cannot be checked. */
-  #unreadable: string | undefined;
+  #malformedReason: string | undefined;
   #violation: string | undefined;
 
   constructor(options: LinearizableOptions = {}) {
@@ -53,23 +53,23 @@ export class Draws implements Checker {
   }
 
   push(op: Op): void {
-    if (this.#unreadable !== undefined) return;
+    if (this.#malformedReason !== undefined) return;
     try {
       const paired = this.#pairing.push(op);
       if (paired === undefined) return;
       this.#history.push(op);
       if (paired.kind === 'completed') this.#onCompletion(paired.invocation, paired.completion);
       else if (op.f !== 'read' && op.f !== 'draw') {
-        this.#unreadable = `op ${op.index} (line ${op.index + 1} of the history), ${op.f}: expected read, draw`;
+        this.#malformedReason = `op ${op.index} (line ${op.index + 1} of the history), ${op.f}: expected read, draw`;
       }
     } catch (error) {
       if (!(error instanceof MalformedHistoryError)) throw error;
-      this.#unreadable = `malformed history: ${error.message}`;
+      this.#malformedReason = `malformed history: ${error.message}`;
     }
   }
 
   async finish(): Promise<CheckResult> {
-    if (this.#unreadable !== undefined) return checkResult('unknown', this.#unreadable);
+    if (this.#malformedReason !== undefined) return checkResult('unknown', this.#malformedReason);
     if (this.#history.length === 0) return checkResult('unknown', 'no operation to check');
     for (const open of this.#pairing.open()) if (open.f === 'draw') this.#stateOfKey(open).unknown.push(open);
     for (const [name, key] of this.#keys) this.#attributeTokens(name, key);
@@ -94,7 +94,7 @@ export class Draws implements Checker {
     } else if (type === 'info') this.#stateOfKey(invocation).unknown.push(invocation);
     else if (type === 'ok') {
       if (value === null) {
-        this.#unreadable = `op ${completion.index} (line ${completion.index + 1} of the history), draw: expected a token`;
+        this.#malformedReason = `op ${completion.index} (line ${completion.index + 1} of the history), draw: expected a token`;
         return;
       }
       this.#tokens.set(invocation.index, value);

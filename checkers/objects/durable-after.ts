@@ -45,20 +45,20 @@ interface CrashedHolder {
 
 class DurableAfter implements Checker {
   /** In ns. */
-  readonly #limit: number;
+  readonly #durableAfterNs: number;
   readonly #checker: Checker;
-  readonly #log = new FaultLog();
+  readonly #faultLog = new FaultLog();
   readonly #observations = new SetObservations();
   /** By add: a node that is not known to hold the set, if only the crash of such a node explains the loss. */
   readonly #unprovenHolders = new Map<number, NodeName>();
 
   constructor(durableAfter: number, create: (mayBeLost: (loss: ElementLoss) => boolean) => Checker) {
-    this.#limit = durableAfter * 1e6;
+    this.#durableAfterNs = durableAfter * 1e6;
     this.#checker = create((loss) => this.#mayBeLost(loss));
   }
 
   push(op: Op): void {
-    this.#log.push(op);
+    this.#faultLog.push(op);
     this.#checker.push(op);
     this.#observations.push(op);
   }
@@ -74,7 +74,7 @@ class DurableAfter implements Checker {
 
   #mayBeLost(loss: ElementLoss): boolean {
     const missed = this.#observations.completionOf(loss.missed);
-    const crashes = this.#log.faults.filter(
+    const crashes = this.#faultLog.faults.filter(
       (fault) =>
         STOP_FAULTS.includes(fault.name) &&
         fault.outcome !== 'skipped' &&
@@ -95,7 +95,7 @@ class DurableAfter implements Checker {
     const killed = crash.started?.index ?? Infinity;
     if (add.invoked > killed) return [];
     const nodes = nodesOf(crash);
-    const young = nodes.filter((node) => this.#timeToSync(node, add.time, crash.from) < this.#limit);
+    const young = nodes.filter((node) => this.#timeToSync(node, add.time, crash.from) < this.#durableAfterNs);
     if (young.length === 0 || add.wasMissingBefore(crash.index)) return [];
     if (nodes.some((node) => add.wasReturnedAfter(killed, node))) return [];
     const undone = lossesIn(crash.evidence).filter(hasLostData);
@@ -108,7 +108,7 @@ class DurableAfter implements Checker {
   /** Returns for how long in the period, in ns, no fault kept the node from syncing. */
   #timeToSync(node: NodeName, start: number, end: number): number {
     let [hindered, countedUntil] = [0, start];
-    for (const fault of this.#log.faults) {
+    for (const fault of this.#faultLog.faults) {
       if (fault.from >= end) break;
       const isHit = nodesOf(fault).some((one) => one === node || one === undefined || node === undefined);
       if (

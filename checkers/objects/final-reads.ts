@@ -33,9 +33,9 @@ interface ReadAttempt {
 }
 
 export class FinalReads {
-  readonly #afterMark: FinalRead[] = [];
+  readonly #readsAfterMark: FinalRead[] = [];
   /** The last read of each process since the last update. */
-  readonly #last = new Map<ProcessId, ReadAttempt>();
+  readonly #lastReadByProcess = new Map<ProcessId, ReadAttempt>();
   /** Processes that have not ended with an unknown outcome. */
   readonly #liveProcesses = new Set<ProcessId>();
   #isFaultlineRun = false;
@@ -56,14 +56,14 @@ export class FinalReads {
     else this.#liveProcesses.add(op.process);
     if (op.f === 'read') this.#read(op);
     else if (op.type === 'invoke' || op.type === 'ok') {
-      this.#last.clear();
+      this.#lastReadByProcess.clear();
       this.#quietSince = op.time;
     }
   }
 
   finish(): FoundReads {
     const marked = { isSettled: true, isComplete: true, note: '' };
-    if (this.#isFaultlineRun) return { ...marked, reads: this.#afterMark };
+    if (this.#isFaultlineRun) return { ...marked, reads: this.#readsAfterMark };
     if (this.#hasFinalFlags)
       return {
         ...marked,
@@ -72,21 +72,21 @@ export class FinalReads {
     const note = '; no read is marked as final, so the last read of each process was used';
     const late = this.#lastReads(({ invocation }) => invocation.time - this.#quietSince >= SETTLING_TIME);
     if (late.length > 0) return { ...marked, reads: late, note };
-    const isComplete = [...this.#liveProcesses].every((process) => this.#last.has(process));
+    const isComplete = [...this.#liveProcesses].every((process) => this.#lastReadByProcess.has(process));
     return { reads: this.#lastReads(() => true), isSettled: isComplete && !this.#hasTimes, isComplete, note };
   }
 
   #read(op: Op): void {
     this.#hasFinalFlags ||= op.final === true;
-    if (op.type === 'invoke') this.#last.set(op.process, { invocation: op });
+    if (op.type === 'invoke') this.#lastReadByProcess.set(op.process, { invocation: op });
     if (op.type !== 'ok') return;
-    if (this.#hasRunnerMark) this.#afterMark.push({ reader: op.node ?? '', completion: op });
-    const read = this.#last.get(op.process);
+    if (this.#hasRunnerMark) this.#readsAfterMark.push({ reader: op.node ?? '', completion: op });
+    const read = this.#lastReadByProcess.get(op.process);
     if (read !== undefined) read.completion = op;
   }
 
   #lastReads(isFinal: (read: ReadAttempt) => boolean | undefined): readonly FinalRead[] {
-    return [...this.#last.values()]
+    return [...this.#lastReadByProcess.values()]
       .flatMap((read) => (read.completion !== undefined && isFinal(read) ? [read.completion] : []))
       .sort((a, b) => a.index - b.index)
       .map((completion) => ({ reader: completion.node ?? `process ${completion.process}`, completion }));

@@ -67,7 +67,7 @@ export class Objects implements Checker {
   readonly #objects = new Map<string, ObjectCheck>();
   #finalReads: number | undefined;
   /** The reason why the history cannot be checked. */
-  #unreadable: string | undefined;
+  #malformedReason: string | undefined;
 
   constructor(kind: ObjectKind) {
     this.#kind = kind;
@@ -75,18 +75,19 @@ export class Objects implements Checker {
   }
 
   push(op: Op): void {
-    if (this.#unreadable !== undefined) return;
+    if (this.#malformedReason !== undefined) return;
     try {
       this.#addOp(op);
     } catch (error) {
-      if (error instanceof MalformedHistoryError) this.#unreadable = `malformed history: ${error.message}`;
-      else if (error instanceof MalformedOpError) this.#unreadable = error.message;
+      if (error instanceof MalformedHistoryError)
+        this.#malformedReason = `malformed history: ${error.message}`;
+      else if (error instanceof MalformedOpError) this.#malformedReason = error.message;
       else throw error;
     }
   }
 
   finish(): CheckResult {
-    if (this.#unreadable !== undefined) return this.#buildResult('unknown', this.#unreadable, null);
+    if (this.#malformedReason !== undefined) return this.#buildResult('unknown', this.#malformedReason, null);
     if (this.#objects.size === 0) return this.#buildResult('unknown', 'no operation to check', null);
     const found: Anomaly[] = [];
     const objects = [...this.#objects].map(([key, { judge, malformed }]) => {

@@ -40,7 +40,7 @@ interface ObservedElement {
 }
 
 export class SetObservations {
-  readonly #open = new Map<ProcessId, Op>();
+  readonly #pendingInvocations = new Map<ProcessId, Op>();
   readonly #sets = new Map<string | undefined, ObservedSet>();
   /** By the index of the invocation and of the completion. */
   readonly #successes = new Map<number, SuccessfulOperation>();
@@ -49,10 +49,10 @@ export class SetObservations {
 
   push(op: Op): void {
     if (!isClientOp(op)) return;
-    const invocation = this.#open.get(op.process);
-    this.#open.delete(op.process);
+    const invocation = this.#pendingInvocations.get(op.process);
+    this.#pendingInvocations.delete(op.process);
     if (op.type === 'invoke') {
-      this.#open.set(op.process, op);
+      this.#pendingInvocations.set(op.process, op);
       if (op.f === 'add') this.#elements.set(op.index, elementOf(this.#setAt(op.key), op.value ?? null));
     }
     if (op.type !== 'ok' || invocation === undefined) return;

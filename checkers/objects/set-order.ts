@@ -43,8 +43,8 @@ export interface HasLevel {
 
 export class SetOrder {
   /** The sizes of the chain's reads in ascending order, and one read of each size. */
-  readonly #sizes: number[] = [];
-  readonly #readOf = new Map<number, number>();
+  readonly #chainSizes: number[] = [];
+  readonly #readBySize = new Map<number, number>();
   readonly #reads: OrderedInterval[] = [];
   #violation: OrderViolation | undefined;
 
@@ -54,8 +54,8 @@ export class SetOrder {
     const size = elements.length;
     this.#reads.push({ invoked: invocation.index, completed: completion.index, place: 2 * size });
     const at = this.#lowerBound(size);
-    const below = this.#sizes[at - 1] ?? 0;
-    const above = this.#sizes[at];
+    const below = this.#chainSizes[at - 1] ?? 0;
+    const above = this.#chainSizes[at];
     const upper = above ?? Infinity;
     let shared = 0;
     for (const { level } of elements) {
@@ -73,8 +73,8 @@ export class SetOrder {
     for (const element of elements) {
       if (element.level > below) element.level = size;
     }
-    this.#sizes.splice(at, 0, size);
-    this.#readOf.set(size, invocation.index);
+    this.#chainSizes.splice(at, 0, size);
+    this.#readBySize.set(size, invocation.index);
   }
 
   /** `adds` has the interval in which each element may have been added, excluding failed adds. */
@@ -103,17 +103,17 @@ export class SetOrder {
 
   /** Returns the index of the first size that is at least `size`. */
   #lowerBound(size: number): number {
-    let [low, high] = [0, this.#sizes.length];
+    let [low, high] = [0, this.#chainSizes.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.#sizes[middle]! < size) low = middle + 1;
+      if (this.#chainSizes[middle]! < size) low = middle + 1;
       else high = middle;
     }
     return low;
   }
 
   #reportIncomparable(size: number, { index }: Op): void {
-    this.#violation = { kind: 'incomparable', reads: [this.#readOf.get(size)!, index] };
+    this.#violation = { kind: 'incomparable', reads: [this.#readBySize.get(size)!, index] };
   }
 }
 

@@ -39,41 +39,41 @@ export function ticks(): Objects {
 }
 
 class TicksJudge implements ObjectJudge<TicksDetails> {
-  /** The highest time returned so far. `#floors` holds its value at each pending invocation, by index. */
-  #latest: TickResponse | undefined;
-  readonly #floors = new Map<number, TickResponse | undefined>();
-  readonly #backwards: TimeReversal[] = [];
+  /** The highest time returned so far. `#lowerBounds` holds its value at each pending invocation, by index. */
+  #highestTick: TickResponse | undefined;
+  readonly #lowerBounds = new Map<number, TickResponse | undefined>();
+  readonly #reversals: TimeReversal[] = [];
   #attemptCount = 0;
   #acknowledgedCount = 0;
 
   invoked({ index }: Op): void {
     this.#attemptCount++;
-    this.#floors.set(index, this.#latest);
+    this.#lowerBounds.set(index, this.#highestTick);
   }
 
   completed(invocation: Op, completion: Op): void {
-    const floor = this.#floors.get(invocation.index);
-    this.#floors.delete(invocation.index);
+    const floor = this.#lowerBounds.get(invocation.index);
+    this.#lowerBounds.delete(invocation.index);
     if (completion.type !== 'ok') return;
     const { value: time, index } = completion;
     if (typeof time !== 'number') throw new MalformedOpError(completion, 'expected a time, as a number');
     this.#acknowledgedCount++;
     if (floor !== undefined && time < floor.time) {
-      this.#backwards.push({ before: floor.index, told: floor.time, after: index, then: time });
+      this.#reversals.push({ before: floor.index, told: floor.time, after: index, then: time });
     }
-    if (this.#latest === undefined || time > this.#latest.time) this.#latest = { index, time };
+    if (this.#highestTick === undefined || time > this.#highestTick.time) this.#highestTick = { index, time };
   }
 
   finish(): Judgement<TicksDetails> {
     const details: TicksDetails = {
       attempted: this.#attemptCount,
       acknowledged: this.#acknowledgedCount,
-      backwards: listed(this.#backwards, (pair) => pair),
+      backwards: listed(this.#reversals, (pair) => pair),
     };
-    const [first] = this.#backwards;
+    const [first] = this.#reversals;
     if (first !== undefined) {
       const { before, told, after, then } = first;
-      const more = this.#backwards.length > 1 ? `, and ${this.#backwards.length - 1} more` : '';
+      const more = this.#reversals.length > 1 ? `, and ${this.#reversals.length - 1} more` : '';
       const summary = `time ran backwards: ${then} (op ${after}) was returned to a request that began after ${told} was returned (op ${before})${more}`;
       return { verdict: 'invalid', summary, details };
     }

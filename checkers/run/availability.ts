@@ -57,19 +57,19 @@ type Counts = { ok: number; fail: number; info: number };
 const noCounts = (): Counts => ({ ok: 0, fail: 0, info: 0 });
 
 export class Availability implements Checker {
-  readonly #log = new FaultLog();
+  readonly #faultLog = new FaultLog();
   readonly #pauses = new WorkloadPauses();
   readonly #activeFaults = new Set<Fault>();
   readonly #segments: Segment[] = [];
-  #current: Segment | undefined;
+  #currentSegment: Segment | undefined;
   /** Indices of open invocations. */
-  readonly #open = new ByProcess<number>();
+  readonly #pendingInvocations = new ByProcess<number>();
   readonly #firstOk = new Map<Fault, number>();
   /** Faults since whose start no operation has succeeded. */
-  readonly #waiting = new Set<Fault>();
+  readonly #faultsAwaitingSuccess = new Set<Fault>();
 
   push(op: Op): void {
-    const segment = this.#current ?? this.#startSegment(op.time);
+    const segment = this.#currentSegment ?? this.#startSegment(op.time);
     segment.until = op.time;
     if (isClientOp(op)) return this.#recordClientOp(op, segment);
     this.#pauses.push(op);
@@ -77,7 +77,7 @@ export class Availability implements Checker {
   }
 
   finish(): CheckResult {
-    const faults = this.#log.faults.filter(wasActive);
+    const faults = this.#faultLog.faults.filter(wasActive);
     const served = (filter: (segment: Segment) => boolean): PeriodOutcomes =>
       sum(this.#segments.filter(filter), this.#pauses);
     const details: AvailabilityDetails = {
@@ -90,42 +90,42 @@ export class Availability implements Checker {
       inside: served((segment) => [...segment.faults].some(wasActive)),
       outside: served((segment) => ![...segment.faults].some(wasActive)),
     };
-    const others = [...this.#log.unrecognized];
+    const others = [...this.#faultLog.unrecognized];
     const note = others.length === 0 ? '' : `; not counted as faults: ${others.join(', ')}`;
     return { checker: 'availability', verdict: 'valid', summary: summaryOf(details) + note, details };
   }
 
   /** Records a nemesis op. Returns whether the set of active faults may have changed. */
   #recordFaultOp(op: Op): boolean {
-    const fault = this.#log.push(op);
+    const fault = this.#faultLog.push(op);
     if (!fault) return false;
     const over = fault.until !== undefined || fault.outcome === 'skipped' || fault.outcome === 'failed';
     if (over === !this.#activeFaults.has(fault)) return false;
     if (over) this.#activeFaults.delete(fault);
     else {
       this.#activeFaults.add(fault);
-      this.#waiting.add(fault);
+      this.#faultsAwaitingSuccess.add(fault);
     }
     return true;
   }
 
   #recordClientOp(op: Op, segment: Segment): void {
     if (op.type === 'invoke') {
-      this.#open.set(op.process, op.index);
+      this.#pendingInvocations.set(op.process, op.index);
       return;
     }
-    const invoked = this.#open.get(op.process);
+    const invoked = this.#pendingInvocations.get(op.process);
     if (invoked === undefined) return;
-    this.#open.set(op.process, undefined);
+    this.#pendingInvocations.set(op.process, undefined);
     const outcomes = segment.functions.of(op.f);
     if (op.type === 'ok') outcomes.ok++;
     else if (op.type === 'fail') outcomes.fail++;
     else outcomes.info++;
-    if (op.type !== 'ok' || this.#waiting.size === 0) return;
-    for (const fault of this.#waiting) {
+    if (op.type !== 'ok' || this.#faultsAwaitingSuccess.size === 0) return;
+    for (const fault of this.#faultsAwaitingSuccess) {
       if (invoked < fault.index) continue;
       this.#firstOk.set(fault, op.time);
-      this.#waiting.delete(fault);
+      this.#faultsAwaitingSuccess.delete(fault);
     }
   }
 
@@ -142,7 +142,7 @@ export class Availability implements Checker {
       functions: new ByFunction(noCounts),
     };
     this.#segments.push(segment);
-    return (this.#current = segment);
+    return (this.#currentSegment = segment);
   }
 
   #windowDetails(fault: Fault, served: PeriodOutcomes): WindowDetails {

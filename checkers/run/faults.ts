@@ -58,15 +58,15 @@ const PHASE_PATTERN = /^(.+)\.(start|stop)$/;
 /** Takes all ops of a history in order. */
 export class FaultLog {
   readonly faults: Fault[] = [];
-  readonly #current = new Map<string, Fault>();
-  readonly #jepsen = new JepsenNemesis();
+  readonly #activeFaults = new Map<string, Fault>();
+  readonly #jepsenNemesis = new JepsenNemesis();
   /** Actions of Jepsen's nemesis that are not among `faults`. */
-  readonly unrecognized: ReadonlySet<string> = this.#jepsen.unrecognized;
+  readonly unrecognized: ReadonlySet<string> = this.#jepsenNemesis.unrecognized;
 
   /** Returns the fault that the op belongs to, if any. */
   push(op: Op): Fault | undefined {
     if (typeof op.process !== 'string') return undefined;
-    const foreign = this.#jepsen.read(op);
+    const foreign = this.#jepsenNemesis.read(op);
     if (foreign !== undefined) return this.#recordOp(foreign, foreign.process as string);
     return LANE_PATTERN.test(op.process) ? this.#recordOp(op, op.process) : undefined;
   }
@@ -75,7 +75,7 @@ export class FaultLog {
     const phase = PHASE_PATTERN.exec(op.f);
     if (!phase) return undefined;
     if (phase[2] === 'start' && op.type === 'invoke') return this.#beginFault(op, lane, phase[1]!);
-    const fault = this.#current.get(lane);
+    const fault = this.#activeFaults.get(lane);
     if (!fault) return undefined;
     if (op.type === 'invoke') {
       fault.stopping = { index: op.index, time: op.time };
@@ -104,7 +104,7 @@ export class FaultLog {
       problem: undefined,
     };
     this.faults.push(fault);
-    this.#current.set(lane, fault);
+    this.#activeFaults.set(lane, fault);
     return fault;
   }
 
@@ -131,7 +131,7 @@ export class FaultLog {
     fault.problem = op.error;
     fault.targets = memberNamed(op.value, 'targets') ?? fault.targets;
     this.#recordObservation(fault, op);
-    this.#current.delete(fault.lane);
+    this.#activeFaults.delete(fault.lane);
   }
 
   #recordObservation(fault: Fault, op: Op): void {

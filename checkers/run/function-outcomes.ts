@@ -74,24 +74,24 @@ export class FunctionOutcomes {
    * Outcome counts by kind of transaction step. Read-only transactions may commit while every writing transaction
    * fails.
    */
-  readonly #steps = new Map<string, Tally>();
+  readonly #talliesByStepKind = new Map<string, Tally>();
   /** The steps of each open transaction, because a failure need not repeat them. */
-  readonly #open = new Map<Op['process'], Json | undefined>();
+  readonly #pendingTransactions = new Map<Op['process'], Json | undefined>();
 
   /** Counts a client op. Must not be called with other ops. */
   push(op: Op): void {
     tallyOf(this.#functions, op.f).add(op);
     if (!TRANSACTION_FUNCTIONS.has(op.f)) return;
-    const steps = op.type === 'invoke' ? op.value : this.#open.get(op.process);
-    if (op.type === 'invoke') this.#open.set(op.process, steps);
-    else this.#open.delete(op.process);
-    for (const kind of kindsOf(steps)) tallyOf(this.#steps, kind).add(op);
+    const steps = op.type === 'invoke' ? op.value : this.#pendingTransactions.get(op.process);
+    if (op.type === 'invoke') this.#pendingTransactions.set(op.process, steps);
+    else this.#pendingTransactions.delete(op.process);
+    for (const kind of kindsOf(steps)) tallyOf(this.#talliesByStepKind, kind).add(op);
   }
 
   /** The functions that were invoked and never succeeded, the most often invoked first. */
   neverSucceeded(): readonly FailedFunction[] {
     const hasCommitted = [...TRANSACTION_FUNCTIONS].some((f) => this.#functions.get(f)?.hasSucceeded);
-    const steps = [...(hasCommitted ? this.#steps : [])].map(
+    const steps = [...(hasCommitted ? this.#talliesByStepKind : [])].map(
       ([kind, tally]) => [`txn with ${STEP_NAMES.get(kind) ?? `a step ${kind}`}`, tally] as const,
     );
     return [...this.#functions, ...steps]

@@ -29,7 +29,7 @@ export class GoalsMet implements Checker {
   readonly #goals: Goals;
   readonly #convergence: ConvergenceChecker | undefined;
   #traffic: Json | undefined;
-  #isFinal = false;
+  #isInFinalReads = false;
   #operations = 0;
   #completedCount = 0;
   #successCount = 0;
@@ -41,9 +41,9 @@ export class GoalsMet implements Checker {
 
   push(op: Op): void {
     this.#convergence?.push(op);
-    if (op.process === 'runner' && op.f === 'final-reads') this.#isFinal = true;
+    if (op.process === 'runner' && op.f === 'final-reads') this.#isInFinalReads = true;
     if (op.process === 'host' && op.f === 'traffic') this.#traffic = op.value;
-    if (!isClientOp(op) || this.#isFinal) return;
+    if (!isClientOp(op) || this.#isInFinalReads) return;
     if (op.type === 'invoke') this.#operations++;
     else this.#completedCount++;
     if (op.type === 'ok') this.#successCount++;

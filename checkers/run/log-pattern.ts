@@ -52,7 +52,7 @@ export class LogPattern implements Checker {
   readonly #matches = { count: 0, first: [] as LogMatch[] };
   readonly #anomalies = new Map<string, Anomaly>();
   /** The matching lines of the current node's `node.log` whose originals have not been read yet, with their counts. */
-  readonly #copies = new Map<string, number>();
+  readonly #copiedLineCounts = new Map<string, number>();
 
   constructor(pattern: RegExp, logs: () => Iterable<LogLines>) {
     // The `g` and `y` flags would make `test` stateful.
@@ -71,7 +71,7 @@ export class LogPattern implements Checker {
     let previous: string | undefined;
     for (const log of this.#readLogs()) {
       const { node, file } = log;
-      if (node !== previous) this.#copies.clear();
+      if (node !== previous) this.#copiedLineCounts.clear();
       previous = node;
       logs++;
       let line = 0;
@@ -114,9 +114,9 @@ export class LogPattern implements Checker {
     const match = { ...place, text: shownLine(output) };
     // The copy in `node.log` has no colours and no trailing spaces.
     const plain = shownLine(stripVTControlCharacters(output).trimEnd());
-    const copies = this.#copies.get(plain) ?? 0;
-    if (place.file === NODE_LOG) this.#copies.set(plain, copies + 1);
-    else if (copies > 0) return void this.#copies.set(plain, copies - 1);
+    const copies = this.#copiedLineCounts.get(plain) ?? 0;
+    if (place.file === NODE_LOG) this.#copiedLineCounts.set(plain, copies + 1);
+    else if (copies > 0) return void this.#copiedLineCounts.set(plain, copies - 1);
     this.#matches.count++;
     if (this.#matches.first.length < MAX_LISTED_MATCHES) this.#matches.first.push(match);
     const template = kindOfQuote(plain);

@@ -57,7 +57,7 @@ export class Nodes implements Checker {
   readonly #options: NodesOptions;
   readonly #faults = new FaultLog();
   readonly #restarts = new Restarts();
-  readonly #ended: NodeEnd[] = [];
+  readonly #nodeExits: NodeEnd[] = [];
   /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
   #isFaultlineRun = false;
   #isAttached = false;
@@ -87,16 +87,16 @@ export class Nodes implements Checker {
     const isSecondRestart = this.#restarts.isSecond(exit.node);
     const failedRestart = this.#restarts.failedRestart(op, faults);
     // The exit at a second restart adds nothing if the first one was already a violation.
-    const last = this.#ended.findLast(({ node }) => node === exit.node);
+    const last = this.#nodeExits.findLast(({ node }) => node === exit.node);
     if (isSecondRestart && (last?.failedRestart ?? last?.isCrash) !== undefined) return;
-    if (failedRestart !== undefined) this.#ended.push({ ...exit, failedRestart });
+    if (failedRestart !== undefined) this.#nodeExits.push({ ...exit, failedRestart });
     else if (isCrash(exit, { faults, hasServed: this.#hasServed, isRestartDisturbed }))
-      this.#ended.push({ ...exit, isCrash: true });
-    else this.#ended.push(exit);
+      this.#nodeExits.push({ ...exit, isCrash: true });
+    else this.#nodeExits.push(exit);
   }
 
   finish(): CheckResult {
-    const ended = this.#ended.map((end) => ({ ...end, because: this.#excuseFor(end) }));
+    const ended = this.#nodeExits.map((end) => ({ ...end, because: this.#excuseFor(end) }));
     const losses = lossesOf(this.#faults.faults);
     const { crashes, warnings } = this.#crashesInLogs();
     const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
@@ -142,7 +142,7 @@ export class Nodes implements Checker {
     const found = loggedCrashesIn(logs);
     const isReported = ({ node, heading }: LoggedCrash): boolean =>
       reported?.test(heading) === true ||
-      this.#ended.some((end) => end.node === node && end.reason.includes(heading.slice(0, 100)));
+      this.#nodeExits.some((end) => end.node === node && end.reason.includes(heading.slice(0, 100)));
     const crashes: LoggedCrash[] = [];
     const warnings = new Map<string, string>();
     for (const crash of found.crashes.filter((one) => !isReported(one))) {

@@ -71,10 +71,10 @@ export type NonVacuityDetails = {
 };
 
 export class NonVacuity implements Checker {
-  readonly #require: Requirements;
+  readonly #requirements: Requirements;
   readonly #readLogs: () => Iterable<LogLines>;
   readonly #diagnosis = new Diagnosis();
-  readonly #log = new FaultLog();
+  readonly #faultLog = new FaultLog();
   readonly #pauses = new WorkloadPauses();
   readonly #reachedMarks = new Set<string>();
   readonly #functions = new FunctionOutcomes();
@@ -91,16 +91,16 @@ export class NonVacuity implements Checker {
   /** Times of the first and the last client operation before the final reads. */
   #firstOpTime: number | undefined;
   #endTime = 0;
-  #isFinal = false;
+  #isInFinalReads = false;
   #hasLostNode = false;
-  #machine: MachineLoad | undefined;
+  #machineLoad: MachineLoad | undefined;
   /** Why the host lost control of a node. */
   #lostControl: string | undefined;
   /** Connections from other programs that were closed. */
   #foreignConnections = 0;
 
   constructor(require: Requirements, logs: () => Iterable<LogLines> = () => []) {
-    this.#require = require;
+    this.#requirements = require;
     this.#readLogs = logs;
   }
 
@@ -109,25 +109,26 @@ export class NonVacuity implements Checker {
     if (isClientOp(op)) {
       if (op.type === 'ok') {
         this.#okOps++;
-        if (this.#isFinal) this.#okFinalReads++;
-      } else if (op.type !== 'invoke' && !this.#isFinal && op.error !== MISMATCH) this.#errors.add(op.error);
-      if (this.#require.workload) this.#functions.push(op);
-      if (this.#require.workload?.nodes) this.#nodes.push(op);
+        if (this.#isInFinalReads) this.#okFinalReads++;
+      } else if (op.type !== 'invoke' && !this.#isInFinalReads && op.error !== MISMATCH)
+        this.#errors.add(op.error);
+      if (this.#requirements.workload) this.#functions.push(op);
+      if (this.#requirements.workload?.nodes) this.#nodes.push(op);
       this.#firstOpTime ??= op.time;
-      if (!this.#isFinal) this.#endTime = op.time;
+      if (!this.#isInFinalReads) this.#endTime = op.time;
     } else {
-      this.#log.push(op);
+      this.#faultLog.push(op);
       this.#pauses.push(op);
       this.#diagnosis.push(op);
       if (op.process === 'runner' && op.f === 'ended-early') this.#endedEarly = op.time;
       if (op.process === 'runner' && op.f === 'step-limit') this.#hasOverrun = true;
-      if (op.process === 'runner' && op.f === 'final-reads') this.#isFinal = true;
+      if (op.process === 'runner' && op.f === 'final-reads') this.#isInFinalReads = true;
       if (op.process === 'host' && (op.f === 'node.exited' || op.f === 'node.halted'))
         this.#hasLostNode = true;
       if (op.process === 'host' && op.f === 'lost') this.#lostControl = op.error ?? 'lost control of a node';
       if (op.process === 'host' && op.f === 'needed' && Array.isArray(op.value))
         this.#neededNodes = op.value.map(String);
-      if (op.process === 'host' && op.f === 'machine') this.#machine = machineIn(op);
+      if (op.process === 'host' && op.f === 'machine') this.#machineLoad = machineIn(op);
       if (op.process === 'host' && op.f === 'strangers' && typeof op.value === 'number')
         this.#foreignConnections = op.value;
       if (op.process === 'host' && op.f === 'reached' && typeof op.value === 'string')
@@ -136,7 +137,7 @@ export class NonVacuity implements Checker {
   }
 
   finish(): CheckResult {
-    const { faults } = this.#log;
+    const { faults } = this.#faultLog;
     const on = faults.filter((fault) => wasActive(fault) && !fault.idle && !this.#isExcused(fault));
     const observed = on.filter((fault) => fault.observed === true);
     const needed = this.#neededNodes;
@@ -152,7 +153,7 @@ export class NonVacuity implements Checker {
     ];
     const hasFailedAlways =
       this.#okOps === this.#okFinalReads ||
-      (this.#isFinal && untested.some(({ error }) => error?.error !== MISMATCH));
+      (this.#isInFinalReads && untested.some(({ error }) => error?.error !== MISMATCH));
     const diagnosis = hasFailedAlways ? this.#diagnosis.sentences(this.#readLogs()) : [];
     const details: NonVacuityDetails = {
       okOps: this.#okOps,
@@ -180,7 +181,9 @@ export class NonVacuity implements Checker {
       ...(needed ? bystanderWarnings(on, needed) : []),
       ...(lacks.length > 0 ? faults.flatMap(otherMomentsText) : []),
       ...failed.filter((f) => !untested.includes(f)).map(neverSucceededText),
-      ...(this.#isFinal && this.#okOps > 0 ? this.#nodes.warnings(this.#require.workload?.nodes ?? []) : []),
+      ...(this.#isInFinalReads && this.#okOps > 0
+        ? this.#nodes.warnings(this.#requirements.workload?.nodes ?? [])
+        : []),
     ];
     const verdict = lacks.length > 0 ? 'unknown' : 'valid';
     return { checker: 'non-vacuity', verdict, summary, ...(warnings.length > 0 && { warnings }), details };
@@ -192,13 +195,14 @@ export class NonVacuity implements Checker {
    * delay may meet no message.
    */
   #isExcused(fault: Fault): boolean {
-    if (this.#require.lanes !== 'some' || fault.observed !== false) return false;
+    if (this.#requirements.lanes !== 'some' || fault.observed !== false) return false;
     if (fault.name === 'delay') return true;
     if (fault.name !== 'do') return killedByShutdown(fault).length > 0;
-    if (this.#log.faults.some(({ lane, observed }) => lane === fault.lane && observed === true)) return true;
+    if (this.#faultLog.faults.some(({ lane, observed }) => lane === fault.lane && observed === true))
+      return true;
     const overlaps = ({ from, until = Infinity }: Fault): boolean =>
       from <= fault.until! && until >= fault.from;
-    return this.#log.faults.some((other) => other.name !== 'do' && wasActive(other) && overlaps(other));
+    return this.#faultLog.faults.some((other) => other.name !== 'do' && wasActive(other) && overlaps(other));
   }
 
   /**
@@ -207,7 +211,7 @@ export class NonVacuity implements Checker {
    */
   #isHarmless({ error, invoked, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
     if (error?.error === MISMATCH && invoked < MIN_CAS_ATTEMPTS) return true;
-    if (this.#require.workload?.isScripted !== true || error === undefined) return false;
+    if (this.#requirements.workload?.isScripted !== true || error === undefined) return false;
     return firstFailure === undefined || faults.some(({ from }) => from <= firstFailure);
   }
 
@@ -225,11 +229,11 @@ export class NonVacuity implements Checker {
   }
 
   #trafficProblems(untested: readonly FailedFunction[]): string[] {
-    const { okOps, workload } = this.#require;
+    const { okOps, workload } = this.#requirements;
     const needed = Math.max(1, okOps);
     const ok = this.#okOps - this.#okFinalReads;
     // If a violation or a signal stopped the run early, a function may simply not have had time to succeed.
-    const isStopped = workload !== undefined && !this.#isFinal;
+    const isStopped = workload !== undefined && !this.#isInFinalReads;
     const functions = untested
       .filter(({ error }) => !isStopped || error !== undefined)
       .map(neverSucceededText);
@@ -247,24 +251,24 @@ export class NonVacuity implements Checker {
     const isLoadPossible = functions.length === 0 && !this.#hasLostNode;
     const lacks = [
       ...functions,
-      ...(ok >= needed ? [] : [trafficText(traffic, isLoadPossible ? this.#machine : undefined)]),
+      ...(ok >= needed ? [] : [trafficText(traffic, isLoadPossible ? this.#machineLoad : undefined)]),
     ];
     return lacks.map((lack, i) => (i === 0 && (functions.length > 0 || ok === 0) ? `${lack}${hint}` : lack));
   }
 
   #missingMarks(): string[] {
-    const missing = (this.#require.marks ?? []).filter((mark) => !this.#reachedMarks.has(mark));
+    const missing = (this.#requirements.marks ?? []).filter((mark) => !this.#reachedMarks.has(mark));
     return missing.map((mark) => `no node reached the required mark ${mark}`);
   }
 
   #idleLanes(on: readonly Fault[]): string[] {
     const lanes = new Set(on.filter((fault) => !this.#wasPaused(fault)).map(({ lane }) => lane));
-    if (this.#require.lanes === 'some' && lanes.size > 0) return [];
+    if (this.#requirements.lanes === 'some' && lanes.size > 0) return [];
     const idle: string[] = [];
-    for (let i = 0; i < this.#require.faults; i++) {
+    for (let i = 0; i < this.#requirements.faults; i++) {
       const lane = `nemesis-${i}`;
       if (lanes.has(lane)) continue;
-      const tried = this.#log.faults.findLast((fault) => fault.lane === lane);
+      const tried = this.#faultLog.faults.findLast((fault) => fault.lane === lane);
       const why = tried === undefined ? NEVER_STARTED_ADVICE : this.#whyNoEffect(tried);
       idle.push(`${lane} never injected a fault: ${why}`);
     }

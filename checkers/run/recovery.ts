@@ -46,12 +46,12 @@ export class Recovery implements Checker {
   /** Whether each final read succeeded, keyed by function, key and requested node. */
   readonly #reads = new Map<string, { readonly key: string; answered: boolean }>();
   /** The final read that each process is running. */
-  readonly #open = new Map<number, string>();
+  readonly #pendingReads = new Map<number, string>();
   readonly #nodes: { [node: string]: Json } = {};
   readonly #faults = new FaultLog();
   readonly #readErrors = new ErrorCounts();
-  #write: Op | undefined;
-  #stuck: Op | undefined;
+  #finalWrite: Op | undefined;
+  #stuckReport: Op | undefined;
 
   constructor({ isViolationExpected = false, unreadable }: RecoveryOptions = {}) {
     this.#unreadable = unreadable;
@@ -61,19 +61,19 @@ export class Recovery implements Checker {
   push(op: Op): void {
     if (op.type === 'ok' && isClientOp(op)) this.#isServing = true;
     if (op.process === 'host' && op.f === 'node.status') this.#nodes[op.node ?? ''] = op.value ?? null;
-    if (op.process === 'runner' && op.f === 'final-write') this.#write = op;
+    if (op.process === 'runner' && op.f === 'final-write') this.#finalWrite = op;
     this.#faults.push(op);
-    if (op.process === 'runner' && op.f === 'stuck') this.#stuck = op;
+    if (op.process === 'runner' && op.f === 'stuck') this.#stuckReport = op;
     if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
     if (this.#startTime === undefined || typeof op.process !== 'number') return;
     if (op.type === 'invoke') {
       const key = op.key ?? keysOf(op);
       const name = `${op.f} ${key} ${op.node ?? ''}`;
-      this.#open.set(op.process, name);
+      this.#pendingReads.set(op.process, name);
       if (!this.#reads.has(name)) this.#reads.set(name, { key, answered: false });
       return;
     }
-    const read = this.#reads.get(this.#open.get(op.process) ?? '');
+    const read = this.#reads.get(this.#pendingReads.get(op.process) ?? '');
     if (op.type !== 'ok') this.#readErrors.add(op.error);
     // Count only the first success of a repeated read.
     if (op.type !== 'ok' || read === undefined || read.answered) return;
@@ -87,13 +87,13 @@ export class Recovery implements Checker {
       this.#startTime === undefined || this.#lastOk === undefined
         ? null
         : (this.#lastOk - this.#startTime) / 1e9;
-    const within = fieldOf(this.#stuck?.value, 'within');
+    const within = fieldOf(this.#stuckReport?.value, 'within');
     const details: RecoveryDetails = {
       finalReads: this.#reads.size,
       unanswered,
       seconds,
-      ...(this.#write && { write: this.#write.value ?? null }),
-      stuck: this.#stuck === undefined ? null : { within, nodes: this.#nodes },
+      ...(this.#finalWrite && { write: this.#finalWrite.value ?? null }),
+      stuck: this.#stuckReport === undefined ? null : { within, nodes: this.#nodes },
     };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
       checker: 'recovery',
@@ -104,12 +104,12 @@ export class Recovery implements Checker {
     if (this.#startTime === undefined) return result('unknown', 'the run ended before its final reads');
     const writeFailure = this.#writeFailure();
     const limit = `within ${Number(within) / 1000} s of virtual time after all faults were healed`;
-    if (this.#stuck !== undefined && writeFailure !== undefined) {
+    if (this.#stuckReport !== undefined && writeFailure !== undefined) {
       const summary = `writes stuck: reads are answered, but no write succeeded ${limit}; ${writeFailure}`;
       return { ...result('invalid', summary), anomalies: [{ kind: 'writes stuck', summary }] };
     }
     if (this.#reads.size === 0) return result('unknown', 'there were no final reads');
-    if (this.#stuck !== undefined && !this.#isServing && this.#isViolationExpected) {
+    if (this.#stuckReport !== undefined && !this.#isServing && this.#isViolationExpected) {
       return result(
         'unknown',
         'no client request was ever answered, which is not the violation that the plan expects; check nodes/*/node.log for the cause, and run the plan without faults and bugs first',
@@ -122,7 +122,7 @@ export class Recovery implements Checker {
         'unknown',
         `${unanswered.length} of ${this.#reads.size} final reads failed on unreadable data`,
       );
-    if (this.#stuck !== undefined) {
+    if (this.#stuckReport !== undefined) {
       const summary = `stuck: ${unanswered.length} of ${this.#reads.size} final reads were not answered ${limit}`;
       const error = this.#readErrors.mostCommon()?.error;
       const cause = error === undefined ? '' : `; most common error: ${error}`;
@@ -136,7 +136,7 @@ export class Recovery implements Checker {
     }
     const answered = `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${Math.max(0.01, seconds!).toFixed(2)} s of the last heal`;
     if (writeFailure === undefined)
-      return result('valid', answered + (this.#write ? ', and a final write succeeded' : ''));
+      return result('valid', answered + (this.#finalWrite ? ', and a final write succeeded' : ''));
     const unwritable = `reads are answered, but no write succeeded after everything was healed; ${writeFailure}`;
     if (!this.#faults.faults.some(({ mayHalt }) => mayHalt.length > 0)) return result('unknown', unwritable);
     return { ...result('valid', answered), warnings: [`${unwritable}; a disk fault may explain this`] };
@@ -144,7 +144,7 @@ export class Recovery implements Checker {
 
   /** Describes the last attempt of a final write that never succeeded. */
   #writeFailure(): string | undefined {
-    const { value, node, error = 'no answer' } = this.#write ?? {};
+    const { value, node, error = 'no answer' } = this.#finalWrite ?? {};
     if (value === undefined || fieldOf(value, 'outcome') === 'ok') return undefined;
     return `the last ${String(fieldOf(value, 'f'))}${node === undefined ? '' : ` on ${node}`} ended with: ${error}`;
   }

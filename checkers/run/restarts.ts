@@ -27,43 +27,45 @@ const STOP_FAULTS = ['crash', 'power-loss', 'shutdown'];
 
 export class Restarts {
   /** The latest restart of each node that has not answered a client since. */
-  readonly #latest = new Map<string, Restart>();
+  readonly #latestRestarts = new Map<string, Restart>();
   /** The restart that preceded each node's latest exit. */
-  readonly #beforeExit = new Map<string, Restart>();
+  readonly #restartsBeforeExit = new Map<string, Restart>();
   readonly #lastHalt = new Map<string, number>();
 
   /** Processes the next op of the history. `fault` is the fault that `op` belongs to, if any. */
   push(op: Op, fault: Fault | undefined): void {
     if (isClientOp(op)) {
-      if (op.type === 'ok' && op.node !== undefined && this.#latest.size > 0) this.#latest.delete(op.node);
+      if (op.type === 'ok' && op.node !== undefined && this.#latestRestarts.size > 0)
+        this.#latestRestarts.delete(op.node);
     } else if (op.process === 'runner' && op.f === 'second-restart' && op.node !== undefined) {
-      const first = this.#beforeExit.get(op.node);
-      if (first !== undefined) this.#latest.set(op.node, { ...first, time: op.time, isSecond: true });
+      const first = this.#restartsBeforeExit.get(op.node);
+      if (first !== undefined) this.#latestRestarts.set(op.node, { ...first, time: op.time, isSecond: true });
     } else if (fault !== undefined && op.type === 'invoke' && op.f.endsWith('.stop')) {
       for (const node of targetsOf(fault)) {
         const hasHalted = fault.mayHalt.includes(node) && (this.#lastHalt.get(node) ?? -1) >= fault.from;
-        if (STOP_FAULTS.includes(fault.name) || hasHalted) this.#latest.set(node, { fault, time: op.time });
+        if (STOP_FAULTS.includes(fault.name) || hasHalted)
+          this.#latestRestarts.set(node, { fault, time: op.time });
       }
     }
   }
 
   /** Returns whether the node has not answered a client since a restart that another fault may have disturbed. */
   isDisturbed(node: string, faults: readonly Fault[]): boolean {
-    const restart = this.#latest.get(node);
+    const restart = this.#latestRestarts.get(node);
     return restart !== undefined && faults.some((other) => mayExplainFailure(other, node, restart));
   }
 
   /** Returns whether the node has not answered a client since the runner started it a second time. */
   isSecond(node: string): boolean {
-    return this.#latest.get(node)?.isSecond === true;
+    return this.#latestRestarts.get(node)?.isSecond === true;
   }
 
   /** Returns the failed restart that a `node.halted` or `node.exited` entry shows, if any, given all faults so far. */
   failedRestart(end: Op, faults: readonly Fault[]): FailedRestart | undefined {
     const node = end.node ?? '';
-    const restart = this.#latest.get(node);
-    this.#latest.delete(node);
-    if (restart !== undefined) this.#beforeExit.set(node, restart);
+    const restart = this.#latestRestarts.get(node);
+    this.#latestRestarts.delete(node);
+    if (restart !== undefined) this.#restartsBeforeExit.set(node, restart);
     if (end.f === 'node.halted') this.#lastHalt.set(node, end.time);
     if (restart === undefined || EXTERNAL_CAUSE.test(end.error ?? '')) return undefined;
     const { fault, time, isSecond } = restart;

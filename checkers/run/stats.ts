@@ -46,7 +46,7 @@ const NS_PER_SECOND = 1e9;
 
 export class Stats implements Checker {
   readonly #functions = new ByFunction(() => new Tally());
-  readonly #open = new ByProcess<Op>();
+  readonly #pendingInvocations = new ByProcess<Op>();
   readonly #pauses = new WorkloadPauses();
   #firstOpTime: number | undefined;
   #lastOpTime = 0;
@@ -63,13 +63,13 @@ export class Stats implements Checker {
     if (op.type === 'invoke') {
       this.#firstOpTime ??= op.time;
       this.#invokedCount++;
-      this.#open.set(op.process, op);
+      this.#pendingInvocations.set(op.process, op);
       this.#functions.of(op.f).invoked++;
       return;
     }
-    const invocation = this.#open.get(op.process);
+    const invocation = this.#pendingInvocations.get(op.process);
     if (!invocation) return;
-    this.#open.set(op.process, undefined);
+    this.#pendingInvocations.set(op.process, undefined);
     this.#lastOpTime = op.time;
     this.#functions.of(invocation.f).add(op.type, op.time - invocation.time);
   }
@@ -93,25 +93,26 @@ export class Stats implements Checker {
 
 class Tally {
   invoked = 0;
-  readonly #ended = { ok: 0, fail: 0, info: 0 };
+  readonly #outcomeCounts = { ok: 0, fail: 0, info: 0 };
   readonly #latencies = new Latencies();
 
   add(type: OpType, latency: number): void {
     if (type === 'ok') {
-      this.#ended.ok++;
+      this.#outcomeCounts.ok++;
       this.#latencies.add(Math.max(1, Math.round(latency)));
-    } else if (type === 'fail') this.#ended.fail++;
-    else this.#ended.info++;
+    } else if (type === 'fail') this.#outcomeCounts.fail++;
+    else this.#outcomeCounts.info++;
   }
 
   merge(other: Tally): void {
     this.invoked += other.invoked;
-    for (const type of ['ok', 'fail', 'info'] as const) this.#ended[type] += other.#ended[type];
+    for (const type of ['ok', 'fail', 'info'] as const)
+      this.#outcomeCounts[type] += other.#outcomeCounts[type];
     this.#latencies.merge(other.#latencies);
   }
 
   stats(seconds: number): FunctionStats {
-    const { ok, fail, info } = this.#ended;
+    const { ok, fail, info } = this.#outcomeCounts;
     const open = this.invoked - ok - fail - info;
     return {
       ok,
@@ -124,7 +125,7 @@ class Tally {
   }
 
   #latencyPercentiles(): LatencyPercentiles | null {
-    if (this.#ended.ok === 0) return null;
+    if (this.#outcomeCounts.ok === 0) return null;
     const [p50, p95, p99] = this.#latencies.percentiles([50, 95, 99]).map((ns) => ns / NS_PER_MS);
     return { p50: p50!, p95: p95!, p99: p99!, max: this.#latencies.max / NS_PER_MS };
   }

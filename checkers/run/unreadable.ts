@@ -46,9 +46,9 @@ interface FinalRead {
 
 export class Unreadable implements Checker {
   readonly #faults = new FaultLog();
-  readonly #open = new Map<ProcessId, Op>();
+  readonly #pendingInvocations = new Map<ProcessId, Op>();
   /** By key: the invocation and the completion of the last acknowledged write. */
-  readonly #written = new Map<string, { readonly invoked: number; readonly completed: number }>();
+  readonly #lastWriteByKey = new Map<string, { readonly invoked: number; readonly completed: number }>();
   /** By key: the op index until which a deletion may have taken effect. */
   readonly #maybeDeletedUntil = new Map<string, number>();
   readonly #workingFunctions = new Set<string>();
@@ -60,12 +60,12 @@ export class Unreadable implements Checker {
 
   push(op: Op): void {
     if (!isClientOp(op)) return this.#recordRunnerOp(op);
-    if (op.type === 'invoke') return void this.#open.set(op.process, op);
-    const invocation = this.#open.get(op.process);
-    this.#open.delete(op.process);
+    if (op.type === 'invoke') return void this.#pendingInvocations.set(op.process, op);
+    const invocation = this.#pendingInvocations.get(op.process);
+    this.#pendingInvocations.delete(op.process);
     if (invocation === undefined) return;
     if (op.type === 'ok') this.#workingFunctions.add(op.f);
-    if (this.#isHealed) this.#afterHeal(invocation, op);
+    if (this.#isHealed) this.#recordAfterHeal(invocation, op);
     else if (op.type !== 'fail') this.#write(invocation, op);
   }
 
@@ -122,10 +122,10 @@ export class Unreadable implements Checker {
       );
     else if (type === 'ok')
       for (const written of keysOf(invocation, true))
-        this.#written.set(written, { invoked: invocation.index, completed: index });
+        this.#lastWriteByKey.set(written, { invoked: invocation.index, completed: index });
   }
 
-  #afterHeal(invocation: Op, completion: Op): void {
+  #recordAfterHeal(invocation: Op, completion: Op): void {
     const { f, node = '' } = invocation;
     if (completion.type === 'ok') this.#answeringNodes.add(completion.node);
     if (!isFinalRead(invocation)) return;
@@ -141,7 +141,7 @@ export class Unreadable implements Checker {
 
   #unreadableKeyOf({ f, keys, failures = [] }: FinalRead): UnreadableKey | undefined {
     const key = keys.find(
-      (one) => (this.#written.get(one)?.invoked ?? -1) > (this.#maybeDeletedUntil.get(one) ?? -1),
+      (one) => (this.#lastWriteByKey.get(one)?.invoked ?? -1) > (this.#maybeDeletedUntil.get(one) ?? -1),
     );
     if (key === undefined || failures.length < MIN_ATTEMPTS || !this.#workingFunctions.has(f))
       return undefined;
@@ -150,7 +150,7 @@ export class Unreadable implements Checker {
       ({ error, node }) => errorKind(error) === 'definite' && this.#isAnswering(node),
     );
     if (last === undefined) return undefined;
-    const written = this.#written.get(key)!.completed;
+    const written = this.#lastWriteByKey.get(key)!.completed;
     return { key, error: last.error!, node: last.node ?? null, written, failed: last.index };
   }
 

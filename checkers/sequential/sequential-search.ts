@@ -92,8 +92,8 @@ class Search {
   readonly #visited = new Set<string>();
   readonly #order: SearchOperation[] = [];
   #knownCount: number;
-  #longest: readonly SearchOperation[] = [];
-  #current: Pick<Configuration, 'positions' | 'states'>;
+  #longestOrder: readonly SearchOperation[] = [];
+  #currentConfiguration: Pick<Configuration, 'positions' | 'states'>;
 
   constructor(
     model: Model,
@@ -111,7 +111,7 @@ class Search {
     this.#objects = Array.from({ length: objects }, () => new StateDemand());
     for (const step of this.#processes.flat()) this.#objects[step.operation.object]!.add(step);
     this.#knownCount = this.#processes.flat().filter(({ isKnown }) => isKnown).length;
-    this.#current = {
+    this.#currentConfiguration = {
       positions: this.#processes.map(() => 0),
       states: Array.from({ length: objects }, () => this.#initial),
     };
@@ -121,7 +121,7 @@ class Search {
     const impossible = this.#impossibleOperation();
     if (impossible) return { ...this.#furthestPoint('inexplicable'), impossible };
     const stack: Configuration[] = [];
-    const { positions, states } = this.#current;
+    const { positions, states } = this.#currentConfiguration;
     let entered = this.#takeForcedSteps(positions, states);
     for (let steps = 0; ; steps++) {
       if (entered !== undefined) {
@@ -186,9 +186,9 @@ class Search {
     const name = `${positions.join()};${states.join()}`;
     if (this.#visited.has(name)) return undefined;
     this.#visited.add(name);
-    if (this.#order.length > this.#longest.length) {
-      this.#longest = [...this.#order];
-      this.#current = { positions, states };
+    if (this.#order.length > this.#longestOrder.length) {
+      this.#longestOrder = [...this.#order];
+      this.#currentConfiguration = { positions, states };
     }
     next.sort((a, b) => returnTimeOf(a) - returnTimeOf(b) || a.operation.call - b.operation.call);
     return { positions, states, taken: this.#order.length, next, tried: 0 };
@@ -258,11 +258,11 @@ class Search {
   #furthestPoint<Kind extends 'inexplicable' | 'undecided'>(
     kind: Kind,
   ): FurthestPoint & { kind: Kind; configurations: number } {
-    const { positions, states } = this.#current;
+    const { positions, states } = this.#currentConfiguration;
     const heads = this.#processes.map((steps, process) => steps[positions[process]!]);
     return {
       kind,
-      longest: this.#longest.map(({ operation }) => operation),
+      longest: this.#longestOrder.map(({ operation }) => operation),
       blocked: heads.filter((step) => step?.isKnown).map((step) => step!.operation),
       states: states.map((state) => this.#states.state(state)),
       configurations: this.#visited.size,

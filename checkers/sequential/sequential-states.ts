@@ -3,7 +3,7 @@ import type { Model } from 'porcupine-ts';
 
 export class StateInterner {
   readonly #states: unknown[] = [];
-  readonly #numbers = new Map<unknown, number[]>();
+  readonly #numbersByHash = new Map<unknown, number[]>();
   readonly #model: Model;
 
   constructor(model: Model) {
@@ -15,8 +15,8 @@ export class StateInterner {
     const same = equal ?? Object.is;
     // A model with `equal` but no `hash` uses a single bucket.
     const place = hash ? hash(state) : equal ? 0 : state;
-    let there = this.#numbers.get(place);
-    if (!there) this.#numbers.set(place, (there = []));
+    let there = this.#numbersByHash.get(place);
+    if (!there) this.#numbersByHash.set(place, (there = []));
     const known = there.find((number) => same(this.#states[number], state));
     if (known !== undefined) return known;
     const number = this.#states.push(state) - 1;

@@ -141,7 +141,7 @@ class SequentialCheck {
   readonly #model: Model;
   readonly #limits: Required<SequentialOptions>;
   readonly #keys: readonly Key[];
-  readonly #start = performance.now();
+  readonly #startTime = performance.now();
   #configurations = 0;
 
   constructor(recording: History, limits: Required<SequentialOptions>) {
@@ -175,7 +175,7 @@ class SequentialCheck {
   }
 
   #deadline(share: number): number {
-    return this.#start + this.#limits.timeout * share;
+    return this.#startTime + this.#limits.timeout * share;
   }
 
   #search(keys: readonly Key[], deadline: number, kept?: ReadonlySet<number>): SearchResult {
@@ -265,7 +265,7 @@ class SequentialCheck {
       keys: this.#keys.length,
       by,
       configurations: this.#configurations,
-      elapsed: performance.now() - this.#start,
+      elapsed: performance.now() - this.#startTime,
     };
   }
 }

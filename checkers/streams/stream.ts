@@ -33,7 +33,7 @@ export class Stream {
   /** True after a poll of unknown outcome, which may have consumed items without returning them. */
   #mayHaveMissed = false;
   /** After a progress notice past a gap: the lowest position that it overtook and that has not arrived since. */
-  #overtaken = Infinity;
+  #lowestSkippedPosition = Infinity;
 
   constructor(name: string, from: number, open: number, store: Store) {
     this.#name = name;
@@ -69,12 +69,13 @@ export class Stream {
     const mayRepeat = this.#store.delivery === 'at-least-once';
     if (position < this.next && mayRepeat) return void (this.repeats += events.length);
     // The notice was reported. Reporting its overtaken events too would hide real reordering under the same signature.
-    if (position < this.next && position >= this.#overtaken) return void (this.#overtaken = position + 1);
+    if (position < this.next && position >= this.#lowestSkippedPosition)
+      return void (this.#lowestSkippedPosition = position + 1);
     if (position < this.next) {
       const kind = this.next === this.#startPosition ? 'event before the start' : 'event out of order';
       return this.#reportViolation(kind, `received ${got}`, poll);
     }
-    this.#overtaken = Infinity;
+    this.#lowestSkippedPosition = Infinity;
     this.#advancePast(events, position, got, poll);
     const keys = new Set(events.map(({ key }) => key));
     const known = this.#firstKnownFrom(position);
@@ -100,7 +101,7 @@ export class Stream {
       const change = `${changeText(missed.changes[0]!)} at position ${missed.position} (op ${missed.op})`;
       const kind = 'progress' in item ? 'progress past a gap' : 'missed event';
       this.#reportViolation(kind, `received ${got}`, poll, `, skipping ${change}`, missed.op);
-      if ('progress' in item) this.#overtaken = Math.min(this.#overtaken, this.next);
+      if ('progress' in item) this.#lowestSkippedPosition = Math.min(this.#lowestSkippedPosition, this.next);
     }
     const next = positionAfter(item, this.next);
     if (next === this.next) return;
@@ -113,7 +114,7 @@ export class Stream {
     this.isOpen = false;
     if (oldest === undefined) return;
     const told = `was told that the oldest position is ${oldest}`;
-    if (oldest <= Math.min(this.next, this.#overtaken))
+    if (oldest <= Math.min(this.next, this.#lowestSkippedPosition))
       this.#reportViolation('wrong end of stream', told, poll, ', although it needs nothing older');
     else if (!this.#store.wasTrimmed(oldest, end))
       this.#reportViolation('wrong end of stream', told, poll, ', although nothing had trimmed that far');

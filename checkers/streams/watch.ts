@@ -48,9 +48,9 @@ export class Watch implements Checker {
   readonly #pairing = new Pairing();
   readonly #breaches: RuleViolation[] = [];
   readonly #changes = new Changes((breach) => this.#breaches.push(breach));
-  readonly #steps: StreamOperation[] = [];
+  readonly #streamOperations: StreamOperation[] = [];
   /** The position of each trim that has not failed, by invocation. */
-  readonly #trims = new Map<number, number>();
+  readonly #trimPositions = new Map<number, number>();
   #finalReads = Infinity;
   #problem: string | undefined;
 
@@ -114,7 +114,7 @@ export class Watch implements Checker {
       throw new MalformedOpError(invocation, `expected ${WATCH_FUNCTIONS.join(', ')}`);
     if (WRITE_FUNCTIONS.includes(f)) this.#changes.invoked(invocation);
     else if (f === 'trim')
-      this.#trims.set(index, positionOf(value) ?? throwMalformed(invocation, 'a position'));
+      this.#trimPositions.set(index, positionOf(value) ?? throwMalformed(invocation, 'a position'));
   }
 
   #onCompletion(invocation: Op, completion: Op): void {
@@ -123,22 +123,22 @@ export class Watch implements Checker {
     const step = { stream: key, op: index, end: completion.index };
     if (WRITE_FUNCTIONS.includes(f)) this.#changes.completed(invocation, completion);
     // Any other operation that failed had no effect.
-    else if (completion.type === 'fail') this.#trims.delete(index);
-    else if (f === 'close') this.#steps.push({ ...step, f });
+    else if (completion.type === 'fail') this.#trimPositions.delete(index);
+    else if (f === 'close') this.#streamOperations.push({ ...step, f });
     else if (f === 'open' && isOk) {
       const from = positionOf(memberOf(value, 'from')) ?? throwMalformed(invocation, '{ from: position }');
-      this.#steps.push({ ...step, f, from });
+      this.#streamOperations.push({ ...step, f, from });
     } else if (f === 'poll') {
       const expected = 'a list of events, lists of events, { progress } or { ended }';
       const items = isOk ? (itemsOf(completion.value) ?? throwMalformed(completion, expected)) : undefined;
-      this.#steps.push({ ...step, f, items });
+      this.#streamOperations.push({ ...step, f, items });
     }
   }
 
   /** Records the events that the polls returned as known changes, and returns their number. */
   #learnEvents(): number {
     let count = 0;
-    for (const step of this.#steps) {
+    for (const step of this.#streamOperations) {
       const items = step.f === 'poll' ? (step.items ?? []) : [];
       for (const event of items.flatMap((item) => ('length' in item ? item : []))) {
         this.#changes.received(event, step.op, step.end);
@@ -149,7 +149,7 @@ export class Watch implements Checker {
   }
 
   #followStreams(): StreamSummary {
-    const trims = [...this.#trims];
+    const trims = [...this.#trimPositions];
     const store: Store = {
       delivery: this.#delivery,
       known:
@@ -164,7 +164,7 @@ export class Watch implements Checker {
     const spans = new Map<Stream, readonly [number, number]>();
     // A poll may return before the `open` that it overlaps, so an `open` counts from its invocation.
     const startOf = (step: StreamOperation): number => (step.f === 'open' ? step.op : step.end);
-    for (const step of this.#steps.toSorted((a, b) => startOf(a) - startOf(b))) {
+    for (const step of this.#streamOperations.toSorted((a, b) => startOf(a) - startOf(b))) {
       const stream = open.get(step.stream);
       if (step.f === 'open') {
         const opened = new Stream(step.stream, step.from, step.op, store);

@@ -100,7 +100,7 @@ const MAX_PAIRWISE_STEPS = 8;
 class ReadAnalyzer {
   readonly externalReads: OutsideRead[] = [];
   readonly #recording: Recording;
-  readonly #lines: readonly VersionOrder[];
+  readonly #versionOrders: readonly VersionOrder[];
   readonly #graph: Graph;
   readonly #misreads: ReadAnomaly[];
   /** By element: 1 where the same transaction appended more to the same key later. */
@@ -115,18 +115,18 @@ class ReadAnalyzer {
     misreads: ReadAnomaly[],
   ) {
     this.#recording = recording;
-    this.#lines = lines;
+    this.#versionOrders = lines;
     this.#graph = graph;
     this.#misreads = misreads;
     this.#isIntermediate = new Uint8Array(recording.values.length);
-    this.#ownOrder(places, live);
+    this.#checkOwnAppendOrder(places, live);
     for (let one = 0; one < recording.length; one++) {
       if (recording.outcomes.at(one) === OK) this.#analyzeTransaction(one);
     }
   }
 
   /** Checks that a transaction's appends to a key keep their order, and marks all but the last as intermediate. */
-  #ownOrder(places: Int32Array, live: Uint8Array): void {
+  #checkOwnAppendOrder(places: Int32Array, live: Uint8Array): void {
     const { firstSteps: firsts, stepKeys, stepValues, length } = this.#recording;
     for (let one = 0; one < length; one++) {
       if (live[one] !== 1 || !this.#mayRevisitKey(one)) continue;
@@ -166,7 +166,7 @@ class ReadAnalyzer {
     for (let step = firsts.at(one); stepKeys.at(step) >= 0; step++) {
       const key = stepKeys.at(step);
       const value = stepValues.at(step);
-      if (value < 0 && (reads.at(-1 - value) < 0 || this.#lines[key]!.elements !== keys[key]!.spine))
+      if (value < 0 && (reads.at(-1 - value) < 0 || this.#versionOrders[key]!.elements !== keys[key]!.spine))
         return false;
     }
     return !this.#mayRevisitKey(one);
@@ -225,7 +225,7 @@ class ReadAnalyzer {
   /** Counts the list's non-failed elements. Returns undefined if they are not a prefix of the append order. */
   #compatibleLength(reader: number, key: number, list: readonly number[]): number | undefined {
     const { writers, outcomes } = this.#recording;
-    const { elements } = this.#lines[key]!;
+    const { elements } = this.#versionOrders[key]!;
     let kept = 0;
     for (const element of list) {
       const other = writers.at(element);
@@ -243,7 +243,7 @@ class ReadAnalyzer {
   /** Adds the dependency on the writer of the last of the first `length` elements, or records a misread. */
   #addReadDependency(reader: number, key: number, length: number): void {
     if (length <= 0) return;
-    const element = this.#lines[key]!.elements[length - 1]!;
+    const element = this.#versionOrders[key]!.elements[length - 1]!;
     const other = this.#recording.writers.at(element);
     if (other === reader) this.#misreads.push({ name: 'future read', reader, key, element, other });
     else if (this.#isIntermediate[element] === 1)

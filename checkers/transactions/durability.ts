@@ -53,10 +53,10 @@ export function listSteps(value: Json | undefined): {
 export class Durability implements Checker {
   readonly #pairing = new Pairing();
   readonly #appends: Pick<LostAppend, 'key' | 'element' | 'op'>[] = [];
-  readonly #final = new Map<string, FinalReads>();
+  readonly #finalReadsByKey = new Map<string, FinalReads>();
   /** Reads that begin after this op are final. */
   #finalReadsAfter = -1;
-  #isMarked = false;
+  #hasFinalReadsMark = false;
   #isFaultlineRun = false;
   #isInterrupted = false;
 
@@ -64,16 +64,16 @@ export class Durability implements Checker {
     this.#isFaultlineRun ||= op.process === 'runner' || op.process === 'host' || op.process === 'nemesis-0';
     if (op.process === 'runner') {
       this.#isInterrupted ||= op.f === 'interrupted';
-      if (op.f === 'final-reads') this.#restart(op.index, true);
+      if (op.f === 'final-reads') this.#resetFinalReads(op.index, true);
     }
     const paired = this.#pairing.push(op);
     if (paired?.kind !== 'completed' || op.type !== 'ok') return;
     const began = paired.invocation.index;
     const { appends, reads } = listSteps(op.value);
-    if (!this.#isMarked) {
+    if (!this.#hasFinalReadsMark) {
       for (const step of appends)
         this.#appends.push({ key: keyOf(step), element: step[2] ?? null, op: began });
-      if (appends.length > 0) this.#restart(op.index, false);
+      if (appends.length > 0) this.#resetFinalReads(op.index, false);
     }
     if (began > this.#finalReadsAfter) for (const step of reads) this.#read(step, began);
   }
@@ -82,7 +82,7 @@ export class Durability implements Checker {
     const lost: LostAppend[] = [];
     let unread = 0;
     for (const append of this.#appends) {
-      const reads = this.#final.get(append.key);
+      const reads = this.#finalReadsByKey.get(append.key);
       if (reads === undefined) unread++;
       else if (!reads.present.has(identity(append.element)))
         lost.push({ ...append, read: reads.last, reads: reads.count });
@@ -95,7 +95,7 @@ export class Durability implements Checker {
       summary,
       details,
     });
-    if (this.#isInterrupted || (this.#isFaultlineRun && !this.#isMarked))
+    if (this.#isInterrupted || (this.#isFaultlineRun && !this.#hasFinalReadsMark))
       return result('unknown', 'the run ended before its final reads were complete');
     const [first] = lost;
     if (first !== undefined) {
@@ -105,7 +105,8 @@ export class Durability implements Checker {
         `${lost.length} of ${counted(acknowledged, 'acknowledged append')} lost, first ${example}`,
       );
     }
-    if (acknowledged === 0) return result(this.#isMarked ? 'valid' : 'unknown', 'no append was acknowledged');
+    if (acknowledged === 0)
+      return result(this.#hasFinalReadsMark ? 'valid' : 'unknown', 'no append was acknowledged');
     if (unread === acknowledged) return result('unknown', 'no list was read after the last append');
     const rest = unread === 0 ? '' : `; ${unread} more went to keys without a final read`;
     return result(
@@ -114,15 +115,15 @@ export class Durability implements Checker {
     );
   }
 
-  #restart(index: number, isMarked: boolean): void {
+  #resetFinalReads(index: number, isMarked: boolean): void {
     this.#finalReadsAfter = index;
-    this.#isMarked = isMarked;
-    this.#final.clear();
+    this.#hasFinalReadsMark = isMarked;
+    this.#finalReadsByKey.clear();
   }
 
   #read(step: RawStep, began: number): void {
-    const reads = this.#final.get(keyOf(step)) ?? { present: new Set(), last: began, count: 0 };
-    this.#final.set(keyOf(step), reads);
+    const reads = this.#finalReadsByKey.get(keyOf(step)) ?? { present: new Set(), last: began, count: 0 };
+    this.#finalReadsByKey.set(keyOf(step), reads);
     reads.last = Math.max(reads.last, began);
     reads.count++;
     const list = step[2];

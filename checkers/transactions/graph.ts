@@ -19,9 +19,9 @@ export class Graph {
   readonly #kinds: Integers;
   /** By edge: the element that causes the dependency, or -1. */
   readonly #elements: Integers;
-  #first: Int32Array | undefined;
+  #firstEdgeOffsets: Int32Array | undefined;
   /** By adjacency position ("place"): the edge's number. Computed on demand. */
-  #order: Int32Array | undefined;
+  #edgeByPlace: Int32Array | undefined;
   /** By adjacency position: the edge's target and kind. */
   #targets = new Int32Array(0);
   #kindsByPlace = new Uint8Array(0);
@@ -58,18 +58,18 @@ export class Graph {
     this.#edgeTargets.push(to);
     this.#kinds.push(kind);
     this.#elements.push(element);
-    this.#first = undefined;
+    this.#firstEdgeOffsets = undefined;
   }
 
   /** Returns the adjacency position of each node's first edge, followed by the end position. */
   rows(): Int32Array {
-    if (this.#first !== undefined) return this.#first;
+    if (this.#firstEdgeOffsets !== undefined) return this.#firstEdgeOffsets;
     const first = new Int32Array(this.nodes + 1);
     const edges = this.#sources.length;
     for (let edge = 0; edge < edges; edge++) first[this.#sources.at(edge) + 1]!++;
     for (let node = 0; node < this.nodes; node++) first[node + 1]! += first[node]!;
     const next = first.slice();
-    this.#order = undefined;
+    this.#edgeByPlace = undefined;
     this.#targets = new Int32Array(edges);
     this.#kindsByPlace = new Uint8Array(edges);
     for (let edge = 0; edge < edges; edge++) {
@@ -77,14 +77,14 @@ export class Graph {
       this.#targets[place] = this.#edgeTargets.at(edge);
       this.#kindsByPlace[place] = this.#kinds.at(edge);
     }
-    this.#first = first;
+    this.#firstEdgeOffsets = first;
     return first;
   }
 
   /** Returns the insertion index of the edge at `place`. */
   edge(place: number): number {
-    this.#order ??= this.#edgesBySource();
-    return this.#order[place]!;
+    this.#edgeByPlace ??= this.#edgesBySource();
+    return this.#edgeByPlace[place]!;
   }
 
   #edgesBySource(): Int32Array {

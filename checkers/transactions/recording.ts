@@ -61,7 +61,7 @@ export class Recording {
   /** Reads of a list that does not start with its initial value. */
   readonly truncatedReads: { readonly reader: number; readonly key: number }[] = [];
   /** Maps each repeated write of a value to the first write of that value. */
-  readonly #originals = new Map<number, number>();
+  readonly #firstWriteOfRepeat = new Map<number, number>();
   readonly #initial: Json;
   /** By transaction: the first step of its invocation. */
   readonly #invocationSteps = new Integers();
@@ -69,7 +69,7 @@ export class Recording {
   /** By key number: the key's JSON value, as written in the first step that used the key. */
   readonly #writtenKeys: Json[] = [];
   #hasNullWrites = false;
-  #holds: 'lists' | 'registers' | undefined;
+  #objectType: 'lists' | 'registers' | undefined;
 
   /** For `initial`, see `initialValueOf`. */
   constructor(initial: Json = null) {
@@ -77,7 +77,7 @@ export class Recording {
   }
 
   get isOfRegisters(): boolean {
-    return this.#holds === 'registers';
+    return this.#objectType === 'registers';
   }
 
   get length(): number {
@@ -86,7 +86,7 @@ export class Recording {
 
   /** Returns the element by which reads refer to the value of `element`. */
   canonical(element: number): number {
-    return this.#originals.size === 0 ? element : (this.#originals.get(element) ?? element);
+    return this.#firstWriteOfRepeat.size === 0 ? element : (this.#firstWriteOfRepeat.get(element) ?? element);
   }
 
   /** Records an invocation. Writes are recorded now, because a read can return them before they complete. */
@@ -197,7 +197,7 @@ export class Recording {
   #read(reader: number, key: number, value: Json, op: number): number {
     const { name, initialValue } = this.keys[key]!;
     const sample = value ?? initialValue;
-    if (sample !== null && this.#holds === undefined)
+    if (sample !== null && this.#objectType === undefined)
       this.#recordObjectType(isList(sample) ? 'lists' : 'registers', op);
     if (sample === null) this.reads.push(0);
     else if (this.isOfRegisters) this.reads.push(1 + this.#elementNumber(key, value));
@@ -253,10 +253,10 @@ export class Recording {
    * whole history.
    */
   #recordObjectType(what: 'lists' | 'registers', op: number): void {
-    this.#holds ??= what;
-    if (this.#holds !== what) {
+    this.#objectType ??= what;
+    if (this.#objectType !== what) {
       throw new MalformedTransactionError(
-        `op ${op}: these transactions are on ${this.#holds}, and this one is on ${what}; check them separately`,
+        `op ${op}: these transactions are on ${this.#objectType}, and this one is on ${what}; check them separately`,
       );
     }
   }
@@ -314,7 +314,7 @@ export class Recording {
 
   #addRepeatedElement(key: number, first: number): number {
     const element = this.#add(key, this.values[first]!);
-    this.#originals.set(element, first);
+    this.#firstWriteOfRepeat.set(element, first);
     const writes = this.repeats.get(first);
     if (writes === undefined) this.repeats.set(first, [first, element]);
     else writes.push(element);

@@ -41,18 +41,18 @@ class Replay {
   readonly #currentStates: Int32Array;
   /** By state: the number of remaining readers, and the head of the list of waiting transactions. */
   readonly #readers: Int32Array;
-  readonly #waiting: Int32Array;
+  readonly #firstWaiterByState: Int32Array;
   /** By step: its requirement and the state that it refers to. */
   readonly #stepRequirements: Uint8Array;
   readonly #states: Int32Array;
   /** By transaction: its current step, how many completions precede it, and the next transaction in its wait list. */
   readonly #steps: Int32Array;
   readonly #requiredStates: Int32Array;
-  readonly #next: Int32Array;
+  readonly #nextWaiter: Int32Array;
   readonly #isDone: Uint8Array;
   /** By n: the head of the list of transactions that wait for the first n completed transactions to run. */
   readonly #waitingForTime: Int32Array;
-  #ended = 0;
+  #endedCount = 0;
   #remainingCount = 0;
   readonly #readyStack: Int32Array;
   #readyCount = 0;
@@ -78,12 +78,12 @@ class Replay {
     this.isRead = isRead;
     this.#currentStates = this.#initialStates.slice();
     this.#readers = new Int32Array(states);
-    this.#waiting = new Int32Array(states).fill(-1);
+    this.#firstWaiterByState = new Int32Array(states).fill(-1);
     this.#stepRequirements = new Uint8Array(stepKeys.length);
     this.#states = new Int32Array(stepKeys.length);
     this.#steps = new Int32Array(length);
     this.#requiredStates = new Int32Array(length);
-    this.#next = new Int32Array(length);
+    this.#nextWaiter = new Int32Array(length);
     this.#isDone = new Uint8Array(length);
     this.#readyStack = new Int32Array(length);
     this.#waitingForTime = new Int32Array(finished.length + 1).fill(-1);
@@ -109,7 +109,7 @@ class Replay {
   /** Returns false if a transaction needs a state that its list has already passed. */
   run(): boolean {
     const { outcomes, finished, length } = this.#recording;
-    const unknown = this.#seenUnknown();
+    const unknown = this.#findObservedUnknowns();
     const read = new Int32Array(this.#initialStates.length).fill(-1);
     const appended = new Int32Array(this.#initialStates.length).fill(-1);
     for (let one = 0; one < length; one++) {
@@ -126,7 +126,7 @@ class Replay {
 
   /** Continues the replay without real-time constraints. */
   runWithoutTime(): boolean {
-    this.#ended = Infinity;
+    this.#endedCount = Infinity;
     for (let at = 0; at < this.#waitingForTime.length; at++) {
       this.#wakeWaiters(this.#waitingForTime, at);
       if (!this.#runReady()) return false;
@@ -135,7 +135,7 @@ class Replay {
   }
 
   /** Marks transactions of unknown outcome that must have committed, because a read returned one of their appends. */
-  #seenUnknown(): Uint8Array {
+  #findObservedUnknowns(): Uint8Array {
     const { keys, writers, outcomes, length } = this.#recording;
     const seen = new Uint8Array(length);
     for (const { spine } of keys) {
@@ -185,16 +185,16 @@ class Replay {
   #runReady(): boolean {
     while (this.#readyCount > 0) {
       const one = this.#readyStack[--this.#readyCount]!;
-      if (this.#requiredStates[one]! > this.#ended) {
-        this.#next[one] = this.#waitingForTime[this.#requiredStates[one]!]!;
+      if (this.#requiredStates[one]! > this.#endedCount) {
+        this.#nextWaiter[one] = this.#waitingForTime[this.#requiredStates[one]!]!;
         this.#waitingForTime[this.#requiredStates[one]!] = one;
         continue;
       }
       const state = this.#awaitedState(one);
       if (state === TOO_LATE) return false;
       if (state >= 0) {
-        this.#next[one] = this.#waiting[state]!;
-        this.#waiting[state] = one;
+        this.#nextWaiter[one] = this.#firstWaiterByState[state]!;
+        this.#firstWaiterByState[state] = one;
       } else if (!this.#runTransaction(one)) return false;
     }
     return true;
@@ -232,14 +232,14 @@ class Replay {
       }
       if (stepValues.at(step) >= 0) {
         this.#currentStates[key] = state + 1;
-        this.#wakeWaiters(this.#waiting, state + 1);
+        this.#wakeWaiters(this.#firstWaiterByState, state + 1);
       } else if (this.#stepRequirements[step] === READ && --this.#readers[state]! <= 1)
-        this.#wakeWaiters(this.#waiting, state);
+        this.#wakeWaiters(this.#firstWaiterByState, state);
     }
     this.#isDone[one] = 1;
     this.#remainingCount--;
-    while (this.#ended < finished.length && this.#isDone[finished.at(this.#ended)] === 1) {
-      this.#wakeWaiters(this.#waitingForTime, ++this.#ended);
+    while (this.#endedCount < finished.length && this.#isDone[finished.at(this.#endedCount)] === 1) {
+      this.#wakeWaiters(this.#waitingForTime, ++this.#endedCount);
     }
     return true;
   }
@@ -247,7 +247,7 @@ class Replay {
   #wakeWaiters(waiting: Int32Array, at: number): void {
     let one = waiting[at]!;
     waiting[at] = -1;
-    for (; one >= 0; one = this.#next[one]!) this.#readyStack[this.#readyCount++] = one;
+    for (; one >= 0; one = this.#nextWaiter[one]!) this.#readyStack[this.#readyCount++] = one;
   }
 }
 

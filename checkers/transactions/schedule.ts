@@ -76,7 +76,7 @@ class ReadyQueue {
   readonly #ranks: Int32Array;
   readonly #byRank: Int32Array;
   readonly #isReady: Uint8Array;
-  #lowest = 0;
+  #lowestReadyRank = 0;
 
   constructor(ranks: Int32Array) {
     this.#ranks = ranks;
@@ -88,14 +88,15 @@ class ReadyQueue {
   add(transaction: number): void {
     const rank = this.#ranks[transaction]!;
     this.#isReady[rank] = 1;
-    if (rank < this.#lowest) this.#lowest = rank;
+    if (rank < this.#lowestReadyRank) this.#lowestReadyRank = rank;
   }
 
   /** Removes the first transaction and returns its begin state. */
   take(): number | undefined {
-    while (this.#lowest < this.#isReady.length && this.#isReady[this.#lowest] === 0) this.#lowest++;
-    if (this.#lowest === this.#isReady.length) return undefined;
-    this.#isReady[this.#lowest] = 0;
-    return 2 * this.#byRank[this.#lowest]!;
+    while (this.#lowestReadyRank < this.#isReady.length && this.#isReady[this.#lowestReadyRank] === 0)
+      this.#lowestReadyRank++;
+    if (this.#lowestReadyRank === this.#isReady.length) return undefined;
+    this.#isReady[this.#lowestReadyRank] = 0;
+    return 2 * this.#byRank[this.#lowestReadyRank]!;
   }
 }

@@ -12,14 +12,14 @@ export type Timing = {
 
 export class Timings {
   /** Op indices of the invocations, ascending. */
-  readonly #begins = new Integers();
+  readonly #invocationIndices = new Integers();
   readonly #invocationTimes: number[] = [];
   /** NaN until the transaction completes. */
   readonly #completionTimes: number[] = [];
   readonly #nodes: (string | undefined)[] = [];
 
   invoked({ index, time, node }: Op): void {
-    this.#begins.push(index);
+    this.#invocationIndices.push(index);
     this.#invocationTimes.push(time);
     this.#completionTimes.push(NaN);
     this.#nodes.push(node);
@@ -43,10 +43,10 @@ export class Timings {
   }
 
   #rowOf(begin: number): number {
-    let [low, high] = [0, this.#begins.length - 1];
+    let [low, high] = [0, this.#invocationIndices.length - 1];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.#begins.at(middle) < begin) low = middle + 1;
+      if (this.#invocationIndices.at(middle) < begin) low = middle + 1;
       else high = middle;
     }
     return low;

@@ -54,7 +54,7 @@ export class Transactions implements Checker {
   readonly #faults = new FaultLog();
   #finalReads: number | undefined;
   /** By process: the pending transaction. */
-  readonly #open = new Map<Op['process'], number>();
+  readonly #pendingByProcess = new Map<Op['process'], number>();
   /** A malformed history takes precedence over unsupported transactions. */
   #malformedError: string | undefined;
   #whyUnsupported: string | undefined;
@@ -70,7 +70,7 @@ export class Transactions implements Checker {
     try {
       const paired = this.#pairing.push(op);
       if (paired === undefined) this.#recordRunnerOp(op);
-      else if (this.#whyUnsupported === undefined) this.#accept(paired);
+      else if (this.#whyUnsupported === undefined) this.#onPairingEvent(paired);
     } catch (error) {
       if (error instanceof MalformedHistoryError)
         this.#malformedError = `malformed history: ${error.message}`;
@@ -83,7 +83,7 @@ export class Transactions implements Checker {
   finish(): CheckResult {
     if (this.#predicates !== undefined) this.#expandPredicates(this.#predicates);
     const problem = this.#malformedError ?? this.#whyUnsupported;
-    for (const one of problem === undefined ? this.#open.values() : [])
+    for (const one of problem === undefined ? this.#pendingByProcess.values() : [])
       this.#recording.recordUncommitted(one, -1, UNKNOWN);
     if (problem !== undefined) return this.#buildResult('unknown', problem, null);
     if (this.#recording.length === 0)
@@ -145,7 +145,7 @@ export class Transactions implements Checker {
     else this.#faults.push(op);
   }
 
-  #accept(paired: PairingEvent): void {
+  #onPairingEvent(paired: PairingEvent): void {
     if (this.#recording.length === 0 && hasPredicates(paired.invocation.value))
       this.#predicates ??= new PredicateHistory();
     if (this.#predicates === undefined) this.#record(paired);
@@ -155,7 +155,7 @@ export class Transactions implements Checker {
   #expandPredicates(predicates: PredicateHistory): void {
     this.#recording = new Recording();
     this.#timings = new Timings();
-    this.#open.clear();
+    this.#pendingByProcess.clear();
     try {
       if (this.#whyUnsupported === undefined)
         for (const paired of predicates.expanded()) this.#record(paired);
@@ -170,13 +170,13 @@ export class Transactions implements Checker {
     if (paired.kind === 'invoked') {
       this.#timings.invoked(paired.invocation);
       // `Number` only narrows the type: client ops always have numeric processes.
-      this.#open.set(process, this.#recording.begin(Number(process), index, value));
+      this.#pendingByProcess.set(process, this.#recording.begin(Number(process), index, value));
       return;
     }
     const { completion } = paired;
     this.#timings.completed(paired.invocation, completion);
-    const transaction = this.#open.get(process)!;
-    this.#open.delete(process);
+    const transaction = this.#pendingByProcess.get(process)!;
+    this.#pendingByProcess.delete(process);
     if (completion.type === 'ok') this.#recording.succeed(transaction, completion.index, completion.value);
     else
       this.#recording.recordUncommitted(

@@ -10,7 +10,7 @@ export class MissingRejections {
   readonly #rejectingFunctions = new Set<string>();
   /** By function: the first doubtful result, with its operation. */
   readonly #doubtfulResults = new Map<string, string>();
-  #withoutState: string | undefined;
+  #undefinedStateExample: string | undefined;
 
   constructor(initial: unknown) {
     this.#initial = initial;
@@ -22,7 +22,7 @@ export class MissingRejections {
       return;
     const describe = (): string => `${inspect(next)} for ${describeOperation(input, output)}`;
     // A model that starts from another value has no use for the state `undefined`, so a `return` is missing.
-    if (next === undefined && this.#initial !== undefined) this.#withoutState ??= describe();
+    if (next === undefined && this.#initial !== undefined) this.#undefinedStateExample ??= describe();
     // Otherwise the value may be a state: one that was written or read, or an emptied object.
     const isEmptied = next !== undefined && next === this.#initial;
     const mayBeState = isEmptied || (next !== undefined && (next === input.value || next === output.value));
@@ -33,7 +33,8 @@ export class MissingRejections {
   /** Describes a result of `step` that should have been `ILLEGAL`. */
   get description(): string | undefined {
     return (
-      this.#withoutState ?? [...this.#doubtfulResults].find(([f]) => !this.#rejectingFunctions.has(f))?.[1]
+      this.#undefinedStateExample ??
+      [...this.#doubtfulResults].find(([f]) => !this.#rejectingFunctions.has(f))?.[1]
     );
   }
 }

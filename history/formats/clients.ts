@@ -11,31 +11,32 @@ const NON_CLIENT_PROCESS = /^(?:nemesis(?![a-z])|host$|runner$)/i;
 const MAX_LISTED = 5;
 
 export class Clients {
-  readonly #ended = new Set<ProcessId>();
-  readonly #numbers = new Map<ProcessId, number>();
+  readonly #crashedProcesses = new Set<ProcessId>();
+  readonly #processNumbers = new Map<ProcessId, number>();
   /** The process numbers of each client's pending operations, oldest first. */
-  readonly #open = new Map<ProcessId, number[]>();
-  #highest = -1;
+  readonly #pendingByClient = new Map<ProcessId, number[]>();
+  #highestNumber = -1;
   /** Whether any client continued after an unknown outcome. */
   #hasContinuedAfterUnknown = false;
 
   /** Returns whether the op can keep its process, and if so records the op. */
   tryKeepProcess({ process, type }: Pick<Op, 'process' | 'type'>): boolean {
     if (typeof process === 'string') return type !== 'invoke' || NON_CLIENT_PROCESS.test(process);
-    if (type === 'invoke' && this.#ended.size > 0 && this.#ended.has(process)) return false;
-    if (type === 'info') this.#ended.add(process);
-    if (process > this.#highest) this.#highest = process;
+    if (type === 'invoke' && this.#crashedProcesses.size > 0 && this.#crashedProcesses.has(process))
+      return false;
+    if (type === 'info') this.#crashedProcesses.add(process);
+    if (process > this.#highestNumber) this.#highestNumber = process;
     return true;
   }
 
   /** Marks a process number as taken. */
   reserve(process: ProcessId): void {
-    if (typeof process === 'number' && process > this.#highest) this.#highest = process;
+    if (typeof process === 'number' && process > this.#highestNumber) this.#highestNumber = process;
   }
 
   /** Describes the renumbering for the user. */
   changes(): readonly string[] {
-    const named = [...this.#numbers].filter(([process]) => typeof process === 'string');
+    const named = [...this.#processNumbers].filter(([process]) => typeof process === 'string');
     const listed = named.slice(0, MAX_LISTED).map(([process, number]) => `${process} is process ${number}`);
     const more = named.length > MAX_LISTED ? `, and ${named.length - MAX_LISTED} more` : '';
     return [
@@ -49,19 +50,20 @@ export class Clients {
   /** Returns the op's process number. `apart` forces a new one, for a client with another pending operation. */
   numberOf({ process, type }: Pick<Op, 'process' | 'type'>, apart: boolean): ProcessId {
     if (type !== 'invoke') {
-      const number = this.#open.get(process)?.shift() ?? this.#numbers.get(process) ?? process;
-      if (type === 'info') this.#ended.add(number);
+      const number =
+        this.#pendingByClient.get(process)?.shift() ?? this.#processNumbers.get(process) ?? process;
+      if (type === 'info') this.#crashedProcesses.add(number);
       return number;
     }
     if (typeof process === 'string' && NON_CLIENT_PROCESS.test(process)) return process;
-    let number = apart ? undefined : (this.#numbers.get(process) ?? process);
-    if (typeof number !== 'number' || this.#ended.has(number)) {
-      this.#hasContinuedAfterUnknown ||= number !== undefined && this.#ended.has(number);
-      number = ++this.#highest;
-      if (!apart) this.#numbers.set(process, number);
+    let number = apart ? undefined : (this.#processNumbers.get(process) ?? process);
+    if (typeof number !== 'number' || this.#crashedProcesses.has(number)) {
+      this.#hasContinuedAfterUnknown ||= number !== undefined && this.#crashedProcesses.has(number);
+      number = ++this.#highestNumber;
+      if (!apart) this.#processNumbers.set(process, number);
     }
-    const open = this.#open.get(process);
-    if (open === undefined) this.#open.set(process, [number]);
+    const open = this.#pendingByClient.get(process);
+    if (open === undefined) this.#pendingByClient.set(process, [number]);
     else open.push(number);
     return number;
   }

@@ -25,7 +25,7 @@ const LITERALS: { readonly [word: string]: Json } = {
 export class CsvParser implements Parser {
   readonly #options: ParserOptions;
   readonly #utf8: Utf8;
-  readonly #texts: string[] = [];
+  readonly #decodedChunks: string[] = [];
 
   constructor(options: ParserOptions) {
     this.#options = options;
@@ -33,12 +33,12 @@ export class CsvParser implements Parser {
   }
 
   push(chunk: Buffer): void {
-    this.#texts.push(this.#utf8.decode(chunk, 1));
+    this.#decodedChunks.push(this.#utf8.decode(chunk, 1));
   }
 
   end(): void {
-    this.#texts.push(this.#utf8.decode(undefined, 1));
-    const text = this.#texts.join('');
+    this.#decodedChunks.push(this.#utf8.decode(undefined, 1));
+    const text = this.#decodedChunks.join('');
     const header = headerOf(text)!; // format detection has already checked that there is a header
     const records = new Records(this.#options);
     const { file } = this.#options;

@@ -54,14 +54,14 @@ const wordCache = new WordCache();
 
 export class EdnReader implements FormReader<Edn> {
   readonly #text: string;
-  readonly #final: boolean;
+  readonly #isLastChunk: boolean;
   at: number;
 
   /** `final` means that no more text follows. */
   constructor(text: string, at: number, final: boolean) {
     this.#text = text;
     this.at = at;
-    this.#final = final;
+    this.#isLastChunk = final;
   }
 
   next(): string | undefined {
@@ -77,11 +77,11 @@ export class EdnReader implements FormReader<Edn> {
       if (isBlank(code)) this.at++;
       else if (code === SEMICOLON) {
         const end = text.indexOf('\n', this.at);
-        if (end < 0 && !this.#final) throw new IncompleteForm();
+        if (end < 0 && !this.#isLastChunk) throw new IncompleteForm();
         this.at = end < 0 ? text.length : end + 1;
       } else if (code === HASH_SIGN) {
         const second = text[this.at + 1];
-        if (second === undefined && !this.#final) throw new IncompleteForm();
+        if (second === undefined && !this.#isLastChunk) throw new IncompleteForm();
         if (second !== '_') return code;
         this.at += 2;
         this.form(depth + 1);
@@ -108,7 +108,7 @@ export class EdnReader implements FormReader<Edn> {
       case '\\':
         return this.#readCharacter();
       case '#':
-        return this.#dispatch(depth);
+        return this.#readDispatchForm(depth);
       case '^':
         this.at++;
         this.form(depth + 1); // skip metadata
@@ -194,7 +194,7 @@ export class EdnReader implements FormReader<Edn> {
     return { kind: 'map', items };
   }
 
-  #dispatch(depth: number): Edn {
+  #readDispatchForm(depth: number): Edn {
     const start = this.at++;
     const char = this.#text[this.at];
     if (char === undefined) return this.#throwAtEnd(start, 'a form after #');
@@ -290,7 +290,7 @@ export class EdnReader implements FormReader<Edn> {
   #readToken(): string {
     const start = this.at;
     while (this.at < this.#text.length && TOKEN_DELIMITERS[this.#text.charCodeAt(this.at)] === 0) this.at++;
-    if (this.at >= this.#text.length && !this.#final) throw new IncompleteForm();
+    if (this.at >= this.#text.length && !this.#isLastChunk) throw new IncompleteForm();
     return this.#text.slice(start, this.at);
   }
 
@@ -311,7 +311,7 @@ export class EdnReader implements FormReader<Edn> {
   }
 
   #throwAtEnd(start: number, expected: string): never {
-    if (!this.#final) throw new IncompleteForm();
+    if (!this.#isLastChunk) throw new IncompleteForm();
     throw new FormError(start, `expected ${expected}, but the history ends`);
   }
 }

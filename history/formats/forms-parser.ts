@@ -16,14 +16,14 @@ export abstract class FormsParser<Form> implements Parser {
   #line = 1;
   #column = 1;
   /** The offset in `#text` of the first newline at or after the read position. */
-  #newline = -1;
+  #nextNewlineOffset = -1;
   /** The text length required for the next attempt, so that a large op is not reparsed for every chunk. */
   #minRetryLength = 0;
   /** The closing bracket of the enclosing list, or '' if there is no such list. */
-  #closer: string | undefined;
-  #closed = false;
+  #closingBracket: string | undefined;
+  #isListClosed = false;
   /** Whether an op was just read, so that a comma may follow. */
-  #follows = false;
+  #isCommaAllowed = false;
 
   constructor(options: ParserOptions) {
     this.options = options;
@@ -55,10 +55,10 @@ export abstract class FormsParser<Form> implements Parser {
   end(): void {
     this.#text += this.#utf8.decode(undefined, this.#line);
     this.#read(true);
-    if (this.#closer && !this.#closed)
+    if (this.#closingBracket && !this.#isListClosed)
       throw this.#formatError(
         this.#text.length,
-        `expected ${this.#closer} after the last op, but the history ends`,
+        `expected ${this.#closingBracket} after the last op, but the history ends`,
       );
     this.finish();
   }
@@ -73,26 +73,26 @@ export abstract class FormsParser<Form> implements Parser {
         this.#advancePosition(done, reader.at);
         done = reader.at;
         if (char === undefined) break;
-        if (this.#closed)
+        if (this.#isListClosed)
           throw new FormError(reader.at, `expected nothing after the last op, but found ${char}`);
-        if (char === ',' && this.#follows) {
+        if (char === ',' && this.#isCommaAllowed) {
           reader.at++;
-          this.#follows = false;
-        } else if (this.#closer === undefined && char === '^') {
+          this.#isCommaAllowed = false;
+        } else if (this.#closingBracket === undefined && char === '^') {
           // Skip the list's EDN metadata.
           reader.at++;
           reader.form();
-        } else if (this.#closer === undefined && char in this.listBrackets) {
-          this.#closer = this.listBrackets[char]!;
+        } else if (this.#closingBracket === undefined && char in this.listBrackets) {
+          this.#closingBracket = this.listBrackets[char]!;
           reader.at++;
-        } else if (char === this.#closer) {
-          this.#closed = true;
+        } else if (char === this.#closingBracket) {
+          this.#isListClosed = true;
           reader.at++;
         } else {
           const form = reader.form();
-          this.#closer ??= '';
+          this.#closingBracket ??= '';
           this.take(form, this.#line);
-          this.#follows = true;
+          this.#isCommaAllowed = true;
         }
         this.#advancePosition(done, reader.at);
         done = reader.at;
@@ -103,20 +103,20 @@ export abstract class FormsParser<Form> implements Parser {
       if (!(error instanceof IncompleteForm)) throw error;
     }
     this.#text = this.#text.slice(done);
-    this.#newline = -1;
+    this.#nextNewlineOffset = -1;
     this.#minRetryLength = 2 * this.#text.length;
   }
 
   /** Updates the line and column for the consumed text. */
   #advancePosition(from: number, to: number): void {
-    while (this.#newline < to) {
-      if (this.#newline >= from) {
+    while (this.#nextNewlineOffset < to) {
+      if (this.#nextNewlineOffset >= from) {
         this.#line++;
         this.#column = 1;
-        from = this.#newline + 1;
+        from = this.#nextNewlineOffset + 1;
       }
       const next = this.#text.indexOf('\n', from);
-      this.#newline = next < 0 ? Infinity : next;
+      this.#nextNewlineOffset = next < 0 ? Infinity : next;
     }
     this.#column += to - from;
   }

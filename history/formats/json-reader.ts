@@ -33,14 +33,14 @@ const FOREIGN_WORDS: { readonly [word: string]: string } = {
 
 export class JsonReader implements FormReader<Json> {
   readonly #text: string;
-  readonly #final: boolean;
+  readonly #isLastChunk: boolean;
   at: number;
 
   /** `final` means that no more text follows. */
   constructor(text: string, at: number, final: boolean) {
     this.#text = text;
     this.at = at;
-    this.#final = final;
+    this.#isLastChunk = final;
   }
 
   next(): string | undefined {
@@ -135,7 +135,7 @@ export class JsonReader implements FormReader<Json> {
     const token = NUMBER_PATTERN.exec(this.#text)?.[0];
     if (token === undefined) return this.#readWord('-');
     this.at += token.length;
-    if (this.at === this.#text.length && !this.#final) throw new IncompleteForm();
+    if (this.at === this.#text.length && !this.#isLastChunk) throw new IncompleteForm();
     const value = Number(token);
     if (INTEGER_PATTERN.test(token) && !Object.is(value, -0))
       return Number.isSafeInteger(value) ? value : { '#int': token };
@@ -166,7 +166,7 @@ export class JsonReader implements FormReader<Json> {
     WORD_PATTERN.lastIndex = start;
     const word = WORD_PATTERN.exec(this.#text)?.[0] ?? char;
     this.at += word.length;
-    if (this.at === this.#text.length && !this.#final) throw new IncompleteForm();
+    if (this.at === this.#text.length && !this.#isLastChunk) throw new IncompleteForm();
     if (Object.hasOwn(LITERALS, word)) return LITERALS[word]!;
     const hint = Object.hasOwn(FOREIGN_WORDS, word) ? `; ${FOREIGN_WORDS[word]}` : '';
     throw new FormError(start, `expected a JSON value, but found ${word}${hint}`);
@@ -174,13 +174,13 @@ export class JsonReader implements FormReader<Json> {
 
   #unexpectedError(expected: string): Error {
     const char = this.next();
-    if (char === undefined && !this.#final) return new IncompleteForm();
+    if (char === undefined && !this.#isLastChunk) return new IncompleteForm();
     const hint = char === "'" ? ': JSON has double quotes (Python writes it with json.dumps)' : '';
     return new FormError(this.at, `expected ${expected}, but found ${char ?? 'the end'}${hint}`);
   }
 
   #throwAtEnd(at: number, expected: string): never {
-    if (!this.#final) throw new IncompleteForm();
+    if (!this.#isLastChunk) throw new IncompleteForm();
     throw new FormError(at, `expected ${expected}, but the text ends`);
   }
 }

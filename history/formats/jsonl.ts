@@ -25,7 +25,7 @@ export class JsonLinesParser implements Parser {
   readonly #options: ParserOptions;
   /** A line that began in an earlier chunk. */
   #partialLine: Buffer[] = [];
-  #restBytes = 0;
+  #partialLineBytes = 0;
   #line = 0;
   #index = 0;
   #time = 0;
@@ -45,28 +45,28 @@ export class JsonLinesParser implements Parser {
 
   push(chunk: Buffer): void {
     let from = 0;
-    if (this.#restBytes > 0) {
+    if (this.#partialLineBytes > 0) {
       const to = chunk.indexOf(NEWLINE);
       if (to >= 0) {
         const line = Buffer.concat([...this.#partialLine, chunk.subarray(0, to)]);
         this.#partialLine = [];
-        this.#restBytes = 0;
+        this.#partialLineBytes = 0;
         this.#read(line, true);
         from = to + 1;
       }
     }
-    if (this.#restBytes === 0) from = this.#parseLines(chunk, from);
+    if (this.#partialLineBytes === 0) from = this.#parseLines(chunk, from);
     if (from === chunk.length) return;
     this.#partialLine.push(Buffer.from(chunk.subarray(from)));
-    this.#restBytes += chunk.length - from;
-    if (this.#restBytes > MAX_OP_BYTES) {
+    this.#partialLineBytes += chunk.length - from;
+    if (this.#partialLineBytes > MAX_OP_BYTES) {
       this.#line++;
       throw this.#lineTooLongError();
     }
   }
 
   end(cut: boolean): void {
-    if (this.#restBytes > 0) this.#read(Buffer.concat(this.#partialLine), false);
+    if (this.#partialLineBytes > 0) this.#read(Buffer.concat(this.#partialLine), false);
     if (cut && !this.#isTorn) this.#options.onTorn({ line: this.#line + 1, text: '' });
     this.#records?.end();
   }

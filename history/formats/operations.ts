@@ -193,10 +193,10 @@ class ProcessNumbers {
   readonly #busyProcesses = new Set<number>();
   readonly #spareNumbers: number[] = [];
   readonly #processByOperation = new Map<number, number>();
-  #highest: number;
+  #highestNumber: number;
 
   constructor(clients: readonly ProcessId[]) {
-    this.#highest = clients.reduce<number>(
+    this.#highestNumber = clients.reduce<number>(
       (most, client) => (typeof client === 'number' && client > most ? client : most),
       -1,
     );
@@ -205,7 +205,7 @@ class ProcessNumbers {
   of({ process, type }: UnindexedOp, operation: number): number {
     const own = this.#numberOf(process);
     if (type === 'invoke') {
-      const number = this.#busyProcesses.has(own) ? (this.#spareNumbers.pop() ?? ++this.#highest) : own;
+      const number = this.#busyProcesses.has(own) ? (this.#spareNumbers.pop() ?? ++this.#highestNumber) : own;
       this.#busyProcesses.add(number);
       this.#processByOperation.set(operation, number);
       return number;
@@ -221,7 +221,7 @@ class ProcessNumbers {
 
   #numberOf(process: ProcessId): number {
     if (typeof process === 'number') return process;
-    if (!this.#numberByName.has(process)) this.#numberByName.set(process, ++this.#highest);
+    if (!this.#numberByName.has(process)) this.#numberByName.set(process, ++this.#highestNumber);
     return this.#numberByName.get(process)!;
   }
 }

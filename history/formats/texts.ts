@@ -25,21 +25,21 @@ export class Texts {
   end = 0;
   /** Whether the last string read was not in the cache. */
   isNew = false;
-  readonly #shift: number;
+  readonly #hashShift: number;
   /**
    * Two integers per slot. A string of up to seven bytes fits in them with its closing quote, so a lookup needs no
    * string comparison. They are 0 for a longer string.
    */
-  readonly #bytes: Int32Array;
+  readonly #packedBytes: Int32Array;
   readonly #texts: string[];
-  readonly #accept: ((text: string) => string | undefined) | undefined;
+  readonly #validateText: ((text: string) => string | undefined) | undefined;
 
   /** The cache has `2 ** bits` slots. `accept` can replace a new string with an equal one, or reject it. */
   constructor(bits: number, accept?: (text: string) => string | undefined) {
-    this.#shift = 32 - bits;
-    this.#bytes = new Int32Array(2 << bits);
+    this.#hashShift = 32 - bits;
+    this.#packedBytes = new Int32Array(2 << bits);
     this.#texts = new Array<string>(1 << bits).fill('');
-    this.#accept = accept;
+    this.#validateText = accept;
   }
 
   /**
@@ -61,9 +61,9 @@ export class Texts {
     }
     length += (31 - Math.clz32(quotes & -quotes)) >> 3;
     this.end = from + length + 1;
-    const bytes = this.#bytes;
+    const bytes = this.#packedBytes;
     // A string can be in either slot of a pair, so two frequent strings with the same hash do not evict each other.
-    const first = (Math.imul(low, 0x9e3779b1) + Math.imul(high, 0x85ebca77)) >>> this.#shift;
+    const first = (Math.imul(low, 0x9e3779b1) + Math.imul(high, 0x85ebca77)) >>> this.#hashShift;
     const slot = bytes[2 * first] === low && bytes[2 * first + 1] === high ? first : first ^ 1;
     if (bytes[2 * slot] !== low || bytes[2 * slot + 1] !== high)
       return this.#readShort(buffer, from, length, bytes[2 * slot] === 0 ? slot : first, low, high);
@@ -94,7 +94,7 @@ export class Texts {
     for (; IS_PLAIN_BYTE[buffer[at]!] === 1; at++) hash = addToHash(hash, buffer[at]!);
     if (buffer[at] !== QUOTE) return undefined;
     this.end = at + 1;
-    const slot = Math.imul(hash, 0x9e3779b1) >>> this.#shift;
+    const slot = Math.imul(hash, 0x9e3779b1) >>> this.#hashShift;
     const known = this.#texts[slot]!;
     const length = at - from;
     let same = 0;
@@ -107,10 +107,10 @@ export class Texts {
 
   #addToCache(read: string, slot: number, low: number, high: number): string | undefined {
     this.isNew = true;
-    const text = this.#accept === undefined ? read : this.#accept(read);
+    const text = this.#validateText === undefined ? read : this.#validateText(read);
     if (text === undefined || text.length > MAX_CACHED_BYTES) return text;
-    this.#bytes[2 * slot] = low;
-    this.#bytes[2 * slot + 1] = high;
+    this.#packedBytes[2 * slot] = low;
+    this.#packedBytes[2 * slot + 1] = high;
     return (this.#texts[slot] = text);
   }
 }

@@ -11,15 +11,15 @@ type OperationPredicate = (operation: FileOperation) => boolean;
 export class MomentMatcher {
   readonly #when: Moment['when'];
   readonly #matches: OperationPredicate;
-  readonly #following: readonly OperationPredicate[];
+  readonly #precedingPredicates: readonly OperationPredicate[];
   /** The latest operations other than writes, oldest first. */
-  readonly #recent: FileOperation[] = [];
+  readonly #recentOperations: FileOperation[] = [];
   #remainingMatches: number;
 
   constructor(moment: Moment) {
     this.#when = moment.when;
     this.#matches = predicateOf(moment);
-    this.#following = (moment.following ?? []).map((text) => {
+    this.#precedingPredicates = (moment.following ?? []).map((text) => {
       const step = parseOperation(text);
       return step === undefined ? () => false : predicateOf(step);
     });
@@ -34,11 +34,11 @@ export class MomentMatcher {
     if (when !== this.#when) return false;
     const isMatch =
       this.#matches(operation) &&
-      this.#recent.length === this.#following.length &&
-      this.#following.every((matches, index) => matches(this.#recent[index]!));
+      this.#recentOperations.length === this.#precedingPredicates.length &&
+      this.#precedingPredicates.every((matches, index) => matches(this.#recentOperations[index]!));
     if (operation.operation !== 'write') {
-      this.#recent.push(operation);
-      if (this.#recent.length > this.#following.length) this.#recent.shift();
+      this.#recentOperations.push(operation);
+      if (this.#recentOperations.length > this.#precedingPredicates.length) this.#recentOperations.shift();
     }
     return isMatch && --this.#remainingMatches === 0;
   }

@@ -310,19 +310,19 @@ export class MemoryHost implements NemesisHost {
     const disk = this.#disks.get(node)!;
     const passed = this.state(node) === 'up' && !this.quiet ? this.#clock.now() - disk.counted : 0;
     disk.counted = this.#clock.now();
-    this.#add(disk, passed);
+    this.#addSyncs(disk, passed);
   }
 
   /** Simulates one sync after a change. The node halts if its disk fails. */
   #sync(node: NodeId): void {
     const disk = this.#disks.get(node)!;
     if (this.state(node) !== 'up' || this.quiet) return;
-    this.#add(disk, 1);
+    this.#addSyncs(disk, 1);
     const fails = disk.trouble !== null && disk.trouble.kind !== 'slow' && !this.ignoresFaults;
     if (fails && !this.survivesDiskFaults) this.#states.set(node, 'halted');
   }
 
-  #add(disk: DiskState, syncs: number): void {
+  #addSyncs(disk: DiskState, syncs: number): void {
     const { kind } = (this.ignoresFaults ? null : disk.trouble) ?? {};
     disk.counters = {
       syncs: disk.counters.syncs + syncs,

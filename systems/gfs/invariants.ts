@@ -44,14 +44,14 @@ class OneLeaseAtATime implements Invariant {
   readonly name = 'one-lease-at-a-time';
   readonly about = 'no two leases of a chunk overlap';
   /** The newest lease seen for each chunk, and when it was first seen. */
-  readonly #latest = new Map<string, Lease>();
+  readonly #latestLeases = new Map<string, Lease>();
 
   observe({ node, time, status }: NodeSample): Broken | undefined {
     for (const { handle, version, leads } of chunksIn(status?.facts)) {
       if (!leads) continue;
-      const latest = this.#latest.get(handle);
+      const latest = this.#latestLeases.get(handle);
       if (latest === undefined || latest.version < version) {
-        this.#latest.set(handle, { version, node, time });
+        this.#latestLeases.set(handle, { version, node, time });
       } else if (latest.version > version && time - latest.time > MAX_STATUS_DELAY_NS) {
         const late = ((time - latest.time) / 1e9).toFixed(2);
         return {

@@ -10,12 +10,12 @@ const MAX_LOCATIONS = 10_000;
 export type ChunkLocation = Location & { readonly handle: number };
 
 export class Locations {
-  readonly #cacheFor: number;
+  readonly #cacheTtl: number;
   readonly #now: () => number;
   readonly #cache = new Map<string, { readonly place: ChunkLocation; readonly until: number }>();
 
   constructor(cacheFor: number, now: () => number) {
-    this.#cacheFor = cacheFor;
+    this.#cacheTtl = cacheFor;
     this.#now = now;
   }
 
@@ -29,26 +29,26 @@ export class Locations {
       return undefined;
     }
     // A chunk shared with a snapshot must be copied before a write, and only the master knows which are shared.
-    return isForWriting && !this.#writable.has(key) ? undefined : found.place;
+    return isForWriting && !this.#writableKeys.has(key) ? undefined : found.place;
   }
 
   put(path: string, place: ChunkLocation, isForWriting: boolean): void {
     const key = `${place.index} ${path}`;
     this.forget(path, place.index);
-    this.#cache.set(key, { place, until: this.#now() + this.#cacheFor });
-    if (isForWriting) this.#writable.add(key);
+    this.#cache.set(key, { place, until: this.#now() + this.#cacheTtl });
+    if (isForWriting) this.#writableKeys.add(key);
     if (this.#cache.size > MAX_LOCATIONS) {
       const oldest = this.#cache.keys().next().value!;
       this.#cache.delete(oldest);
-      this.#writable.delete(oldest);
+      this.#writableKeys.delete(oldest);
     }
   }
 
   forget(path: string, index: number): void {
     const key = `${index} ${path}`;
     this.#cache.delete(key);
-    this.#writable.delete(key);
+    this.#writableKeys.delete(key);
   }
 
-  readonly #writable = new Set<string>();
+  readonly #writableKeys = new Set<string>();
 }

@@ -47,7 +47,7 @@ export class Log<Entry extends LogEntry> {
   #startPosition: Position = { index: 0, term: 0 };
   #durableIndex = 0;
   /** The sync or rewrite in progress, and the last index that is durable once it completes. */
-  #flush: { readonly token: DiskToken; upTo: number } | undefined;
+  #pendingFlush: { readonly token: DiskToken; upTo: number } | undefined;
   #dirty = false;
   #mustRewrite = false;
 
@@ -77,7 +77,7 @@ export class Log<Entry extends LogEntry> {
   }
 
   get flushing(): boolean {
-    return this.#flush !== undefined;
+    return this.#pendingFlush !== undefined;
   }
 
   at(index: number): Entry | undefined {
@@ -127,11 +127,11 @@ export class Log<Entry extends LogEntry> {
       this.#dirty = false;
       this.#durableIndex = this.lastIndex;
     }
-    if (this.#flush !== undefined) return;
+    if (this.#pendingFlush !== undefined) return;
     if (this.#mustRewrite) this.#rewriteFile();
     else if (this.#dirty) {
       this.#disk.append(LOG_FILE, SEAL_RECORD);
-      this.#flush = { token: this.#disk.sync(LOG_FILE), upTo: this.lastIndex };
+      this.#pendingFlush = { token: this.#disk.sync(LOG_FILE), upTo: this.lastIndex };
     } else return;
     this.#dirty = false;
   }
@@ -141,9 +141,9 @@ export class Log<Entry extends LogEntry> {
    * should share the next sync and call `sync`.
    */
   completed(token: DiskToken): boolean {
-    if (this.#flush?.token !== token) return false;
-    this.#durableIndex = Math.max(this.#durableIndex, this.#flush.upTo);
-    this.#flush = undefined;
+    if (this.#pendingFlush?.token !== token) return false;
+    this.#durableIndex = Math.max(this.#durableIndex, this.#pendingFlush.upTo);
+    this.#pendingFlush = undefined;
     return true;
   }
 
@@ -161,7 +161,7 @@ export class Log<Entry extends LogEntry> {
     this.#durableIndex = position.index;
     // The rewrite must not wait for a sync in progress, or a run appended in the meantime would follow a gap in the old
     // file. The completion of that sync is ignored.
-    this.#flush = undefined;
+    this.#pendingFlush = undefined;
     this.#restartAt(position);
   }
 
@@ -210,7 +210,8 @@ export class Log<Entry extends LogEntry> {
     this.#entries.length = Math.max(0, lastIndex - this.#startPosition.index);
     this.#durableIndex = Math.min(this.#durableIndex, lastIndex);
     // Entries after `lastIndex` were just deleted, so the sync in progress must not count them as durable.
-    if (this.#flush !== undefined) this.#flush.upTo = Math.min(this.#flush.upTo, lastIndex);
+    if (this.#pendingFlush !== undefined)
+      this.#pendingFlush.upTo = Math.min(this.#pendingFlush.upTo, lastIndex);
   }
 
   #restartAt(position: Position): void {
@@ -229,7 +230,7 @@ export class Log<Entry extends LogEntry> {
     }
     pieces.push(SEAL_RECORD);
     this.#mustRewrite = false;
-    this.#flush = { token: this.#disk.replace(LOG_FILE, concatenate(pieces)), upTo: this.lastIndex };
+    this.#pendingFlush = { token: this.#disk.replace(LOG_FILE, concatenate(pieces)), upTo: this.lastIndex };
   }
 }
 

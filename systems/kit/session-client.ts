@@ -49,7 +49,7 @@ export class SessionClient implements Client {
   #operation: Operation | undefined;
   #cancelBackoff: (() => void) | undefined;
   /** The operation that is waiting to be retried. */
-  #paused: Operation | undefined;
+  #operationToRetry: Operation | undefined;
 
   constructor(env: ClientEnv, service: ServiceConfig) {
     this.#env = env;
@@ -170,12 +170,12 @@ export class SessionClient implements Client {
     const left = operation.deadline - this.#env.now();
     const delay = Math.max(0, Math.min(left, BACKOFF_MS * (1 + this.#env.random('backoff'))));
     operation.hops = 0;
-    this.#paused = operation;
+    this.#operationToRetry = operation;
     this.#cancelBackoff = this.#env.after(delay, this.#resume);
   }
 
   readonly #resume = (): void => {
-    const operation = this.#paused;
+    const operation = this.#operationToRetry;
     if (operation !== undefined && operation === this.#operation) this.#sendAttempt(operation);
   };
 

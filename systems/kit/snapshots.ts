@@ -30,7 +30,7 @@ export class Snapshots<State extends Json> {
   readonly #isValidState: (json: Json | undefined) => json is State;
   #newest: Snapshot | undefined;
   #pendingWrite: (PendingSnapshot<State> & { readonly token: DiskToken }) | undefined;
-  #inbox: PartialSnapshot | undefined;
+  #incomingSnapshot: PartialSnapshot | undefined;
 
   constructor(disk: Disk, isState: (json: Json | undefined) => json is State) {
     this.#disk = disk;
@@ -84,28 +84,33 @@ export class Snapshots<State extends Json> {
    * characters buffered.
    */
   receive(from: NodeId, chunk: Chunk): number {
-    if (this.#inbox === undefined || !continuesSnapshot(this.#inbox, from, chunk)) {
-      this.#inbox = { from, term: chunk.term, index: chunk.index, size: chunk.size, text: '' };
+    if (this.#incomingSnapshot === undefined || !continuesSnapshot(this.#incomingSnapshot, from, chunk)) {
+      this.#incomingSnapshot = { from, term: chunk.term, index: chunk.index, size: chunk.size, text: '' };
     }
-    const { text, size } = this.#inbox;
+    const { text, size } = this.#incomingSnapshot;
     if (chunk.offset === text.length && text.length + chunk.data.length <= size)
-      this.#inbox.text += chunk.data;
-    return this.#inbox.text.length;
+      this.#incomingSnapshot.text += chunk.data;
+    return this.#incomingSnapshot.text.length;
   }
 
   /** Starts writing the received snapshot if it is complete. Discards it if it is invalid. */
   writeReceived(): void {
-    if (this.busy || this.#inbox === undefined || this.#inbox.text.length < this.#inbox.size) return;
-    const { text, index } = this.#inbox;
+    if (
+      this.busy ||
+      this.#incomingSnapshot === undefined ||
+      this.#incomingSnapshot.text.length < this.#incomingSnapshot.size
+    )
+      return;
+    const { text, index } = this.#incomingSnapshot;
     const content = decodeSnapshot(text, this.#isValidState);
     if (content?.position.index === index) {
       this.write({ snapshot: { position: content.position, text }, install: content.state });
-    } else this.#inbox = undefined;
+    } else this.#incomingSnapshot = undefined;
   }
 
   /** Discards the received chunks. */
   clearInbox(): void {
-    this.#inbox = undefined;
+    this.#incomingSnapshot = undefined;
   }
 }
 

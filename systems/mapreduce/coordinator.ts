@@ -143,7 +143,7 @@ export class Coordinator implements Node {
   #dispatch(from: NodeId, message: Message): boolean {
     switch (message.type) {
       case 'beat':
-        this.#onBeat(from, message);
+        this.#onHeartbeat(from, message);
         return true;
       case 'mapped':
         this.#onMapped(from, message);
@@ -164,7 +164,7 @@ export class Coordinator implements Node {
     }
   }
 
-  #onBeat(worker: NodeId, { life, running, keeps }: HeartbeatMessage): void {
+  #onHeartbeat(worker: NodeId, { life, running, keeps }: HeartbeatMessage): void {
     const scheduler = this.#scheduler;
     const registry = this.#registry;
     if (scheduler.recordHeartbeat(worker, life)) this.#env.reached('worker-restarted');

@@ -32,7 +32,7 @@ export class Ledger {
   readonly #options: LedgerOptions;
   /** The number of the current log file, and its record count. */
   #log = 0;
-  #inLog = 0;
+  #logRecordCount = 0;
   #pendingSync: { readonly token: DiskToken; readonly upTo: number } | undefined;
   #pendingCheckpoint: DiskToken | undefined;
   readonly #waiting: { readonly upTo: number; readonly then: () => void }[] = [];
@@ -47,14 +47,14 @@ export class Ledger {
     const bytes = disk.read(CHECKPOINT_FILE);
     if (bytes !== undefined) this.#readCheckpoint(bytes);
     // Old logs can reappear after a crash, because their removal is not synced.
-    this.#removeOld();
+    this.#removeOldLogs();
     const torn = this.#readLog(this.#log);
     // A later log exists if the process crashed before that log's checkpoint became durable.
     if (disk.read(logFile(this.#log + 1)) === undefined) return torn;
     if (torn)
       throw new CorruptFile(logFile(this.#log), 0, 'a partial record in a log that was already synced');
     this.#log++;
-    this.#inLog = 0;
+    this.#logRecordCount = 0;
     return this.#readLog(this.#log);
   }
 
@@ -64,7 +64,7 @@ export class Ledger {
     if (trouble !== undefined) throw new Error(`the coordinator created an invalid record: ${trouble}`);
     this.#options.disk.append(logFile(this.#log), encodeJson(record));
     this.written++;
-    this.#inLog++;
+    this.#logRecordCount++;
     this.#sync();
   }
 
@@ -78,7 +78,7 @@ export class Ledger {
   completed(token: DiskToken): boolean {
     if (token === this.#pendingCheckpoint) {
       this.#pendingCheckpoint = undefined;
-      this.#removeOld();
+      this.#removeOldLogs();
       this.#options.onCheckpoint();
       return true;
     }
@@ -98,14 +98,14 @@ export class Ledger {
 
   #checkpointIfDue(): void {
     const { checkpointEvery, disk, state } = this.#options;
-    if (this.#inLog < checkpointEvery || this.#pendingCheckpoint !== undefined) return;
+    if (this.#logRecordCount < checkpointEvery || this.#pendingCheckpoint !== undefined) return;
     this.#log++;
-    this.#inLog = 0;
+    this.#logRecordCount = 0;
     const content = encodeJson({ log: this.#log, records: state() });
     this.#pendingCheckpoint = disk.replace(CHECKPOINT_FILE, content);
   }
 
-  #removeOld(): void {
+  #removeOldLogs(): void {
     const { disk } = this.#options;
     for (const file of disk.list()) {
       const match = /^log-(\d+)$/.exec(file);
@@ -134,7 +134,7 @@ export class Ledger {
     if (ending === 'corrupt') throw new CorruptFile(file, end, 'damaged record');
     for (const { offset, payload } of records) {
       this.#replayRecord(parseJson(decodeText(payload)), file, offset);
-      this.#inLog++;
+      this.#logRecordCount++;
     }
     // A torn record was never durable, so it was never acknowledged and can be dropped.
     if (ending === 'torn') disk.truncate(file, end);

@@ -31,7 +31,7 @@ export class ReduceTask implements RunningTask {
   /** The number of retries since the last piece arrived. */
   #unansweredRetries = 0;
   /** The output size in bytes that the store last reported. */
-  #written = -1;
+  #writtenBytes = -1;
   #stage: ReduceStage = { at: 'fetching' };
   readonly #fetchRequest: RepeatingMessage;
 
@@ -80,7 +80,7 @@ export class ReduceTask implements RunningTask {
         if (this.#stage.at !== 'fetching' || source?.worker !== from || source.map !== message.map)
           return false;
         if (source.attempt !== message.attempt) return false;
-        return message.type === 'piece' ? this.#onPiece(message) : this.#onGone();
+        return message.type === 'piece' ? this.#onPiece(message) : this.#onFileGone();
       case 'wrote':
         if (from === this.#context.coordinator) this.#write(message.size);
         return false;
@@ -126,7 +126,7 @@ export class ReduceTask implements RunningTask {
     return false;
   }
 
-  #onGone(): boolean {
+  #onFileGone(): boolean {
     return this.#handleMissingFile() && this.#fetchInputs();
   }
 
@@ -168,8 +168,8 @@ export class ReduceTask implements RunningTask {
     const stage = this.#stage;
     const place = this.#context;
     // Ignore duplicate acknowledgements, or each one would start its own chain of writes.
-    if (stage.at !== 'writing' || size === this.#written) return;
-    this.#written = size;
+    if (stage.at !== 'writing' || size === this.#writtenBytes) return;
+    this.#writtenBytes = size;
     const { bytes, run } = stage;
     if (size < bytes.length) {
       const { text } = pieceAt(bytes, size, place.settings.chunk);

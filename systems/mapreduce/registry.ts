@@ -47,7 +47,7 @@ export class Registry {
       this.#issuedCount = 0;
       return undefined;
     }
-    if (record.type === 'accepted') return this.#accept(record.id, record.job, record);
+    if (record.type === 'accepted') return this.#acceptJob(record.id, record.job, record);
     const job = this.#byNumber.get(record.job);
     if (job === undefined) return `no job ${record.job}`;
     switch (record.type) {
@@ -75,7 +75,7 @@ export class Registry {
     ];
   }
 
-  #accept(
+  #acceptJob(
     id: string,
     number: number,
     { spec: json }: Extract<LogRecord, { type: 'accepted' }>,

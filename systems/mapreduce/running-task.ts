@@ -37,7 +37,7 @@ export class RepeatingMessage {
   readonly #env: MarkingEnv;
   #recipient: NodeId = '';
   #message: ToCoordinator | FetchMessage | undefined;
-  #isFresh = false;
+  #wasJustSent = false;
 
   constructor(env: MarkingEnv) {
     this.#env = env;
@@ -46,13 +46,13 @@ export class RepeatingMessage {
   send(to: NodeId, message: ToCoordinator | FetchMessage): void {
     this.#recipient = to;
     this.#message = message;
-    this.#isFresh = true;
+    this.#wasJustSent = true;
     this.#env.send(to, message);
   }
 
   resendIfDue(): void {
-    if (!this.#isFresh && this.#message !== undefined) this.#env.send(this.#recipient, this.#message);
-    this.#isFresh = false;
+    if (!this.#wasJustSent && this.#message !== undefined) this.#env.send(this.#recipient, this.#message);
+    this.#wasJustSent = false;
   }
 }
 

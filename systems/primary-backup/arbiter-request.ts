@@ -10,7 +10,7 @@ export class ArbiterRequest {
   readonly #env: Env;
   readonly #arbiter: NodeId;
   readonly #interval: number;
-  #open: { readonly plea: ArbiterCommand; readonly ask: number } | undefined;
+  #pendingRequest: { readonly plea: ArbiterCommand; readonly ask: number } | undefined;
   #timer: TimerId | undefined;
 
   constructor(env: Env, arbiter: NodeId, interval: number) {
@@ -21,24 +21,24 @@ export class ArbiterRequest {
 
   /** The outstanding request, if any. */
   get outstanding(): ArbiterCommand | undefined {
-    return this.#open?.plea;
+    return this.#pendingRequest?.plea;
   }
 
   request(plea: ArbiterCommand): void {
     // A random ID from a wide range avoids collisions with requests from before a restart.
-    this.#open = { plea, ask: Math.floor(this.#env.random('question') * 2 ** 48) };
+    this.#pendingRequest = { plea, ask: Math.floor(this.#env.random('question') * 2 ** 48) };
     this.#send();
   }
 
   close(): void {
-    this.#open = undefined;
+    this.#pendingRequest = undefined;
     if (this.#timer !== undefined) this.#env.cancelTimer(this.#timer);
     this.#timer = undefined;
   }
 
   /** Closes and returns the request that the verdict answers. Returns undefined for a stale verdict. */
   answered({ ask }: Verdict): ArbiterCommand | undefined {
-    const plea = this.#open?.ask === ask ? this.#open.plea : undefined;
+    const plea = this.#pendingRequest?.ask === ask ? this.#pendingRequest.plea : undefined;
     if (plea !== undefined) this.close();
     return plea;
   }
@@ -52,8 +52,8 @@ export class ArbiterRequest {
   }
 
   #send(): void {
-    if (this.#open === undefined) return;
-    this.#env.send(this.#arbiter, { ...this.#open.plea, ask: this.#open.ask });
+    if (this.#pendingRequest === undefined) return;
+    this.#env.send(this.#arbiter, { ...this.#pendingRequest.plea, ask: this.#pendingRequest.ask });
     if (this.#timer !== undefined) this.#env.cancelTimer(this.#timer);
     this.#timer = this.#env.setTimer(this.#interval);
   }

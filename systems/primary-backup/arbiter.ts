@@ -14,7 +14,7 @@ import { INITIAL_RECORD, tryGrant, isTurnRecord, type TurnRecord } from './test-
 export class Arbiter implements Node {
   readonly #env: MarkingEnv;
   readonly #bugs: Bugs;
-  readonly #durable: DurableValue<TurnRecord>;
+  readonly #durableRecord: DurableValue<TurnRecord>;
   #record: TurnRecord = INITIAL_RECORD;
   #isWriting = false;
   /** Unprocessed requests. Only each node's newest is kept, because a node has one request outstanding at a time. */
@@ -23,18 +23,18 @@ export class Arbiter implements Node {
   constructor(env: MarkingEnv, bugs: Bugs) {
     this.#env = env;
     this.#bugs = bugs;
-    this.#durable = new DurableValue<TurnRecord>(env.disk, 'record', isTurnRecord, INITIAL_RECORD);
+    this.#durableRecord = new DurableValue<TurnRecord>(env.disk, 'record', isTurnRecord, INITIAL_RECORD);
   }
 
   onStart(): void {
     try {
-      if (this.#durable.recover()) this.#env.reached('arbiter-recovered');
+      if (this.#durableRecord.recover()) this.#env.reached('arbiter-recovered');
     } catch (error) {
       if (!(error instanceof CorruptFile)) throw error;
       this.#env.halt(error.message);
       return;
     }
-    this.#record = this.#durable.value;
+    this.#record = this.#durableRecord.value;
     this.#env.log('started', this.#record);
   }
 
@@ -58,7 +58,7 @@ export class Arbiter implements Node {
 
   onDisk({ token, error }: DiskCompletion): void {
     if (error !== undefined) this.#env.halt(`the disk failed: ${error}`);
-    else this.#durable.completed(token);
+    else this.#durableRecord.completed(token);
   }
 
   status(): NodeStatus {
@@ -95,8 +95,8 @@ export class Arbiter implements Node {
       return;
     }
     this.#isWriting = true;
-    this.#durable.set(record);
-    this.#durable.whenSaved(set);
+    this.#durableRecord.set(record);
+    this.#durableRecord.whenSaved(set);
   }
 
   #answer(to: NodeId, { ask }: ArbiterMessage, isGranted: boolean): void {

@@ -35,10 +35,10 @@ export class BackupFeed implements GuardingBackup {
   /** The log position of the transferred state. */
   #position: number;
   /** Log positions: the end of the log when streaming began, the next to send, and the last received. */
-  #target = 0;
+  #catchUpPosition = 0;
   #nextPosition = 0;
   #receivedPosition = 0;
-  #durable = 0;
+  #durablePosition = 0;
   /** Whether the follower has received new data since the last heartbeat. */
   #progress = false;
   #quietTicks = 0;
@@ -65,7 +65,7 @@ export class BackupFeed implements GuardingBackup {
 
   /** The last log position that is durable on the follower. */
   get acknowledged(): number {
-    return this.#durable;
+    return this.#durablePosition;
   }
 
   /** Whether the follower has the state and is receiving the log. */
@@ -75,12 +75,12 @@ export class BackupFeed implements GuardingBackup {
 
   /** Whether the follower has synced all entries that existed when streaming began. */
   get caughtUp(): boolean {
-    return this.streaming && this.#durable >= this.#target;
+    return this.streaming && this.#durablePosition >= this.#catchUpPosition;
   }
 
   /** The first log position that the follower may still need. */
   get firstNeededPosition(): number {
-    return (this.streaming ? this.#durable : this.#position) + 1;
+    return (this.streaming ? this.#durablePosition : this.#position) + 1;
   }
 
   /** Flow control: whether the follower is so far behind that the primary must wait. */
@@ -132,9 +132,9 @@ export class BackupFeed implements GuardingBackup {
     this.#quietTicks = 0;
     if (!this.streaming) return;
     if (received > this.#receivedPosition) this.#progress = true;
-    this.#durable = Math.max(this.#durable, durable);
+    this.#durablePosition = Math.max(this.#durablePosition, durable);
     // `received` can decrease if the follower restarted and lost unsynced entries, or if this ack was delayed.
-    this.#receivedPosition = Math.max(received, this.#durable);
+    this.#receivedPosition = Math.max(received, this.#durablePosition);
     this.push();
   }
 
@@ -153,7 +153,7 @@ export class BackupFeed implements GuardingBackup {
   /** Starts streaming the log from the position of the installed state. */
   #startStreaming(): void {
     this.#state = undefined;
-    this.#target = this.#store.log.lastIndex;
+    this.#catchUpPosition = this.#store.log.lastIndex;
     this.#nextPosition = this.#position + 1;
     this.#receivedPosition = this.#position;
     this.push();

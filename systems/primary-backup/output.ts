@@ -32,9 +32,9 @@ export class Output {
   readonly #env: MarkingEnv;
   readonly #store: Store;
   readonly #bugs: Bugs;
-  /** Held outputs in log order. Those before `#first` have been released. */
+  /** Held outputs in log order. Those before `#firstHeldIndex` have been released. */
   #heldOutputs: HeldOutput[] = [];
-  #first = 0;
+  #firstHeldIndex = 0;
   #lastReleased = 0;
 
   constructor(env: MarkingEnv, store: Store, bugs: Bugs) {
@@ -56,7 +56,7 @@ export class Output {
   }
 
   get waiting(): number {
-    return this.#heldOutputs.length - this.#first;
+    return this.#heldOutputs.length - this.#firstHeldIndex;
   }
 
   add(position: number, request: RequestId, outcome: Outcome): void {
@@ -67,26 +67,29 @@ export class Output {
   release(): void {
     const { releasablePosition: cleared } = this;
     this.#lastReleased = Math.max(this.#lastReleased, cleared);
-    while (this.#first < this.#heldOutputs.length && this.#heldOutputs[this.#first]!.position <= cleared) {
-      const { request, outcome } = this.#heldOutputs[this.#first++]!;
+    while (
+      this.#firstHeldIndex < this.#heldOutputs.length &&
+      this.#heldOutputs[this.#firstHeldIndex]!.position <= cleared
+    ) {
+      const { request, outcome } = this.#heldOutputs[this.#firstHeldIndex++]!;
       this.#env.reply(request, outcome);
     }
-    if (this.waiting > 0 && this.#heldOutputs[this.#first]!.position <= this.#store.log.durable) {
+    if (this.waiting > 0 && this.#heldOutputs[this.#firstHeldIndex]!.position <= this.#store.log.durable) {
       this.#env.reached('output-held');
     }
-    if (this.#first === this.#heldOutputs.length || this.#first > 1024) {
-      this.#heldOutputs = this.#heldOutputs.slice(this.#first);
-      this.#first = 0;
+    if (this.#firstHeldIndex === this.#heldOutputs.length || this.#firstHeldIndex > 1024) {
+      this.#heldOutputs = this.#heldOutputs.slice(this.#firstHeldIndex);
+      this.#firstHeldIndex = 0;
     }
   }
 
   /** Replies `unknown` to all held requests: another node may be primary by now, with or without their entries. */
   abandon(): void {
     if (this.waiting > 0) this.#env.reached('fate-unknown');
-    for (const { request } of this.#heldOutputs.slice(this.#first)) {
+    for (const { request } of this.#heldOutputs.slice(this.#firstHeldIndex)) {
       this.#env.reply(request, { unknown: 'lost-leadership' });
     }
     this.#heldOutputs = [];
-    this.#first = 0;
+    this.#firstHeldIndex = 0;
   }
 }

@@ -33,7 +33,7 @@ export interface ReplicaDependencies {
 
 export class Primary {
   readonly output: Output;
-  readonly #parts: ReplicaDependencies;
+  readonly #dependencies: ReplicaDependencies;
   /** Called when the backup stops responding and may be about to take over. */
   readonly #lostBackup: () => void;
   #epoch = 0;
@@ -44,7 +44,7 @@ export class Primary {
   #queue: { readonly request: RequestId; readonly input: Input }[] = [];
 
   constructor(parts: ReplicaDependencies, lostBackup: () => void) {
-    this.#parts = parts;
+    this.#dependencies = parts;
     this.#lostBackup = lostBackup;
     this.output = new Output(parts.env, parts.store, parts.bugs);
   }
@@ -60,7 +60,7 @@ export class Primary {
 
   /** Stops serving until the arbiter decides. Logged requests stay pending, and queued requests are refused. */
   suspend(): void {
-    const { env } = this.#parts;
+    const { env } = this.#dependencies;
     if (this.#timer !== undefined) env.cancelTimer(this.#timer);
     this.#timer = undefined;
     for (const { request } of this.#queue) env.reply(request, { refused: 'not-leader', leader: null });
@@ -74,7 +74,7 @@ export class Primary {
   }
 
   onRequest(request: RequestId, input: Input): void {
-    const { env, settings } = this.#parts;
+    const { env, settings } = this.#dependencies;
     if (this.output.waiting + this.#queue.length >= settings.maxPending) {
       env.reached('overloaded');
       env.reply(request, { refused: 'overloaded' });
@@ -89,8 +89,8 @@ export class Primary {
 
   onWilling(from: NodeId, epoch: number): void {
     if (epoch !== this.#epoch || this.#feed !== undefined) return;
-    this.#parts.env.log('sending state', { to: from, at: this.#parts.store.log.lastIndex });
-    this.#feed = new BackupFeed(from, epoch, ++this.#transfers, this.#parts.env, this.#parts);
+    this.#dependencies.env.log('sending state', { to: from, at: this.#dependencies.store.log.lastIndex });
+    this.#feed = new BackupFeed(from, epoch, ++this.#transfers, this.#dependencies.env, this.#dependencies);
   }
 
   onAck(from: NodeId, ack: Ack): void {
@@ -110,8 +110,8 @@ export class Primary {
     if (this.#feed?.stage !== 'asked') return;
     if (granted) {
       this.#feed.stage = 'armed';
-      this.#parts.env.log('backup registered', record);
-      this.#parts.env.reached('armed-backup');
+      this.#dependencies.env.log('backup registered', record);
+      this.#dependencies.env.reached('armed-backup');
     } else this.#dropFollower();
   }
 
@@ -133,7 +133,7 @@ export class Primary {
   }
 
   #logRequest(request: RequestId, input: Input): void {
-    const { env, store, bugs } = this.#parts;
+    const { env, store, bugs } = this.#dependencies;
     const chance = bugs.has('nondeterminism-not-logged') ? null : drawNondeterministicValue(input, env);
     const outcome = store.appendAndExecute([this.#epoch, input, chance]);
     this.output.add(store.log.lastIndex, request, outcome);
@@ -147,7 +147,7 @@ export class Primary {
     output.release();
     if (feed?.stage === 'syncing' && this.#isInSync(feed)) {
       feed.stage = 'asked';
-      this.#parts.question.request({ type: 'arm', epoch: this.#epoch, backup: feed.to });
+      this.#dependencies.question.request({ type: 'arm', epoch: this.#epoch, backup: feed.to });
     }
     while (this.#queue.length > 0 && this.#feed?.isLagging !== true) {
       const { request, input } = this.#queue.shift()!;
@@ -157,12 +157,12 @@ export class Primary {
   }
 
   #isInSync(feed: BackupFeed): boolean {
-    if (this.#parts.bugs.has('rearm-too-early')) return feed.streaming;
+    if (this.#dependencies.bugs.has('rearm-too-early')) return feed.streaming;
     return this.output.guard === feed && feed.acknowledged >= this.output.released;
   }
 
   #tick(): void {
-    const { env, settings, replicas } = this.#parts;
+    const { env, settings, replicas } = this.#dependencies;
     this.#timer = env.setTimer(settings.heartbeat);
     const feed = this.#feed;
     if (feed !== undefined && feed.silenceMs > settings.failureTimeout) {
@@ -179,7 +179,7 @@ export class Primary {
 
   /** Drops the follower. Safe only if the arbiter has not been asked to arm the flag for it, or has refused. */
   #dropFollower(): void {
-    this.#parts.env.reached('follower-dropped');
+    this.#dependencies.env.reached('follower-dropped');
     this.#feed = undefined;
     this.output.guard = undefined;
     this.#advance();

@@ -35,7 +35,7 @@ const FORMER_PRIMARY_TIMEOUT_FACTOR = 2;
 export class Replica implements Node {
   /** The replica's state. Public so that tests can check the protocol's invariants. */
   readonly store: Store;
-  readonly #parts: ReplicaDependencies;
+  readonly #dependencies: ReplicaDependencies;
   readonly #env: MarkingEnv;
   readonly #arbiter: NodeId;
   readonly #silence: SilenceDetector;
@@ -44,7 +44,7 @@ export class Replica implements Node {
   #role: 'primary' | 'backup' | 'spare' | 'waiting' = 'spare';
   #leader: NodeId | null = null;
   /** The latest epoch seen. */
-  #latest = 0;
+  #latestEpoch = 0;
   /** Whether this node is a primary in the `waiting` role, with its outputs still held. */
   #isSuspended = false;
   readonly #servedEpochs: number[] = [];
@@ -55,16 +55,16 @@ export class Replica implements Node {
     const replicas = env.peers.filter((id) => id !== this.#arbiter);
     this.store = new Store(env, settings, bugs);
     const question = new ArbiterRequest(env, this.#arbiter, settings.failureTimeout / 2);
-    this.#parts = { env, settings, bugs, store: this.store, question, replicas };
+    this.#dependencies = { env, settings, bugs, store: this.store, question, replicas };
     this.#silence = new SilenceDetector(env, () => this.#askToGoLive(this.store.epoch));
-    this.#primary = new Primary(this.#parts, () => this.#suspend());
+    this.#primary = new Primary(this.#dependencies, () => this.#suspend());
     this.#follower = new Follower(env, this.store, bugs);
   }
 
   onStart(): void {
     const { store } = this;
     const env = this.#env;
-    const parts = this.#parts;
+    const parts = this.#dependencies;
     try {
       store.recover();
     } catch (error) {
@@ -72,7 +72,7 @@ export class Replica implements Node {
       env.halt(error.message);
       return;
     }
-    this.#latest = store.epoch;
+    this.#latestEpoch = store.epoch;
     env.log('started', { epoch: store.epoch, led: store.wasPrimary, logEnd: store.log.lastIndex });
     if (store.wasPrimary && parts.bugs.has('old-primary-resumes')) {
       this.#startServing(store.epoch);
@@ -92,7 +92,7 @@ export class Replica implements Node {
 
   onTimer(timer: TimerId): void {
     if (this.#primary.onTimer(timer) || this.#silence.onTimer(timer)) return;
-    this.#parts.question.onTimer(timer);
+    this.#dependencies.question.onTimer(timer);
   }
 
   onRequest(request: RequestId, body: Json): void {
@@ -112,7 +112,7 @@ export class Replica implements Node {
     const done = this.store.completed(token);
     if (done === 'installed') {
       this.#env.log('installed the state', { epoch: this.store.epoch, at: this.store.applied });
-      this.#latest = Math.max(this.#latest, this.store.epoch);
+      this.#latestEpoch = Math.max(this.#latestEpoch, this.store.epoch);
       this.#follower.installed();
     } else if (done === 'log') {
       this.store.log.sync();
@@ -131,7 +131,7 @@ export class Replica implements Node {
     const leader = this.#leader;
     return {
       role,
-      term: role === 'primary' ? store.epoch : this.#latest,
+      term: role === 'primary' ? store.epoch : this.#latestEpoch,
       leader,
       logEnd: store.log.lastIndex,
       commit: role === 'primary' ? this.#primary.output.releasablePosition : store.log.durable,
@@ -177,12 +177,12 @@ export class Replica implements Node {
 
   /** Handles a message from the primary of `epoch`. Returns whether this replica accepts that primary. */
   #acceptPrimary(from: NodeId, epoch: number): boolean {
-    if (epoch < this.#latest) return false;
-    const isLater = epoch > this.#latest;
-    const keepsServing = this.#parts.bugs.has('loser-keeps-serving') && this.#role === 'primary';
+    if (epoch < this.#latestEpoch) return false;
+    const isLater = epoch > this.#latestEpoch;
+    const keepsServing = this.#dependencies.bugs.has('loser-keeps-serving') && this.#role === 'primary';
     if ((this.#role === 'primary' || this.#role === 'waiting') && (!isLater || keepsServing)) return false;
     if (this.#role === 'primary') this.#env.reached('superseded');
-    this.#latest = epoch;
+    this.#latestEpoch = epoch;
     if (this.#role !== 'spare' && isLater) this.#becomeSpare();
     if (this.#leader !== from) this.#env.log('found a primary', { primary: from, epoch });
     this.#leader = from;
@@ -199,7 +199,7 @@ export class Replica implements Node {
 
   #askToGoLive(epoch: number): void {
     const env = this.#env;
-    const parts = this.#parts;
+    const parts = this.#dependencies;
     this.#silence.stop();
     this.#follower.leave();
     const wasBackup = this.#role === 'backup';
@@ -215,7 +215,7 @@ export class Replica implements Node {
   }
 
   #onVerdict(verdict: Verdict): void {
-    const plea = this.#parts.question.answered(verdict);
+    const plea = this.#dependencies.question.answered(verdict);
     if (plea === undefined) return;
     const { granted, record } = verdict;
     if (plea.type === 'arm') {
@@ -230,12 +230,12 @@ export class Replica implements Node {
   /** Handles a lost test-and-set. A primary that loses steps down, because its copy is now obsolete. */
   #onLostTestAndSet(winner: NodeId | null, epoch: number): void {
     this.#env.log('lost the test-and-set', { epoch, primary: winner });
-    if (this.#isSuspended && this.#parts.bugs.has('loser-keeps-serving')) {
+    if (this.#isSuspended && this.#dependencies.bugs.has('loser-keeps-serving')) {
       this.#startServing(this.store.epoch);
       return;
     }
     if (this.#isSuspended) this.#env.reached('both-asked');
-    this.#latest = Math.max(this.#latest, epoch);
+    this.#latestEpoch = Math.max(this.#latestEpoch, epoch);
     this.#becomeSpare();
     this.#leader = winner === this.#env.id ? null : winner;
   }
@@ -244,16 +244,17 @@ export class Replica implements Node {
   #becomeSpare(): void {
     if (this.#role === 'primary' || this.#isSuspended) this.#primary.end();
     this.#isSuspended = false;
-    this.#parts.question.close();
+    this.#dependencies.question.close();
     this.#follower.leave();
     this.#role = 'spare';
     this.#leader = null;
-    this.#silence.listen(this.#parts.settings.failureTimeout);
+    this.#silence.listen(this.#dependencies.settings.failureTimeout);
   }
 
   #goLive(epoch: number, wasBackup: boolean): void {
     this.#env.reached(wasBackup ? 'took-over' : 'resumed-alone');
-    if (wasBackup && this.#parts.bugs.has('no-dedup-after-failover')) this.store.machine.forgetOutcomes();
+    if (wasBackup && this.#dependencies.bugs.has('no-dedup-after-failover'))
+      this.store.machine.forgetOutcomes();
     this.store.recordAsPrimary(epoch, () => {
       if (this.#role === 'waiting' && this.store.epoch === epoch) this.#startServing(epoch);
     });
@@ -266,7 +267,7 @@ export class Replica implements Node {
     this.#isSuspended = false;
     this.#role = 'primary';
     this.#leader = this.#env.id;
-    this.#latest = Math.max(this.#latest, epoch);
+    this.#latestEpoch = Math.max(this.#latestEpoch, epoch);
     this.#servedEpochs.push(epoch);
     if (this.#servedEpochs.length > MAX_REPORTED_EPOCHS) this.#servedEpochs.shift();
     this.#primary.serve(epoch);

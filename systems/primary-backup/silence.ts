@@ -11,7 +11,7 @@ export class SilenceDetector {
   readonly #env: Env;
   readonly #onSilence: () => void;
   #timer: TimerId | undefined;
-  #slice = 0;
+  #sliceMs = 0;
   #slicesLeft = 0;
 
   constructor(env: Env, broken: () => void) {
@@ -22,9 +22,9 @@ export class SilenceDetector {
   /** Starts or restarts the detector with a timeout of `timeout` ms. */
   listen(timeout: number): void {
     this.stop();
-    this.#slice = timeout / TIMEOUT_SLICES;
+    this.#sliceMs = timeout / TIMEOUT_SLICES;
     this.#slicesLeft = TIMEOUT_SLICES;
-    this.#timer = this.#env.setTimer(this.#slice);
+    this.#timer = this.#env.setTimer(this.#sliceMs);
   }
 
   stop(): void {
@@ -40,7 +40,7 @@ export class SilenceDetector {
   onTimer(timer: TimerId): boolean {
     if (timer !== this.#timer) return false;
     this.#timer = undefined;
-    if (--this.#slicesLeft > 0) this.#timer = this.#env.setTimer(this.#slice);
+    if (--this.#slicesLeft > 0) this.#timer = this.#env.setTimer(this.#sliceMs);
     else this.#onSilence();
     return true;
   }

@@ -9,13 +9,13 @@ import { isCount, isObject } from '../../history/json.ts';
 type TermAndVote = { readonly term: number; readonly vote: NodeId | null };
 
 export class HardState {
-  readonly #persistent: boolean;
-  readonly #durable: DurableValue<TermAndVote>;
+  readonly #isPersistent: boolean;
+  readonly #durableValue: DurableValue<TermAndVote>;
   #current: TermAndVote = { term: 0, vote: null };
 
   constructor(disk: Disk, persistent: boolean) {
-    this.#durable = new DurableValue<TermAndVote>(disk, 'vote', isTermAndVote, this.#current);
-    this.#persistent = persistent;
+    this.#durableValue = new DurableValue<TermAndVote>(disk, 'vote', isTermAndVote, this.#current);
+    this.#isPersistent = persistent;
   }
 
   get term(): number {
@@ -29,28 +29,28 @@ export class HardState {
   /** Loads term and vote from disk. `lastLogTerm` is a lower bound for the term. Throws `CorruptFile`. */
   recover(lastLogTerm: number): void {
     this.#current = { term: lastLogTerm, vote: null };
-    if (!this.#persistent || !this.#durable.recover()) return;
-    if (this.#durable.value.term >= lastLogTerm) this.#current = this.#durable.value;
+    if (!this.#isPersistent || !this.#durableValue.recover()) return;
+    if (this.#durableValue.value.term >= lastLogTerm) this.#current = this.#durableValue.value;
   }
 
   set(term: number, vote: NodeId | null): void {
     if (term === this.term && vote === this.vote) return;
     this.#current = { term, vote };
-    if (this.#persistent) this.#durable.set(this.#current);
+    if (this.#isPersistent) this.#durableValue.set(this.#current);
   }
 
   get isSaved(): boolean {
-    return this.#durable.isSaved;
+    return this.#durableValue.isSaved;
   }
 
   /** Calls `then` once all changes so far are durable: immediately, or from a later call to `completed`. */
   whenSaved(then: () => void): void {
-    this.#durable.whenSaved(then);
+    this.#durableValue.whenSaved(then);
   }
 
   /** Handles a disk completion. Returns whether the token belongs to this file. */
   completed(token: DiskToken): boolean {
-    return this.#durable.completed(token);
+    return this.#durableValue.completed(token);
   }
 }
 

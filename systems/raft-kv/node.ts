@@ -35,7 +35,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   #heartbeat: TimerId | undefined;
   #quorumCheck: TimerId | undefined;
   /** Whether a requested membership change is still uncommitted. */
-  #isChanging = false;
+  #isChangingMembership = false;
   /** The most recent terms in which this node was leader, since it started. */
   readonly #termsLed: number[] = [];
 
@@ -117,13 +117,14 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
       return refuse(`the cluster cannot have fewer than ${least} members`);
     // Two concurrent changes could have disjoint majorities. The same applies to a change in this term and one from an
     // earlier leader, until an entry of this term is committed.
-    const isSettled = !this.#isChanging && membership.changedAt <= commit && log.termAt(commit) === term;
+    const isSettled =
+      !this.#isChangingMembership && membership.changedAt <= commit && log.termAt(commit) === term;
     if (!isSettled && !bugs.has('changes-overlap')) return answer({ refused: 'later' });
     const next = isMember ? [...members, node] : members.filter((member) => member !== node);
     this.env.log('changes members', { to: next });
-    this.#isChanging = true;
+    this.#isChangingMembership = true;
     this.proposals.add([MEMBERS_COMMAND, ...next], (response) => {
-      this.#isChanging = false;
+      this.#isChangingMembership = false;
       answer(response);
     });
   }

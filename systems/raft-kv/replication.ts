@@ -48,7 +48,7 @@ export class Replication {
   /** The values of `#progress` as an array, because every reply iterates over them. */
   #allProgress: readonly Progress[] = [];
   #round = 0;
-  #figure8 = false;
+  #hasReachedFigure8 = false;
   /** This node's own contribution to a majority: 1, or 0 once its removal is in the log. */
   #ownVote = 1;
 
@@ -61,7 +61,7 @@ export class Replication {
   start(): void {
     this.#round = 0;
     this.lease.reset();
-    this.#figure8 = false;
+    this.#hasReachedFigure8 = false;
     for (const peer of this.#member.env.peers) {
       this.#progress.set(peer, {
         peer,
@@ -98,7 +98,7 @@ export class Replication {
     if (this.#member.settings.leaseReads) this.#beginRound();
     for (const progress of this.#allProgress) {
       const stalled = progress.mode === 'snapshot' && !progress.busy;
-      this.#sendBeat(progress, stalled ? this.#member.settings.snapshotChunk : 0);
+      this.#sendHeartbeat(progress, stalled ? this.#member.settings.snapshotChunk : 0);
       if (progress.mode === 'snapshot') progress.busy = false;
     }
   }
@@ -106,7 +106,7 @@ export class Replication {
   /** Starts a round of leadership confirmation and returns its number. */
   startRound(): number {
     this.#beginRound();
-    for (const progress of this.#allProgress) this.#sendBeat(progress, 0);
+    for (const progress of this.#allProgress) this.#sendHeartbeat(progress, 0);
     return this.#round;
   }
 
@@ -117,7 +117,7 @@ export class Replication {
     return count >= this.#member.quorum;
   }
 
-  #newestConfirmed(): number {
+  #newestConfirmedRound(): number {
     let newest = 0;
     for (const { round } of this.#allProgress) if (round > newest && this.confirmed(round)) newest = round;
     return newest;
@@ -189,8 +189,8 @@ export class Replication {
     // Paper §5.4.2 and Figure 8: replication on a majority commits an entry of the current term, and all entries before
     // it. It does not commit an entry of an earlier term, which a later leader can still overwrite.
     if (member.log.termAt(onMajority) !== member.term) {
-      if (!this.#figure8) member.env.reached('figure-8');
-      this.#figure8 = true;
+      if (!this.#hasReachedFigure8) member.env.reached('figure-8');
+      this.#hasReachedFigure8 = true;
       if (!member.bugs.has('commit-by-count')) return;
     } else if (member.log.termAt(member.commit) !== member.term) {
       member.env.reached('no-op-committed');
@@ -226,7 +226,7 @@ export class Replication {
     // Ignore rounds that have not started: a correct follower cannot have seen them.
     if (round > progress.round && round <= this.#round) {
       progress.round = round;
-      if (this.#member.settings.leaseReads) this.lease.answered(this.#newestConfirmed());
+      if (this.#member.settings.leaseReads) this.lease.answered(this.#newestConfirmedRound());
     }
     return progress;
   }
@@ -251,7 +251,7 @@ export class Replication {
     }
   }
 
-  #sendBeat(progress: Progress, characters: number): void {
+  #sendHeartbeat(progress: Progress, characters: number): void {
     if (this.#needsSnapshot(progress)) this.#startSnapshot(progress);
     else if (progress.mode === 'snapshot') this.#sendChunk(progress, characters);
     else this.#sendAppend(progress.peer, progress.next, 0);

@@ -86,8 +86,8 @@ export abstract class Fuzz {
   readonly #history: (ObservedOperation & { completion: Completion | undefined; completed: number })[] = [];
   readonly #log: string[] = [];
   /** A counter that orders all invocations and completions. */
-  #moment = 0;
-  #values = 0;
+  #logicalTime = 0;
+  #valueCount = 0;
 
   constructor(
     rules: FuzzSettings,
@@ -157,7 +157,7 @@ export abstract class Fuzz {
   ): void {
     const observed = {
       invocation,
-      invoked: this.#moment++,
+      invoked: this.#logicalTime++,
       completion: undefined as Completion | undefined,
       completed: Infinity,
     };
@@ -165,7 +165,7 @@ export abstract class Fuzz {
     client.invoke(invocation, timeout, (completion) => {
       if (observed.completion !== undefined) throw new Error('a client called done twice');
       observed.completion = completion;
-      observed.completed = this.#moment++;
+      observed.completed = this.#logicalTime++;
       this.logLine(`client ${JSON.stringify(invocation)} ${JSON.stringify(completion)}`);
       then(completion);
     });
@@ -174,7 +174,7 @@ export abstract class Fuzz {
   #drawInvocation(): Invocation {
     const f = this.draws.weighted(this.rules.mix);
     const key = this.draws.pick(KEYS);
-    const fresh = `${++this.#values},`;
+    const fresh = `${++this.#valueCount},`;
     switch (f) {
       case 'put':
       case 'append':
@@ -314,7 +314,7 @@ export abstract class Fuzz {
     for (const key of KEYS) {
       const client = this.cluster.client();
       this.#invoke(client, { f: 'get', key }, 2000, (read) => {
-        this.#invoke(client, { f: 'append', key, value: `${++this.#values},` }, 2000, (appended) => {
+        this.#invoke(client, { f: 'append', key, value: `${++this.#valueCount},` }, 2000, (appended) => {
           good &&= read.type === 'ok' && appended.type === 'ok';
           open--;
         });

@@ -29,16 +29,16 @@ interface RunningTransaction {
 }
 
 export class TxnNode extends RaftNode<TxnMachine> {
-  readonly #marks: MarkingEnv;
+  readonly #markingEnv: MarkingEnv;
   readonly #settings: Settings & TxnSettings;
   readonly #bugs: Bugs;
   /** Transactions waiting for their next step, by timer. */
-  readonly #running = new Map<TimerId, RunningTransaction>();
+  readonly #runningTransactions = new Map<TimerId, RunningTransaction>();
 
   constructor(env: MarkingEnv, settings: Settings & TxnSettings, bugs: Bugs) {
     const machine = new TxnMachine(settings.maxSessions, bugs, env);
     super(env, settings, raftBugsNamed([]), { machine, entries: txnEntries, isState });
-    this.#marks = env;
+    this.#markingEnv = env;
     this.#settings = settings;
     this.#bugs = bugs;
   }
@@ -56,12 +56,12 @@ export class TxnNode extends RaftNode<TxnMachine> {
   }
 
   override onTimer(timer: TimerId): void {
-    const running = this.#running.get(timer);
+    const running = this.#runningTransactions.get(timer);
     if (running === undefined) {
       super.onTimer(timer);
       return;
     }
-    this.#running.delete(timer);
+    this.#runningTransactions.delete(timer);
     this.#continueTransaction(running);
   }
 
@@ -96,7 +96,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
       const isMoved = this.#bugs.has('snapshot-renewed-at-failover') && readsOnly(running.request.steps);
       if (isMoved) transaction.moveTo(this.member.applied);
       else if (!this.#isForAnyNode(running.request)) {
-        this.#marks.reached('ended-by-failover');
+        this.#markingEnv.reached('ended-by-failover');
         this.env.reply(id, { refused: 'not-leader', leader: this.member.leader });
         return;
       }
@@ -109,9 +109,9 @@ export class TxnNode extends RaftNode<TxnMachine> {
     const { statementTime } = this.#settings;
     while (!transaction.isDone) {
       if (transaction.step((key) => this.#uncommittedWrite(key), before))
-        this.#marks.reached('own-write-read');
+        this.#markingEnv.reached('own-write-read');
       if (statementTime > 0 && !transaction.isDone) {
-        this.#running.set(this.env.setTimer(statementTime), running);
+        this.#runningTransactions.set(this.env.setTimer(statementTime), running);
         return;
       }
     }
@@ -126,12 +126,12 @@ export class TxnNode extends RaftNode<TxnMachine> {
     this.proposals.add(transaction.commit(isLast), (response) => {
       if (isAnswered) return;
       const isConflict = 'refused' in response && response.refused === 'conflict';
-      if (isConflict) this.#marks.reached('conflict');
+      if (isConflict) this.#markingEnv.reached('conflict');
       if (!isConflict || isLast) {
         this.env.reply(id, response);
         return;
       }
-      this.#marks.reached('tried-again');
+      this.#markingEnv.reached('tried-again');
       const before = this.#bugs.has('retry-keeps-reads') ? transaction.answer : undefined;
       this.#beginTransaction(id, request, triesLeft - 1, before);
     });
@@ -139,7 +139,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
 
   #uncommittedWrite(key: string): Json | undefined {
     if (!this.#bugs.has('dirty-reads')) return undefined;
-    for (const { transaction } of this.#running.values()) {
+    for (const { transaction } of this.#runningTransactions.values()) {
       const value = transaction.writtenTo(key);
       if (value !== undefined) return value;
     }

@@ -21,11 +21,11 @@ export class Store {
   /** Versions by key, oldest first. */
   readonly #versions = new Map<string, Version[]>();
   #restoredIndex = 0;
-  #newest = 0;
+  #newestPosition = 0;
 
   /** The oldest log position at which the state can be read. */
   get oldest(): number {
-    return Math.max(this.#restoredIndex, this.#newest - RETAINED_POSITIONS);
+    return Math.max(this.#restoredIndex, this.#newestPosition - RETAINED_POSITIONS);
   }
 
   newest(key: string): Version {
@@ -37,7 +37,7 @@ export class Store {
   }
 
   write(key: string, position: number, value: Json): void {
-    this.#newest = position;
+    this.#newestPosition = position;
     const versions = this.#versions.get(key) ?? [];
     // A transaction that writes a key twice leaves one version.
     if (versions.at(-1)?.position === position) versions.pop();
@@ -58,6 +58,6 @@ export class Store {
     this.#versions.clear();
     for (const [key, at, value] of rows) this.#versions.set(key, [{ position: at, value }]);
     this.#restoredIndex = position;
-    this.#newest = position;
+    this.#newestPosition = position;
   }
 }

@@ -38,7 +38,7 @@ class LogGenerator implements Generator {
   readonly #random: Random;
   readonly #writesPerKey: number;
   /** The keys that receive sends now. */
-  readonly #active: { readonly key: string; sends: number }[];
+  readonly #sendTargets: { readonly key: string; sends: number }[];
   /** The consumer state of each process. */
   readonly #consumers = new Map<number, ConsumerState>();
   readonly #processOf = new WeakMap<Invocation, number>();
@@ -51,7 +51,7 @@ class LogGenerator implements Generator {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
     this.#random = random;
     this.#writesPerKey = writesPerKey;
-    this.#active = Array.from({ length: keys }, () => ({ key: keyName(++this.#keys), sends: 0 }));
+    this.#sendTargets = Array.from({ length: keys }, () => ({ key: keyName(++this.#keys), sends: 0 }));
   }
 
   next(process: number): Invocation {
@@ -93,9 +93,9 @@ class LogGenerator implements Generator {
   }
 
   #send(): Invocation {
-    const at = this.#random.int(this.#active.length);
-    const log = this.#active[at]!;
-    if (++log.sends === this.#writesPerKey) this.#active[at] = { key: keyName(++this.#keys), sends: 0 };
+    const at = this.#random.int(this.#sendTargets.length);
+    const log = this.#sendTargets[at]!;
+    if (++log.sends === this.#writesPerKey) this.#sendTargets[at] = { key: keyName(++this.#keys), sends: 0 };
     const invocation = { f: 'send', key: log.key, value: ++this.#sentCount };
     this.listed(invocation);
     return invocation;
@@ -111,6 +111,6 @@ class LogGenerator implements Generator {
   }
 
   #activeKeys(): readonly string[] {
-    return this.#active.map(({ key }) => key);
+    return this.#sendTargets.map(({ key }) => key);
   }
 }

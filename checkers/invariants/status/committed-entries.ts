@@ -23,7 +23,7 @@ export class CommittedEntries implements GroupRule {
   readonly #hashes = new FirstReports<number, CitedObservation>();
   /** The first and the last entry of each term that are known to be committed, in the order of the terms. */
   readonly #terms: { first: CommittedEntry; last: CommittedEntry }[] = [];
-  #isIdentified = false;
+  #hasSeenTermOrHash = false;
 
   observe(observation: Observation): Broken | undefined {
     const { commit, commitTerm, commitHash } = observation.status;
@@ -31,7 +31,7 @@ export class CommittedEntries implements GroupRule {
     const claim = citeObservation(observation, { commit, commitTerm, commitHash });
     // Libraries report term 0 for an entry that they have compacted.
     const hasTerm = commitTerm !== undefined && commitTerm > 0;
-    this.#isIdentified ||= hasTerm || commitHash !== undefined;
+    this.#hasSeenTermOrHash ||= hasTerm || commitHash !== undefined;
     return (
       (hasTerm ? this.#checkTerm({ index: commit, term: commitTerm, claim }) : undefined) ??
       (commitHash === undefined ? undefined : this.#checkHash(commit, claim))
@@ -39,7 +39,9 @@ export class CommittedEntries implements GroupRule {
   }
 
   missingEvidence(): string | undefined {
-    return this.#isIdentified ? undefined : 'no status had a `commit` with a `commitTerm` or `commitHash`';
+    return this.#hasSeenTermOrHash
+      ? undefined
+      : 'no status had a `commit` with a `commitTerm` or `commitHash`';
   }
 
   #checkHash(index: number, claim: CitedObservation): Broken | undefined {

@@ -36,7 +36,7 @@ export class LongLinearizable implements Checker {
   readonly #timeLimit: () => number;
   readonly #options: RecheckOptions;
   readonly #segments: Segments;
-  readonly #start = performance.now();
+  readonly #startTime = performance.now();
   #malformedError: MalformedHistoryError | undefined;
 
   constructor(
@@ -44,7 +44,7 @@ export class LongLinearizable implements Checker {
     { timeout: _, explain = true, ...options }: LinearizableOptions,
     { reread, timeLimit, size = SEGMENT_SIZE, ...long }: LongOptions,
   ) {
-    const { timeLeft = () => Math.max(0, timeLimit() - (performance.now() - this.#start)) } = long;
+    const { timeLeft = () => Math.max(0, timeLimit() - (performance.now() - this.#startTime)) } = long;
     const { memory, algorithm, signal, modelOptions } = options;
     this.#model = model;
     this.#timeLimit = timeLimit;
@@ -77,7 +77,7 @@ export class LongLinearizable implements Checker {
     return resultOf(this.#model, {
       operations: keys.reduce((sum, { operations }) => sum + operations, 0),
       keys: keys.map((key) => rechecked.get(key.label) ?? this.#keyDetails(key, key.reason, key.explained)),
-      elapsed: performance.now() - this.#start,
+      elapsed: performance.now() - this.#startTime,
       segmented: true,
     });
   }
@@ -97,11 +97,11 @@ export class LongLinearizable implements Checker {
     const rest = keys.filter(({ label }) => !results.has(label));
     if (rest.length === 0) return results;
     for (const result of await checkOnline(this.#model, rest, this.#options))
-      results.set(result.key, this.#fromOnline(byLabel.get(result.key)!, result));
+      results.set(result.key, this.#detailsOfOnlineResult(byLabel.get(result.key)!, result));
     return results;
   }
 
-  #fromOnline(key: KeyProgress, result: OnlineResult): KeyDetails {
+  #detailsOfOnlineResult(key: KeyProgress, result: OnlineResult): KeyDetails {
     const { verdict, reason, explained, blocked, description } = result;
     if (verdict === 'valid') return this.#keyDetails(key, undefined, explained);
     if (verdict === 'invalid') {

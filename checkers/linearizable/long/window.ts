@@ -23,13 +23,13 @@ export class CounterexampleWindow {
   readonly #size: number;
   /** The state that the blocked operation observed, if it observed one. */
   readonly #observedState: { readonly state: unknown } | undefined;
-  readonly #unknown: WindowEntry[] = [];
+  readonly #unknownOperations: WindowEntry[] = [];
   /** Operations of known outcome, in order of completion. */
   #knownOperations: WindowEntry[] = [];
   /** Index of the last completion that was discarded. */
   #lastDiscardedIndex = -1;
   /** The last discarded write of the observed state, which shows where a stale value came from. */
-  #origin: WindowEntry | undefined;
+  #lastDiscardedWrite: WindowEntry | undefined;
 
   /** Keeps between `size` and twice `size` operations of known outcome. */
   constructor(model: KeyModel, reader: OperationReader, size: number, blocked: TailOperation | undefined) {
@@ -43,7 +43,7 @@ export class CounterexampleWindow {
 
   add(entry: WindowEntry): void {
     if (entry.output === undefined) {
-      if (!this.#reader.isPure(this.#reader.inputOf(entry.invocation))) this.#unknown.push(entry);
+      if (!this.#reader.isPure(this.#reader.inputOf(entry.invocation))) this.#unknownOperations.push(entry);
       return;
     }
     if (this.#knownOperations.length >= 2 * this.#size)
@@ -53,7 +53,7 @@ export class CounterexampleWindow {
 
   /** Returns no entries if operations were discarded and none of the remaining ones is a write to start from. */
   entries(): readonly WindowEntry[] {
-    if (this.#lastDiscardedIndex < 0) return [...this.#knownOperations, ...this.#unknown];
+    if (this.#lastDiscardedIndex < 0) return [...this.#knownOperations, ...this.#unknownOperations];
     const start = this.#knownOperations.find(
       (entry) => entry.invocation.index > this.#lastDiscardedIndex && this.#effectOf(entry)?.kind === 'write',
     );
@@ -66,7 +66,11 @@ export class CounterexampleWindow {
       if (entry.invocation.index > start.completion!.index || kind === 'write') return [entry];
       return kind === 'read' || kind === 'reject' ? [] : [{ ...entry, output: undefined }];
     });
-    return [...(this.#origin ? [this.#origin] : []), ...known, ...this.#unknown];
+    return [
+      ...(this.#lastDiscardedWrite ? [this.#lastDiscardedWrite] : []),
+      ...known,
+      ...this.#unknownOperations,
+    ];
   }
 
   #discardOldest(count: number): void {
@@ -74,7 +78,8 @@ export class CounterexampleWindow {
     for (const entry of this.#knownOperations.slice(0, count)) {
       this.#lastDiscardedIndex = entry.completion!.index;
       const effect = this.#observedState && this.#effectOf(entry);
-      if (effect?.kind === 'write' && equal(effect.state, this.#observedState!.state)) this.#origin = entry;
+      if (effect?.kind === 'write' && equal(effect.state, this.#observedState!.state))
+        this.#lastDiscardedWrite = entry;
     }
     this.#knownOperations = this.#knownOperations.slice(count);
   }

@@ -21,7 +21,7 @@ export class OutOfBudget extends Error {
 export class Budget {
   readonly #options: CheckOptions;
   readonly #deadline: number;
-  readonly #onLook: (now: number) => void;
+  readonly #onClockRead: (now: number) => void;
   #ticks = 0;
   #ticksLeft: number;
   #areLimitsDisabled = false;
@@ -36,18 +36,18 @@ export class Budget {
     this.#options = options;
     this.#deadline = deadline;
     this.#ticksLeft = ticks;
-    this.#onLook = onLook;
+    this.#onClockRead = onLook;
   }
 
   /** Returns a sub-budget limited to `ticks` units of work, for a task that may fail without harm. */
   subBudgetByWork(ticks: number): Budget {
-    return new Budget(this.#options, this.#deadline, ticks, this.#onLook);
+    return new Budget(this.#options, this.#deadline, ticks, this.#onClockRead);
   }
 
   /** Returns a sub-budget limited to `ms` milliseconds. */
   subBudgetByTime(ms: number): Budget {
     const deadline = Math.min(performance.now() + ms, this.#deadline);
-    return new Budget(this.#options, deadline, Infinity, this.#onLook);
+    return new Budget(this.#options, deadline, Infinity, this.#onClockRead);
   }
 
   /** Remaining time in ms. */
@@ -85,7 +85,7 @@ export class Budget {
     if (this.#areLimitsDisabled) return;
     if (this.#options.signal?.aborted) throw new OutOfBudget('aborted', 'the check was aborted');
     const now = performance.now();
-    this.#onLook(now);
+    this.#onClockRead(now);
     if (this.#ticksLeft < 0 || now > this.#deadline) {
       throw new OutOfBudget('timeout', `no verdict within ${this.#options.timeout} ms`);
     }

@@ -50,7 +50,7 @@ class MinimalSearch<S, I, O> {
   /** Operations of known outcome, latest first, because most violations involve the latest operations. */
   readonly #knownOperations: readonly Operation<I, O>[];
   #remainingWork = MAX_EXAMINED_OPERATIONS;
-  #complete = true;
+  #isComplete = true;
 
   constructor(model: Model<S, I, O>, violation: FirstViolation<I, O>, budget: Budget) {
     this.#model = model;
@@ -77,7 +77,7 @@ class MinimalSearch<S, I, O> {
     return {
       needed: [...needed, blocked],
       others: this.#contextOperations([...needed, blocked]),
-      minimal: this.#complete,
+      minimal: this.#isComplete,
     };
   }
 
@@ -92,7 +92,7 @@ class MinimalSearch<S, I, O> {
     for (let count = 0; count < this.#knownOperations.length; count = count === 0 ? 1 : 2 * count) {
       const latest = this.#knownOperations.slice(0, count);
       if (this.#showsViolation(latest)) return latest;
-      if (!this.#complete) return undefined;
+      if (!this.#isComplete) return undefined;
     }
     return this.#knownOperations;
   }
@@ -136,7 +136,7 @@ class MinimalSearch<S, I, O> {
     } catch (error) {
       if (!(error instanceof OutOfBudget)) throw error;
       this.#budget.checkLimits();
-      this.#complete = false;
+      this.#isComplete = false;
       return null;
     }
   }

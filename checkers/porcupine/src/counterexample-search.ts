@@ -77,7 +77,7 @@ class Search<S, I, O> {
   readonly #budget: Budget;
   readonly #states: StateTable<S>;
   /** Positions of operations that were called and have not returned. */
-  readonly #open = new Set<number>();
+  readonly #pendingPositions = new Set<number>();
   #configurations: ReadonlyMap<string, Configuration<I, O>>;
 
   constructor(
@@ -102,7 +102,7 @@ class Search<S, I, O> {
   }
 
   call(position: number): void {
-    this.#open.add(position);
+    this.#pendingPositions.add(position);
   }
 
   return(position: number): void {
@@ -117,7 +117,7 @@ class Search<S, I, O> {
         this.#applyAfterPending(configuration, position, next);
       }
     }
-    this.#open.delete(position);
+    this.#pendingPositions.delete(position);
     this.#dropSubsumed(next);
     this.#configurations = next;
   }
@@ -164,7 +164,7 @@ class Search<S, I, O> {
     const afterOptional = new Set<Configuration<I, O>>();
     // Map iteration also visits the entries that are added during the loop.
     for (const configuration of seen.values()) {
-      for (const position of this.#open) {
+      for (const position of this.#pendingPositions) {
         if (configuration.ahead.includes(position)) continue;
         if (afterOptional.has(configuration) && this.#isBlindWrite(position)) continue;
         this.#budget.tick();

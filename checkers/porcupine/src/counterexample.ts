@@ -89,7 +89,7 @@ class CounterexampleShrinker<S, I, O> {
   readonly #blockedOperation: Operation<I, O>;
   readonly #suspects: readonly number[];
   #operations: readonly Operation<I, O>[];
-  #complete = true;
+  #isComplete = true;
 
   constructor(
     model: Model<S, I, O>,
@@ -121,7 +121,7 @@ class CounterexampleShrinker<S, I, O> {
       }
       this.#dropInBatches(isObserver);
       while (this.#dropInBatches((operation) => !isObserver(operation)));
-      return this.#complete;
+      return this.#isComplete;
     } catch (error) {
       if (error instanceof OutOfBudget) return false;
       throw error;
@@ -203,7 +203,7 @@ class CounterexampleShrinker<S, I, O> {
     } catch (error) {
       if (!(error instanceof OutOfBudget)) throw error;
       this.#budget.checkLimits();
-      this.#complete = false;
+      this.#isComplete = false;
       return undefined;
     }
   }

@@ -9,7 +9,7 @@ export class FirstToDecide<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
   readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
-  readonly #read: (() => HistoryOrUndecided<S, I, O>) | undefined;
+  readonly #readHistory: (() => HistoryOrUndecided<S, I, O>) | undefined;
   #algorithm: Algorithm | undefined;
   /** The algorithm that decided the partition or, while none has, the last algorithm tried. */
   chosen: AlgorithmChoice;
@@ -25,7 +25,7 @@ export class FirstToDecide<S, I, O> implements Algorithm {
     this.#model = model;
     this.#givenOperations = given;
     this.#budget = budget;
-    this.#read = read;
+    this.#readHistory = read;
     this.chosen = choices[0]!;
   }
 
@@ -33,7 +33,7 @@ export class FirstToDecide<S, I, O> implements Algorithm {
     const passed: string[] = [];
     for (const { name, make, why } of this.#choices) {
       this.chosen = { name, make, why: [...passed, why].join('; ') };
-      this.#algorithm = make(this.#model, this.#givenOperations, this.#budget, this.#read);
+      this.#algorithm = make(this.#model, this.#givenOperations, this.#budget, this.#readHistory);
       const answer = this.#algorithm.run();
       if (answer.kind !== 'undecided') return answer;
       passed.push(`${name}: ${answer.why}`);

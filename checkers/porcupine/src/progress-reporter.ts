@@ -9,7 +9,7 @@ export class ProgressReporter {
   decided = 0;
   readonly #onProgress: CheckOptions['onProgress'];
   readonly #partitions: number;
-  #last = performance.now();
+  #lastReportTime = performance.now();
 
   constructor({ onProgress }: CheckOptions, partitions: number) {
     this.#onProgress = onProgress;
@@ -17,8 +17,8 @@ export class ProgressReporter {
   }
 
   readonly at = (now: number): void => {
-    if (now - this.#last < PULSE_MS) return;
-    this.#last = now;
+    if (now - this.#lastReportTime < PULSE_MS) return;
+    this.#lastReportTime = now;
     this.report();
   };
 

@@ -46,22 +46,22 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   readonly #operations: Operations<I, O>;
   readonly #ownOperations: Operation<I, O>[] | undefined;
   /** The number of further partitions whose rows may be written as operations arrive. */
-  #written: number;
+  #remainingEagerPartitions: number;
   readonly #replay: Replay<S, I, O> | undefined;
   readonly #hashState: (state: S) => number;
   readonly #validator: OperationValidator;
-  readonly #numbers = new Map<string, number>();
+  readonly #partitionNumbers = new Map<string, number>();
   readonly #labels: string[] = [];
   readonly #rows: (Rows<S, I, O> | undefined)[] = [];
   /**
-   * Linked lists of the operations of each replayed partition. `#latest` holds the position of each partition's newest
-   * operation, and `#previous` maps each position to the preceding one.
+   * Linked lists of the operations of each replayed partition. `#newestPositions` holds the position of each partition's newest
+   * operation, and `#previousPositions` maps each position to the preceding one.
    */
-  readonly #latest: number[] = [];
-  #previous: Int32Array = new Int32Array(FIRST_SLAB_ROWS);
+  readonly #newestPositions: number[] = [];
+  #previousPositions: Int32Array = new Int32Array(FIRST_SLAB_ROWS);
   #partitionOf: Int32Array = new Int32Array(FIRST_SLAB_ROWS);
   #length = 0;
-  #read: RecordedPartitions<S, I, O> | undefined;
+  #recordedPartitions: RecordedPartitions<S, I, O> | undefined;
   #slab: Float64Array = new Float64Array();
   #slabRows = FIRST_SLAB_ROWS / 2;
   #slabUsed = 0;
@@ -75,7 +75,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     this.model = model;
     this.#hashState = stateHasher(model);
     this.#ownOperations = operations ? undefined : [];
-    this.#written = written;
+    this.#remainingEagerPartitions = written;
     this.#operations = operations ?? this.#ownOperations!;
     this.#replay = replay && model.collection === undefined ? new Replay(model, this.#operations) : undefined;
     this.#validator = new OperationValidator(this.#operations);
@@ -111,16 +111,16 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
     this.#ownOperations?.push(operation);
     if (this.#length === this.#partitionOf.length) {
       this.#partitionOf = withDoubleCapacity(this.#partitionOf);
-      this.#previous = withDoubleCapacity(this.#previous);
+      this.#previousPositions = withDoubleCapacity(this.#previousPositions);
     }
     const position = this.#length++;
     this.#partitionOf[position] = partition;
     const rows = this.#rows[partition];
     if (rows !== undefined) rows.write(operation);
     else if (this.#replay?.add(partition, operation, position)) {
-      this.#previous[position] = this.#latest[partition]!;
-      this.#latest[partition] = position;
-    } else if (this.#written > 0) this.#startRows(partition).write(operation);
+      this.#previousPositions[position] = this.#newestPositions[partition]!;
+      this.#newestPositions[partition] = position;
+    } else if (this.#remainingEagerPartitions > 0) this.#startRows(partition).write(operation);
   }
 
   /** The partitions, each of which collects its operations on first access. Throws `MalformedHistory`, like `read`. */
@@ -130,11 +130,16 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
 
   /** Returns the data that `checkRecording` needs. Throws `MalformedHistory` if an id occurs twice. */
   read(): Readonly<RecordedPartitions<S, I, O>> {
-    if (this.#read?.length === this.#length) return this.#read;
+    if (this.#recordedPartitions?.length === this.#length) return this.#recordedPartitions;
     this.#validator.finish();
     const partitionOf = this.#partitionOf.subarray(0, this.#length);
     const { partitions } = splitByIndex(this.#operations, this.#labels, partitionOf);
-    return (this.#read = { length: this.#length, partitions, rows: this.#rows, replay: this.#replay });
+    return (this.#recordedPartitions = {
+      length: this.#length,
+      partitions,
+      rows: this.#rows,
+      replay: this.#replay,
+    });
   }
 
   #keyOf({ input }: Operation<I, O>): string {
@@ -145,12 +150,12 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   }
 
   #partitionNumber(label: string): number {
-    let partition = this.#numbers.get(label);
+    let partition = this.#partitionNumbers.get(label);
     if (partition === undefined) {
       partition = this.#labels.push(label) - 1;
-      this.#numbers.set(label, partition);
+      this.#partitionNumbers.set(label, partition);
       this.#rows.push(undefined);
-      this.#latest.push(-1);
+      this.#newestPositions.push(-1);
     }
     this.#lastLabel = label;
     this.#lastPartition = partition;
@@ -159,10 +164,11 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
 
   /** Creates the rows of a partition, and writes a row for each operation that was already replayed. */
   #startRows(partition: number): Rows<S, I, O> {
-    this.#written--;
+    this.#remainingEagerPartitions--;
     const rows = new Rows(this.model, { makeChunk: this.#makeChunk, hash: this.#hashState });
     const replayed: number[] = [];
-    for (let at = this.#latest[partition]!; at >= 0; at = this.#previous[at]!) replayed.push(at);
+    for (let at = this.#newestPositions[partition]!; at >= 0; at = this.#previousPositions[at]!)
+      replayed.push(at);
     for (const at of replayed.reverse()) rows.write(this.#operations.at(at)!);
     return (this.#rows[partition] = rows);
   }

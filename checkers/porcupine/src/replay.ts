@@ -42,7 +42,7 @@ export class Replay<S, I, O> {
   readonly #operations: Operations<I, O>;
   /** The tail of each partition's linearization. Undefined once the replay of the partition has failed. */
   readonly #tails: (LinearizationTail<S> | undefined)[] = [];
-  readonly #credit: StepBudget = { left: INITIAL_CREDIT };
+  readonly #stepBudget: StepBudget = { left: INITIAL_CREDIT };
 
   constructor(model: Model<S, I, O>, operations: Operations<I, O>) {
     this.#model = model;
@@ -69,7 +69,7 @@ export class Replay<S, I, O> {
   }
 
   #add(tail: LinearizationTail<S>, operation: Operation<I, O>, position: number): boolean {
-    this.#credit.left += CREDIT_PER_OPERATION;
+    this.#stepBudget.left += CREDIT_PER_OPERATION;
     // Give up unless real-time order allows the operation to follow all operations that were added before it.
     if (operation.return < tail.lastCall) return false;
     if (operation.call > tail.lastCall) tail.lastCall = operation.call;
@@ -86,7 +86,7 @@ export class Replay<S, I, O> {
   #insertWaiting(tail: LinearizationTail<S>, waiting: readonly number[]): boolean {
     const positions = [...waiting];
     const operations = positions.map((position) => this.#operations.at(position)!);
-    for (let back = 0; back <= tail.depth && this.#credit.left > 0; back++) {
+    for (let back = 0; back <= tail.depth && this.#stepBudget.left > 0; back++) {
       const slot = (tail.next - back) & (REORDER_WINDOW - 1);
       if (back > 0) {
         positions.unshift(tail.positions[slot]!);
@@ -95,7 +95,7 @@ export class Replay<S, I, O> {
       // Reordering a suffix also covers all shorter suffixes, so only a few lengths are worth trying.
       if (back > 2 && back < tail.depth) continue;
       const state = back === 0 ? tail.state : tail.before[slot]!;
-      const order = reorder(this.#model, state, operations, this.#credit);
+      const order = reorder(this.#model, state, operations, this.#stepBudget);
       if (order === undefined) continue;
       tail.state = state;
       tail.next = slot;
@@ -103,7 +103,7 @@ export class Replay<S, I, O> {
       tail.waiting = undefined;
       return this.#appendAll(tail, operations, positions, order);
     }
-    return this.#credit.left > 0;
+    return this.#stepBudget.left > 0;
   }
 
   /** Verifies `order`, independently of the search that found it. */

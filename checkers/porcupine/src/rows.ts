@@ -128,14 +128,14 @@ export class Rows<S, I, O> {
   readonly #makeChunk: MakeChunk;
   readonly #chunks: Chunk[] = [];
   #appends: Map<number, string> | undefined;
-  #floats: Float64Array = NO_FLOATS;
+  #floatColumns: Float64Array = NO_FLOATS;
   #intColumns: Int32Array = NO_INTS;
   /** Rows in the last chunk, and how many of them hold state numbers. The remaining rows still hold state hashes. */
-  #written = 0;
+  #rowsInLastChunk = 0;
   #numberedCount = 0;
   /** States of the rows that are not yet numbered, in row order. */
   #states: S[] = [];
-  #size: number;
+  #chunkCapacity: number;
   #length = 0;
   #lastCall = -Infinity;
   /** A previously seen state, used to spot-check declared effects. */
@@ -160,8 +160,8 @@ export class Rows<S, I, O> {
     }
     this.initial = initial;
     this.#sampleState = this.states.get(initial);
-    this.#size = count ?? FIRST_CHUNK_ROWS / 2;
-    if (count !== undefined) this.#open(count);
+    this.#chunkCapacity = count ?? FIRST_CHUNK_ROWS / 2;
+    if (count !== undefined) this.#startChunk(count);
   }
 
   get length(): number {
@@ -179,17 +179,17 @@ export class Rows<S, I, O> {
    */
   write(operation: Operation<I, O>): boolean {
     if (this.unsupportedKind !== NONE) return false;
-    if (FLOATS_PER_ROW * this.#written === this.#floats.length)
-      this.#open(Math.min(2 * this.#size, LARGEST_CHUNK));
+    if (FLOATS_PER_ROW * this.#rowsInLastChunk === this.#floatColumns.length)
+      this.#startChunk(Math.min(2 * this.#chunkCapacity, LARGEST_CHUNK));
     const { call, return: end } = operation;
-    const float = FLOATS_PER_ROW * this.#written;
-    this.#floats[float] = call;
-    this.#floats[float + 1] = end;
+    const float = FLOATS_PER_ROW * this.#rowsInLastChunk;
+    this.#floatColumns[float] = call;
+    this.#floatColumns[float + 1] = end;
     if (end < this.#lastCall) this.inOrder = false;
     if (call > this.#lastCall) this.#lastCall = call;
-    const kind = this.#kindOf(operation, INTS_PER_ROW * this.#written);
-    this.#intColumns[INTS_PER_ROW * this.#written + KIND_COLUMN] = kind;
-    this.#written++;
+    const kind = this.#kindOf(operation, INTS_PER_ROW * this.#rowsInLastChunk);
+    this.#intColumns[INTS_PER_ROW * this.#rowsInLastChunk + KIND_COLUMN] = kind;
+    this.#rowsInLastChunk++;
     this.#length++;
     if (kind < OTHER) return true;
     this.unsupportedKind = kind;
@@ -215,14 +215,14 @@ export class Rows<S, I, O> {
     return columns;
   }
 
-  #open(rows: number): void {
+  #startChunk(rows: number): void {
     this.#numberStates();
     const chunk = this.#makeChunk(rows);
     this.#chunks.push(chunk);
-    this.#floats = chunk.floats;
+    this.#floatColumns = chunk.floats;
     this.#intColumns = chunk.ints;
-    this.#size = rows;
-    this.#written = 0;
+    this.#chunkCapacity = rows;
+    this.#rowsInLastChunk = 0;
     this.#numberedCount = 0;
   }
 
@@ -280,7 +280,7 @@ export class Rows<S, I, O> {
     const ints = this.#intColumns;
     const states = this.#states;
     let next = 0;
-    for (let row = this.#numberedCount; row < this.#written; row++) {
+    for (let row = this.#numberedCount; row < this.#rowsInLastChunk; row++) {
       const int = INTS_PER_ROW * row;
       const kind = ints[int + KIND_COLUMN]!;
       const hasFrom = kind === READ || kind === REJECT || kind === CAS || kind === ATTEMPT;
@@ -290,7 +290,7 @@ export class Rows<S, I, O> {
         : NONE;
       ints[int + TO_COLUMN] = hasTo ? this.states.intern(states[next++]!, ints[int + TO_COLUMN]!) : NONE;
     }
-    this.#numberedCount = this.#written;
+    this.#numberedCount = this.#rowsInLastChunk;
     this.#states = [];
   }
 

@@ -9,7 +9,7 @@ export class Scratch {
   #usedBytes = 0;
   /** Bytes below this offset stay allocated until the check ends. */
   #retainedBytes = 0;
-  #lease = 0;
+  #leaseNumber = 0;
 
   /** `bytes` is the initial capacity. The arena grows if necessary. */
   constructor(bytes: number) {
@@ -28,7 +28,7 @@ export class Scratch {
   /** Frees all allocations not protected by `retainAll`. The freed arrays must not be used afterwards. */
   begin(): void {
     this.#usedBytes = this.#retainedBytes;
-    this.#lease++;
+    this.#leaseNumber++;
   }
 
   /** Frees all allocations. */
@@ -39,7 +39,7 @@ export class Scratch {
 
   /** A counter that `begin` increments. Allocated arrays remain valid while the counter is unchanged. */
   get generation(): number {
-    return this.#lease;
+    return this.#leaseNumber;
   }
 
   /** Runs `work`, then frees what `work` allocated. */

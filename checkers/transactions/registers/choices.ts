@@ -25,7 +25,7 @@ export interface RegisterChoice extends Choice {
 export class Choices implements ChoiceSource<RegisterChoice> {
   readonly #constraints: Constraints;
   readonly #budget: Budget;
-  readonly #ambiguous = new Map<number, AmbiguousRead[]>();
+  readonly #ambiguousReads = new Map<number, AmbiguousRead[]>();
   /** The keys for which a graph node has moved in the order since the last scan. */
   readonly #changedKeys: Set<number>;
   readonly #keysOfReader = new Map<number, number[]>();
@@ -35,7 +35,7 @@ export class Choices implements ChoiceSource<RegisterChoice> {
     this.#budget = budget;
     this.#changedKeys = new Set(constraints.versions.ofKey.keys());
     for (const read of constraints.versions.ambiguous) {
-      listIn(this.#ambiguous, read.key).push(read);
+      listIn(this.#ambiguousReads, read.key).push(read);
       listIn(this.#keysOfReader, read.reader).push(read.key);
     }
   }
@@ -61,7 +61,7 @@ export class Choices implements ChoiceSource<RegisterChoice> {
         if (chainsConflict(this.#constraints, positions, heads[at - 1]!, heads[at]!))
           found.push(this.#orderOf(key, heads[at - 1]!, heads[at]!));
       }
-      if (this.#ambiguous.has(key)) this.#findWrongReads(key, positions, found);
+      if (this.#ambiguousReads.has(key)) this.#findWrongReads(key, positions, found);
       if (found.length === before) this.#changedKeys.delete(key);
     }
     return found;
@@ -94,7 +94,7 @@ export class Choices implements ChoiceSource<RegisterChoice> {
     const valueOf = (version: number): number => recording.canonical(all[version]!.element);
     const versions = ofKey[key]!.toSorted((a, b) => positionOf(a) - positionOf(b));
     const places = versions.map(positionOf);
-    const reads = this.#ambiguous.get(key)!;
+    const reads = this.#ambiguousReads.get(key)!;
     this.#budget.spend(20 * (versions.length + reads.length));
     for (const read of reads) {
       const current = versions[countBelow(places, positions[constraints.begin(read.reader)]!) - 1] ?? key;

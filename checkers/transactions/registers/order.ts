@@ -86,13 +86,13 @@ class Scheduler {
   readonly #blockedNodes: Heap;
   readonly #ranks: Int32Array;
   /** By key: the current version, whether the key is locked, and the nodes that wait for it. */
-  readonly #current: Int32Array;
+  readonly #currentVersions: Int32Array;
   readonly #isLocked: Uint8Array;
-  readonly #waiting: (number[] | undefined)[];
+  readonly #waitersByKey: (number[] | undefined)[];
   /** By node: how often it has waited. */
-  readonly #waits: Uint8Array;
+  readonly #waitCounts: Uint8Array;
   /** By version: the readers that have not been placed. */
-  readonly #unread: Int32Array;
+  readonly #unplacedReaderCounts: Int32Array;
 
   constructor(constraints: Constraints, ranks: Int32Array, budget: Budget) {
     const { versions, nodesPerTransaction: scale, transactions, history } = constraints;
@@ -103,11 +103,11 @@ class Scheduler {
     for (let node = 0; node < this.#ranks.length; node++) this.#ranks[node] = ranks[node >> (scale - 1)]!;
     this.#writers = new Heap(this.#ranks);
     this.#blockedNodes = new Heap(this.#ranks);
-    this.#current = Int32Array.from(versions.ofKey, (_, key) => key);
+    this.#currentVersions = Int32Array.from(versions.ofKey, (_, key) => key);
     this.#isLocked = new Uint8Array(versions.ofKey.length);
-    this.#waiting = versions.ofKey.map(() => undefined);
-    this.#waits = new Uint8Array(this.#ranks.length);
-    this.#unread = history.readerCounts.slice();
+    this.#waitersByKey = versions.ofKey.map(() => undefined);
+    this.#waitCounts = new Uint8Array(this.#ranks.length);
+    this.#unplacedReaderCounts = history.readerCounts.slice();
   }
 
   run(): Int32Array | undefined {
@@ -155,8 +155,8 @@ class Scheduler {
       return true;
     }
     this.#budget.spend(2 * SORT_WORK);
-    if (this.#waits[node]!++ === 0) this.#blockedNodes.push(node);
-    if (this.#waits[node]! < MAX_WAITS) (this.#waiting[key] ??= []).push(node);
+    if (this.#waitCounts[node]!++ === 0) this.#blockedNodes.push(node);
+    if (this.#waitCounts[node]! < MAX_WAITS) (this.#waitersByKey[key] ??= []).push(node);
     return false;
   }
 
@@ -166,13 +166,13 @@ class Scheduler {
     const one = node >> (scale - 1);
     for (const version of written[one]!) {
       const { key } = all[version]!;
-      const current = this.#current[key]!;
+      const current = this.#currentVersions[key]!;
       if (scale === 1 || (node & 1) === 0) {
         const updater = all[current]!.updaters[0] ?? one;
         if (this.#isLocked[key] === 1 || (updater !== one && this.#degrees[updater * scale]! >= 0))
           return key;
       }
-      if ((scale === 1 || (node & 1) === 1) && this.#unread[current]! > 0) return key;
+      if ((scale === 1 || (node & 1) === 1) && this.#unplacedReaderCounts[current]! > 0) return key;
     }
     return -1;
   }
@@ -185,7 +185,12 @@ class Scheduler {
     if (scale === 1 || !isCommit) {
       for (const version of read[one]!) {
         const { key, updaters } = all[version]!;
-        if (updaters[0] === one || --this.#unread[version]! > 0 || version !== this.#current[key]) continue;
+        if (
+          updaters[0] === one ||
+          --this.#unplacedReaderCounts[version]! > 0 ||
+          version !== this.#currentVersions[key]
+        )
+          continue;
         this.#wakeWaiters(key);
       }
     }
@@ -193,15 +198,15 @@ class Scheduler {
       const { key } = all[version]!;
       this.#isLocked[key] = isCommit ? 0 : 1;
       if (!isCommit) continue;
-      this.#current[key] = version;
+      this.#currentVersions[key] = version;
       this.#wakeWaiters(key);
     }
   }
 
   #wakeWaiters(key: number): void {
-    const waiting = this.#waiting[key];
+    const waiting = this.#waitersByKey[key];
     if (waiting === undefined) return;
-    this.#waiting[key] = undefined;
+    this.#waitersByKey[key] = undefined;
     for (const node of waiting) this.#writers.push(node);
   }
 }

@@ -69,7 +69,7 @@ class VersionIndexer {
   /** For each value that was written more than once: the versions that have the value. */
   readonly #candidates = new Map<number, readonly number[]>();
   readonly #misreads: ReadAnomaly[] = [];
-  readonly #ambiguous: AmbiguousRead[] = [];
+  readonly #ambiguousReads: AmbiguousRead[] = [];
 
   constructor(recording: Recording, sources: readonly number[] | undefined) {
     this.#recording = recording;
@@ -101,7 +101,7 @@ class VersionIndexer {
       read,
       written,
       misreads,
-      ambiguous: this.#ambiguous,
+      ambiguous: this.#ambiguousReads,
     };
   }
 
@@ -198,7 +198,7 @@ class VersionIndexer {
       return this.#recordUnreadable(reader, key, write, isFirst);
     }
     if (this.#sources !== undefined) return this.#sources.next().value!;
-    this.#ambiguous.push({ reader, key, candidates });
+    this.#ambiguousReads.push({ reader, key, candidates });
     return -1;
   }
 

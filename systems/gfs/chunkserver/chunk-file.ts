@@ -46,7 +46,7 @@ export class ChunkFile {
   #durableSaves = 0;
   #pendingWrite: { readonly token: DiskToken; readonly upTo: number } | undefined;
   readonly #waiting: { readonly from: number; readonly then: () => void }[] = [];
-  #grownBytes = 0;
+  #appendedBytes = 0;
 
   constructor(disk: Disk, handle: Handle) {
     this.#disk = disk;
@@ -55,7 +55,7 @@ export class ChunkFile {
 
   /** The number of bytes appended since the file was last rewritten. */
   get appendedBytes(): number {
-    return this.#grownBytes;
+    return this.#appendedBytes;
   }
 
   /** Reads the file at startup and truncates a torn tail. If `verify` is false, data checksums are skipped. */
@@ -88,7 +88,7 @@ export class ChunkFile {
     }
     const torn = file.length - end;
     if (torn > 0) this.#disk.truncate(this.#name, end);
-    this.#grownBytes = end;
+    this.#appendedBytes = end;
     // Sync what was read: the previous process may have died between writing and syncing it.
     this.#save();
     return { state: 'whole', pieces, torn };
@@ -97,14 +97,14 @@ export class ChunkFile {
   /** The caller must not modify `bytes` afterwards. */
   append(head: FilePiece['head'], bytes: Uint8Array = EMPTY_BYTES): void {
     for (const part of encodePiece({ head, bytes })) {
-      this.#grownBytes += part.length;
+      this.#appendedBytes += part.length;
       this.#disk.append(this.#name, part);
     }
     this.#save();
   }
 
   rewrite(pieces: readonly FilePiece[]): void {
-    this.#grownBytes = 0;
+    this.#appendedBytes = 0;
     this.#requestedSaves++;
     const token = this.#disk.replace(
       this.#name,

@@ -209,7 +209,7 @@ export class Chunk {
     if (isLong) this.#bytesSinceCommit = 0;
     const op = [serial, kind, offset, client, seq];
     this.file.append({ op, ...(isLong && { commit: this.commit }) }, data ?? EMPTY_BYTES);
-    this.#accept(mutation);
+    this.#queueOrApply(mutation);
     this.#compactIfLong();
   }
 
@@ -223,7 +223,7 @@ export class Chunk {
   /** The bytes of mutations written since the commit position was last recorded in the file. */
   #bytesSinceCommit = 0;
 
-  #accept(mutation: Mutation): void {
+  #queueOrApply(mutation: Mutation): void {
     if (this.#options.strong) this.tail.push(mutation);
     else this.#apply(mutation);
   }
@@ -309,7 +309,7 @@ export class Chunk {
       if (kind !== 'write' && kind !== 'append' && kind !== 'pad') return false;
       const data = kind === 'pad' ? null : bytes;
       if (offset + bytes.length > this.#options.size) return false;
-      this.#accept([serial, kind, offset, client, seq, data]);
+      this.#queueOrApply([serial, kind, offset, client, seq, data]);
       if (isCount(commit)) this.commitTo(commit);
       return true;
     }

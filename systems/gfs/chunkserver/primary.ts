@@ -65,15 +65,15 @@ export class ChunkPrimary {
   readonly #bugs: Bugs;
   readonly #chunk: Chunk;
   readonly #followers: readonly Follower[];
-  #expires: number;
+  #leaseExpiry: number;
   /** The last serial number at the time this primary began. It serves only after that mutation is committed. */
   readonly #inheritedSerial: number;
-  #ownDurable = 0;
-  #waiting: PendingResponse[] = [];
+  #ownDurableSerial = 0;
+  #pendingResponses: PendingResponse[] = [];
   #announcedCommit: number;
   #wasReady = false;
   /** Each client's newest request and attempt, used to reject delayed older ones. */
-  readonly #newest = new Map<number, readonly [seq: number, attempt: number]>();
+  readonly #newestRequestByClient = new Map<number, readonly [seq: number, attempt: number]>();
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, chunk: Chunk, grant: Grant, expires: number) {
     const [, version, members, learners] = grant;
@@ -84,7 +84,7 @@ export class ChunkPrimary {
     this.version = version;
     this.members = members;
     this.learners = learners;
-    this.#expires = expires;
+    this.#leaseExpiry = expires;
     this.#inheritedSerial = chunk.last;
     this.#announcedCommit = chunk.commit;
     this.#followers = [...members, ...learners].flatMap((id) =>
@@ -92,7 +92,7 @@ export class ChunkPrimary {
     );
     if (chunk.tail.length > 0) env.reached('tail-taken-over');
     chunk.begin(version, chunk.commit, chunk.last, chunk.tail);
-    this.#ownDisk();
+    this.#trackOwnDurability();
     this.#resend();
   }
 
@@ -115,12 +115,12 @@ export class ChunkPrimary {
   }
 
   extend(expires: number): void {
-    this.#expires = Math.max(this.#expires, expires);
+    this.#leaseExpiry = Math.max(this.#leaseExpiry, expires);
   }
 
   /** Whether the lease is still valid. */
   get hasValidLease(): boolean {
-    return this.#env.now() < this.#expires || this.#bugs.has('primary-ignores-expiry');
+    return this.#env.now() < this.#leaseExpiry || this.#bugs.has('primary-ignores-expiry');
   }
 
   /** Whether all replicas have acknowledged `begin` and the inherited mutations are committed. */
@@ -132,19 +132,19 @@ export class ChunkPrimary {
   hasRoomFor(bytes: number): boolean {
     const { tailBytes } = this.#chunk;
     return (
-      this.#waiting.length < this.#settings.maxPending &&
+      this.#pendingResponses.length < this.#settings.maxPending &&
       (tailBytes === 0 || tailBytes + bytes <= MAX_TAIL_BYTES)
     );
   }
 
   /** Records an attempt. Returns false if a later attempt or request from the same client has already arrived. */
   isNewest(client: number, seq: number, attempt: number): boolean {
-    const [newestSeq, newestAttempt] = this.#newest.get(client) ?? [0, 0];
+    const [newestSeq, newestAttempt] = this.#newestRequestByClient.get(client) ?? [0, 0];
     if (seq < newestSeq || (seq === newestSeq && attempt < newestAttempt)) return false;
-    this.#newest.delete(client);
-    this.#newest.set(client, [seq, attempt]);
-    if (this.#newest.size > this.#settings.maxPending * 10)
-      this.#newest.delete(this.#newest.keys().next().value!);
+    this.#newestRequestByClient.delete(client);
+    this.#newestRequestByClient.set(client, [seq, attempt]);
+    if (this.#newestRequestByClient.size > this.#settings.maxPending * 10)
+      this.#newestRequestByClient.delete(this.#newestRequestByClient.keys().next().value!);
     return true;
   }
 
@@ -153,8 +153,8 @@ export class ChunkPrimary {
     const chunk = this.#chunk;
     const serial = chunk.last + 1;
     chunk.prepare([serial, kind, offset, client, seq, data]);
-    if (!this.#settings.strong) this.#recent.push([serial, kind, offset, client, seq, data]);
-    this.#ownDisk();
+    if (!this.#settings.strong) this.#unacknowledgedMutations.push([serial, kind, offset, client, seq, data]);
+    this.#trackOwnDurability();
     // Omit the data, which the client already pushed to the secondaries. One that lacks it will ask for it.
     const mutations: Mutation[] = [[serial, kind, offset, client, seq, null]];
     for (const follower of this.#followers) {
@@ -168,7 +168,7 @@ export class ChunkPrimary {
 
   /** Replies to `request` once all mutations up to `serial` are committed. */
   answerAt(serial: number, request: RequestId, response: Response): void {
-    this.#waiting.push({ serial, request, response, since: this.#env.now() });
+    this.#pendingResponses.push({ serial, request, response, since: this.#env.now() });
     this.#advanceCommit();
   }
 
@@ -207,8 +207,8 @@ export class ChunkPrimary {
     const { secondaryTimeout, strong } = this.#settings;
     if (!strong) {
       // Leave the region inconsistent and let the client retry (GFS paper §3.1).
-      const late = this.#waiting.filter(({ since }) => now - since > secondaryTimeout);
-      this.#waiting = this.#waiting.filter((one) => !late.includes(one));
+      const late = this.#pendingResponses.filter(({ since }) => now - since > secondaryTimeout);
+      this.#pendingResponses = this.#pendingResponses.filter((one) => !late.includes(one));
       for (const { request } of late) this.#env.reply(request, { unknown: 'a replica did not answer' });
     }
     return this.#followers.flatMap(({ id, owesSince }) =>
@@ -218,22 +218,23 @@ export class ChunkPrimary {
 
   /** Ends the lease and tells waiting clients that their outcome is unknown. */
   end(): void {
-    for (const { request } of this.#waiting) this.#env.reply(request, { unknown: 'the lease ended' });
-    this.#waiting = [];
+    for (const { request } of this.#pendingResponses)
+      this.#env.reply(request, { unknown: 'the lease ended' });
+    this.#pendingResponses = [];
   }
 
   /** Unacknowledged mutations kept for resending in relaxed mode, where the chunk has no tail. */
-  #recent: Mutation[] = [];
+  #unacknowledgedMutations: Mutation[] = [];
 
   get #commitPosition(): number {
-    if (this.#bugs.has('ack-before-secondaries')) return this.#ownDurable;
-    return this.#followers.reduce((least, { acked }) => Math.min(least, acked), this.#ownDurable);
+    if (this.#bugs.has('ack-before-secondaries')) return this.#ownDurableSerial;
+    return this.#followers.reduce((least, { acked }) => Math.min(least, acked), this.#ownDurableSerial);
   }
 
-  #ownDisk(): void {
+  #trackOwnDurability(): void {
     const { last } = this.#chunk;
     this.#chunk.file.whenDurable(() => {
-      this.#ownDurable = Math.max(this.#ownDurable, last);
+      this.#ownDurableSerial = Math.max(this.#ownDurableSerial, last);
       this.#advanceCommit();
     });
   }
@@ -247,15 +248,15 @@ export class ChunkPrimary {
       this.#wasReady = true;
       this.#env.reached('primary');
     }
-    const due = this.#waiting.filter(({ serial }) => serial <= committed);
+    const due = this.#pendingResponses.filter(({ serial }) => serial <= committed);
     if (due.length === 0) return;
-    this.#waiting = this.#waiting.filter(({ serial }) => serial > committed);
+    this.#pendingResponses = this.#pendingResponses.filter(({ serial }) => serial > committed);
     for (const { request, response } of due) this.#env.reply(request, response);
   }
 
   #resend(): void {
     const least = this.#commitPosition;
-    this.#recent = this.#recent.filter(([serial]) => serial > least);
+    this.#unacknowledgedMutations = this.#unacknowledgedMutations.filter(([serial]) => serial > least);
     for (const follower of this.#followers) {
       if (follower.installed !== undefined) this.#sendInstall(follower);
       else if (!follower.begun) {
@@ -271,7 +272,7 @@ export class ChunkPrimary {
   #mutationsFrom(serial: number): readonly Mutation[] {
     const mutations: Mutation[] = [];
     let size = 0;
-    for (const mutation of this.#settings.strong ? this.#chunk.tail : this.#recent) {
+    for (const mutation of this.#settings.strong ? this.#chunk.tail : this.#unacknowledgedMutations) {
       if (mutation[0] < serial) continue;
       mutations.push(mutation);
       size += mutation[5]?.length ?? 0;

@@ -62,7 +62,7 @@ export class Names {
     this.#additionalBlockedChunks = also;
     const blocked = new Set(also);
     this.#waiting = this.#waiting.filter((asked) => {
-      const needed = this.#neededBy(asked.change);
+      const needed = this.#chunksToRevoke(asked.change);
       // Changes that wait for the same chunks run in request order.
       const isFirst = !needed.some((handle) => blocked.has(handle) && !also.includes(handle));
       if (isFirst && !needed.some((handle) => this.#leases.isLeased(handle))) {
@@ -77,7 +77,7 @@ export class Names {
   }
 
   /** Returns the chunks that must have no lease before the change can be applied. */
-  #neededBy(change: NameChange & Requester): readonly Handle[] {
+  #chunksToRevoke(change: NameChange & Requester): readonly Handle[] {
     const { f, path } = change;
     if (f === 'create' || this.#outcomeOf(change) !== 'ok') return [];
     if (!this.#settings.strong && f !== 'snapshot') return [];

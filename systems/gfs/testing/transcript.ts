@@ -19,7 +19,7 @@ import { parseMessage, type Message } from '../messages.ts';
 const OPERATION_TIMEOUT = 5000;
 
 export class Transcript extends TranscriptPlayer {
-  #open = 0;
+  #pendingCount = 0;
 
   constructor() {
     super(system);
@@ -59,15 +59,16 @@ export class Transcript extends TranscriptPlayer {
   }
 
   #invoke(invocation: Invocation): void {
-    this.#open++;
+    this.#pendingCount++;
     this.cluster.client().invoke(invocation, OPERATION_TIMEOUT, (completion) => {
-      this.#open--;
+      this.#pendingCount--;
       this.print(`client: ${describeOperation(invocation)}: ${describeCompletion(completion)}`);
     });
   }
 
   #runUntilIdle(): void {
-    while (this.#open > 0) if (!this.cluster.queue.step()) throw new Error('nothing is left to happen');
+    while (this.#pendingCount > 0)
+      if (!this.cluster.queue.step()) throw new Error('nothing is left to happen');
   }
 
   protected override statusOf(id: NodeId): string {

@@ -100,12 +100,12 @@ function tokenIn(response: HttpResponse): string {
 export class Gateway {
   readonly #env: ProgramEnv;
   readonly #hasAuth: boolean;
-  readonly #forms: readonly string[];
+  readonly #requestForms: readonly string[];
   readonly #http = new PlainHttpSender();
 
   constructor(env: ProgramEnv, hasAuth: boolean, forms: readonly string[]) {
     this.#env = env;
-    this.#forms = forms;
+    this.#requestForms = forms;
     this.#hasAuth = hasAuth || planLogin(env, env.nodes[0]!) !== undefined;
   }
 
@@ -130,7 +130,7 @@ export class Gateway {
   }
 
   drawForm(): string {
-    const forms = this.#forms;
+    const forms = this.#requestForms;
     return forms[forms.length === 1 ? 0 : Math.floor(this.#env.random('form') * forms.length)]!;
   }
 

@@ -11,8 +11,8 @@ export class ResponseReader {
   /** The number of bytes received so far. */
   size = 0;
   readonly #body: Buffer[] = [];
-  #unread: Buffer = Buffer.alloc(0);
-  #expects: 'head' | 'content' | 'chunk size' | 'chunk' | 'chunk end' | 'trailer' | 'nothing' = 'head';
+  #unreadBytes: Buffer = Buffer.alloc(0);
+  #expectedPart: 'head' | 'content' | 'chunk size' | 'chunk' | 'chunk end' | 'trailer' | 'nothing' = 'head';
   /** The bytes that are missing from the content or the chunk. Infinity if the content ends with the connection. */
   #missingBytes = 0;
 
@@ -28,42 +28,43 @@ export class ResponseReader {
   /** Returns whether the response is complete. Throws if it is malformed. */
   add(bytes: Buffer): boolean {
     this.size += bytes.length;
-    this.#unread = this.#unread.length === 0 ? bytes : Buffer.concat([this.#unread, bytes]);
-    while (this.#expects !== 'nothing') if (!this.#readNextPart()) return false;
-    this.isPersistent &&= this.#unread.length === 0;
+    this.#unreadBytes = this.#unreadBytes.length === 0 ? bytes : Buffer.concat([this.#unreadBytes, bytes]);
+    while (this.#expectedPart !== 'nothing') if (!this.#readNextPart()) return false;
+    this.isPersistent &&= this.#unreadBytes.length === 0;
     return true;
   }
 
   /** Reads the next part. Returns false if more bytes are needed. */
   #readNextPart(): boolean {
-    if (this.#expects === 'content' || this.#expects === 'chunk') {
-      const part = this.#unread.subarray(0, this.#missingBytes);
+    if (this.#expectedPart === 'content' || this.#expectedPart === 'chunk') {
+      const part = this.#unreadBytes.subarray(0, this.#missingBytes);
       this.#body.push(part);
-      this.#unread = this.#unread.subarray(part.length);
+      this.#unreadBytes = this.#unreadBytes.subarray(part.length);
       this.#missingBytes -= part.length;
-      if (this.#missingBytes === 0) this.#expects = this.#expects === 'chunk' ? 'chunk end' : 'nothing';
+      if (this.#missingBytes === 0)
+        this.#expectedPart = this.#expectedPart === 'chunk' ? 'chunk end' : 'nothing';
       return this.#missingBytes === 0;
     }
-    const text = this.#takeUntil(this.#expects === 'head' ? CRLF + CRLF : CRLF);
+    const text = this.#takeUntil(this.#expectedPart === 'head' ? CRLF + CRLF : CRLF);
     if (text === undefined) return false;
-    if (this.#expects === 'head') this.#readHead(text);
-    else if (this.#expects === 'chunk size') {
+    if (this.#expectedPart === 'head') this.#readHead(text);
+    else if (this.#expectedPart === 'chunk size') {
       this.#missingBytes = parseInt(requireMatch(/^([\da-f]{1,8})(?:[\s;]|$)/i, text, 'chunk size')[1]!, 16);
-      this.#expects = this.#missingBytes === 0 ? 'trailer' : 'chunk';
-    } else if (this.#expects === 'chunk end') {
+      this.#expectedPart = this.#missingBytes === 0 ? 'trailer' : 'chunk';
+    } else if (this.#expectedPart === 'chunk end') {
       requireMatch(/^$/, text, 'end of a chunk');
-      this.#expects = 'chunk size';
-    } else if (text === '') this.#expects = 'nothing';
+      this.#expectedPart = 'chunk size';
+    } else if (text === '') this.#expectedPart = 'nothing';
     return true;
   }
 
   #takeUntil(delimiter: string): string | undefined {
-    const end = this.#unread.indexOf(delimiter, 0, 'latin1');
-    if (end < 0 && this.#unread.length > MAX_HEADER_BYTES)
+    const end = this.#unreadBytes.indexOf(delimiter, 0, 'latin1');
+    if (end < 0 && this.#unreadBytes.length > MAX_HEADER_BYTES)
       throw new Error('the header of the HTTP response is too long');
     if (end < 0) return undefined;
-    const text = this.#unread.toString('latin1', 0, end);
-    this.#unread = this.#unread.subarray(end + delimiter.length);
+    const text = this.#unreadBytes.toString('latin1', 0, end);
+    this.#unreadBytes = this.#unreadBytes.subarray(end + delimiter.length);
     return text;
   }
 
@@ -73,9 +74,9 @@ export class ResponseReader {
     // An interim response is followed by the final one.
     if (this.status < 200) return;
     const length = /^content-length:(.*)$/im.exec(head)?.[1];
-    this.#expects = 'content';
+    this.#expectedPart = 'content';
     if (this.status === 204 || this.status === 304) this.#missingBytes = 0;
-    else if (/^transfer-encoding:.*chunked\s*$/im.test(head)) this.#expects = 'chunk size';
+    else if (/^transfer-encoding:.*chunked\s*$/im.test(head)) this.#expectedPart = 'chunk size';
     else if (length === undefined) this.#missingBytes = Infinity;
     else this.#missingBytes = Number(requireMatch(/^\s*(\d+)\s*$/, length, 'content length')[1]);
     this.isPersistent = minorVersion === '1' && !/^connection:.*\bclose\b/im.test(head);

@@ -59,25 +59,25 @@ class Connection {
   readonly #socket: Socket;
   readonly #onClose: () => void;
   #isOpen = false;
-  #current: PendingExchange | undefined;
+  #pendingExchange: PendingExchange | undefined;
 
   constructor(address: Address, onClose: () => void) {
     this.address = address;
     this.#onClose = onClose;
     this.#socket = openSocket(address, () => {
       this.#isOpen = true;
-      this.#closeOnError(() => this.#current?.send());
+      this.#closeOnError(() => this.#pendingExchange?.send());
     });
     this.#socket.on('data', (bytes: Buffer) => this.#closeOnError(() => this.#receive(bytes)));
     this.#socket.on('end', () => {
-      if (this.#current?.reader.endsAtClose === true) this.#complete();
+      if (this.#pendingExchange?.reader.endsAtClose === true) this.#complete();
       this.close();
     });
     this.#socket.on('error', (error) => this.close(error));
   }
 
   get isIdle(): boolean {
-    return this.#current === undefined;
+    return this.#pendingExchange === undefined;
   }
 
   exchange(text: string, attempt: Progress, canTakeEffect: boolean): Promise<HttpResponse> {
@@ -87,16 +87,16 @@ class Connection {
         else attempt.connected();
         this.#socket.ref().write(text);
       };
-      const exchange = (this.#current = { reader: new ResponseReader(), send, resolve, reject });
-      attempt.onAbort(() => this.#current === exchange && this.close());
+      const exchange = (this.#pendingExchange = { reader: new ResponseReader(), send, resolve, reject });
+      attempt.onAbort(() => this.#pendingExchange === exchange && this.close());
       if (this.#isOpen) this.#closeOnError(send);
     });
   }
 
   /** Rejects the current request with `error`, by default with the one that `node:http` reports. */
   close(error?: unknown): void {
-    const current = this.#current;
-    this.#current = undefined;
+    const current = this.#pendingExchange;
+    this.#pendingExchange = undefined;
     current?.reject(
       error ??
         Object.assign(new Error(current.reader.status === 0 ? 'socket hang up' : 'aborted'), {
@@ -108,7 +108,7 @@ class Connection {
   }
 
   #receive(bytes: Buffer): void {
-    const reader = this.#current?.reader;
+    const reader = this.#pendingExchange?.reader;
     if (reader === undefined) return this.close();
     const isComplete = reader.add(bytes);
     if (reader.size > MAX_RESPONSE_MB * 2 ** 20)
@@ -120,8 +120,8 @@ class Connection {
   }
 
   #complete(): void {
-    const current = this.#current!;
-    this.#current = undefined;
+    const current = this.#pendingExchange!;
+    this.#pendingExchange = undefined;
     current.resolve({ status: current.reader.status, body: current.reader.body });
   }
 

@@ -33,7 +33,7 @@ export class RabbitAdapter implements Adapter {
   readonly #queueArguments: QueueArguments;
   readonly #channels: Connections<NodeId, OpenChannel>;
   /** When the first final dequeue was invoked, ms. */
-  #finalSince: number | undefined;
+  #finalDequeuesStart: number | undefined;
 
   constructor(env: ProgramEnv, queueArguments: QueueArguments) {
     this.#env = env;
@@ -65,7 +65,7 @@ export class RabbitAdapter implements Adapter {
     isFinal: boolean,
     attempt: Attempt,
   ): Promise<Outcome> {
-    if (isFinal) this.#finalSince ??= this.#env.now();
+    if (isFinal) this.#finalDequeuesStart ??= this.#env.now();
     for (;;) {
       const message = await channel.get(queue, { noAck: false });
       if (message !== false) {
@@ -73,7 +73,8 @@ export class RabbitAdapter implements Adapter {
         channel.ack(message);
         return { kind: 'ok', value: decodeElement(message.content.toString()) };
       }
-      if (!isFinal || this.#env.now() - this.#finalSince! > REQUEUE_DELAY) return { kind: 'ok', value: null };
+      if (!isFinal || this.#env.now() - this.#finalDequeuesStart! > REQUEUE_DELAY)
+        return { kind: 'ok', value: null };
       if (attempt.timeLeft < 2 * POLL_INTERVAL) return { kind: 'declined', error: 'empty for now' };
       await sleep(POLL_INTERVAL);
     }

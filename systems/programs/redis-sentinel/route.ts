@@ -54,7 +54,7 @@ export class SentinelRoute implements Route {
   readonly #group: string;
   /** The search continues after an operation times out, and the next operation gets the result. */
   #master: Promise<NodeId> | undefined;
-  #isFinal = false;
+  #isInFinalReads = false;
 
   constructor(env: ProgramEnv, group: string) {
     this.#env = env;
@@ -62,7 +62,7 @@ export class SentinelRoute implements Route {
   }
 
   nodeFor(): Promise<NodeId> {
-    return (this.#master ??= this.#isFinal ? this.#findLatest() : this.#find());
+    return (this.#master ??= this.#isInFinalReads ? this.#findLatestMaster() : this.#findMaster());
   }
 
   forget(): void {
@@ -71,12 +71,12 @@ export class SentinelRoute implements Route {
 
   /** A replaced master keeps its role for seconds after a heal, so final reads must not keep using it. */
   beforeFinalRead(): void {
-    if (!this.#isFinal) this.forget();
-    this.#isFinal = true;
+    if (!this.#isInFinalReads) this.forget();
+    this.#isInFinalReads = true;
   }
 
   /** Returns the master of the latest failover that any Sentinel knows. */
-  async #findLatest(): Promise<NodeId> {
+  async #findLatestMaster(): Promise<NodeId> {
     const answers = await Promise.all(
       nodesWithProcess('sentinel', this.#env).map(async (node) => ({
         epoch: Number((await masterInfo(this.#env, node, this.#group)).get('config-epoch') ?? -1),
@@ -84,11 +84,11 @@ export class SentinelRoute implements Route {
       })),
     );
     const latest = answers.sort((a, b) => b.epoch - a.epoch).find(({ master }) => master !== undefined);
-    return latest?.master ?? this.#find();
+    return latest?.master ?? this.#findMaster();
   }
 
   /** Returns the master named by the first Sentinel that responds. */
-  async #find(): Promise<NodeId> {
+  async #findMaster(): Promise<NodeId> {
     const [servers, nodes] = [nodesWithProcess('redis', this.#env), nodesWithProcess('sentinel', this.#env)];
     const first = Math.floor(this.#env.random('sentinel') * nodes.length);
     for (const [index] of nodes.entries()) {

@@ -45,7 +45,7 @@ export class RedisAdapter implements Adapter {
   readonly routing = 'own';
   readonly #env: ProgramEnv;
   readonly #route: Route;
-  readonly #forms: readonly string[];
+  readonly #commandForms: readonly string[];
   readonly #setType: string;
   readonly #confirmation: RedisClientOptions['confirmation'];
   readonly #name = newClientName();
@@ -57,7 +57,7 @@ export class RedisAdapter implements Adapter {
     this.#env = env;
     this.#route = route;
     const hasFunctions = env.nodes.every((node) => isAtLeast(env.versionOf?.(node), '7'));
-    this.#forms = formNames(String(options['commands'] ?? 'plain')).map((form) =>
+    this.#commandForms = formNames(String(options['commands'] ?? 'plain')).map((form) =>
       form === 'function' && !hasFunctions ? 'script' : form,
     );
     this.#setType = String(options['sets'] ?? 'set');
@@ -96,7 +96,7 @@ export class RedisAdapter implements Adapter {
   #requestFor(invocation: Invocation): Omit<RedisCommand, 'words'> & { readonly batch: Batch } {
     const draw = (count: number): number => (count === 1 ? 0 : Math.floor(this.#env.random('form') * count));
     // A final read must not take one of the slow paths.
-    const form = invocation.final ? 'plain' : this.#forms[draw(this.#forms.length)]!;
+    const form = invocation.final ? 'plain' : this.#commandForms[draw(this.#commandForms.length)]!;
     if (invocation.f === 'txn') return transactionFor(invocation, form.endsWith('script'), this.#env.prefix);
     const { key, words, outcome } =
       invocation.object === 'lease'

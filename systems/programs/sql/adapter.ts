@@ -143,7 +143,7 @@ export class SqlAdapter implements Adapter {
 
   async #open(target: ServerChoice, onClose: () => void): Promise<Session> {
     // Without a pause, a server that is starting would spend its time on rejecting connections.
-    const server = await this.#find(target).catch((error: unknown) =>
+    const server = await this.#findServer(target).catch((error: unknown) =>
       sleep(RECONNECT_PAUSE).then(() => Promise.reject(error)),
     );
     const { connection } = server;
@@ -163,7 +163,7 @@ export class SqlAdapter implements Adapter {
     return { ...server, setup };
   }
 
-  async #find(target: ServerChoice): Promise<Server> {
+  async #findServer(target: ServerChoice): Promise<Server> {
     const { nodes } = this.#env;
     const connect = (node: NodeId) => this.#database.connect(this.#env, node);
     if (target !== 'primary' && target !== 'standby') {

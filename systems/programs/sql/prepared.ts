@@ -19,7 +19,7 @@ export class PreparedTransactions {
   prefix = 'faultline_';
   readonly #dialect: Dialect;
   readonly #catalogue: () => Catalogue;
-  readonly #active = new Set<string>();
+  readonly #activeNames = new Set<string>();
   /** The sessions with an unanswered statement, which may prepare a transaction even after its client has gone. */
   readonly #unansweredSessions = new Set<Server>();
   #count = 0;
@@ -32,12 +32,12 @@ export class PreparedTransactions {
   /** Returns a new value for `{txn}`. */
   begin(): string {
     const name = `${this.prefix}${++this.#count}`;
-    this.#active.add(name);
+    this.#activeNames.add(name);
     return name;
   }
 
   end(name: string): void {
-    this.#active.delete(name);
+    this.#activeNames.delete(name);
   }
 
   /** Returns `answer`, which `session` is waiting for after it sent a statement that names a transaction. */
@@ -56,7 +56,11 @@ export class PreparedTransactions {
   /** The operations of abandoned transactions were recorded as `fail` or `info`, which both allow a rollback. */
   async rollBackAbandoned(connection: Connection): Promise<void> {
     if (!this.#isUsed) return;
-    await rollBackPrepared(this.#dialect, connection, (name) => this.#isOwn(name) && !this.#active.has(name));
+    await rollBackPrepared(
+      this.#dialect,
+      connection,
+      (name) => this.#isOwnName(name) && !this.#activeNames.has(name),
+    );
   }
 
   /** Rolls back all of this run's transactions on a node. Returns a message if any may remain. */
@@ -70,7 +74,7 @@ export class PreparedTransactions {
       const untilNoneIsLeft = async (): Promise<void> => {
         for (; ; await sleep(CLEANUP_PAUSE)) {
           const mayPrepareMore = await this.#hasUnansweredSession(node, connection);
-          left = await rollBackPrepared(this.#dialect, connection, (name) => this.#isOwn(name));
+          left = await rollBackPrepared(this.#dialect, connection, (name) => this.#isOwnName(name));
           if (left.length === 0 && !mayPrepareMore) return;
         }
       };
@@ -89,7 +93,7 @@ export class PreparedTransactions {
     );
   }
 
-  #isOwn(name: string): boolean {
+  #isOwnName(name: string): boolean {
     return name.startsWith(this.prefix);
   }
 

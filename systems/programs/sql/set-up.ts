@@ -39,7 +39,7 @@ export class SetUp {
   readonly #withConnection: <T>(work: (connection: Connection) => Promise<T>) => Promise<T>;
   readonly #schema = new Set<string>();
   readonly #unsupportedForms = new Set<string>();
-  #trials = 0;
+  #trialCount = 0;
 
   constructor(
     dialect: Dialect,
@@ -112,7 +112,7 @@ export class SetUp {
     const values = {
       ...TRIAL_VALUES,
       isolation: this.#settings.isolation,
-      txn: `${this.#prefix}trial_${++this.#trials}`,
+      txn: `${this.#prefix}trial_${++this.#trialCount}`,
     };
     await this.#createTables(connection, form.schema ?? []);
     const own = form.send.map(textOf);

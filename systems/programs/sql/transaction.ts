@@ -56,13 +56,13 @@ export class Transaction {
 
   async run(): Promise<Outcome> {
     const { query, values, committing } = this.#context;
-    const forms = this.#steps.map((step) => this.#draw(groupOf(step)));
+    const forms = this.#steps.map((step) => this.#drawForm(groupOf(step)));
     const isSingle =
       forms.length === 1 && forms[0]!.send.length === 1 && typeof forms[0]!.send[0] === 'string';
     const isReadOnly = isRead(this.#invocation) && !forms.some(({ needsPrimary }) => needsPrimary);
     const traits = { single: isSingle, reads: isReadOnly };
-    const commit = this.#draw('commit', traits);
-    const begin = commit.begin ?? this.#draw('begin', traits).send.map(textOf);
+    const commit = this.#drawForm('commit', traits);
+    const begin = commit.begin ?? this.#drawForm('begin', traits).send.map(textOf);
     this.canRollBack = commit.begin === undefined || commit.begin.length === 0;
     for (const text of begin) await query(fillPlaceholders(text, values));
     if (commit.send.length === 0) committing();
@@ -89,7 +89,7 @@ export class Transaction {
       : { kind: 'ok', value: results };
   }
 
-  #draw(group: FormGroup, traits = { single: false, reads: false }): Form {
+  #drawForm(group: FormGroup, traits = { single: false, reads: false }): Form {
     const { forms, fallback, isOnStandby, random } = this.#context;
     const fitting = forms[group].filter(
       ({ only, needsPrimary, aborts }) =>

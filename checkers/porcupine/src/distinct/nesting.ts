@@ -52,9 +52,9 @@ class NonEmptyIntervals {
    * A linked list for skipping placed elements: an unplaced element points to itself, and a placed element points
    * toward the next unplaced one.
    */
-  readonly #next: Int32Array;
+  readonly #skipLinks: Int32Array;
   readonly #tasks: NestingTask[] = [];
-  readonly #moves: StackEvent[] = [];
+  readonly #stackEvents: StackEvent[] = [];
 
   constructor(lifetimes: readonly Lifetime[], budget: Budget) {
     this.#budget = budget;
@@ -69,7 +69,7 @@ class NonEmptyIntervals {
     this.#coverage = new Coverage(this.#times.length);
     this.#byEarliestPush = new Tournament(count);
     this.#byLatestPop = new Tournament(count);
-    this.#next = Int32Array.from({ length: count + 1 }, (_, i) => i);
+    this.#skipLinks = Int32Array.from({ length: count + 1 }, (_, i) => i);
   }
 
   run(): NestingResult {
@@ -80,13 +80,13 @@ class NonEmptyIntervals {
     this.#splitIntoGroups(0, this.#lifetimes.length);
     for (let task = this.#tasks.pop(); task; task = this.#tasks.pop()) {
       this.#budget.tick();
-      if ('lifetime' in task) this.#moves.push(task);
+      if ('lifetime' in task) this.#stackEvents.push(task);
       else if (!this.#chooseBottom(task.from, task.end)) {
         const stretch = this.#lifetimes.slice(task.from, task.end);
         return { kind: 'bottomless', stretch: stretch.filter((_, i) => this.#isUnplaced(task.from + i)) };
       }
     }
-    return { kind: 'moves', moves: this.#moves };
+    return { kind: 'moves', moves: this.#stackEvents };
   }
 
   /**
@@ -105,9 +105,9 @@ class NonEmptyIntervals {
     if (bottom < 0 || this.#byLatestPop.get(bottom) < ends) return false;
     const lifetime = this.#lifetimes[bottom]!;
     this.#byLatestPop.set(bottom, -Infinity);
-    this.#next[bottom] = bottom + 1;
+    this.#skipLinks[bottom] = bottom + 1;
     this.#addCoverage(lifetime, -1);
-    this.#moves.push({ lifetime, at: begins, isRemoval: false });
+    this.#stackEvents.push({ lifetime, at: begins, isRemoval: false });
     this.#tasks.push({ lifetime, at: ends, isRemoval: true });
     this.#splitIntoGroups(from, end);
     return true;
@@ -150,16 +150,16 @@ class NonEmptyIntervals {
   }
 
   #isUnplaced(element: number): boolean {
-    return this.#next[element] === element;
+    return this.#skipLinks[element] === element;
   }
 
   /** Returns the first unplaced element at or after `element`. */
   #nextUnplaced(element: number): number {
     let last = element;
-    while (this.#next[last] !== last) last = this.#next[last]!;
+    while (this.#skipLinks[last] !== last) last = this.#skipLinks[last]!;
     for (let i = element; i !== last;) {
-      const next = this.#next[i]!;
-      this.#next[i] = last;
+      const next = this.#skipLinks[i]!;
+      this.#skipLinks[i] = last;
       i = next;
     }
     return last;

@@ -17,20 +17,20 @@ const HEADER_SIZE = 4;
 const MAX_COMPARISONS = 4096;
 
 export class Memo {
-  readonly #words: number;
-  readonly #size: number;
+  readonly #wordsPerSet: number;
+  readonly #entrySize: number;
   readonly #usedUnknownSets: Sets;
   /** Entry layout: k, state, spent, offset of the next entry in the bucket, then the words of `done`. */
   #entries: Int32Array;
-  #heads = new Int32Array(1 << 10).fill(-1);
+  #bucketHeads = new Int32Array(1 << 10).fill(-1);
   #usedLength = 0;
   #count = 0;
 
   constructor(words: number, spent: Sets) {
-    this.#words = words;
-    this.#size = HEADER_SIZE + words;
+    this.#wordsPerSet = words;
+    this.#entrySize = HEADER_SIZE + words;
     this.#usedUnknownSets = spent;
-    this.#entries = new Int32Array(this.#size << 8);
+    this.#entries = new Int32Array(this.#entrySize << 8);
   }
 
   get count(): number {
@@ -38,7 +38,7 @@ export class Memo {
   }
 
   get bytes(): number {
-    return this.#entries.byteLength + this.#heads.byteLength;
+    return this.#entries.byteLength + this.#bucketHeads.byteLength;
   }
 
   /**
@@ -49,7 +49,7 @@ export class Memo {
     const entries = this.#entries;
     const head = this.#hashConfiguration(k, state, done, 0);
     let left = MAX_COMPARISONS;
-    for (let at = this.#heads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
+    for (let at = this.#bucketHeads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
       if (entries[at] !== k || entries[at + 1] !== state || !this.#hasSameDoneSet(at + HEADER_SIZE, done))
         continue;
       if (this.#usedUnknownSets.isSubset(entries[at + 2]!, spent)) return true;
@@ -59,42 +59,42 @@ export class Memo {
   }
 
   #hasSameDoneSet(at: number, done: Int32Array): boolean {
-    for (let w = 0; w < this.#words; w++) if (this.#entries[at + w] !== done[w]) return false;
+    for (let w = 0; w < this.#wordsPerSet; w++) if (this.#entries[at + w] !== done[w]) return false;
     return true;
   }
 
   #add(head: number, k: number, state: number, spent: number, done: Int32Array): void {
-    if (this.#usedLength + this.#size > this.#entries.length) {
+    if (this.#usedLength + this.#entrySize > this.#entries.length) {
       const larger = new Int32Array(this.#entries.length * 2);
       larger.set(this.#entries);
       this.#entries = larger;
     }
     const at = this.#usedLength;
-    this.#usedLength += this.#size;
+    this.#usedLength += this.#entrySize;
     this.#entries[at] = k;
     this.#entries[at + 1] = state;
     this.#entries[at + 2] = spent;
-    this.#entries[at + 3] = this.#heads[head]!;
-    for (let w = 0; w < this.#words; w++) this.#entries[at + HEADER_SIZE + w] = done[w]!;
-    this.#heads[head] = at;
-    if (++this.#count > this.#heads.length) this.#rehash();
+    this.#entries[at + 3] = this.#bucketHeads[head]!;
+    for (let w = 0; w < this.#wordsPerSet; w++) this.#entries[at + HEADER_SIZE + w] = done[w]!;
+    this.#bucketHeads[head] = at;
+    if (++this.#count > this.#bucketHeads.length) this.#rehash();
   }
 
   #rehash(): void {
     const entries = this.#entries;
-    this.#heads = new Int32Array(this.#heads.length * 4).fill(-1);
-    for (let at = 0; at < this.#usedLength; at += this.#size) {
+    this.#bucketHeads = new Int32Array(this.#bucketHeads.length * 4).fill(-1);
+    for (let at = 0; at < this.#usedLength; at += this.#entrySize) {
       const head = this.#hashConfiguration(entries[at]!, entries[at + 1]!, entries, at + HEADER_SIZE);
-      entries[at + 3] = this.#heads[head]!;
-      this.#heads[head] = at;
+      entries[at + 3] = this.#bucketHeads[head]!;
+      this.#bucketHeads[head] = at;
     }
   }
 
   /** Hashes a configuration whose `done` words start at offset `from`. */
   #hashConfiguration(k: number, state: number, done: Int32Array, from: number): number {
     let mixed = Math.imul(k, 0x9e3779b1) ^ Math.imul(state, 0x85ebca77);
-    for (let w = 0; w < this.#words; w++)
+    for (let w = 0; w < this.#wordsPerSet; w++)
       mixed = Math.imul((mixed ^ (mixed >>> 15)) + done[from + w]!, 0xc2b2ae3d);
-    return (mixed ^ (mixed >>> 15)) & (this.#heads.length - 1);
+    return (mixed ^ (mixed >>> 15)) & (this.#bucketHeads.length - 1);
   }
 }

@@ -57,12 +57,12 @@ export class Search<S, I, O> {
   #state: number;
   #usedUnknowns = EMPTY_SET;
   /**
-   * Stack of the completed operations not yet tried, for all search depths. `#group` is the next group of
+   * Stack of the completed operations not yet tried, for all search depths. `#nextGroup` is the next group of
    * interchangeable operations of unknown outcome to try.
    */
   #pending = new Int32Array(1 << 8);
   #pendingEnd = 0;
-  #group = 0;
+  #nextGroup = 0;
   /** For each group of interchangeable operations of unknown outcome, how many are linearized, in call order. */
   readonly #usedPerGroup: Int32Array;
   /** For each group, the index of the first return at or after the call of its next member. */
@@ -76,11 +76,11 @@ export class Search<S, I, O> {
    * The deepest dead end so far: the return that it reached, its path, and how many steps the current path shares with
    * that path.
    */
-  #furthest = -1;
-  #longest: number[] = [];
-  #shared = 0;
+  #furthestReturn = -1;
+  #longestPath: number[] = [];
+  #sharedPrefixLength = 0;
   /** For each group of interchangeable operations of unknown outcome, how often the search linearized a member. */
-  readonly #tries: Float64Array;
+  readonly #triesPerGroup: Float64Array;
 
   /** `hold` is a callback that checks the memory limit, called when memory use may have grown. */
   constructor(
@@ -101,7 +101,7 @@ export class Search<S, I, O> {
     this.#state = steps.initial;
     this.#usedPerGroup = new Int32Array(layout.groups.length);
     this.#nextAvailableAt = Int32Array.from(layout.groups, ({ members }) => layout.lost[members[0]!]!.since);
-    this.#tries = new Float64Array(layout.groups.length);
+    this.#triesPerGroup = new Float64Array(layout.groups.length);
     this.#candidates = new Int32Array(layout.slots);
     this.#ranks = new Int32Array(layout.slots);
     if (layout.count > 0) this.#pushChoices();
@@ -109,21 +109,21 @@ export class Search<S, I, O> {
 
   /** The length, in completions, of the longest history prefix that the search has linearized. */
   get explained(): number {
-    return Math.max(this.#furthest, this.#remaining.firstReturnIndex);
+    return Math.max(this.#furthestReturn, this.#remaining.firstReturnIndex);
   }
 
   /** Ids along the path that got furthest. After success, this is the linearization. */
   get longest(): number[] {
-    return this.#remaining.firstReturnIndex > this.#furthest
+    return this.#remaining.firstReturnIndex > this.#furthestReturn
       ? this.#idsOf(this.#currentChoices())
-      : this.#idsOf(this.#longest);
+      : this.#idsOf(this.#longestPath);
   }
 
   /** Maps the id of each group's first operation to the number of times a member of the group was linearized. */
   get tries(): ReadonlyMap<number, number> {
     const { groups, lost } = this.#layout;
-    const tried = [...groups.keys()].filter((i) => this.#tries[i]! > 0);
-    return new Map(tried.map((i) => [lost[groups[i]!.members[0]!]!.id, this.#tries[i]!]));
+    const tried = [...groups.keys()].filter((i) => this.#triesPerGroup[i]! > 0);
+    return new Map(tried.map((i) => [lost[groups[i]!.members[0]!]!.id, this.#triesPerGroup[i]!]));
   }
 
   /** Approximate memory use, excluding `steps`. */
@@ -151,12 +151,13 @@ export class Search<S, I, O> {
     const due = returns[this.#remaining.firstReturnIndex]!;
     const end = called[this.#remaining.firstReturnIndex]!;
     let found = 0;
-    this.#group = 0;
+    this.#nextGroup = 0;
     for (let at = this.#remaining.first; at < end; at = this.#remaining.after(at)) {
       this.#budget.tick();
       const of = classOf[at]!;
       const result = this.#steps.result(this.#state, of);
-      if (result === NO_STATE || this.#remaining.hasRival(at) || this.#isWasted(of, result)) continue;
+      if (result === NO_STATE || this.#remaining.hasRival(at) || this.#isLastStepRedundant(of, result))
+        continue;
       this.#candidates[found] = at;
       this.#ranks[found++] = this.#rankOf(at, result, due);
     }
@@ -186,7 +187,7 @@ export class Search<S, I, O> {
       this.#pushFrame(operation);
       this.#state = this.#steps.result(this.#state, this.#layout.classOf[operation]!);
       this.#remaining.remove(operation);
-      if (this.#isNew()) return true;
+      if (this.#isNewConfiguration()) return true;
     }
     return false;
   }
@@ -194,23 +195,23 @@ export class Search<S, I, O> {
   #nextUnknown(): boolean {
     const { groups } = this.#layout;
     const { firstReturnIndex: k } = this.#remaining;
-    for (; this.#group < groups.length; this.#group++) {
-      if (this.#nextAvailableAt[this.#group]! > k) {
+    for (; this.#nextGroup < groups.length; this.#nextGroup++) {
+      if (this.#nextAvailableAt[this.#nextGroup]! > k) {
         // Groups are sorted by their first call, so if this group has not been called yet, no later group has.
-        if (this.#usedPerGroup[this.#group] === 0) return false;
+        if (this.#usedPerGroup[this.#nextGroup] === 0) return false;
         continue;
       }
       this.#budget.tick();
-      const { of, members } = groups[this.#group]!;
+      const { of, members } = groups[this.#nextGroup]!;
       const result = this.#steps.result(this.#state, of);
-      if (result === NO_STATE || result === this.#state || this.#isWasted(of, result)) continue;
-      const operation = members[this.#usedPerGroup[this.#group]!]!;
+      if (result === NO_STATE || result === this.#state || this.#isLastStepRedundant(of, result)) continue;
+      const operation = members[this.#usedPerGroup[this.#nextGroup]!]!;
       this.#pushFrame(~operation);
-      this.#tries[this.#group]!++;
+      this.#triesPerGroup[this.#nextGroup]!++;
       this.#adjustGroupUse(1);
       this.#state = result;
       this.#usedUnknowns = this.#sets.add(this.#usedUnknowns, operation);
-      if (this.#isNew()) return true;
+      if (this.#isNewConfiguration()) return true;
     }
     return false;
   }
@@ -218,9 +219,9 @@ export class Search<S, I, O> {
   /** Adjusts the number of linearized members of the current group by `more`. */
   #adjustGroupUse(more: 1 | -1): void {
     const { groups, lost } = this.#layout;
-    const used = (this.#usedPerGroup[this.#group]! += more);
-    const next = groups[this.#group]!.members[used];
-    this.#nextAvailableAt[this.#group] = next === undefined ? NONE_LEFT : lost[next]!.since;
+    const used = (this.#usedPerGroup[this.#nextGroup]! += more);
+    const next = groups[this.#nextGroup]!.members[used];
+    this.#nextAvailableAt[this.#nextGroup] = next === undefined ? NONE_LEFT : lost[next]!.since;
   }
 
   #growPending(by: number): void {
@@ -233,14 +234,14 @@ export class Search<S, I, O> {
    * Returns whether the previous step is redundant: its outcome is unknown, and an operation of class `of` reaches the
    * state `result` without it.
    */
-  #isWasted(of: number, result: number): boolean {
+  #isLastStepRedundant(of: number, result: number): boolean {
     const top = (this.#depth - 1) * FRAME_SIZE;
     if (this.unknowns === 'early' || top < 0 || this.#frames[top]! >= 0) return false;
     return this.#steps.result(this.#frames[top + 3]!, of) === result;
   }
 
   /** Returns whether the current configuration is new. If not, undoes the last step. */
-  #isNew(): boolean {
+  #isNewConfiguration(): boolean {
     if (
       !this.#memo.covers(
         this.#remaining.firstReturnIndex,
@@ -265,7 +266,7 @@ export class Search<S, I, O> {
     }
     const frame = this.#depth++ * FRAME_SIZE;
     this.#frames[frame] = choice;
-    this.#frames[frame + 1] = this.#group;
+    this.#frames[frame + 1] = this.#nextGroup;
     this.#frames[frame + 2] = this.#remaining.firstReturnIndex;
     this.#frames[frame + 3] = this.#state;
     this.#frames[frame + 4] = this.#usedUnknowns;
@@ -276,7 +277,7 @@ export class Search<S, I, O> {
   #popFrame(): number {
     const frame = --this.#depth * FRAME_SIZE;
     const choice = this.#frames[frame]!;
-    this.#group = this.#frames[frame + 1]!;
+    this.#nextGroup = this.#frames[frame + 1]!;
     if (choice < 0) this.#adjustGroupUse(-1);
     else this.#remaining.putBack(choice, this.#frames[frame + 2]!);
     this.#state = this.#frames[frame + 3]!;
@@ -286,16 +287,17 @@ export class Search<S, I, O> {
 
   /** Backtracks one step. Returns false if there is no step to undo. */
   #stepBack(): boolean {
-    if (this.#remaining.firstReturnIndex > this.#furthest) {
-      this.#furthest = this.#remaining.firstReturnIndex;
-      this.#longest.length = this.#shared;
-      for (let i = this.#shared; i < this.#depth; i++) this.#longest.push(this.#frames[i * FRAME_SIZE]!);
-      this.#shared = this.#depth;
+    if (this.#remaining.firstReturnIndex > this.#furthestReturn) {
+      this.#furthestReturn = this.#remaining.firstReturnIndex;
+      this.#longestPath.length = this.#sharedPrefixLength;
+      for (let i = this.#sharedPrefixLength; i < this.#depth; i++)
+        this.#longestPath.push(this.#frames[i * FRAME_SIZE]!);
+      this.#sharedPrefixLength = this.#depth;
     }
     if (this.#depth === 0) return false;
-    this.#shared = Math.min(this.#shared, this.#depth - 1);
+    this.#sharedPrefixLength = Math.min(this.#sharedPrefixLength, this.#depth - 1);
     const choice = this.#popFrame();
-    if (choice < 0) this.#group++;
+    if (choice < 0) this.#nextGroup++;
     return true;
   }
 

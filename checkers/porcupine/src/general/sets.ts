@@ -10,7 +10,7 @@ export const EMPTY_SET = 0;
 export class Sets {
   /** The children of each node. A leaf stores its word in `#leftChildren`. Node 0 is the empty set at any depth. */
   #leftChildren = new Int32Array(1 << 8);
-  #right = new Int32Array(1 << 8);
+  #rightChildren = new Int32Array(1 << 8);
   #count = 1;
   readonly #nodes = new Pairs();
   readonly #leaves = new Pairs();
@@ -39,7 +39,7 @@ export class Sets {
   #add(set: number, item: number, depth: number): number {
     const left = this.#leftChildren[set]!;
     if (depth === 0) return this.#internLeaf(left | (1 << (item & 31)));
-    const right = this.#right[set]!;
+    const right = this.#rightChildren[set]!;
     const isRight = ((item >> (4 + depth)) & 1) === 1;
     return isRight
       ? this.#node(left, this.#add(right, item, depth - 1))
@@ -52,7 +52,7 @@ export class Sets {
     if (depth === 0) return (this.#leftChildren[a]! & ~this.#leftChildren[b]!) === 0;
     return (
       this.#isSubset(this.#leftChildren[a]!, this.#leftChildren[b]!, depth - 1) &&
-      this.#isSubset(this.#right[a]!, this.#right[b]!, depth - 1)
+      this.#isSubset(this.#rightChildren[a]!, this.#rightChildren[b]!, depth - 1)
     );
   }
 
@@ -77,10 +77,10 @@ export class Sets {
   #createNode(left: number, right: number): number {
     if (this.#count === this.#leftChildren.length) {
       this.#leftChildren = withDoubleCapacity(this.#leftChildren);
-      this.#right = withDoubleCapacity(this.#right);
+      this.#rightChildren = withDoubleCapacity(this.#rightChildren);
     }
     this.#leftChildren[this.#count] = left;
-    this.#right[this.#count] = right;
+    this.#rightChildren[this.#count] = right;
     return this.#count++;
   }
 }

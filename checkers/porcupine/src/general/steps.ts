@@ -21,8 +21,8 @@ export class Steps<S, I, O> {
   readonly #states: StateTable<S>;
   readonly #keys = new KeyInterner();
   /** Maps (input number, output number) to a class. */
-  readonly #byKeys = new Pairs();
-  readonly #samples: Operation<I, O>[] = [];
+  readonly #classByInputOutput = new Pairs();
+  readonly #sampleOperations: Operation<I, O>[] = [];
   /** Maps (state, class) to the next state. */
   readonly #results = new Pairs();
 
@@ -35,7 +35,7 @@ export class Steps<S, I, O> {
 
   /** Number of classes. */
   get classes(): number {
-    return this.#samples.length;
+    return this.#sampleOperations.length;
   }
 
   /** Approximate memory use. */
@@ -46,10 +46,10 @@ export class Steps<S, I, O> {
   classOf(operation: Operation<I, O>): number {
     const input = this.#keys.of(operation.input);
     const output = this.#keys.of(operation.output);
-    const known = this.#byKeys.get(input, output);
+    const known = this.#classByInputOutput.get(input, output);
     if (known !== NO_ENTRY) return known;
-    const of = this.#samples.push(operation) - 1;
-    this.#byKeys.add(input, output, of);
+    const of = this.#sampleOperations.push(operation) - 1;
+    this.#classByInputOutput.add(input, output, of);
     return of;
   }
 
@@ -64,7 +64,7 @@ export class Steps<S, I, O> {
 
   #computeStep(state: number, of: number): number {
     this.#budget.tick();
-    const { input, output } = this.#samples[of]!;
+    const { input, output } = this.#sampleOperations[of]!;
     const before = this.#states.get(state);
     const next = this.#model.step(before, input, output);
     if (next === ILLEGAL) return NO_STATE;

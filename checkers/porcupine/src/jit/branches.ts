@@ -51,20 +51,20 @@ export class Branches {
    * The classes (groups with the same effect) of the operations of unknown outcome. `#writers` maps a state to the
    * class among them that writes that state.
    */
-  readonly #unknown: readonly number[];
+  readonly #unknownClasses: readonly number[];
   readonly #writers: Int32Array;
   /** The classes of cas operations of unknown outcome, indexed by the state they store and the state they expect. */
-  readonly #attemptsTo: ClassLists;
-  readonly #attemptsFrom: ClassLists;
+  readonly #casByNewState: ClassLists;
+  readonly #casByExpectedState: ClassLists;
   /** The latest return of a failed cas whose expected state an operation of unknown outcome can produce. */
-  #lastRejectOfUnknown = -1;
+  #lastFailedCasReturn = -1;
   /** The states worth reaching before the returning operation is linearized. If `#isAnyStateUseful` is set, every state may be. */
   readonly #targets: Int32Array;
   #targetCount = 0;
   readonly #targetedInRound: Int32Array;
-  /** For each state, the first return of an operation waiting for it. Valid only if `#awaitedIn` equals `#round`. */
+  /** For each state, the first return of an operation waiting for it. Valid only if `#awaitedInRound` equals `#round`. */
   readonly #awaitedUntil: Int32Array;
-  readonly #awaitedIn: Int32Array;
+  readonly #awaitedInRound: Int32Array;
   #round = 0;
   #isAnyStateUseful = false;
 
@@ -78,17 +78,17 @@ export class Branches {
     this.#targetedInRound = new Int32Array(this.#updates || problem.opaque ? 0 : states.size);
     this.#targets = new Int32Array(this.#targetedInRound.length);
     this.#awaitedUntil = new Int32Array(states.size);
-    this.#awaitedIn = new Int32Array(states.size);
+    this.#awaitedInRound = new Int32Array(states.size);
     this.#writers = new Int32Array(states.size).fill(NO_INDEX);
-    this.#attemptsTo = new ClassLists(states.size, classes.size);
-    this.#attemptsFrom = new ClassLists(states.size, classes.size);
+    this.#casByNewState = new ClassLists(states.size, classes.size);
+    this.#casByExpectedState = new ClassLists(states.size, classes.size);
     this.choices = new Int32Array(2 + slots + classes.size);
     this.#ranks = new Int32Array(this.choices.length);
-    this.#unknown = [...problem.seen.keys()];
-    for (const of of this.#unknown) {
+    this.#unknownClasses = [...problem.seen.keys()];
+    for (const of of this.#unknownClasses) {
       const to = classes.to[of]!;
       if (classes.kind[of] === WRITE) this.#writers[to] = of;
-      this.#lastRejectOfUnknown = Math.max(this.#lastRejectOfUnknown, horizon.lastRejectOf(to));
+      this.#lastFailedCasReturn = Math.max(this.#lastFailedCasReturn, horizon.lastRejectOf(to));
     }
     let knownAttempts = false;
     if (classes.kind.includes(ATTEMPT)) {
@@ -99,8 +99,8 @@ export class Branches {
     // Iterate backward, so that each linked list, which starts with the class added last, is in ascending order.
     for (let of = classes.size - 1; of >= 0; of--) {
       if (classes.kind[of] !== ATTEMPT) continue;
-      this.#attemptsTo.add(classes.to[of]!, of);
-      this.#attemptsFrom.add(classes.from[of]!, of);
+      this.#casByNewState.add(classes.to[of]!, of);
+      this.#casByExpectedState.add(classes.from[of]!, of);
     }
   }
 
@@ -184,7 +184,7 @@ export class Branches {
     const position = this.#position;
     const { event } = position;
     if (horizon.latestReject <= event) return true;
-    if (this.#updates || this.#knownAttempts || this.#lastRejectOfUnknown > event) return false;
+    if (this.#updates || this.#knownAttempts || this.#lastFailedCasReturn > event) return false;
     if (horizon.lastRejectOf(position.state) > event) return false;
     for (let w = 0; w < position.wordCount; w++) {
       const open = (position.total[w]! | position.partial[w]!) & ~position.done[w]!;
@@ -226,7 +226,7 @@ export class Branches {
     }
     // If a cas of unknown outcome may be available and stores a state worth reaching, the state that it expects is
     // worth reaching too.
-    const attempts = this.#attemptsTo;
+    const attempts = this.#casByNewState;
     for (let i = 0; i < this.#targetCount; i++) {
       for (let of = attempts.first(this.#targets[i]!); of >= 0; of = attempts.next(of)) {
         const from = classes.from[of]!;
@@ -243,14 +243,14 @@ export class Branches {
   }
 
   #addAwaitedState(state: number, until: number): void {
-    if (this.#awaitedIn[state] === this.#round && this.#awaitedUntil[state]! <= until) return;
-    this.#awaitedIn[state] = this.#round;
+    if (this.#awaitedInRound[state] === this.#round && this.#awaitedUntil[state]! <= until) return;
+    this.#awaitedInRound[state] = this.#round;
     this.#awaitedUntil[state] = until;
   }
 
   /** Returns the rank of a choice leading to `state`. States that no operation waits for rank late. */
   #rankOf(state: number): number {
-    return this.#awaitedIn[state] === this.#round ? this.#awaitedUntil[state]! : PRIORITY_UNREQUESTED;
+    return this.#awaitedInRound[state] === this.#round ? this.#awaitedUntil[state]! : PRIORITY_UNREQUESTED;
   }
 
   #isUsefulState(state: number, deadlineKind: number): boolean {
@@ -292,7 +292,7 @@ export class Branches {
     let deadWrite = false;
     let deadUpdate = false;
     let deadAttempt = false;
-    for (const of of this.#unknown) {
+    for (const of of this.#unknownClasses) {
       const kind = classes.kind[of]!;
       if (called[of] === used[of] || (kind === ATTEMPT && classes.from[of] !== state)) continue;
       const choice = FIRST_SLOT_CHOICE + slots + of;
@@ -336,7 +336,7 @@ export class Branches {
       )
         this.#add(FIRST_SLOT_CHOICE + slots + writer, this.#rankOf(target));
     }
-    const attempts = this.#attemptsFrom;
+    const attempts = this.#casByExpectedState;
     for (let of = attempts.first(state); of >= 0; of = attempts.next(of)) {
       const to = classes.to[of]!;
       if (to !== state && this.#targetedInRound[to] === this.#round && this.#hasAvailableUnknown(of))
@@ -372,7 +372,7 @@ export class Branches {
         if (classes.from[classOf[position.occupant[lowestSlot(w, left)]!]!] === position.state) return true;
       }
     }
-    const attempts = this.#attemptsFrom;
+    const attempts = this.#casByExpectedState;
     for (let of = attempts.first(position.state); of >= 0; of = attempts.next(of)) {
       if (this.#knownAttempts || this.#hasAvailableUnknown(of)) return true;
     }

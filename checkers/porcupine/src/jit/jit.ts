@@ -27,7 +27,7 @@ class Jit<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
   readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
-  readonly #read: (() => HistoryOrUndecided<S, I, O>) | undefined;
+  readonly #readHistory: (() => HistoryOrUndecided<S, I, O>) | undefined;
   #compiledProblem: CompiledProblem<S, I, O> | undefined;
   #search: Search | undefined;
 
@@ -40,7 +40,7 @@ class Jit<S, I, O> implements Algorithm {
     this.#model = model;
     this.#givenOperations = given;
     this.#budget = budget;
-    this.#read = read;
+    this.#readHistory = read;
   }
 
   run(): AlgorithmResult {
@@ -71,7 +71,7 @@ class Jit<S, I, O> implements Algorithm {
    * numeric form does not fully describe.
    */
   #numericHistory(): History<S, I, O> | undefined {
-    const read = this.#read?.();
+    const read = this.#readHistory?.();
     return read && !('why' in read) && read.appends.size === 0 ? read : undefined;
   }
 }

@@ -39,7 +39,7 @@ export class Lookahead {
    */
   comesAgain(): boolean {
     const { state, event } = this.#position;
-    return this.#problem.opaque || !this.#isLastTime(state, event);
+    return this.#problem.opaque || !this.#isUnreachableAfter(state, event);
   }
 
   /** Returns false if lookahead shows that the choice leads to a dead end. */
@@ -67,7 +67,7 @@ export class Lookahead {
     const position = this.#position;
     const { state, event } = position;
     const due = demand.dueUntil(state);
-    if (due <= event || !this.#isLastTime(state, event - 1)) return false;
+    if (due <= event || !this.#isUnreachableAfter(state, event - 1)) return false;
     const called = demand.calledUntil(state);
     for (let w = 0; w < position.wordCount; w++) {
       const open = position.pure[w]! | position.total[w]! | position.partial[w]!;
@@ -90,7 +90,7 @@ export class Lookahead {
     // Count the returning operation as a possible producer of the state, unless this choice linearizes it. With appends
     // it counts even then, because it may store a state from which appends lead to this state.
     const until = choice !== CHOICE_TAKE || horizon.updates ? event - 1 : event;
-    if (!this.#isLastTime(state, until)) return true;
+    if (!this.#isUnreachableAfter(state, until)) return true;
     const result = this.#position.resultOf(choice);
     if (result === state) return true;
     const due = demand.dueUntil(state);
@@ -107,13 +107,13 @@ export class Lookahead {
   #mayHaveTakenEffectEarlier(to: number): boolean {
     const { demand } = this.#problem;
     const { state, event } = this.#position;
-    if (!this.#isLastTime(to, event)) return true;
+    if (!this.#isUnreachableAfter(to, event)) return true;
     if (demand.dueUntil(to) <= event && !this.#isAwaited(to, -1)) return true;
     return this.#leadsTo(state, to) || this.#leadsTo(to, state);
   }
 
   /** Returns whether no operation that returns after `event` can lead to the state again. */
-  #isLastTime(state: number, event: number): boolean {
+  #isUnreachableAfter(state: number, event: number): boolean {
     const { demand, slotOf } = this.#problem;
     if (!demand.isExhausted(state, event)) {
       const supplier = demand.supplierOf(state);

@@ -17,20 +17,20 @@ const HEADER_SIZE = 4;
 const MAX_COMPARISONS = 4096;
 
 export class Memo {
-  readonly #words: number;
-  readonly #size: number;
+  readonly #wordsPerSet: number;
+  readonly #entrySize: number;
   readonly #spentTable: SpentTable;
   /** Entry layout: e, state, spent, offset of the next entry in the bucket, then the words of D and of K. */
   #entries: Int32Array;
-  #heads = new Int32Array(1 << 10).fill(-1);
+  #bucketHeads = new Int32Array(1 << 10).fill(-1);
   #usedLength = 0;
   #count = 0;
 
   constructor(words: number, spent: SpentTable) {
-    this.#words = words;
-    this.#size = HEADER_SIZE + 2 * words;
+    this.#wordsPerSet = words;
+    this.#entrySize = HEADER_SIZE + 2 * words;
     this.#spentTable = spent;
-    this.#entries = new Int32Array(this.#size << 8);
+    this.#entries = new Int32Array(this.#entrySize << 8);
   }
 
   get count(): number {
@@ -38,7 +38,7 @@ export class Memo {
   }
 
   get bytes(): number {
-    return this.#entries.byteLength + this.#heads.byteLength;
+    return this.#entries.byteLength + this.#bucketHeads.byteLength;
   }
 
   /**
@@ -56,7 +56,7 @@ export class Memo {
     const entries = this.#entries;
     const head = this.#hashConfiguration(e, state);
     let left = MAX_COMPARISONS;
-    for (let at = this.#heads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
+    for (let at = this.#bucketHeads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
       if (entries[at] !== e || entries[at + 1] !== state) continue;
       if (
         this.#coversConfiguration(at, done, either, pure) &&
@@ -71,8 +71,8 @@ export class Memo {
   #coversConfiguration(at: number, done: Int32Array, either: Int32Array, pure: Int32Array): boolean {
     const entries = this.#entries;
     const d = at + HEADER_SIZE;
-    const k = d + this.#words;
-    for (let w = 0; w < this.#words; w++) {
+    const k = d + this.#wordsPerSet;
+    for (let w = 0; w < this.#wordsPerSet; w++) {
       const hisDone = entries[d + w]!;
       const differs = (hisDone ^ done[w]!) | either[w]!;
       if ((~pure[w]! & ~entries[k + w]! & differs) !== 0 || (pure[w]! & done[w]! & ~hisDone) !== 0)
@@ -82,37 +82,37 @@ export class Memo {
   }
 
   #add(head: number, e: number, state: number, spent: number, done: Int32Array, either: Int32Array): void {
-    if (this.#usedLength + this.#size > this.#entries.length) {
+    if (this.#usedLength + this.#entrySize > this.#entries.length) {
       const larger = new Int32Array(this.#entries.length * 2);
       larger.set(this.#entries);
       this.#entries = larger;
     }
     const at = this.#usedLength;
-    this.#usedLength += this.#size;
+    this.#usedLength += this.#entrySize;
     this.#entries[at] = e;
     this.#entries[at + 1] = state;
     this.#entries[at + 2] = spent;
-    this.#entries[at + 3] = this.#heads[head]!;
+    this.#entries[at + 3] = this.#bucketHeads[head]!;
     // For one or two words, a loop is faster than `set`.
-    for (let w = 0, to = at + HEADER_SIZE; w < this.#words; w++, to++) {
+    for (let w = 0, to = at + HEADER_SIZE; w < this.#wordsPerSet; w++, to++) {
       this.#entries[to] = done[w]!;
-      this.#entries[to + this.#words] = either[w]!;
+      this.#entries[to + this.#wordsPerSet] = either[w]!;
     }
-    this.#heads[head] = at;
-    if (++this.#count > this.#heads.length) this.#rehash();
+    this.#bucketHeads[head] = at;
+    if (++this.#count > this.#bucketHeads.length) this.#rehash();
   }
 
   #rehash(): void {
-    this.#heads = new Int32Array(this.#heads.length * 4).fill(-1);
-    for (let at = 0; at < this.#usedLength; at += this.#size) {
+    this.#bucketHeads = new Int32Array(this.#bucketHeads.length * 4).fill(-1);
+    for (let at = 0; at < this.#usedLength; at += this.#entrySize) {
       const head = this.#hashConfiguration(this.#entries[at]!, this.#entries[at + 1]!);
-      this.#entries[at + 3] = this.#heads[head]!;
-      this.#heads[head] = at;
+      this.#entries[at + 3] = this.#bucketHeads[head]!;
+      this.#bucketHeads[head] = at;
     }
   }
 
   #hashConfiguration(e: number, state: number): number {
     const mixed = Math.imul(e, 0x9e3779b1) ^ Math.imul(state + 2, 0x85ebca77);
-    return (mixed ^ (mixed >>> 15)) & (this.#heads.length - 1);
+    return (mixed ^ (mixed >>> 15)) & (this.#bucketHeads.length - 1);
   }
 }

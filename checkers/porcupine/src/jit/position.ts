@@ -163,17 +163,17 @@ export class Position {
     if (classes.kind[of] === WRITE) this.#hideOverwritten(deadlineSlot);
     for (let w = 0; w < this.wordCount; w++) {
       for (let left = this.pure[w]! & ~this.done[w]!; left !== 0; left &= left - 1) {
-        if (this.#stateAfterLowest(w, left) !== NO_STATE) this.done[w]! |= left & -left;
+        if (this.#stateAfterLowestSlot(w, left) !== NO_STATE) this.done[w]! |= left & -left;
       }
       const open = (this.total[w]! | this.partial[w]!) & ~this.done[w]! & ~this.either[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
-        if (this.#stateAfterLowest(w, left) === this.state) this.either[w]! |= left & -left;
+        if (this.#stateAfterLowestSlot(w, left) === this.state) this.either[w]! |= left & -left;
       }
     }
   }
 
   /** Returns the state after the pending operation selected by the lowest set bit of `slots`, without applying it. */
-  #stateAfterLowest(word: number, slots: number): number {
+  #stateAfterLowestSlot(word: number, slots: number): number {
     const slot = lowestSlot(word, slots);
     const { classes, classOf } = this.problem;
     return classes.peek(this.state, classOf[this.occupant[slot]!]!);

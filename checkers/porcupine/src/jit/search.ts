@@ -39,15 +39,15 @@ export class Search {
   readonly #frames = new Stack();
   readonly #frameSize: number;
   /** The furthest event at which a search path failed. */
-  #furthest = -1;
-  /** A path that ended at `#furthest`, and the number of choices that the current path shares with it. */
-  #longest = new Stack();
-  #common = 0;
+  #furthestEvent = -1;
+  /** A path that ended at `#furthestEvent`, and the number of choices that the current path shares with it. */
+  #longestPath = new Stack();
+  #sharedPrefixLength = 0;
   /** If true, the search collects paths to the configurations at the furthest return reached. */
   readonly #isSampling: boolean;
   #sampledEvent = -1;
   #samples: SearchPath[] = [];
-  #moreSamples = false;
+  #hasMoreSamples = false;
   /** For each class, the number of times an operation of unknown outcome was linearized. */
   readonly tries: Float64Array;
 
@@ -67,17 +67,17 @@ export class Search {
    * including this event is not.
    */
   get furthest(): number {
-    return Math.max(this.#furthest, this.#position.event);
+    return Math.max(this.#furthestEvent, this.#position.event);
   }
 
   /** A path to `furthest`. */
   get longest(): SearchPath {
-    return this.#position.event > this.#furthest ? this.#choices.copy() : this.#longest.copy();
+    return this.#position.event > this.#furthestEvent ? this.#choices.copy() : this.#longestPath.copy();
   }
 
   /** Up to `MAX_SAMPLES` paths to configurations at `furthest`. `more` is true if there were more paths. */
   get samples(): { readonly ways: readonly SearchPath[]; readonly more: boolean } {
-    return { ways: this.#samples, more: this.#moreSamples };
+    return { ways: this.#samples, more: this.#hasMoreSamples };
   }
 
   /** The choices of the current path. After success, they describe the linearization. */
@@ -142,7 +142,7 @@ export class Search {
     position.state = items[frame + 1]!;
     position.spent = items[frame + 2]!;
     while (this.#choices.length > items[frame + 3]!) position.takeBack(this.#choices.pop());
-    this.#common = Math.min(this.#common, this.#choices.length);
+    this.#sharedPrefixLength = Math.min(this.#sharedPrefixLength, this.#choices.length);
     const { wordCount: words } = position;
     for (let w = 0, sets = frame + FRAME_SIZE; w < words; w++, sets++) {
       position.done[w] = items[sets]!;
@@ -157,10 +157,10 @@ export class Search {
   /** Records the current dead-end path if it got further than all earlier paths. */
   #recordDeadEnd(): void {
     const { event } = this.#position;
-    if (event > this.#furthest) {
-      this.#furthest = event;
-      this.#longest.copyFrom(this.#choices, this.#common);
-      this.#common = this.#choices.length;
+    if (event > this.#furthestEvent) {
+      this.#furthestEvent = event;
+      this.#longestPath.copyFrom(this.#choices, this.#sharedPrefixLength);
+      this.#sharedPrefixLength = this.#choices.length;
     }
   }
 
@@ -170,10 +170,10 @@ export class Search {
     if (event > this.#sampledEvent) {
       this.#sampledEvent = event;
       this.#samples = [];
-      this.#moreSamples = false;
+      this.#hasMoreSamples = false;
     }
     if (this.#samples.length < MAX_SAMPLES) this.#samples.push(this.#choices.copy());
-    else this.#moreSamples = true;
+    else this.#hasMoreSamples = true;
   }
 
   #bytesInUse(): number {

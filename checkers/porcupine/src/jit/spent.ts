@@ -19,25 +19,25 @@ const HASH_OFFSET = 2;
 
 export class SpentTable {
   /** Each multiset as (class, count) pairs, in ascending class order. */
-  #items = new Int32Array(1 << 8);
-  #heads = new Int32Array(HEADER_SIZE << 5);
+  #classCounts = new Int32Array(1 << 8);
+  #headers = new Int32Array(HEADER_SIZE << 5);
   #size = 1;
   /** Hash table of multiset numbers. The empty multiset is never looked up, so its number marks an empty slot. */
-  #numbers = new Int32Array(1 << 6);
+  #hashTable = new Int32Array(1 << 6);
   /** Cache for `spend`, keyed by (multiset, class). */
-  readonly #steps = new Pairs();
+  readonly #spendCache = new Pairs();
 
   get bytes(): number {
-    const { byteLength } = this.#items;
-    return byteLength + this.#heads.byteLength + this.#numbers.byteLength + this.#steps.bytes;
+    const { byteLength } = this.#classCounts;
+    return byteLength + this.#headers.byteLength + this.#hashTable.byteLength + this.#spendCache.bytes;
   }
 
   /** Returns the number of multiset `id` with one more operation of class `of`. */
   spend(id: number, of: number): number {
-    const known = this.#steps.get(id, of);
+    const known = this.#spendCache.get(id, of);
     if (known !== NO_ENTRY) return known;
     const next = this.#intern(id, of);
-    this.#steps.add(id, of, next);
+    this.#spendCache.add(id, of, next);
     return next;
   }
 
@@ -45,9 +45,11 @@ export class SpentTable {
   isSubset(less: number, more: number): boolean {
     if (less === more || less === EMPTY_MULTISET) return true;
     // A different multiset can be contained in `more` only if its total count is smaller.
-    if (this.#heads[HEADER_SIZE * less + TOTAL_OFFSET]! >= this.#heads[HEADER_SIZE * more + TOTAL_OFFSET]!)
+    if (
+      this.#headers[HEADER_SIZE * less + TOTAL_OFFSET]! >= this.#headers[HEADER_SIZE * more + TOTAL_OFFSET]!
+    )
       return false;
-    const items = this.#items;
+    const items = this.#classCounts;
     const end = this.#endOffsetOf(less);
     const endOfMore = this.#endOffsetOf(more);
     let j = this.#endOffsetOf(more - 1);
@@ -59,27 +61,30 @@ export class SpentTable {
   }
 
   #endOffsetOf(id: number): number {
-    return id <= EMPTY_MULTISET ? 0 : this.#heads[HEADER_SIZE * id]!;
+    return id <= EMPTY_MULTISET ? 0 : this.#headers[HEADER_SIZE * id]!;
   }
 
   #intern(id: number, of: number): number {
     const start = this.#endOffsetOf(this.#size - 1);
     const end = this.#write(start, id, of);
-    const hash = (this.#heads[HEADER_SIZE * id + HASH_OFFSET]! + classHash(of)) | 0;
-    const mask = this.#numbers.length - 1;
+    const hash = (this.#headers[HEADER_SIZE * id + HASH_OFFSET]! + classHash(of)) | 0;
+    const mask = this.#hashTable.length - 1;
     let at = scatterHash(hash) & mask;
-    for (; this.#numbers[at] !== EMPTY_MULTISET; at = (at + 1) & mask) {
-      const known = this.#numbers[at]!;
-      if (this.#heads[HEADER_SIZE * known + HASH_OFFSET] === hash && this.#hasSameEntries(known, start, end))
+    for (; this.#hashTable[at] !== EMPTY_MULTISET; at = (at + 1) & mask) {
+      const known = this.#hashTable[at]!;
+      if (
+        this.#headers[HEADER_SIZE * known + HASH_OFFSET] === hash &&
+        this.#hasSameEntries(known, start, end)
+      )
         return known;
     }
     const number = this.#size++;
-    this.#numbers[at] = number;
-    if (HEADER_SIZE * this.#size > this.#heads.length) this.#heads = withDoubleCapacity(this.#heads);
-    this.#heads[HEADER_SIZE * number] = end;
-    this.#heads[HEADER_SIZE * number + TOTAL_OFFSET] = this.#heads[HEADER_SIZE * id + TOTAL_OFFSET]! + 1;
-    this.#heads[HEADER_SIZE * number + HASH_OFFSET] = hash;
-    if (2 * this.#size > this.#numbers.length) this.#growNumbers();
+    this.#hashTable[at] = number;
+    if (HEADER_SIZE * this.#size > this.#headers.length) this.#headers = withDoubleCapacity(this.#headers);
+    this.#headers[HEADER_SIZE * number] = end;
+    this.#headers[HEADER_SIZE * number + TOTAL_OFFSET] = this.#headers[HEADER_SIZE * id + TOTAL_OFFSET]! + 1;
+    this.#headers[HEADER_SIZE * number + HASH_OFFSET] = hash;
+    if (2 * this.#size > this.#hashTable.length) this.#growNumbers();
     return number;
   }
 
@@ -87,8 +92,9 @@ export class SpentTable {
   #write(start: number, id: number, of: number): number {
     let from = this.#endOffsetOf(id - 1);
     const fromEnd = this.#endOffsetOf(id);
-    while (start + (fromEnd - from) + 2 > this.#items.length) this.#items = withDoubleCapacity(this.#items);
-    const items = this.#items;
+    while (start + (fromEnd - from) + 2 > this.#classCounts.length)
+      this.#classCounts = withDoubleCapacity(this.#classCounts);
+    const items = this.#classCounts;
     let to = start;
     for (; from < fromEnd && items[from]! < of; from += 2) {
       items[to++] = items[from]!;
@@ -108,17 +114,17 @@ export class SpentTable {
   #hasSameEntries(id: number, start: number, end: number): boolean {
     let at = this.#endOffsetOf(id - 1);
     if (this.#endOffsetOf(id) - at !== end - start) return false;
-    for (let i = start; i < end; i++) if (this.#items[i] !== this.#items[at++]) return false;
+    for (let i = start; i < end; i++) if (this.#classCounts[i] !== this.#classCounts[at++]) return false;
     return true;
   }
 
   #growNumbers(): void {
-    this.#numbers = new Int32Array(2 * this.#numbers.length);
-    const mask = this.#numbers.length - 1;
+    this.#hashTable = new Int32Array(2 * this.#hashTable.length);
+    const mask = this.#hashTable.length - 1;
     for (let id = 1; id < this.#size; id++) {
-      let at = scatterHash(this.#heads[HEADER_SIZE * id + HASH_OFFSET]!) & mask;
-      while (this.#numbers[at] !== EMPTY_MULTISET) at = (at + 1) & mask;
-      this.#numbers[at] = id;
+      let at = scatterHash(this.#headers[HEADER_SIZE * id + HASH_OFFSET]!) & mask;
+      while (this.#hashTable[at] !== EMPTY_MULTISET) at = (at + 1) & mask;
+      this.#hashTable[at] = id;
     }
   }
 }

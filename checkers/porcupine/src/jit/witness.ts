@@ -38,7 +38,7 @@ class WitnessBuilder {
   /**
    * The pending operations that may still need a place in the linearization, as a bit set of slots.
    */
-  readonly #open: Int32Array;
+  readonly #pendingSlots: Int32Array;
   readonly #bySlot: Int32Array;
   /**
    * For each pending operation, by concurrency slot: the list node after which (or before which) the operation may have
@@ -59,7 +59,7 @@ class WitnessBuilder {
     this.#state = initial;
     this.#next = new Int32Array(classOf.length + 1).fill(NO_INDEX);
     this.#previous = new Int32Array(classOf.length + 1).fill(NO_INDEX);
-    this.#open = new Int32Array(Math.ceil(slots / 32));
+    this.#pendingSlots = new Int32Array(Math.ceil(slots / 32));
     this.#bySlot = new Int32Array(slots).fill(NO_INDEX);
     this.#insertAfter = new Int32Array(slots).fill(NO_INDEX);
     this.#insertBefore = new Int32Array(slots).fill(NO_INDEX);
@@ -86,7 +86,7 @@ class WitnessBuilder {
   }
 
   #isPending(slot: number): boolean {
-    return hasSlot(this.#open, slot);
+    return hasSlot(this.#pendingSlots, slot);
   }
 
   #applyCall(operation: number): void {
@@ -99,7 +99,7 @@ class WitnessBuilder {
       return;
     }
     this.#bySlot[slot] = operation;
-    this.#open[slot >> 5]! |= 1 << (slot & 31);
+    this.#pendingSlots[slot >> 5]! |= 1 << (slot & 31);
     this.#settlePending(slot);
   }
 
@@ -135,8 +135,8 @@ class WitnessBuilder {
     this.#insert(operation, this.#tail);
     this.#state = classes.result(this.#state, of);
     const hides = classes.kind[of] === WRITE;
-    for (let w = 0; w < this.#open.length; w++) {
-      for (let left = this.#open[w]!; left !== 0; left &= left - 1) {
+    for (let w = 0; w < this.#pendingSlots.length; w++) {
+      for (let left = this.#pendingSlots[w]!; left !== 0; left &= left - 1) {
         const slot = lowestSlot(w, left);
         if (hides && slot !== deadlineSlot && !this.#mayHaveRun(slot)) {
           if (isTotal(classes.kind[classOf[this.#bySlot[slot]!]!]!)) this.#insertBefore[slot] = operation + 1;
@@ -172,7 +172,7 @@ class WitnessBuilder {
   }
 
   #close(slot: number): void {
-    this.#open[slot >> 5]! &= ~(1 << (slot & 31));
+    this.#pendingSlots[slot >> 5]! &= ~(1 << (slot & 31));
     this.#clearInsertionPoints(slot);
   }
 

@@ -36,16 +36,16 @@ export class TooManyConfigurations extends Error {
 }
 
 export class EventSearch<S, I> {
-  readonly #recent: RecentEvents<S, I>;
-  readonly #unknown: UnknownOperations<S>;
+  readonly #recentEvents: RecentEvents<S, I>;
+  readonly #unknownOperations: UnknownOperations<S>;
   readonly #expansion: Expansion<S, I>;
   #lookahead: Lookahead<S, I> | undefined;
   /** The number of steps that exact searches may still take. */
   #remainingSteps = 0;
 
   constructor(recent: RecentEvents<S, I>, unknown: UnknownOperations<S>, expansion: Expansion<S, I>) {
-    this.#recent = recent;
-    this.#unknown = unknown;
+    this.#recentEvents = recent;
+    this.#unknownOperations = unknown;
     this.#expansion = expansion;
   }
 
@@ -63,29 +63,29 @@ export class EventSearch<S, I> {
   ): readonly Configuration<S>[] {
     this.#lookahead = outlook;
     let configurations = from;
-    while (this.#recent.at < to && configurations.length > 0)
+    while (this.#recentEvents.at < to && configurations.length > 0)
       configurations = this.step(configurations, extent);
     return configurations;
   }
 
   /** Returns the search states that remain possible after the next event of the history. */
   step(from: readonly Configuration<S>[], extent: SearchLimits): readonly Configuration<S>[] {
-    const { kind, operation } = this.#recent.next;
+    const { kind, operation } = this.#recentEvents.next;
     if (operation.status === 'failed') {
-      this.#recent.forward();
+      this.#recentEvents.forward();
       return from;
     }
     switch (kind) {
       case 'call':
-        this.#recent.forward();
+        this.#recentEvents.forward();
         return this.#applyCall(from, operation);
       case 'return': {
         const after = operation.action ? this.#applyReturn(from, operation, extent) : from;
-        this.#recent.forward();
+        this.#recentEvents.forward();
         return after;
       }
       case 'unknown':
-        this.#recent.forward();
+        this.#recentEvents.forward();
         return operation.action ? this.#applyUnknownOutcome(from, operation) : from;
       case 'fail':
         throw new Error('a failed operation reached the search');
@@ -111,9 +111,9 @@ export class EventSearch<S, I> {
   ): readonly Configuration<S>[] {
     const { slot } = operation;
     const { width, exact } = extent;
-    const { at, open } = this.#recent;
+    const { at, open } = this.#recentEvents;
     const outlook = exact ? this.#lookahead : undefined;
-    const after = new Frontier({ open, outlook, at, since: at + 1 }, this.#unknown);
+    const after = new Frontier({ open, outlook, at, since: at + 1 }, this.#unknownOperations);
     const take = (configuration: Configuration<S>): boolean => {
       const { state, slots } = configuration;
       if (exact) this.#remainingSteps -= after.size >> COMPARED_PER_STEP;
@@ -144,8 +144,8 @@ export class EventSearch<S, I> {
     from: readonly Configuration<S>[],
     { slot, unknown }: OnlineOperation<S, I>,
   ): readonly Configuration<S>[] {
-    const { at, open } = this.#recent;
-    const after = new Frontier({ open, outlook: undefined, at, since: at + 1 }, this.#unknown);
+    const { at, open } = this.#recentEvents;
+    const after = new Frontier({ open, outlook: undefined, at, since: at + 1 }, this.#unknownOperations);
     for (const configuration of from) {
       const rest = configuration.withSlot(slot, PENDING);
       const isSpent = configuration.slots[slot] === LINEARIZED;

@@ -40,10 +40,10 @@ export const COMPARED_PER_STEP = 4;
 export class Expansion<S, I> {
   readonly #model: Pick<Model<S>, 'lineage'>;
   readonly #states: StatePool<S>;
-  readonly #open: OpenOperations<S, I>;
-  readonly #unknown: UnknownOperations<S>;
+  readonly #openOperations: OpenOperations<S, I>;
+  readonly #unknownOperations: UnknownOperations<S>;
   #deadline!: OnlineOperation<S, I>;
-  #moment!: ComparisonContext<S, I>;
+  #comparisonContext!: ComparisonContext<S, I>;
   #isExact = false;
   #visit!: ConfigurationVisitor<S>;
   #enteredConfigurations: Configuration<S>[] = [];
@@ -53,9 +53,9 @@ export class Expansion<S, I> {
    * is set, the search tries all other states too.
    */
   #targetStates = new Set<State<S>>();
-  #origins: ReadonlySet<unknown> | undefined;
+  #originBuckets: ReadonlySet<unknown> | undefined;
   #isAnyStateUseful = false;
-  #anyLive = false;
+  #isAnyLiveStateUseful = false;
 
   constructor(
     model: Pick<Model<S>, 'lineage'>,
@@ -65,8 +65,8 @@ export class Expansion<S, I> {
   ) {
     this.#model = model;
     this.#states = states;
-    this.#open = open;
-    this.#unknown = unknown;
+    this.#openOperations = open;
+    this.#unknownOperations = unknown;
   }
 
   /**
@@ -82,7 +82,7 @@ export class Expansion<S, I> {
     take: ConfigurationVisitor<S>,
   ): boolean {
     this.#deadline = deadline;
-    this.#moment = moment;
+    this.#comparisonContext = moment;
     this.#isExact = exact;
     this.#visit = take;
     this.#remainingSteps = steps;
@@ -113,8 +113,10 @@ export class Expansion<S, I> {
       if (this.#visit(from.withSlot(slot, PENDING))) return true;
     }
     this.#findTargetStates(from);
-    if (!this.#isAnyStateUseful && !this.#anyLive && this.#targetStates.size === 0) return false;
-    if (this.#enteredConfigurations.some((other) => coversConfiguration(this.#moment, other, from)))
+    if (!this.#isAnyStateUseful && !this.#isAnyLiveStateUseful && this.#targetStates.size === 0) return false;
+    if (
+      this.#enteredConfigurations.some((other) => coversConfiguration(this.#comparisonContext, other, from))
+    )
       return false;
     this.#remainingSteps -= 1 + (this.#enteredConfigurations.length >> COMPARED_PER_STEP);
     if (this.#remainingSteps < 0) return true;
@@ -127,7 +129,7 @@ export class Expansion<S, I> {
 
   #successors(from: Configuration<S>): Configuration<S>[] {
     const found: Configuration<S>[] = [];
-    this.#open.forEach((operation, slot) => {
+    this.#openOperations.forEach((operation, slot) => {
       if (!operation?.action || operation.action.isPure || operation === this.#deadline) return;
       if (from.slots[slot] === LINEARIZED) return;
       const next = operation.action.result(from.state);
@@ -146,15 +148,16 @@ export class Expansion<S, I> {
   }
 
   *#unknownCandidates(): Iterable<UnknownClass<S>> {
-    const unknown = this.#unknown;
+    const unknown = this.#unknownOperations;
     if (this.#isAnyStateUseful) yield* unknown.all();
-    else if (this.#anyLive || this.#origins) {
+    else if (this.#isAnyLiveStateUseful || this.#originBuckets) {
       yield* unknown.writers();
       yield* unknown.attempts();
       const shown = new Set<UnknownClass<S>>();
       for (const state of this.#targetStates)
         for (const one of unknown.groupsContributingTo(state)) shown.add(one);
-      if (this.#anyLive) for (const one of this.#moment.outlook!.contributingUnknowns()) shown.add(one);
+      if (this.#isAnyLiveStateUseful)
+        for (const one of this.#comparisonContext.outlook!.contributingUnknowns()) shown.add(one);
       yield* shown;
     } else {
       for (const state of this.#targetStates) {
@@ -177,12 +180,12 @@ export class Expansion<S, I> {
     // write, because other pending operations can then be placed just before the write and be overwritten.
     if (next === from.state && (kind !== WRITE || !this.#wouldHide(from, slot))) return false;
     if (this.#isAnyStateUseful || kind === CAS || this.#targetStates.has(next)) return true;
-    if (this.#anyLive && !this.#isDead(next, from.slots)) return true;
-    return this.#origins?.has(this.#states.bucketOf(next.value)) === true;
+    if (this.#isAnyLiveStateUseful && !this.#isDead(next, from.slots)) return true;
+    return this.#originBuckets?.has(this.#states.bucketOf(next.value)) === true;
   }
 
   #wouldHide({ slots }: Configuration<S>, slot: number): boolean {
-    return this.#open.some((operation, other) => {
+    return this.#openOperations.some((operation, other) => {
       if (!operation?.action || other === slot || operation === this.#deadline) return false;
       return (slots[other] ?? PENDING) === PENDING && this.#canHideBeforeWrite(operation, operation.action);
     });
@@ -195,12 +198,12 @@ export class Expansion<S, I> {
     slot: number,
     unknown: UnknownClass<S> | undefined,
   ): Configuration<S> {
-    const slots = padWithPending(from.slots, this.#open.length);
+    const slots = padWithPending(from.slots, this.#openOperations.length);
     if (slot >= 0) slots[slot] = LINEARIZED;
     const hides = action.kind === WRITE;
     for (let other = 0; other < slots.length; other++) {
       if (slots[other] !== PENDING) continue;
-      const operation = this.#open[other];
+      const operation = this.#openOperations[other];
       const waiting = operation?.action;
       if (!waiting) continue;
       if (waiting.isPure) {
@@ -209,14 +212,14 @@ export class Expansion<S, I> {
         slots[other] = MAYBE_LINEARIZED;
       } else if (waiting.result(state) === state) slots[other] = MAYBE_LINEARIZED;
     }
-    const { at } = this.#moment;
+    const { at } = this.#comparisonContext;
     const path = state === from.state ? from.path : { state, at, previous: from.path };
     const spent = unknown ? withSpentOperation(from.spent, unknown) : from.spent;
     return new Configuration(slots, spent, path, this.#isDead(state, slots));
   }
 
   #isDead(state: State<S>, slots: readonly number[]): boolean {
-    const { outlook, at } = this.#moment;
+    const { outlook, at } = this.#comparisonContext;
     return outlook?.isDead(state, slots, at, at) === true;
   }
 
@@ -233,10 +236,10 @@ export class Expansion<S, I> {
     const wanted = this.#targetStates;
     wanted.clear();
     this.#isAnyStateUseful = false;
-    this.#anyLive = false;
-    let updates = this.#unknown.hasOthers;
-    for (let slot = 0; slot < this.#open.length; slot++) {
-      const operation = this.#open[slot];
+    this.#isAnyLiveStateUseful = false;
+    let updates = this.#unknownOperations.hasOthers;
+    for (let slot = 0; slot < this.#openOperations.length; slot++) {
+      const operation = this.#openOperations[slot];
       const action = operation?.action;
       if (!action || (slots[slot] ?? PENDING) === LINEARIZED) continue;
       const isDeadline = operation === this.#deadline;
@@ -265,9 +268,9 @@ export class Expansion<S, I> {
           break;
       }
     }
-    this.#origins = undefined;
-    if (this.#isAnyStateUseful || (wanted.size === 0 && !this.#anyLive)) return;
-    for (const { action } of this.#unknown.otherGroups())
+    this.#originBuckets = undefined;
+    if (this.#isAnyStateUseful || (wanted.size === 0 && !this.#isAnyLiveStateUseful)) return;
+    for (const { action } of this.#unknownOperations.otherGroups())
       if (action.kind === OPAQUE) this.#isAnyStateUseful = true;
     if (!updates) this.#extendTargets();
     else if (this.#model.lineage) this.#extendTargetsByLineage(this.#model.lineage.bind(this.#model));
@@ -281,9 +284,9 @@ export class Expansion<S, I> {
    */
   #addUpdateTargets(state: State<S>, action: Action<S>): void {
     if (!this.#isExact) return;
-    const { outlook, at } = this.#moment;
+    const { outlook, at } = this.#comparisonContext;
     const next = action.result(state);
-    if (next && outlook?.isAsGoodAsDead(next, at)) this.#anyLive = true;
+    if (next && outlook?.isAsGoodAsDead(next, at)) this.#isAnyLiveStateUseful = true;
     else this.#isAnyStateUseful = true;
   }
 
@@ -295,8 +298,8 @@ export class Expansion<S, I> {
     const wanted = this.#targetStates;
     // Set iteration also visits the entries that are added during the loop.
     for (const state of wanted) {
-      for (const { action } of this.#unknown.attemptsTo(state)) wanted.add(action.from!);
-      for (const operation of this.#open) {
+      for (const { action } of this.#unknownOperations.attemptsTo(state)) wanted.add(action.from!);
+      for (const operation of this.#openOperations) {
         const action = operation?.action;
         if (action?.kind === ATTEMPT && action.to === state) wanted.add(action.from!);
       }
@@ -305,14 +308,14 @@ export class Expansion<S, I> {
 
   /**
    * Extends the set of states that the search tries to reach, for histories with operations such as append. Records in
-   * `#origins` the earlier states from which appends can lead to a state in `#targetStates`. If a compare-and-set of unknown
+   * `#originBuckets` the earlier states from which appends can lead to a state in `#targetStates`. If a compare-and-set of unknown
    * outcome would write such an earlier state, the state that it expects is added to `#targetStates`.
    */
   #extendTargetsByLineage(lineage: (state: S) => Iterable<S>): void {
     const wanted = this.#targetStates;
     const origins = new Set<unknown>();
-    const attempts = [...this.#unknown.attempts()].map(({ action }) => action);
-    for (const operation of this.#open)
+    const attempts = [...this.#unknownOperations.attempts()].map(({ action }) => action);
+    for (const operation of this.#openOperations)
       if (operation?.action?.kind === ATTEMPT) attempts.push(operation.action);
     // Set iteration also visits the entries that are added during the loop.
     for (const state of wanted) {
@@ -320,6 +323,6 @@ export class Expansion<S, I> {
       for (const { from, to } of attempts)
         if (origins.has(this.#states.bucketOf(to!.value))) wanted.add(from!);
     }
-    this.#origins = origins;
+    this.#originBuckets = origins;
   }
 }

@@ -24,13 +24,13 @@ export interface ComparisonContext<S, I> {
 }
 
 export class Frontier<S, I> {
-  readonly #moment: ComparisonContext<S, I>;
-  readonly #unknown: UnknownOperations<S>;
+  readonly #comparisonContext: ComparisonContext<S, I>;
+  readonly #unknownOperations: UnknownOperations<S>;
   readonly #configurations: Configuration<S>[] = [];
 
   constructor(moment: ComparisonContext<S, I>, unknown: UnknownOperations<S>) {
-    this.#moment = moment;
-    this.#unknown = unknown;
+    this.#comparisonContext = moment;
+    this.#unknownOperations = unknown;
   }
 
   get configurations(): readonly Configuration<S>[] {
@@ -51,13 +51,13 @@ export class Frontier<S, I> {
   }
 
   #subsumes(a: Configuration<S>, b: Configuration<S>): boolean {
-    if (coversConfiguration(this.#moment, a, b)) return true;
+    if (coversConfiguration(this.#comparisonContext, a, b)) return true;
     if (a.state === b.state || b.spent.length === 0) return false;
-    const writer = this.#unknown.writerOf(b.state);
+    const writer = this.#unknownOperations.writerOf(b.state);
     return (
       writer !== undefined &&
       isSubMultiset(a.spent, b.spent, writer) &&
-      coversSlots(this.#moment, a, b, ALLOW_NO_EXTRA)
+      coversSlots(this.#comparisonContext, a, b, ALLOW_NO_EXTRA)
     );
   }
 }

@@ -61,20 +61,20 @@ export class KeyChecker<S, I, O> {
   readonly #keys: KeyInterner;
   readonly #memory: number;
   readonly #exactLimits: SearchLimits;
-  readonly #chunk: number;
+  readonly #chunkSize: number;
   readonly #states: StatePool<S>;
-  readonly #unknown = new UnknownOperations<S>();
-  readonly #recent = new RecentEvents<S, I>();
+  readonly #unknownOperations = new UnknownOperations<S>();
+  readonly #recentEvents = new RecentEvents<S, I>();
   readonly #eventSearch: EventSearch<S, I>;
   readonly #freeSlots: number[] = [];
   #slots = 0;
   #baseConfigurations: readonly Configuration<S>[];
-  #front: readonly Configuration<S>[];
+  #frontier: readonly Configuration<S>[];
   #explainedCount = 0;
   /** Number of stored events at which the checker next tries to advance its checkpoint (`#baseConfigurations`). */
-  #moveAt: number;
-  #sweepAt = SWEEP_AT_LEAST;
-  #ended: FinalVerdict | undefined;
+  #checkpointThreshold: number;
+  #sweepThreshold = SWEEP_AT_LEAST;
+  #finalVerdict: FinalVerdict | undefined;
   #lateResultReason: OnlineUnknownReason | undefined;
 
   constructor(key: string, model: Model<S, I, O>, keys: KeyInterner, options: OnlineOptions) {
@@ -82,20 +82,20 @@ export class KeyChecker<S, I, O> {
     this.#model = model;
     this.#keys = keys;
     this.#memory = options.memory ?? DEFAULT_MEMORY;
-    this.#moveAt = this.#chunk = options.chunk ?? DEFAULT_CHUNK;
+    this.#checkpointThreshold = this.#chunkSize = options.chunk ?? DEFAULT_CHUNK;
     const width = options.maxConfigurations ?? DEFAULT_CONFIGURATIONS;
     this.#exactLimits = { width, steps: width, exact: true };
     this.#states = new StatePool(model);
-    const expansion = new Expansion(model, this.#states, this.#recent.open, this.#unknown);
-    this.#eventSearch = new EventSearch(this.#recent, this.#unknown, expansion);
+    const expansion = new Expansion(model, this.#states, this.#recentEvents.open, this.#unknownOperations);
+    this.#eventSearch = new EventSearch(this.#recentEvents, this.#unknownOperations, expansion);
     const path = { state: this.#states.intern(model.init()), at: 0, previous: undefined };
     this.#eventSearch.addSteps(MAX_ACCUMULATED_STEPS, MAX_ACCUMULATED_STEPS);
-    this.#baseConfigurations = this.#front = [new Configuration([], [], path)];
+    this.#baseConfigurations = this.#frontier = [new Configuration([], [], path)];
   }
 
   /** True once the verdict of this key is final. */
   get isOver(): boolean {
-    return this.#ended !== undefined;
+    return this.#finalVerdict !== undefined;
   }
 
   /** Counts of retained objects, for measurements. */
@@ -105,15 +105,15 @@ export class KeyChecker<S, I, O> {
     readonly events: number;
   } {
     return {
-      configurations: this.#baseConfigurations.length + this.#front.length,
+      configurations: this.#baseConfigurations.length + this.#frontier.length,
       states: this.#states.size,
-      events: this.#recent.length,
+      events: this.#recentEvents.length,
     };
   }
 
   verdict(): OnlineKeyVerdict {
     const ended =
-      this.#ended ??
+      this.#finalVerdict ??
       (this.#lateResultReason
         ? { verdict: 'unknown', reason: this.#lateResultReason }
         : { verdict: 'valid' });
@@ -122,14 +122,21 @@ export class KeyChecker<S, I, O> {
 
   call(id: number, input: I): OnlineOperation<S, I> {
     const slot = this.#freeSlots.pop() ?? this.#slots++;
-    const asked = this.#ended ? undefined : actionOf(this.#model, this.#states, input, undefined);
-    const operation = new OnlineOperation<S, I>(id, input, slot, this.#recent.end, asked, this.#front);
-    if (!this.#ended) this.#append({ kind: 'call', operation });
+    const asked = this.#finalVerdict ? undefined : actionOf(this.#model, this.#states, input, undefined);
+    const operation = new OnlineOperation<S, I>(
+      id,
+      input,
+      slot,
+      this.#recentEvents.end,
+      asked,
+      this.#frontier,
+    );
+    if (!this.#finalVerdict) this.#append({ kind: 'call', operation });
     return operation;
   }
 
   return(operation: OnlineOperation<S, I>, output: O): void {
-    if (this.#ended) return;
+    if (this.#finalVerdict) return;
     if (operation.status === 'unknown') {
       this.#recordLateCompletion(operation);
       return;
@@ -137,67 +144,74 @@ export class KeyChecker<S, I, O> {
     this.#freeSlots.push(operation.slot);
     operation.status = 'returned';
     operation.action = actionOf(this.#model, this.#states, operation.input, { output });
-    this.#front = this.#eventSearch.resolve(this.#front, operation);
+    this.#frontier = this.#eventSearch.resolve(this.#frontier, operation);
     this.#append({ kind: 'return', operation });
-    if (!this.#ended) this.#explainedCount++;
+    if (!this.#finalVerdict) this.#explainedCount++;
   }
 
   /** Marks an operation's outcome as permanently unknown. */
   giveUp(operation: OnlineOperation<S, I>): void {
-    if (this.#ended || operation.status === 'unknown') return;
+    if (this.#finalVerdict || operation.status === 'unknown') return;
     this.#freeSlots.push(operation.slot);
     operation.status = 'unknown';
     const { action, input, id } = operation;
-    if (action) operation.unknown = this.#unknown.classOf(action, () => String(this.#keys.of(input)), id);
+    if (action)
+      operation.unknown = this.#unknownOperations.classOf(action, () => String(this.#keys.of(input)), id);
     this.#append({ kind: 'unknown', operation });
   }
 
   /** Marks an operation as certainly never having taken effect. */
   fail(operation: OnlineOperation<S, I>): void {
-    if (this.#ended) return;
+    if (this.#finalVerdict) return;
     if (operation.status === 'unknown') {
       this.#recordLateCompletion(operation);
       return;
     }
     this.#freeSlots.push(operation.slot);
     operation.status = 'failed';
-    this.#recent.remove(operation);
-    this.#front = this.#eventSearch.withoutFailed(this.#front, operation.slot);
+    this.#recentEvents.remove(operation);
+    this.#frontier = this.#eventSearch.withoutFailed(this.#frontier, operation.slot);
     this.#append({ kind: 'fail', operation });
   }
 
   #append(event: OnlineEvent<S, I>): void {
     const { operation } = event;
-    this.#recent.push(event);
+    this.#recentEvents.push(event);
     this.#eventSearch.addSteps(STEPS_PER_EVENT, MAX_ACCUMULATED_STEPS);
-    this.#front = this.#eventSearch.step(this.#front, NARROW_SEARCH);
-    if (this.#front.length === 0) this.#repeatSearch(operation);
+    this.#frontier = this.#eventSearch.step(this.#frontier, NARROW_SEARCH);
+    if (this.#frontier.length === 0) this.#repeatSearch(operation);
     if (event.kind !== 'call') operation.configurationsBeforeCall = [];
-    if (!this.#ended && this.#recent.length >= this.#moveAt) this.#advanceCheckpoint();
+    if (!this.#finalVerdict && this.#recentEvents.length >= this.#checkpointThreshold)
+      this.#advanceCheckpoint();
   }
 
   /**
    * Searches the stored events again, because the result of `operation` contradicts every configuration being tracked.
    */
   #repeatSearch(operation: OnlineOperation<S, I>): void {
-    const recent = this.#recent;
+    const recent = this.#recentEvents;
     if (operation.configurationsBeforeCall.length > 0) {
       recent.rewind(operation.call);
       let from = operation.configurationsBeforeCall;
       for (const open of recent.open) if (open) from = this.#eventSearch.resolve(from, open);
       for (let slot = 0; slot < this.#slots; slot++)
         if (!recent.open[slot]) from = this.#eventSearch.withoutFailed(from, slot);
-      this.#front = this.#eventSearch.run(from, recent.end, NARROW_SEARCH);
+      this.#frontier = this.#eventSearch.run(from, recent.end, NARROW_SEARCH);
       recent.unwind();
-      if (this.#front.length > 0) return;
+      if (this.#frontier.length > 0) return;
     }
     recent.rewind(recent.start);
     try {
-      const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknown);
-      this.#front = this.#eventSearch.run(this.#baseConfigurations, recent.end, this.#exactLimits, outlook);
-      if (this.#front.length === 0) this.#finishWith({ verdict: 'invalid', blocked: operation.id });
-      else if (this.#front.length > NARROW_SEARCH.width)
-        this.#front = this.#front.slice(0, NARROW_SEARCH.width);
+      const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknownOperations);
+      this.#frontier = this.#eventSearch.run(
+        this.#baseConfigurations,
+        recent.end,
+        this.#exactLimits,
+        outlook,
+      );
+      if (this.#frontier.length === 0) this.#finishWith({ verdict: 'invalid', blocked: operation.id });
+      else if (this.#frontier.length > NARROW_SEARCH.width)
+        this.#frontier = this.#frontier.slice(0, NARROW_SEARCH.width);
     } catch (error) {
       if (!(error instanceof TooManyConfigurations)) throw error;
       this.#endUnknown('configurations', error.costly);
@@ -210,17 +224,17 @@ export class KeyChecker<S, I, O> {
    * limits the possible states or, if there is none, the call of the oldest pending operation.
    */
   #advanceCheckpoint(): void {
-    const recent = this.#recent;
+    const recent = this.#recentEvents;
     const { start, length } = recent;
     const settled = this.#oldestPendingCall();
-    this.#moveAt = length * 2;
+    this.#checkpointThreshold = length * 2;
     if (settled - start < length / 2) {
       this.#enforceMemoryLimit();
       return;
     }
     recent.rewind(start);
-    const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknown, settled);
-    const isEarly = length < MAX_WAITING_CHUNKS * this.#chunk && this.#bytesInUse <= this.#memory;
+    const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknownOperations, settled);
+    const isEarly = length < MAX_WAITING_CHUNKS * this.#chunkSize && this.#bytesInUse <= this.#memory;
     const target = outlook && (isEarly || outlook.limit - start > length / 4) ? outlook.limit : settled;
     if (isEarly && (outlook?.limit ?? start) - start < length / 4) {
       recent.unwind();
@@ -238,21 +252,21 @@ export class KeyChecker<S, I, O> {
       this.#endUnknown('configurations', error.costly);
     }
     recent.unwind();
-    if (this.#ended) return;
+    if (this.#finalVerdict) return;
     // Every current configuration descends from the checkpoint, so an empty checkpoint would be a bug.
     if (this.#baseConfigurations.length === 0)
       throw new Error('the base has no configuration, although the front has one');
     recent.drop(target);
-    this.#moveAt = Math.max(this.#chunk, recent.length * 2);
+    this.#checkpointThreshold = Math.max(this.#chunkSize, recent.length * 2);
     for (const { path } of this.#retainedConfigurations()) truncatePath(path, target);
     this.#discardSettledUnknowns();
-    if (this.#states.size >= this.#sweepAt) this.#sweepStates();
+    if (this.#states.size >= this.#sweepThreshold) this.#sweepStates();
     this.#enforceMemoryLimit();
   }
 
   #oldestPendingCall(): number {
-    let oldest = this.#recent.end;
-    for (const open of this.#recent.open) if (open && open.call < oldest) oldest = open.call;
+    let oldest = this.#recentEvents.end;
+    for (const open of this.#recentEvents.open) if (open && open.call < oldest) oldest = open.call;
     return oldest;
   }
 
@@ -275,35 +289,35 @@ export class KeyChecker<S, I, O> {
       withoutSettled(configuration, settled)!,
     );
     // Drop the current configurations in which the discarded operations did not take effect. These configurations are
-    // redundant, and `#front` need not be complete.
-    this.#front = this.#front.flatMap((configuration) => withoutSettled(configuration, settled) ?? []);
-    for (const open of this.#recent.open) if (open) open.configurationsBeforeCall = [];
+    // redundant, and `#frontier` need not be complete.
+    this.#frontier = this.#frontier.flatMap((configuration) => withoutSettled(configuration, settled) ?? []);
+    for (const open of this.#recentEvents.open) if (open) open.configurationsBeforeCall = [];
     for (const [one, count] of settled) {
       one.called -= count;
-      if (one.called === 0) this.#unknown.forget(one);
+      if (one.called === 0) this.#unknownOperations.forget(one);
     }
   }
 
   /** Yields all retained configurations. */
   *#retainedConfigurations(): IterableIterator<Configuration<S>> {
     yield* this.#baseConfigurations;
-    yield* this.#front;
-    for (const open of this.#recent.open) if (open) yield* open.configurationsBeforeCall;
+    yield* this.#frontier;
+    for (const open of this.#recentEvents.open) if (open) yield* open.configurationsBeforeCall;
   }
 
   #sweepStates(): void {
     this.#states.sweep(this.#statesInUse());
-    this.#sweepAt = Math.max(SWEEP_AT_LEAST, this.#states.size * 2);
+    this.#sweepThreshold = Math.max(SWEEP_AT_LEAST, this.#states.size * 2);
   }
 
   *#statesInUse(): IterableIterator<State<S>> {
     for (const { path } of this.#retainedConfigurations()) {
       for (let visit: VisitedState<S> | undefined = path; visit; visit = visit.previous) yield visit.state;
     }
-    for (const { assumedEffect: asked, action } of this.#recent.operations()) {
+    for (const { assumedEffect: asked, action } of this.#recentEvents.operations()) {
       for (const state of [asked?.from, asked?.to, action?.from, action?.to]) if (state) yield state;
     }
-    for (const { action } of this.#unknown.all()) {
+    for (const { action } of this.#unknownOperations.all()) {
       if (action.from) yield action.from;
       if (action.to) yield action.to;
     }
@@ -316,17 +330,17 @@ export class KeyChecker<S, I, O> {
 
   #enforceMemoryLimit(): void {
     if (this.#bytesInUse <= this.#memory) return;
-    const events = this.#recent.length;
-    const half = this.#recent.start + this.#recent.length / 2;
-    const oldest = this.#recent.open.filter((open) => open !== undefined && open.call < half);
+    const events = this.#recentEvents.length;
+    const half = this.#recentEvents.start + this.#recentEvents.length / 2;
+    const oldest = this.#recentEvents.open.filter((open) => open !== undefined && open.call < half);
     if (events * BYTES_PER_EVENT < this.#memory / 2 || oldest.length === 0) {
       this.#endUnknown('memory', costly(this.#baseConfigurations));
       return;
     }
     // Treat the oldest pending operations as having an unknown outcome, so that old events can be discarded.
-    this.#moveAt = Infinity;
+    this.#checkpointThreshold = Infinity;
     for (const open of oldest) if (open) this.giveUp(open);
-    this.#moveAt = this.#recent.length;
+    this.#checkpointThreshold = this.#recentEvents.length;
   }
 
   /** Records that an operation returned or failed after the checker had treated its outcome as unknown. */
@@ -351,8 +365,8 @@ export class KeyChecker<S, I, O> {
   }
 
   #finishWith(ended: FinalVerdict): void {
-    this.#ended = ended;
-    this.#baseConfigurations = this.#front = [];
+    this.#finalVerdict = ended;
+    this.#baseConfigurations = this.#frontier = [];
   }
 }
 

@@ -40,11 +40,11 @@ const NO_SLOT = -1;
 export class Lookahead<S, I> {
   /** The outlook is valid for events before this position. */
   readonly limit: number;
-  readonly #open: readonly (OnlineOperation<S, I> | undefined)[];
+  readonly #openOperations: readonly (OnlineOperation<S, I> | undefined)[];
   readonly #observers: ReadonlyMap<State<S>, readonly StateObserver[]>;
   /** For each state, the last event at which a failed cas expects the state or a state derived from it. */
   readonly #lastRejectedAt: ReadonlyMap<State<S>, number>;
-  readonly #lastReject: number;
+  readonly #lastRejectionEvent: number;
   /** Lazily finds the append-like operations of unknown outcome that may have contributed to an observed state. */
   readonly #observedAppends: () => ReadonlySet<UnknownClass<S>>;
 
@@ -56,10 +56,10 @@ export class Lookahead<S, I> {
     shown: () => ReadonlySet<UnknownClass<S>>,
   ) {
     this.limit = limit;
-    this.#open = open;
+    this.#openOperations = open;
     this.#observers = observers;
     this.#lastRejectedAt = rejected;
-    this.#lastReject = Math.max(-1, ...rejected.values());
+    this.#lastRejectionEvent = Math.max(-1, ...rejected.values());
     this.#observedAppends = memoized(shown);
   }
 
@@ -147,9 +147,9 @@ export class Lookahead<S, I> {
   /** Returns whether `state` allows every continuation that a state observed by no operation allows. */
   isAsGoodAsDead(state: State<S>, at: number): boolean {
     if (at >= this.limit) return false;
-    if (this.#lastReject < at) return true;
+    if (this.#lastRejectionEvent < at) return true;
     if (this.#isRejected(state, at)) return false;
-    return this.#open.every((operation) => {
+    return this.#openOperations.every((operation) => {
       const to = operation?.action?.to;
       return !to || !this.#isRejected(to, at);
     });
@@ -167,7 +167,7 @@ export class Lookahead<S, I> {
     since: number,
   ): boolean {
     if (action?.kind !== WRITE || status !== 'returned' || end >= this.limit) return false;
-    return this.#lastReject < at && this.isDead(action.to!, slots, at, since);
+    return this.#lastRejectionEvent < at && this.isDead(action.to!, slots, at, since);
   }
 
   #isRejected(state: State<S>, at: number): boolean {

@@ -64,11 +64,11 @@ class PlacementSweep<S, I, O> {
    */
   readonly #deadlineByVersion: Float64Array;
   /** Whether each block has begun. */
-  readonly #hasBegun: Uint8Array;
+  readonly #hasBlockBegun: Uint8Array;
   /** An index into `order.blocks`. All blocks before this index have begun. */
   #position = 0;
   /** Failed cas operations that were called and have so far found only the state that they expected. */
-  #open: number[] = [];
+  #pendingFailedCas: number[] = [];
   /**
    * Pending operations whose effect nothing observed, latest call first. The first field holds writes and appends; the
    * second holds compare-and-sets, grouped by the state that they expect.
@@ -83,7 +83,7 @@ class PlacementSweep<S, I, O> {
     this.slots = new Slots(history, blocks, versions);
     this.#state = history.initial;
     this.#deadlineByVersion = history.scratch.float64(versions.maker.length);
-    this.#hasBegun = history.scratch.uint8(blocks.root.length);
+    this.#hasBlockBegun = history.scratch.uint8(blocks.root.length);
     this.#schedule(0);
   }
 
@@ -139,7 +139,7 @@ class PlacementSweep<S, I, O> {
     const { blocks, order } = this.#facts;
     for (;;) {
       this.#budget.tick();
-      while (this.#position < order.blocks.length && this.#hasBegun[order.blocks[this.#position]!])
+      while (this.#position < order.blocks.length && this.#hasBlockBegun[order.blocks[this.#position]!])
         this.#position++;
       const block = this.#position < order.blocks.length ? order.blocks[this.#position]! : NONE;
       const next = blocks.next[this.#version]!;
@@ -162,7 +162,7 @@ class PlacementSweep<S, I, O> {
   #placeObserver(looker: number): void {
     const { kindOf, from } = this.#facts.history;
     if (kindOf[looker] === NOOP || from[looker] !== this.#state) this.slots.placeInLatest(looker);
-    else this.#open.push(looker);
+    else this.#pendingFailedCas.push(looker);
   }
 
   /**
@@ -206,7 +206,7 @@ class PlacementSweep<S, I, O> {
     let first = NONE;
     for (let i = this.#position; i < end; i++) {
       const block = order.blocks[i]!;
-      if (this.#hasBegun[block]) continue;
+      if (this.#hasBlockBegun[block]) continue;
       if (first === NONE) first = block;
       if (history.call[versions.maker[blocks.root[block]!]!]! > now) continue;
       const isOver = blocks.last[block]! <= now;
@@ -221,7 +221,7 @@ class PlacementSweep<S, I, O> {
   }
 
   #putLast(now: number): boolean {
-    const block = this.slots.putLast(this.#state, now, this.#open);
+    const block = this.slots.putLast(this.#state, now, this.#pendingFailedCas);
     if (block === NONE) return false;
     this.#block = block;
     this.#markCurrent(this.slots.versions.at(-1)!);
@@ -233,7 +233,7 @@ class PlacementSweep<S, I, O> {
     const { blocks } = this.#facts;
     for (let next = blocks.next[this.#version]!; next !== NONE; next = blocks.next[next]!)
       this.#enterVersion(next);
-    this.#hasBegun[block] = 1;
+    this.#hasBlockBegun[block] = 1;
     this.#block = block;
     this.#schedule(block);
     this.#enterVersion(blocks.root[block]!);
@@ -268,9 +268,9 @@ class PlacementSweep<S, I, O> {
     this.#text = unseen ? this.#currentText() + this.#facts.history.appends.get(by)! : undefined;
     this.#version = version;
     this.#state = this.#text === undefined ? state[version]! : (this.#stateOf(this.#text) ?? NONE);
-    if (this.#open.length === 0) return;
-    const looking = this.#open;
-    this.#open = [];
+    if (this.#pendingFailedCas.length === 0) return;
+    const looking = this.#pendingFailedCas;
+    this.#pendingFailedCas = [];
     for (const looker of looking) this.#placeObserver(looker);
   }
 

@@ -35,7 +35,7 @@ class Zones<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
   readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
-  readonly #read: (() => History<S, I, O> | Undecided) | undefined;
+  readonly #readHistory: (() => History<S, I, O> | Undecided) | undefined;
   #explainedProgress = (): Progress => NO_PROGRESS;
 
   constructor(
@@ -47,11 +47,11 @@ class Zones<S, I, O> implements Algorithm {
     this.#model = model;
     this.#givenOperations = given;
     this.#budget = budget;
-    this.#read = read;
+    this.#readHistory = read;
   }
 
   run(): AlgorithmResult {
-    const history = this.#read?.() ?? toNumberedHistory(this.#model, this.#givenOperations);
+    const history = this.#readHistory?.() ?? toNumberedHistory(this.#model, this.#givenOperations);
     if ('why' in history) return history;
     const versions = versionsOf(this.#model, history, this.#budget);
     if ('why' in versions) return versions;
@@ -94,7 +94,9 @@ class Zones<S, I, O> implements Algorithm {
   #validResult(history: History<S, I, O>, order: Int32Array): AlgorithmResult {
     // The fast verifier (`verify-rows.ts`) needs the original operation order, and cannot handle appends.
     const isRead =
-      this.#read !== undefined && history.given === this.#givenOperations && history.appends.size === 0;
+      this.#readHistory !== undefined &&
+      history.given === this.#givenOperations &&
+      history.appends.size === 0;
     const course = isRead ? { order, columns: history, initial: history.initial } : undefined;
     return new LazyLinearization(() => idsOf(history, order), course);
   }
