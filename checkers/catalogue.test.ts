@@ -14,7 +14,7 @@ import { formatHistory } from './testing/simulate.ts';
 import { draws } from '../testing/same-draws.ts';
 
 const options = { model: register(), timeout: 60_000 };
-const WORDS = [
+const FUNCTION_NAMES = [
   'add',
   'read',
   'enqueue',
@@ -29,12 +29,12 @@ const WORDS = [
 ];
 
 /** Arbitrary ops, which rarely form a well-formed history. */
-const garbage = fc
+const arbitraryOps = fc
   .array(
     fc.record({
       process: fc.constantFrom<Op['process'][]>(0, 1, 'runner', 'nemesis-0'),
       type: fc.constantFrom<Op['type'][]>('invoke', 'ok', 'fail', 'info'),
-      f: fc.constantFrom(...WORDS),
+      f: fc.constantFrom(...FUNCTION_NAMES),
       key: fc.option(fc.constantFrom('x', '__proto__', ''), { nil: undefined }),
       value: fc.option(
         fc.jsonValue({ maxDepth: 2 }).map((value) => value as Json),
@@ -44,13 +44,13 @@ const garbage = fc
     }),
     { maxLength: 12 },
   )
-  .map((lines) => lines.map((line, index): Op => defined({ ...line, index, time: index })));
+  .map((lines) => lines.map((line, index): Op => withoutUndefined({ ...line, index, time: index })));
 
 /** Histories with correctly paired invocations and completions, but arbitrary functions and values. */
-const pairs = fc
+const pairedHistories = fc
   .array(
     fc.record({
-      f: fc.constantFrom(...WORDS.slice(0, -1)),
+      f: fc.constantFrom(...FUNCTION_NAMES.slice(0, -1)),
       type: fc.constantFrom<Op['type'][]>('ok', 'fail'),
       value: fc.oneof(
         fc.nat(2),
@@ -68,7 +68,7 @@ const pairs = fc
     ]),
   );
 
-function defined<T extends object>(object: T): T {
+function withoutUndefined<T extends object>(object: T): T {
   return Object.fromEntries(Object.entries(object).filter(([, value]) => value !== undefined)) as T;
 }
 
@@ -98,7 +98,10 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
        2 0 invoke read`,
     ],
   ])('the checker rejects a malformed history: %s', async (_, text) => {
-    const { verdict, summary } = await judge(entry.make(options), ops(text.replaceAll('read', wordOf(name))));
+    const { verdict, summary } = await judge(
+      entry.make(options),
+      ops(text.replaceAll('read', firstFunctionOf(name))),
+    );
     expect({ verdict, summary }).toEqual({
       verdict: 'unknown',
       summary: expect.stringMatching(/^malformed history: op \d/),
@@ -110,7 +113,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
     'the checker never throws, and its details are serializable as JSON',
     async () => {
       await fc.assert(
-        fc.asyncProperty(fc.oneof(garbage, pairs), async (history) => {
+        fc.asyncProperty(fc.oneof(arbitraryOps, pairedHistories), async (history) => {
           const { summary, details } = await judge(entry.make(options), history);
           expect(summary, formatHistory(history)).not.toBe('');
           expect(JSON.parse(JSON.stringify(details))).toEqual(details);
@@ -121,7 +124,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
   );
 });
 
-function wordOf(name: CheckerName): string {
+function firstFunctionOf(name: CheckerName): string {
   const { functions } = checkersByName[name];
   return Array.isArray(functions) ? (functions[0] as string) : 'read';
 }

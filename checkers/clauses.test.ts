@@ -8,7 +8,7 @@ import { checkersByName, type CheckerName } from './catalogue.ts';
 import { judge } from './testing/judge.ts';
 import { ops } from './testing/ops.ts';
 
-interface Promised {
+interface ClauseExamples {
   /** A valid history, in the notation of `testing/ops.ts`. */
   readonly correct: string;
   /** For each rule: a substring of the valid history, and a replacement that breaks the rule. */
@@ -16,9 +16,9 @@ interface Promised {
   readonly model?: unknown;
 }
 
-const FINAL = '50 runner info final-reads';
+const FINAL_READS_MARK = '50 runner info final-reads';
 
-const PROMISES: { readonly [name in CheckerName]?: Promised } = {
+const EXAMPLES_BY_CHECKER: { readonly [name in CheckerName]?: ClauseExamples } = {
   linearizable: {
     model: kv(),
     correct: `
@@ -81,7 +81,7 @@ const PROMISES: { readonly [name in CheckerName]?: Promised } = {
     correct: `
       1 0 invoke add 1
       2 0 ok add 1 @n1
-      ${FINAL}
+      ${FINAL_READS_MARK}
       51 0 invoke read
       52 0 ok read [1] @n1
       53 0 invoke read
@@ -120,7 +120,7 @@ const PROMISES: { readonly [name in CheckerName]?: Promised } = {
     correct: `
       1 0 invoke add 5
       2 0 ok add 5
-      ${FINAL}
+      ${FINAL_READS_MARK}
       51 0 invoke read
       52 0 ok read 5 @n1
       53 0 invoke read
@@ -260,7 +260,7 @@ const verdictOf = async (name: CheckerName, text: string, model: unknown): Promi
   return (await judge(checker, history)).verdict;
 };
 
-describe.each(Object.entries(PROMISES))('%s', (name, { correct, broken, model }) => {
+describe.each(Object.entries(EXAMPLES_BY_CHECKER))('%s', (name, { correct, broken, model }) => {
   const check = name as CheckerName;
 
   test('a correct history is valid', async () => {

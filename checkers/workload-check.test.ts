@@ -9,7 +9,7 @@ const HISTORY = [
   { process: 1, type: 'ok', f: 'get', key: 'k', value: 7, node: 'n2' },
 ].map((op, index) => ({ ...op, index, time: index }) as Op);
 
-function checked(check: unknown) {
+function runCheck(check: unknown) {
   const checker = new WorkloadCheck(check as HistoryCheck);
   for (const op of HISTORY) checker.push(op);
   return checker.finish();
@@ -24,7 +24,7 @@ test("a workload's check receives paired operations, and the result keeps those 
     ]);
     return { verdict: 'invalid', summary: '7 was never written', operations: operations.slice(1) };
   };
-  expect(await checked(check)).toMatchObject({ verdict: 'invalid', details: { conflict: [{ invoke: 1 }] } });
+  expect(await runCheck(check)).toMatchObject({ verdict: 'invalid', details: { conflict: [{ invoke: 1 }] } });
 });
 
 test.each([
@@ -34,5 +34,8 @@ test.each([
   [() => Promise.reject(new TypeError('oops')), /threw TypeError: oops/],
   [undefined, /none is loaded/],
 ])("a workload's check that is itself faulty never gives valid: %s", async (check, summary) => {
-  expect(await checked(check)).toMatchObject({ verdict: 'unknown', summary: expect.stringMatching(summary) });
+  expect(await runCheck(check)).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringMatching(summary),
+  });
 });

@@ -4,14 +4,14 @@ import { draws } from '../testing/same-draws.ts';
 import { ByProcess } from './by-process.ts';
 import type { ProcessId } from './op.ts';
 
-const process = fc.oneof<fc.Arbitrary<ProcessId>[]>(
+const anyProcessId = fc.oneof<fc.Arbitrary<ProcessId>[]>(
   fc.nat(20),
   fc.constantFrom<ProcessId>(-1, 0.5, 2 ** 20 - 1, 2 ** 20, 2 ** 53 - 1, '3', 'nemesis-0'),
 );
 
 test('the table of processes behaves like a Map for any process ID', { tags: ['drawn'] }, () => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(process, fc.option(fc.nat(), { nil: undefined }))), (steps) => {
+    fc.property(fc.array(fc.tuple(anyProcessId, fc.option(fc.nat(), { nil: undefined }))), (steps) => {
       const found = new ByProcess<number>();
       const expected = new Map<ProcessId, number>();
       for (const [id, value] of steps) {

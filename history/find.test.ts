@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const put = (...names: readonly string[]): void => {
+const createFiles = (...names: readonly string[]): void => {
   for (const name of names) writeFileSync(join(folder, name), '');
 };
 
@@ -21,19 +21,19 @@ test.each([
   [['jepsen.log', 'history.edn.gz'], 'history.edn.gz'],
   [['jepsen.log', 'results.edn'], 'jepsen.log'],
 ])('in a folder that contains %j, the history file is %s', (names, expected) => {
-  put(...names);
+  createFiles(...names);
   expect(historyAt(folder)).toBe(join(folder, expected));
 });
 
 test("the path of Jepsen's binary file resolves to the history file beside it", () => {
-  put('test.jepsen', 'history.edn');
+  createFiles('test.jepsen', 'history.edn');
   expect(historyAt(join(folder, 'test.jepsen'))).toBe(join(folder, 'history.edn'));
   rmSync(join(folder, 'history.edn'));
   expect(() => historyAt(join(folder, 'test.jepsen'))).toThrow(/beside test\.jepsen, which is binary/);
 });
 
 test('an explicitly named history file is used whatever its name, and a missing one is reported', () => {
-  put('mine');
+  createFiles('mine');
   expect(historyAt(join(folder, 'mine'))).toBe(join(folder, 'mine'));
   mkdirSync(join(folder, 'empty'));
   for (const path of ['empty', 'missing']) {

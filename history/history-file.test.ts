@@ -15,10 +15,11 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const LINES = 100;
+const LINE_COUNT = 100;
 const line = (index: number): string =>
   JSON.stringify({ index, time: index, process: 'host', type: 'info', f: 'note', value: 'é'.repeat(500) });
-const linesOf = (batch: number): string[] => Array.from({ length: LINES }, (_, i) => line(batch * LINES + i));
+const linesOf = (batch: number): string[] =>
+  Array.from({ length: LINE_COUNT }, (_, i) => line(batch * LINE_COUNT + i));
 const batchOf = (batch: number): Buffer => Buffer.from(`${linesOf(batch).join('\n')}\n`);
 
 test('a short history is not compressed', () => {
@@ -34,7 +35,7 @@ test('the run folder and a live reader have every line before, during and after 
   const listings = new Set<string>();
   for (let batch = 0; batch < 20; batch++) {
     expect(follower.read(file.append(batchOf(batch)))).toEqual(linesOf(batch));
-    expect([...readHistory(historyAt(folder))]).toHaveLength((batch + 1) * LINES);
+    expect([...readHistory(historyAt(folder))]).toHaveLength((batch + 1) * LINE_COUNT);
     listings.add(readdirSync(folder).join(' '));
   }
   file.close();
@@ -53,7 +54,7 @@ test('closing a history file completes a compression that is in progress', () =>
   for (let batch = 0; batch < 10; batch++) file.append(batchOf(batch));
   file.close();
   expect(readdirSync(folder)).toEqual(['history.jsonl.gz']);
-  expect([...readHistory(`${path}.gz`)]).toHaveLength(10 * LINES);
+  expect([...readHistory(`${path}.gz`)]).toHaveLength(10 * LINE_COUNT);
 });
 
 test('the complete blocks of a compressed history are readable if the last block is truncated', async () => {
@@ -61,9 +62,9 @@ test('the complete blocks of a compressed history are readable if the last block
   for (let batch = 0; batch < 3; batch++) file.append(batchOf(batch));
   file.close();
   truncateSync(`${path}.gz`, statSync(`${path}.gz`).size - 200);
-  expect([...readHistory(`${path}.gz`)]).toHaveLength(2 * LINES);
+  expect([...readHistory(`${path}.gz`)]).toHaveLength(2 * LINE_COUNT);
   let [ops, torn] = [0, 0];
   await readOps(`${path}.gz`, () => ops++, { onTorn: () => torn++ });
-  expect(ops).toBeGreaterThanOrEqual(2 * LINES);
+  expect(ops).toBeGreaterThanOrEqual(2 * LINE_COUNT);
   expect(torn).toBe(1);
 });

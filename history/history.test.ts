@@ -14,13 +14,13 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const neverFails = (error: Error): never => {
+const rethrow = (error: Error): never => {
   throw error;
 };
 
-function written(times: readonly number[]): Op[] {
+function writeHistory(times: readonly number[]): Op[] {
   let i = 0;
-  const writer = new HistoryWriter(file, () => times[i++]!, neverFails);
+  const writer = new HistoryWriter(file, () => times[i++]!, rethrow);
   const ops = times.map((_, n) =>
     writer.record({
       process: n % 2,
@@ -36,17 +36,17 @@ function written(times: readonly number[]): Op[] {
 
 describe('what is written is read back', () => {
   test('written ops are read back unchanged, for any values', () => {
-    const ops = written([1, 2, 3, 4]);
+    const ops = writeHistory([1, 2, 3, 4]);
     expect([...readHistory(file)]).toEqual(ops);
   });
 
   test('a clock that steps back does not reorder ops', () => {
-    written([10, 5, 20, 19]);
+    writeHistory([10, 5, 20, 19]);
     expect([...readHistory(file)].map((op) => op.time)).toEqual([10, 10, 20, 20]);
   });
 
   test('ops are flushed promptly, so a reader sees them during the run', async () => {
-    const writer = new HistoryWriter(file, () => 1, neverFails);
+    const writer = new HistoryWriter(file, () => 1, rethrow);
     writer.record({ process: 0, type: 'invoke', f: 'get', key: 'x' });
     await expect.poll(() => [...readHistory(file)].length).toBe(1);
     writer.close();
@@ -54,12 +54,12 @@ describe('what is written is read back', () => {
 
   test('an existing history is never overwritten', () => {
     writeFileSync(file, 'precious');
-    expect(() => new HistoryWriter(file, () => 0, neverFails)).toThrow(/EEXIST/);
+    expect(() => new HistoryWriter(file, () => 0, rethrow)).toThrow(/EEXIST/);
     expect(readFileSync(file, 'utf8')).toBe('precious');
   });
 
   test('a line that spans two read chunks is read whole', () => {
-    const writer = new HistoryWriter(file, () => 1, neverFails);
+    const writer = new HistoryWriter(file, () => 1, rethrow);
     const value = 'ä'.repeat(1000);
     for (let n = 0; n < 3000; n++) writer.record({ process: n, type: 'invoke', f: 'put', key: 'x', value });
     writer.close();
@@ -74,7 +74,7 @@ describe('what is written is read back', () => {
 
 describe('a history of a killed harness', () => {
   test('a history truncated at any byte yields the earlier ops and a report of the incomplete line', () => {
-    const ops = written([1, 2, 3, 4]);
+    const ops = writeHistory([1, 2, 3, 4]);
     const bytes = readFileSync(file);
     for (let size = bytes.length; size >= 0; size--) {
       truncateSync(file, size);

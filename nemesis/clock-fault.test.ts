@@ -18,7 +18,7 @@ const drift: NemesisEntry = {
   drift: fixedSpan(-0.1),
   timing,
 };
-const stopOf = (scene: NemesisFixture, index = 0) => scene.of('ok', 'clock.stop')[index]!.value;
+const stopValueOf = (scene: NemesisFixture, index = 0) => scene.of('ok', 'clock.stop')[index]!.value;
 
 test('a clock bump is observed and then healed', async () => {
   const scene = new NemesisFixture(3000, 3);
@@ -36,7 +36,10 @@ test('a clock drift is measured when it ends', async () => {
   const scene = new NemesisFixture(3000);
   await scene.run([drift]);
   expect(memberNamed(scene.of('ok', 'clock.start')[0]!.value, 'about')).toBe('drift n1 −10 %');
-  expect(stopOf(scene)).toEqual({ observed: true, evidence: { skewed: { n1: -100 }, after: { n1: 0 } } });
+  expect(stopValueOf(scene)).toEqual({
+    observed: true,
+    evidence: { skewed: { n1: -100 }, after: { n1: 0 } },
+  });
   scene.expectHealed();
 });
 
@@ -48,7 +51,7 @@ test('a clock drift is observed even on a node that is slow to apply it', async 
     return skew(...given);
   };
   await scene.run([drift]);
-  expect(stopOf(scene)).toMatchObject({ observed: true });
+  expect(stopValueOf(scene)).toMatchObject({ observed: true });
 });
 
 test('a clock strobe alternates between offsets, and the clock is observed ahead at its end', async () => {
@@ -64,7 +67,7 @@ test('a clock strobe alternates between offsets, and the clock is observed ahead
     '2002 skew n1 {"offset":40,"rate":1}',
     '2003 skew n1 null',
   ]);
-  expect(stopOf(scene)).toMatchObject({ observed: true, evidence: { skewed: { n1: 40 }, jumps: 6 } });
+  expect(stopValueOf(scene)).toMatchObject({ observed: true, evidence: { skewed: { n1: 40 }, jumps: 6 } });
   scene.expectHealed();
 });
 
@@ -74,7 +77,7 @@ test("clock faults of several lanes add up, and healing one keeps the other's of
     { ...drift, timing: clockTiming(9999, 2000, 1000) },
     bump(1000, { timing: clockTiming(9999, 500, 1500) }),
   ]);
-  const [ahead, drifted] = [stopOf(scene, 0), stopOf(scene, 1)];
+  const [ahead, drifted] = [stopValueOf(scene, 0), stopValueOf(scene, 1)];
   expect(ahead).toMatchObject({ observed: true });
   expect(drifted).toMatchObject({ observed: true });
   // The drift adds a tenth of the 1000 ms since it began. Only that amount remains once the other skew is healed.
@@ -102,8 +105,8 @@ describe('a wrong clock reading is detected', () => {
     const scene = new NemesisFixture(3000);
     scene.host.ignoresFaults = true;
     await scene.run([bump(500), { ...drift, target: { node: 'n2' } }]);
-    expect(stopOf(scene, 0)).toMatchObject({ observed: false, evidence: { skewed: { n1: 0 } } });
-    expect(stopOf(scene, 1)).toMatchObject({ observed: false, evidence: { skewed: { n2: 0 } } });
+    expect(stopValueOf(scene, 0)).toMatchObject({ observed: false, evidence: { skewed: { n1: 0 } } });
+    expect(stopValueOf(scene, 1)).toMatchObject({ observed: false, evidence: { skewed: { n2: 0 } } });
   });
 
   test('a clock fault that cannot be healed is recorded with an unknown outcome', async () => {
@@ -120,14 +123,18 @@ describe('a wrong clock reading is detected', () => {
     const scene = new NemesisFixture(3000);
     scene.host.failing.set('clock-error', 9);
     await scene.run([bump(500)]);
-    expect(stopOf(scene)).toMatchObject({ observed: false, evidence: { error: 'clock-error refused' } });
+    expect(stopValueOf(scene)).toMatchObject({ observed: false, evidence: { error: 'clock-error refused' } });
     scene.expectHealed();
   });
 
   test('a clock fault has no effect on a node that is down throughout', async () => {
     const scene = new NemesisFixture(4000);
     await scene.run([bump(500), crashOf('n1', clockTiming(9999, 2000, 500))]);
-    expect(stopOf(scene)).toMatchObject({ observed: false, idle: true, evidence: { skewed: { n1: null } } });
+    expect(stopValueOf(scene)).toMatchObject({
+      observed: false,
+      idle: true,
+      evidence: { skewed: { n1: null } },
+    });
     scene.expectHealed();
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { clockTiming, crashOf, diskOf, pauseOf, NemesisFixture } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 1000, 1000);
-const stopOf = (scene: NemesisFixture) => scene.of('ok', 'disk.stop')[0]!.value;
+const stopValueOf = (scene: NemesisFixture) => scene.of('ok', 'disk.stop')[0]!.value;
 
 test('a slow disk is observed through its counters', async () => {
   const scene = new NemesisFixture(3000, 3);
@@ -24,7 +24,7 @@ test('a node that halts on a failing disk is restarted on the healthy disk', asy
   expect(scene.host.log).toEqual(['1001 trouble n1 fail', '2002 trouble n1 none', '2003 restart n1']);
   expect(scene.of('ok', 'disk.start')[0]!.value).toMatchObject({ targets: ['n1'], mayHalt: ['n1'] });
   // The node synced once and halted before its counters could be read.
-  expect(stopOf(scene)).toEqual({
+  expect(stopValueOf(scene)).toEqual({
     observed: true,
     evidence: {
       disks: { n1: { syncs: 1, slowed: 0, failed: 1 } },
@@ -40,7 +40,7 @@ test('a node that keeps running through a disk fault is not restarted', async ()
   scene.host.survivesDiskFaults = true;
   await scene.run([diskOf('n1', 'full', timing)]);
   expect(scene.host.log).toEqual(['1001 trouble n1 full', '2002 trouble n1 none']);
-  expect(stopOf(scene)).toMatchObject({
+  expect(stopValueOf(scene)).toMatchObject({
     observed: true,
     evidence: { disks: { n1: { failed: 1001 } }, during: { n1: 'up' } },
   });
@@ -51,7 +51,7 @@ test('a disk fault is not observed if the node did not use its disk', async () =
   const scene = new NemesisFixture(3000);
   scene.host.quiet = true;
   await scene.run([diskOf('n1', 'slow', timing)]);
-  expect(stopOf(scene)).toMatchObject({ observed: false, idle: true });
+  expect(stopValueOf(scene)).toMatchObject({ observed: false, idle: true });
   scene.expectHealed();
 });
 
@@ -59,8 +59,8 @@ test('a disk fault that the host did not apply is reported as not observed', asy
   const scene = new NemesisFixture(3000);
   scene.host.ignoresFaults = true;
   await scene.run([diskOf('n1', 'fail', timing)]);
-  expect(stopOf(scene)).toMatchObject({ observed: false, evidence: { disks: { n1: { failed: 0 } } } });
-  expect(stopOf(scene)).not.toHaveProperty('idle');
+  expect(stopValueOf(scene)).toMatchObject({ observed: false, evidence: { disks: { n1: { failed: 0 } } } });
+  expect(stopValueOf(scene)).not.toHaveProperty('idle');
 });
 
 describe('together with other lanes', () => {

@@ -9,7 +9,7 @@ test('a bit is flipped while the node is down, a node that detects the damage st
   await scene.run([flipOf({ node: 'n2' }, timing)]);
   expect(scene.host.log).toEqual(['1001 crash n2', '1002 flip n2']);
   expect(scene.host.state('n2')).toBe('halted');
-  const { where } = (scene.host, await happenedOf(scene));
+  const { where } = (scene.host, await bitFlipOfRerun(scene));
   expect(scene.transcript().slice(0, 4)).toEqual([
     '1000 nemesis-0 invoke flip.start {"target":"n2","for":500}',
     '1002 nemesis-0 ok flip.start {"about":"n2","targets":["n2"],"mayHalt":["n2"]}',
@@ -20,7 +20,7 @@ test('a bit is flipped while the node is down, a node that detects the damage st
 });
 
 /** Returns the bit flip that the same seed produces in a separate run. */
-async function happenedOf(like: NemesisFixture): Promise<{ where: number }> {
+async function bitFlipOfRerun(like: NemesisFixture): Promise<{ where: number }> {
   const happened = await new NemesisFixture(like.time, like.host.nodes.length).run([
     flipOf({ node: 'n2' }, timing),
   ]);

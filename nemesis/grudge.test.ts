@@ -5,23 +5,23 @@ import { grudge, linkText, majorityOf, minorityOf, shapes, type Grudge } from '.
 import { CLIENTS } from './host.ts';
 import { stream } from './random.ts';
 
-const named = (count: number): string[] => Array.from({ length: count }, (_, index) => `n${index + 1}`);
+const nodeNames = (count: number): string[] => Array.from({ length: count }, (_, index) => `n${index + 1}`);
 
-function draw(
+function drawTestGrudge(
   shape: PartitionShape,
   count: number,
   { seed = 1, direction = 'both' as Direction, isolated = ['n1'] } = {},
 ): Grudge | undefined {
-  return grudge(shape, { nodes: named(count), direction, random: stream(seed), isolated });
+  return grudge(shape, { nodes: nodeNames(count), direction, random: stream(seed), isolated });
 }
 
 /** Returns the nodes from which `node` can still receive, including itself. */
-function heard(node: string, nodes: readonly string[], { links }: Grudge): string[] {
+function reachableSenders(node: string, nodes: readonly string[], { links }: Grudge): string[] {
   return nodes.filter((other) => !links.some(({ from, to }) => from === other && to === node));
 }
 
 const seeds = fc.integer();
-const counts = fc.integer({ min: 3, max: 11 });
+const nodeCounts = fc.integer({ min: 3, max: 11 });
 
 test('every partition shape cuts existing links once each, and the same seed cuts the same links', () => {
   fc.assert(
@@ -31,8 +31,8 @@ test('every partition shape cuts existing links once each, and the same seed cut
       fc.constantFrom(...SHAPES),
       fc.constantFrom(...DIRECTIONS),
       (seed, count, shape, direction) => {
-        const cut = draw(shape, count, { seed, direction });
-        expect(cut).toEqual(draw(shape, count, { seed, direction }));
+        const cut = drawTestGrudge(shape, count, { seed, direction });
+        expect(cut).toEqual(drawTestGrudge(shape, count, { seed, direction }));
         if (count < shapes[shape].minNodes) expect(cut).toBeUndefined();
         if (cut === undefined) {
           expect(count).toBeLessThan(shapes[shape].minNodes);
@@ -42,7 +42,7 @@ test('every partition shape cuts existing links once each, and the same seed cut
         expect(new Set(cut.links.map(linkText)).size).toBe(cut.links.length);
         for (const { from, to } of cut.links) {
           expect(from).not.toBe(to);
-          for (const end of [from, to]) expect([...named(count), CLIENTS]).toContain(end);
+          for (const end of [from, to]) expect([...nodeNames(count), CLIENTS]).toContain(end);
           expect([from, to].includes(CLIENTS)).toBe(shape === 'clients');
         }
       },
@@ -57,7 +57,9 @@ test('a partition with a direction cuts only the links into, or only those out o
       fc.integer({ min: 4, max: 9 }),
       fc.constantFrom(...SHAPES.filter((shape) => shapes[shape].sided)),
       (seed, count, shape) => {
-        const [both, into, out] = DIRECTIONS.map((direction) => draw(shape, count, { seed, direction })!);
+        const [both, into, out] = DIRECTIONS.map((direction) =>
+          drawTestGrudge(shape, count, { seed, direction })!,
+        );
         for (const { to } of into!.links) expect(into!.isolated).toContain(to);
         for (const { from } of out!.links) expect(out!.isolated).toContain(from);
         expect([...into!.links, ...out!.links].map(linkText).sort()).toEqual(
@@ -71,10 +73,10 @@ test('a partition with a direction cuts only the links into, or only those out o
 describe('majorities-ring', () => {
   test('in a majorities ring, each node reaches a different majority, and none reaches all', () => {
     fc.assert(
-      fc.property(seeds, counts, (seed, count) => {
-        const nodes = named(count);
-        const cut = draw('majorities-ring', count, { seed })!;
-        const majorities = nodes.map((node) => heard(node, nodes, cut));
+      fc.property(seeds, nodeCounts, (seed, count) => {
+        const nodes = nodeNames(count);
+        const cut = drawTestGrudge('majorities-ring', count, { seed })!;
+        const majorities = nodes.map((node) => reachableSenders(node, nodes, cut));
         for (const [index, majority] of majorities.entries()) {
           expect(majority).toContain(nodes[index]);
           expect(majority.length).toBeGreaterThanOrEqual(majorityOf(count));
@@ -86,32 +88,34 @@ describe('majorities-ring', () => {
   });
 
   test('in a ring of five, each node reaches its two neighbours, and cuts are two-way', () => {
-    const cut = draw('majorities-ring', 5)!;
+    const cut = drawTestGrudge('majorities-ring', 5)!;
     const links = new Set(cut.links.map(linkText));
     expect(links.size).toBe(10);
     for (const { from, to } of cut.links) expect(links).toContain(linkText({ from: to, to: from }));
-    for (const node of named(5)) expect(heard(node, named(5), cut).length).toBe(3);
+    for (const node of nodeNames(5)) expect(reachableSenders(node, nodeNames(5), cut).length).toBe(3);
   });
 
   test('in a ring of three, the links are cut one way around', () => {
-    const cut = draw('majorities-ring', 3)!;
+    const cut = drawTestGrudge('majorities-ring', 3)!;
     expect(cut.links.length).toBe(3);
-    for (const node of named(3)) expect(heard(node, named(3), cut).length).toBe(2);
+    for (const node of nodeNames(3)) expect(reachableSenders(node, nodeNames(3), cut).length).toBe(2);
   });
 });
 
 test('in a bridge partition, one node reaches all others, which reach only their half and the bridge', () => {
   fc.assert(
-    fc.property(seeds, counts, (seed, count) => {
-      const nodes = named(count);
-      const cut = draw('bridge', count, { seed })!;
-      const bridges = nodes.filter((node) => heard(node, nodes, cut).length === count);
+    fc.property(seeds, nodeCounts, (seed, count) => {
+      const nodes = nodeNames(count);
+      const cut = drawTestGrudge('bridge', count, { seed })!;
+      const bridges = nodes.filter((node) => reachableSenders(node, nodes, cut).length === count);
       expect(bridges.length).toBe(1);
       const left = cut.isolated;
       const right = nodes.filter((node) => !left.includes(node) && !bridges.includes(node));
       expect(right.length - left.length).toBe(count % 2 === 0 ? 1 : 0);
-      for (const node of left) expect(heard(node, nodes, cut).sort()).toEqual([...left, ...bridges].sort());
-      for (const node of right) expect(heard(node, nodes, cut).sort()).toEqual([...right, ...bridges].sort());
+      for (const node of left)
+        expect(reachableSenders(node, nodes, cut).sort()).toEqual([...left, ...bridges].sort());
+      for (const node of right)
+        expect(reachableSenders(node, nodes, cut).sort()).toEqual([...right, ...bridges].sort());
     }),
   );
 });
@@ -123,12 +127,12 @@ test.each<[PartitionShape, (count: number) => number]>([
 ])('the shape %s isolates a side of the expected size, and no link crosses the cut', (shape, size) => {
   fc.assert(
     fc.property(seeds, fc.integer({ min: 4, max: 11 }), (seed, count) => {
-      const nodes = named(count);
-      const cut = draw(shape, count, { seed })!;
+      const nodes = nodeNames(count);
+      const cut = drawTestGrudge(shape, count, { seed })!;
       expect(cut.isolated.length).toBe(size(count));
       for (const node of nodes) {
         const side = nodes.filter((other) => cut.isolated.includes(other) === cut.isolated.includes(node));
-        expect(heard(node, nodes, cut)).toEqual(side);
+        expect(reachableSenders(node, nodes, cut)).toEqual(side);
       }
     }),
   );
@@ -144,7 +148,7 @@ test('the sizes of a majority and its minority add up to all nodes', () => {
 test('for every node, some seed generates a partition that isolates it', () => {
   const alone = new Set<string>();
   for (let seed = 0; seed < 50; seed++) {
-    for (const node of draw('majority-minority', 5, { seed })!.isolated) alone.add(node);
+    for (const node of drawTestGrudge('majority-minority', 5, { seed })!.isolated) alone.add(node);
   }
   expect(alone.size).toBe(5);
 });
@@ -157,12 +161,12 @@ test.each<[PartitionShape, Direction, string]>([
   ['clients', 'both', 'n2 | clients'],
   ['clients', 'in', 'clients ↛ n2'],
 ])('the partition shape %s in the direction %s is described as: %s', (shape, direction, about) => {
-  expect(draw(shape, 3, { direction, isolated: ['n2'] })?.about).toBe(about);
+  expect(drawTestGrudge(shape, 3, { direction, isolated: ['n2'] })?.about).toBe(about);
 });
 
 test('isolating no node or all nodes cuts no link', () => {
-  expect(draw('one', 3, { isolated: [] })).toBeUndefined();
-  expect(draw('one', 3, { isolated: named(3) })).toBeUndefined();
-  expect(draw('clients', 3, { isolated: [] })).toBeUndefined();
-  expect(draw('clients', 3, { isolated: named(3) })?.links.length).toBe(6);
+  expect(drawTestGrudge('one', 3, { isolated: [] })).toBeUndefined();
+  expect(drawTestGrudge('one', 3, { isolated: nodeNames(3) })).toBeUndefined();
+  expect(drawTestGrudge('clients', 3, { isolated: [] })).toBeUndefined();
+  expect(drawTestGrudge('clients', 3, { isolated: nodeNames(3) })?.links.length).toBe(6);
 });

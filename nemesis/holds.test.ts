@@ -4,21 +4,21 @@ import type { Link } from './host.ts';
 import { MemoryHost } from './testing/memory-host.ts';
 import { VirtualClock } from './testing/virtual-clock.ts';
 
-interface Scene {
+interface HoldsFixture {
   readonly clock: VirtualClock;
   readonly host: MemoryHost;
   readonly holds: Holds;
 }
 
-function scene(): Scene {
+function createFixture(): HoldsFixture {
   const clock = new VirtualClock();
   const host = new MemoryHost(clock, 3);
   return { clock, host, holds: new Holds(host, clock) };
 }
 
-function within(run: (scene: Scene) => Promise<void>): () => Promise<void> {
+function withFixture(run: (scene: HoldsFixture) => Promise<void>): () => Promise<void> {
   return () => {
-    const made = scene();
+    const made = createFixture();
     return made.clock.run(run(made));
   };
 }
@@ -31,7 +31,7 @@ const links = (text: string): Link[] => text.split(' ').map(link);
 
 test(
   'a link is healed when the last lane that cuts it ends its fault',
-  within(async ({ host, holds }) => {
+  withFixture(async ({ host, holds }) => {
     const first = await holds.cut(links('n1→n2 n2→n1'), 'stall');
     const second = await holds.cut(links('n1→n2 n1→n3'), 'stall');
     await first();
@@ -49,7 +49,7 @@ test(
 
 test(
   "a link that two lanes cut has the first lane's mode and then the second's, without being healed in between",
-  within(async ({ host, holds }) => {
+  withFixture(async ({ host, holds }) => {
     const first = await holds.cut(links('n1→n2'), 'stall');
     const second = await holds.cut(links('n1→n2'), 'reset');
     expect(host.broken()).toEqual(['n1→n2 stall']);
@@ -63,7 +63,7 @@ test(
 
 test(
   'overlapping delays add up, and are removed independently',
-  within(async ({ host, holds }) => {
+  withFixture(async ({ host, holds }) => {
     const first = await holds.shape(links('n1→n2 n1→n3'), { delay: 10, jitter: 0 });
     const second = await holds.shape(links('n1→n2'), { delay: 5, jitter: 3 });
     expect(host.broken()).toEqual(['n1→n2 +15', 'n1→n3 +10']);
@@ -83,7 +83,7 @@ test.each<{ name: string; steps: string; states: string }>([
   { name: 'pause of a crashed node, pause ends first', steps: '+C +P -P -C', states: 'down down down up' },
   { name: 'one after the other', steps: '+P -P +C -C', states: 'paused up down up' },
 ])('overlapping node faults ($name) give the states $states', ({ steps, states }) =>
-  within(async ({ host, holds }) => {
+  withFixture(async ({ host, holds }) => {
     const held = new Map<string, ReleaseHold>();
     const seen: string[] = [];
     for (const step of steps.split(' ')) {
@@ -100,7 +100,7 @@ test.each<{ name: string; steps: string; states: string }>([
 
 test(
   'host calls of simultaneous lanes do not interleave',
-  within(async ({ host, holds }) => {
+  withFixture(async ({ host, holds }) => {
     const [pause, crash] = await Promise.all([
       holds.keep(['n1', 'n2'], 'paused'),
       holds.keep(['n1'], 'down'),
@@ -113,7 +113,7 @@ test(
 
 test(
   'a fault that fails midway is undone, and leaves nothing active',
-  within(async ({ host, holds }) => {
+  withFixture(async ({ host, holds }) => {
     host.failing.set('crash n2', 1);
     await expect(holds.keep(['n1', 'n2'], 'down')).rejects.toThrow('crash refused');
     expect(host.broken()).toEqual([]);
@@ -132,7 +132,7 @@ test(
 
 test(
   'a change that could not be undone is remembered and undone at the end',
-  within(async ({ host, holds }) => {
+  withFixture(async ({ host, holds }) => {
     const crash = await holds.keep(['n1'], 'down');
     const cut = await holds.cut(links('n2→n3'), 'stall');
     await holds.shape(links('n2→n3'), { delay: 1, jitter: 0 });
@@ -147,7 +147,7 @@ test(
 
 test(
   'the final heal retries, and then reports what remains',
-  within(async ({ host, holds }) => {
+  withFixture(async ({ host, holds }) => {
     await holds.keep(['n1'], 'paused');
     await holds.cut(links('n2→n3'), 'stall');
     host.failing.set('resume n1', 2).set('heal', 100);
@@ -158,7 +158,7 @@ test(
 
 test(
   'a node that exited unexpectedly is neither crashed nor restarted',
-  within(async ({ host, holds }) => {
+  withFixture(async ({ host, holds }) => {
     host.halt('n1');
     await expect(holds.keep(['n1', 'n2'], 'down')).rejects.toThrow('n1 has exited unexpectedly (halted)');
     const release = await holds.keep(['n2'], 'paused');
@@ -171,7 +171,7 @@ test(
 
 test(
   'a node can be killed at a moment during its restart, even while it is paused',
-  within(async ({ host, holds }) => {
+  withFixture(async ({ host, holds }) => {
     await holds.keep(['n1'], 'paused');
     const first = await holds.keep(['n1'], 'down');
     const restart = host.restart.bind(host);

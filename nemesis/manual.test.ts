@@ -6,10 +6,10 @@ import { runNemesis, runSchedule } from './nemesis.ts';
 import { parseSchedule } from './recorded.ts';
 import { clockTiming, crashOf, partitionEntry, pauseOf, NemesisFixture } from './testing/scene.ts';
 
-const always = { kind: 'always' } as const;
+const alwaysTiming = { kind: 'always' } as const;
 
 /** Runs the nemesis while a user starts and heals manual faults at the given times, in ms. */
-async function withHand(
+async function runWithManualFaults(
   scene: NemesisFixture,
   steps: readonly (readonly [at: number, step: (hand: ManualFaults) => void])[],
   entries = [crashOf('n3', clockTiming(9999, 500, 300))],
@@ -28,11 +28,11 @@ async function withHand(
 
 test('a manual fault is recorded, observed and healed like any other, in its own lane', async () => {
   const scene = new NemesisFixture(4000, 3);
-  const happened = await withHand(scene, [
-    [1000, (hand) => expect(hand.start(pauseOf('n2', always))).toBe(true)],
-    [1500, (hand) => expect(hand.start(pauseOf('n1', always))).toBe(false)],
+  const happened = await runWithManualFaults(scene, [
+    [1000, (hand) => expect(hand.start(pauseOf('n2', alwaysTiming))).toBe(true)],
+    [1500, (hand) => expect(hand.start(pauseOf('n1', alwaysTiming))).toBe(false)],
     [2000, (hand) => hand.heal()],
-    [2500, (hand) => hand.start(partitionEntry(always, { target: { node: 'n1' } }))],
+    [2500, (hand) => hand.start(partitionEntry(alwaysTiming, { target: { node: 'n1' } }))],
   ]);
   const byHand = scene.transcript().filter((line) => line.includes('nemesis-hand'));
   expect(`\n${byHand.join('\n')}\n`).toBe(`
@@ -74,8 +74,8 @@ test('a manual fault is recorded, observed and healed like any other, in its own
 test('a manual fault that is healed while it waits for a leader never starts', async () => {
   const scene = new NemesisFixture(6000, 3);
   scene.host.leader = undefined;
-  const leader = partitionEntry(always, { shape: 'isolate-leader' });
-  await withHand(scene, [
+  const leader = partitionEntry(alwaysTiming, { shape: 'isolate-leader' });
+  await runWithManualFaults(scene, [
     [1000, (hand) => hand.start(leader)],
     [1500, (hand) => hand.heal()],
     [1600, () => (scene.host.leader = 'n1')],
@@ -89,7 +89,7 @@ test('a manual fault that is healed while it waits for a leader never starts', a
 
 test('healing without a manual fault changes nothing', async () => {
   const scene = new NemesisFixture(2000, 3);
-  await withHand(scene, [[1000, (hand) => hand.heal()]]);
+  await runWithManualFaults(scene, [[1000, (hand) => hand.heal()]]);
   expect(scene.transcript().some((line) => line.includes('nemesis-hand'))).toBe(false);
   scene.expectHealed();
 });

@@ -45,8 +45,8 @@ const entry: fc.Arbitrary<NemesisEntry> = fc.oneof(
     timing,
   }),
 );
-const offset = fc.integer({ min: -500, max: 500 }).map((min) => ({ min, max: min + 100 }));
-const ailment: fc.Arbitrary<NemesisEntry> = fc.oneof(
+const clockOffset = fc.integer({ min: -500, max: 500 }).map((min) => ({ min, max: min + 100 }));
+const degradationEntry: fc.Arbitrary<NemesisEntry> = fc.oneof(
   fc.record({
     fault: fc.constant('packet' as const),
     links: fc.constantFrom('all', 'nodes', 'clients'),
@@ -58,7 +58,7 @@ const ailment: fc.Arbitrary<NemesisEntry> = fc.oneof(
   fc.record({
     fault: fc.constant('clock' as const),
     mode: fc.constant('bump' as const),
-    offset,
+    offset: clockOffset,
     target,
     timing,
   }),
@@ -72,7 +72,7 @@ const ailment: fc.Arbitrary<NemesisEntry> = fc.oneof(
   fc.record({
     fault: fc.constant('clock' as const),
     mode: fc.constant('strobe' as const),
-    offset,
+    offset: clockOffset,
     period: fc.integer({ min: 20, max: 500 }),
     target,
     timing,
@@ -91,7 +91,7 @@ const ailment: fc.Arbitrary<NemesisEntry> = fc.oneof(
     timing,
   }),
 );
-const entries = fc.array(fc.oneof(entry, ailment), { maxLength: 5 });
+const entries = fc.array(fc.oneof(entry, degradationEntry), { maxLength: 5 });
 
 test('any set of lanes takes effect, composes correctly and ends healed', async () => {
   await fc.assert(

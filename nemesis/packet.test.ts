@@ -2,7 +2,7 @@ import type { NemesisEntry } from './faults.ts';
 import { expect, test } from 'vitest';
 import { clockTiming, NemesisFixture } from './testing/scene.ts';
 
-const losing = (more: object = {}): NemesisEntry => ({
+const packetLossEntry = (more: object = {}): NemesisEntry => ({
   fault: 'packet',
   links: 'nodes',
   loss: 0.05,
@@ -14,7 +14,7 @@ const losing = (more: object = {}): NemesisEntry => ({
 
 test('a packet fault affects messages only while it is active', async () => {
   const scene = new NemesisFixture(3000, 3);
-  await scene.run([losing()]);
+  await scene.run([packetLossEntry()]);
   expect(scene.transcript().slice(0, 4)).toEqual([
     '1000 nemesis-0 invoke packet.start {"links":"nodes","loss":0.05,"duplicate":0,"reorder":0.1,"for":1000}',
     '1001 nemesis-0 ok packet.start {"about":"links of nodes: loss 5 %, reorder 10 %","targets":[]}',
@@ -28,8 +28,8 @@ test('a packet fault affects messages only while it is active', async () => {
 test('delays and losses of several lanes combine on the same links', async () => {
   const scene = new NemesisFixture(4000, 2);
   await scene.run([
-    losing({ loss: 0.5, reorder: 0, timing: clockTiming(9999, 2000, 1000) }),
-    losing({ loss: 0.5, reorder: 0, timing: clockTiming(9999, 2000, 1500) }),
+    packetLossEntry({ loss: 0.5, reorder: 0, timing: clockTiming(9999, 2000, 1000) }),
+    packetLossEntry({ loss: 0.5, reorder: 0, timing: clockTiming(9999, 2000, 1500) }),
     { fault: 'delay', links: 'nodes', delay: 7, jitter: 0, timing: clockTiming(9999, 1000, 1600) },
   ]);
   expect(scene.host.log.filter((line) => line.includes('shape'))).toEqual([
@@ -46,7 +46,7 @@ test('delays and losses of several lanes combine on the same links', async () =>
 test('a packet fault is not observed if it affected no message', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.ignoresFaults = true;
-  await scene.run([losing()]);
+  await scene.run([packetLossEntry()]);
   expect(scene.of('ok', 'packet.stop')[0]!.value).toMatchObject({
     observed: false,
     idle: true,
@@ -57,7 +57,7 @@ test('a packet fault is not observed if it affected no message', async () => {
 test('a packet fault is not observed if the host has no counters', async () => {
   const scene = new NemesisFixture(3000);
   scene.host.failing.set('counters', 9);
-  await scene.run([losing()]);
+  await scene.run([packetLossEntry()]);
   expect(scene.of('ok', 'packet.stop')[0]!.value).toEqual({
     observed: false,
     evidence: { error: 'counters refused' },

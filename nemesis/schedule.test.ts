@@ -4,27 +4,29 @@ import type { Span, Timing } from './entry.ts';
 import { stream } from './random.ts';
 import { timeSlots, type TimeSlot } from './schedule.ts';
 
-const fixed = (ms: number): Span => ({ min: ms, max: ms });
+const fixedSpan = (ms: number): Span => ({ min: ms, max: ms });
 
 function plan(timing: Exclude<Timing, { kind: 'mark' | 'moment' }>, time: number, seed = 1): TimeSlot[] {
   return [...timeSlots(timing, time, stream(seed, 0, 'times'))];
 }
 
 test('fixed intervals are measured from start to start, and a fault that would outlast the run is not started', () => {
-  expect(plan({ kind: 'clock', every: fixed(5000), for: fixed(2000), after: undefined }, 16_000)).toEqual([
+  expect(
+    plan({ kind: 'clock', every: fixedSpan(5000), for: fixedSpan(2000), after: undefined }, 16_000),
+  ).toEqual([
     { at: 5000, until: 7000 },
     { at: 10_000, until: 12_000 },
   ]);
   expect(
-    plan({ kind: 'clock', every: fixed(5000), for: fixed(2000), after: 0 }, 7000).map(({ at }) => at),
+    plan({ kind: 'clock', every: fixedSpan(5000), for: fixedSpan(2000), after: 0 }, 7000).map(({ at }) => at),
   ).toEqual([0, 5000]);
 });
 
 test('the first fault is shortened to fit the run instead of being omitted', () => {
-  expect(plan({ kind: 'clock', every: fixed(5000), for: fixed(9000), after: undefined }, 8000)).toEqual([
-    { at: 5000, until: 8000 },
-  ]);
-  expect(plan({ kind: 'clock', every: fixed(5000), for: fixed(1), after: 8000 }, 8000)).toEqual([]);
+  expect(
+    plan({ kind: 'clock', every: fixedSpan(5000), for: fixedSpan(9000), after: undefined }, 8000),
+  ).toEqual([{ at: 5000, until: 8000 }]);
+  expect(plan({ kind: 'clock', every: fixedSpan(5000), for: fixedSpan(1), after: 8000 }, 8000)).toEqual([]);
 });
 
 test('the timing `always` covers the whole run', () => {
@@ -33,12 +35,16 @@ test('the timing `always` covers the whole run', () => {
 
 test('a fault that lasts longer than its interval delays the next', () => {
   expect(
-    plan({ kind: 'clock', every: fixed(10), for: fixed(30), after: undefined }, 100).map(({ at }) => at),
+    plan({ kind: 'clock', every: fixedSpan(10), for: fixedSpan(30), after: undefined }, 100).map(
+      ({ at }) => at,
+    ),
   ).toEqual([10, 40, 70]);
 });
 
 test('a fault schedule with an interval of zero has a finite number of faults', () => {
-  expect(plan({ kind: 'clock', every: fixed(0), for: fixed(0), after: undefined }, 50).length).toBe(50);
+  expect(plan({ kind: 'clock', every: fixedSpan(0), for: fixedSpan(0), after: undefined }, 50).length).toBe(
+    50,
+  );
 });
 
 test('random intervals are seeded, within bounds, disjoint, and over by the end of the run', () => {

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { clockTiming, crashOf, pauseOf, NemesisFixture, shutdownOf } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 1000, 1000);
-const stopOf = (scene: NemesisFixture) => scene.of('ok', 'shutdown.stop')[0]!.value;
+const stopValueOf = (scene: NemesisFixture) => scene.of('ok', 'shutdown.stop')[0]!.value;
 
 test('a node is shut down, stays down and is restarted', async () => {
   const scene = new NemesisFixture(3000, 3);
   await scene.run([shutdownOf('n1', timing)]);
   expect(scene.host.log).toEqual(['1001 shutdown n1', '2002 restart n1']);
-  expect(stopOf(scene)).toEqual({
+  expect(stopValueOf(scene)).toEqual({
     observed: true,
     evidence: { ended: { n1: 'it exited with code 0' }, after: { n1: 'up' } },
   });
@@ -19,7 +19,7 @@ test('a node that has to be killed does not count as shut down', async () => {
   const scene = new NemesisFixture(3000, 3);
   scene.host.ignoresShutdown = true;
   await scene.run([shutdownOf('n1', timing)]);
-  expect(stopOf(scene)).toMatchObject({ observed: false, evidence: { killed: ['n1'] } });
+  expect(stopValueOf(scene)).toMatchObject({ observed: false, evidence: { killed: ['n1'] } });
   scene.expectHealed();
 });
 
@@ -33,7 +33,7 @@ test('a paused node is also shut down, and is paused again after its restart', a
     'pause n1',
     'resume n1',
   ]);
-  expect(stopOf(scene)).toMatchObject({ observed: true });
+  expect(stopValueOf(scene)).toMatchObject({ observed: true });
   scene.expectHealed();
 });
 
@@ -41,6 +41,6 @@ test('a shutdown has no effect on a node that crashes at the same time', async (
   const scene = new NemesisFixture(3000, 3);
   await scene.run([crashOf('n1', timing), shutdownOf('n1', timing)]);
   expect(scene.host.log).toEqual(['1001 crash n1', '2002 restart n1']);
-  expect(stopOf(scene)).toMatchObject({ observed: false, idle: true });
+  expect(stopValueOf(scene)).toMatchObject({ observed: false, idle: true });
   scene.expectHealed();
 });

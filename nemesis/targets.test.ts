@@ -6,7 +6,7 @@ import { resolveTarget, type ResolvedTarget } from './targets.ts';
 import { MemoryHost } from './testing/memory-host.ts';
 import { VirtualClock } from './testing/virtual-clock.ts';
 
-function scene(count = 5): {
+function createFixture(count = 5): {
   clock: VirtualClock;
   host: MemoryHost;
   resolve: (target: Target, seed?: number, trigger?: string) => Promise<ResolvedTarget>;
@@ -24,7 +24,7 @@ function scene(count = 5): {
 test('sets of target nodes have the expected sizes, keep the order of the nodes, and are the same for the same seed', async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer(), fc.integer({ min: 3, max: 9 }), async (seed, count) => {
-      const { host, resolve } = scene(count);
+      const { host, resolve } = createFixture(count);
       const size = async (target: Target): Promise<number> => {
         const drawn = await resolve(target, seed);
         expect(await resolve(target, seed)).toEqual(drawn);
@@ -44,14 +44,14 @@ test('sets of target nodes have the expected sizes, keep the order of the nodes,
 });
 
 test('the target `leader` is the leader of the highest term, even if a paused node does not respond', async () => {
-  const { host, resolve } = scene();
+  const { host, resolve } = createFixture();
   host.leader = 'n3';
   expect(await resolve('leader')).toEqual({ nodes: ['n3'] });
   expect(await resolve('followers')).toEqual({ nodes: ['n1', 'n2', 'n4', 'n5'] });
 });
 
 test('a role target is a uniformly chosen node with that role in the latest term', async () => {
-  const { host, resolve } = scene(6);
+  const { host, resolve } = createFixture(6);
   const roles: Record<string, readonly [role: string, term: number]> = {
     n1: ['arbiter', 9],
     n2: ['primary', 2],
@@ -77,7 +77,7 @@ test('a role target is a uniformly chosen node with that role in the latest term
 });
 
 test('of two leaders, the one with the later term is targeted', async () => {
-  const { host, resolve } = scene(3);
+  const { host, resolve } = createFixture(3);
   const old = { role: 'leader', leader: 'n1', logEnd: 0, commit: 0, applied: 0 };
   host.status = async (node) => ({
     ...old,
@@ -88,7 +88,7 @@ test('of two leaders, the one with the later term is targeted', async () => {
 });
 
 test('a leader target waits for an election, up to a timeout', async () => {
-  const { clock, host, resolve } = scene();
+  const { clock, host, resolve } = createFixture();
   host.leader = undefined;
   expect(await resolve('leader')).toEqual({ skipped: 'no node leads' });
   expect(await resolve('followers')).toEqual({ skipped: 'no node leads' });
@@ -98,16 +98,16 @@ test('a leader target waits for an election, up to a timeout', async () => {
 });
 
 test('a named node and the node that triggered a fault are resolved as targets, and the fault is skipped if they are absent', async () => {
-  const { resolve } = scene();
+  const { resolve } = createFixture();
   expect(await resolve({ node: 'n4' })).toEqual({ nodes: ['n4'] });
   expect(await resolve({ node: 'n9' })).toEqual({ skipped: 'no node n9' });
   expect(await resolve('trigger', 1, 'n2')).toEqual({ nodes: ['n2'] });
   expect(await resolve('trigger')).toEqual({ skipped: 'no node reached a mark' });
-  expect(await scene(2).resolve('minority')).toEqual({ skipped: 'no minority among 2 nodes' });
+  expect(await createFixture(2).resolve('minority')).toEqual({ skipped: 'no minority among 2 nodes' });
 });
 
 test('a role target finds a node that reports its role slowly, and names the nodes that never answer', async () => {
-  const { clock, host, resolve } = scene(2);
+  const { clock, host, resolve } = createFixture(2);
   host.status = async (node, timeout = 0) => {
     const isAnswered = node === 'n1' && clock.now() + timeout >= 3000;
     await clock.sleep(timeout);

@@ -5,14 +5,14 @@ import type { NemesisEntry } from './faults.ts';
 import type { Moment } from './moments/moment.ts';
 import { clockTiming, memberNamed, fixedSpan, pauseOf, NemesisFixture } from './testing/scene.ts';
 
-const at = (moment: Moment, more: { readonly until?: number } = {}): Timing => ({
+const timingAt = (moment: Moment, more: { readonly until?: number } = {}): Timing => ({
   kind: 'moment',
   moment,
   every: fixedSpan(100_000),
   for: fixedSpan(1000),
   ...more,
 });
-const pausing = (timing: Timing): NemesisEntry => ({ fault: 'pause', target: 'trigger', timing });
+const pauseEntry = (timing: Timing): NemesisEntry => ({ fault: 'pause', target: 'trigger', timing });
 
 /** Returns a scene in which n3 takes over from n1 at 2 s. */
 function withElection(): NemesisFixture {
@@ -34,7 +34,7 @@ test.each<[string, Timing]>([
 
 test('a fault at a change of role hits the node that took the role, soon after the change', async () => {
   const scene = withElection();
-  await scene.run([pausing(at({ when: 'after', operation: 'role-change', to: 'leader' }))]);
+  await scene.run([pauseEntry(timingAt({ when: 'after', operation: 'role-change', to: 'leader' }))]);
   const [start] = scene.of('ok', 'pause.start');
   expect(memberNamed(start!.value, 'targets')).toEqual(['n3']);
   expect(start!.at - 2000).toBeGreaterThanOrEqual(0);
@@ -43,11 +43,11 @@ test('a fault at a change of role hits the node that took the role, soon after t
 });
 
 test.each([
-  ['the term stays', at({ when: 'after', operation: 'term-change', node: 'n2' })],
-  ['the role changes after `until`', at({ when: 'after', operation: 'role-change' }, { until: 1500 })],
+  ['the term stays', timingAt({ when: 'after', operation: 'term-change', node: 'n2' })],
+  ['the role changes after `until`', timingAt({ when: 'after', operation: 'role-change' }, { until: 1500 })],
 ])('a fault at a change of status is skipped if %s', async (_, timing) => {
   const scene = withElection();
-  expect(await scene.run([pausing(timing)])).toEqual([]);
+  expect(await scene.run([pauseEntry(timing)])).toEqual([]);
   expect(memberNamed(scene.of('ok', 'pause.start')[0]!.value, 'skipped')).toMatch(/never came$/);
 });
 
@@ -61,7 +61,7 @@ test("a fault that is triggered by an action hits that action's node before the 
     target: { node: 'n2' },
     timing: clockTiming(9000, 0, 1000),
   };
-  await scene.run([action, pausing(at({ when: 'during', operation: 'action' }))]);
+  await scene.run([action, pauseEntry(timingAt({ when: 'during', operation: 'action' }))]);
   const [start] = scene.of('ok', 'pause.start');
   expect(memberNamed(start!.value, 'targets')).toEqual(['n2']);
   expect(start!.at).toBeLessThan(scene.of('ok', 'do.start')[0]!.at);

@@ -3,15 +3,21 @@ import { expect, test } from 'vitest';
 import type { Invariant, Json } from './contract.ts';
 import { systems } from './index.ts';
 
-const loaded = await Promise.all(Object.values(systems).map(async (load) => (await load()).system));
-const all = loaded.flatMap(({ name, invariants }): [string, readonly (() => Invariant)[]][] =>
-  invariants === undefined ? [] : [[name, invariants]],
+const loadedSystems = await Promise.all(Object.values(systems).map(async (load) => (await load()).system));
+const invariantsBySystem = loadedSystems.flatMap(
+  ({ name, invariants }): [string, readonly (() => Invariant)[]][] =>
+    invariants === undefined ? [] : [[name, invariants]],
 );
 
 test('gfs, primary-backup, raft-kv and txn-kv declare invariants', () =>
-  expect(all.map(([name]) => name).sort()).toEqual(['gfs', 'primary-backup', 'raft-kv', 'txn-kv']));
+  expect(invariantsBySystem.map(([name]) => name).sort()).toEqual([
+    'gfs',
+    'primary-backup',
+    'raft-kv',
+    'txn-kv',
+  ]));
 
-test.each(all)('%s: each invariant has a unique name and a description', (_, makers) => {
+test.each(invariantsBySystem)('%s: each invariant has a unique name and a description', (_, makers) => {
   const made = makers.map((make) => make());
   expect(made.length).toBeGreaterThan(0);
   expect(new Set(made.map(({ name }) => name)).size).toBe(made.length);
@@ -21,7 +27,7 @@ test.each(all)('%s: each invariant has a unique name and a description', (_, mak
   }
 });
 
-test.each(all)('%s: malformed status facts violate no invariant', (_, makers) => {
+test.each(invariantsBySystem)('%s: malformed status facts violate no invariant', (_, makers) => {
   const made = makers.map((make) => make());
   const status = { role: 'x', term: 1, leader: null, logEnd: 0, commit: 0, applied: 0 };
   const meaningless: readonly Json[] = [null, 1, 'x', [], [[]], {}, { led: {}, committed: 7 }];

@@ -5,7 +5,7 @@ import { systems } from './index.ts';
 import { isProgram } from './program.ts';
 
 /** Maps each system to the systems whose code its nodes reuse. */
-const STANDS_ON: { readonly [system: string]: readonly string[] } = { 'txn-kv': ['raft-kv'] };
+const BASE_SYSTEMS: { readonly [system: string]: readonly string[] } = { 'txn-kv': ['raft-kv'] };
 
 describe.each(Object.keys(systems))('%s', (name) => {
   test('every mark that the system declares appears in its code, and the reverse', async () => {
@@ -14,7 +14,7 @@ describe.each(Object.keys(systems))('%s', (name) => {
     if (marks === undefined) return;
     if (isProgram(system))
       return expect(Object.keys(system.program.shows ?? {}).sort()).toEqual(Object.keys(marks).sort());
-    const folders = [name, ...(STANDS_ON[name] ?? [])];
+    const folders = [name, ...(BASE_SYSTEMS[name] ?? [])];
     const files = folders.flatMap((folder) =>
       readdirSync(new URL(`./${folder}/`, import.meta.url), { recursive: true, encoding: 'utf8' }).map(
         (file) => `./${folder}/${file}`,

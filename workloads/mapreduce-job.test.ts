@@ -11,20 +11,24 @@ function generatorOf(seed: number, keys: number, ops: { readonly [f: string]: nu
   return mapreduceJob.generator({ keys, ops }, { int: (bound) => uniformInt(generator, 0, bound - 1) });
 }
 
-const DEFAULT = mapreduceJob.functions;
+const DEFAULT_WEIGHTS = mapreduceJob.functions;
 
-function drawn(generator: Generator, count: number): Invocation[] {
+function drawInvocations(generator: Generator, count: number): Invocation[] {
   return Array.from({ length: count }, () => generator.next(0));
 }
 
 describe('generated jobs', () => {
   test('the same seed generates the same jobs, and another seed different ones', () => {
-    expect(drawn(generatorOf(1, 20, DEFAULT), 100)).toEqual(drawn(generatorOf(1, 20, DEFAULT), 100));
-    expect(drawn(generatorOf(2, 20, DEFAULT), 100)).not.toEqual(drawn(generatorOf(1, 20, DEFAULT), 100));
+    expect(drawInvocations(generatorOf(1, 20, DEFAULT_WEIGHTS), 100)).toEqual(
+      drawInvocations(generatorOf(1, 20, DEFAULT_WEIGHTS), 100),
+    );
+    expect(drawInvocations(generatorOf(2, 20, DEFAULT_WEIGHTS), 100)).not.toEqual(
+      drawInvocations(generatorOf(1, 20, DEFAULT_WEIGHTS), 100),
+    );
   });
 
   test('generated jobs are valid and cover every kind', () => {
-    const runs = drawn(generatorOf(3, 100, { run: 1 }), 200);
+    const runs = drawInvocations(generatorOf(3, 100, { run: 1 }), 200);
     const kinds = new Set<Json>();
     for (const { value } of runs) {
       expect(typeof parseSpec(value, '')).toBe('object');
@@ -34,7 +38,7 @@ describe('generated jobs', () => {
   });
 
   test('a key always names the same job, some jobs are resubmitted, and there are no more jobs than keys', () => {
-    const runs = drawn(generatorOf(4, 30, { run: 1, 'run-module': 1 }), 200);
+    const runs = drawInvocations(generatorOf(4, 30, { run: 1, 'run-module': 1 }), 200);
     const jobs = new Map<string, string>();
     for (const { f, key, value } of runs) {
       const job = JSON.stringify([f, value]);
@@ -46,7 +50,7 @@ describe('generated jobs', () => {
 
   test('the workload reads only the outputs of submitted jobs', () => {
     const asked = new Set<string>();
-    for (const { f, key } of drawn(generatorOf(5, 30, { run: 1, output: 1 }), 200)) {
+    for (const { f, key } of drawInvocations(generatorOf(5, 30, { run: 1, output: 1 }), 200)) {
       if (f === 'run') asked.add(key!);
       else if (asked.size > 0) expect(asked).toContain(key);
     }
@@ -61,7 +65,7 @@ describe('generated jobs', () => {
 describe('the final reads', () => {
   test('the final reads fetch the output and the sequential result of every job', () => {
     const generator = generatorOf(6, 10, { run: 1 });
-    const specs = new Map(drawn(generator, 50).map(({ key, value }) => [key, value]));
+    const specs = new Map(drawInvocations(generator, 50).map(({ key, value }) => [key, value]));
     expect(generator.final()).toEqual(
       [...specs].flatMap(([key, value]) => [
         { f: 'sequential', key, value },
@@ -71,7 +75,7 @@ describe('the final reads', () => {
   });
 
   test('the final reads include the jobs that a plan lists', () => {
-    const generator = generatorOf(7, 10, DEFAULT);
+    const generator = generatorOf(7, 10, DEFAULT_WEIGHTS);
     const value = { kind: 'word-count', reducers: 1, seed: 1, size: 10, splits: 1 };
     generator.listed?.({ f: 'run', key: 'k7', value });
     generator.listed?.({ f: 'output', key: 'k8' });

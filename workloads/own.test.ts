@@ -28,22 +28,22 @@ seed: 1
   return resolved.plan;
 }
 
-const STACK = '{ model: stack, functions: { push: { word: put, weight: 2 }, pop: { word: take } } }';
+const STACK_WORKLOAD = '{ model: stack, functions: { push: { word: put, weight: 2 }, pop: { word: take } } }';
 
 describe('a stack whose client names its operations put and take', () => {
   test('a correct stack is valid, and is drained at the end', async () => {
-    const { verdict, checks } = await simulate(planOf(STACK));
+    const { verdict, checks } = await simulate(planOf(STACK_WORKLOAD));
     expect(verdict, JSON.stringify(checks)).toBe('valid');
   });
 
   test('a stack that pops the oldest element is invalid', async () => {
-    const { verdict, checks } = await simulate(planOf(STACK, 'oldest-first'));
+    const { verdict, checks } = await simulate(planOf(STACK_WORKLOAD, 'oldest-first'));
     expect(verdict, JSON.stringify(checks)).toBe('invalid');
     expect(checks.find(({ checker }) => checker === 'linearizable')?.verdict).toBe('invalid');
   });
 
   test('a plan with its own workload round-trips through YAML', () => {
-    const plan = planOf(STACK);
+    const plan = planOf(STACK_WORKLOAD);
     const again = resolvePlan(stringifyPlan(plan), 'p.yaml', {}, catalogue);
     expect(again).toEqual({ plan });
   });

@@ -44,12 +44,12 @@ class Store {
   }
 }
 
-interface Done {
+interface CompletedOperation {
   readonly invocation: Invocation;
   readonly completion: Completion;
 }
 
-function drive(workload: Workload, generator: Generator, count: number): Done[] {
+function runWorkload(workload: Workload, generator: Generator, count: number): CompletedOperation[] {
   const store = new Store();
   return Array.from({ length: count }, () => {
     const invocation = generator.next(0);
@@ -59,11 +59,11 @@ function drive(workload: Workload, generator: Generator, count: number): Done[] 
   });
 }
 
-const everything = (workload: Workload): { [f: string]: number } =>
+const equalWeights = (workload: Workload): { [f: string]: number } =>
   Object.fromEntries(Object.keys(workload.functions).map((f) => [f, 1]));
 
 /** The values that an invocation writes. */
-function written({ f, value }: Invocation): Json[] {
+function writtenValues({ f, value }: Invocation): Json[] {
   if (value === undefined) return [];
   return [f === 'cas' ? (value as readonly Json[])[1]! : value];
 }
@@ -72,9 +72,9 @@ describe.each([kv, register])('$name', (workload) => {
   test('the same seed and the same answers give the same operations; another seed gives others', () => {
     fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 1, max: 12 }), (seed, keys) => {
-        const options = { keys, ops: everything(workload) };
-        const run = (seed: number): Done[] =>
-          drive(workload, workload.generator(options, randomOf(seed)), 200);
+        const options = { keys, ops: equalWeights(workload) };
+        const run = (seed: number): CompletedOperation[] =>
+          runWorkload(workload, workload.generator(options, randomOf(seed)), 200);
         expect(run(seed)).toEqual(run(seed));
         expect(run(seed)).not.toEqual(run(seed + 1));
       }),
@@ -88,7 +88,7 @@ describe.each([kv, register])('$name', (workload) => {
       const ops = Object.fromEntries(functions.map((f, i) => [f, f === absent ? 0 : (i + 1) / 4]));
       const total = Object.values(ops).reduce((sum, weight) => sum + weight, 0);
       const count = 20_000;
-      const done = drive(workload, workload.generator({ keys: 3, ops }, randomOf(index)), count);
+      const done = runWorkload(workload, workload.generator({ keys: 3, ops }, randomOf(index)), count);
       for (const f of functions) {
         const share = done.filter(({ invocation }) => invocation.f === f).length / count;
         expect(Math.abs(share - ops[f]! / total), `${f}: ${share}`).toBeLessThan(0.02);
@@ -108,10 +108,10 @@ describe.each([kv, register])('$name', (workload) => {
   });
 
   test('each value is written to its key only once, and a cas never writes its expected value', () => {
-    const generator = workload.generator({ keys: 4, ops: everything(workload) }, randomOf(3));
+    const generator = workload.generator({ keys: 4, ops: equalWeights(workload) }, randomOf(3));
     const seen = new Set<string>();
-    for (const { invocation } of drive(workload, generator, 5000)) {
-      for (const value of written(invocation)) {
+    for (const { invocation } of runWorkload(workload, generator, 5000)) {
+      for (const value of writtenValues(invocation)) {
         const token = `${invocation.key} ${String(value).trim()}`;
         expect(seen.has(token), token).toBe(false);
         seen.add(token);
@@ -125,7 +125,7 @@ describe.each([kv, register])('$name', (workload) => {
 
   test('generated cas operations both succeed and mismatch frequently', () => {
     const generator = workload.generator({ keys: 5, ops: workload.functions }, randomOf(4));
-    const done = drive(workload, generator, 5000).filter(({ invocation }) => invocation.f === 'cas');
+    const done = runWorkload(workload, generator, 5000).filter(({ invocation }) => invocation.f === 'cas');
     const ok = done.filter(({ completion }) => completion.type === 'ok').length / done.length;
     expect(ok).toBeGreaterThan(0.5);
     expect(ok).toBeLessThan(0.95);
@@ -160,9 +160,9 @@ describe.each([kv, register])('$name', (workload) => {
     if (model === undefined) throw new Error('a key-value workload has a model');
     fc.assert(
       fc.property(fc.integer(), (seed) => {
-        const generator = workload.generator({ keys: 1, ops: everything(workload) }, randomOf(seed));
+        const generator = workload.generator({ keys: 1, ops: equalWeights(workload) }, randomOf(seed));
         let state = model.init();
-        for (const { invocation, completion } of drive(workload, generator, 100)) {
+        for (const { invocation, completion } of runWorkload(workload, generator, 100)) {
           const output = { value: completion.value, ok: completion.type === 'ok' };
           const next = model.step(state, invocation, output);
           expect(typeof next, JSON.stringify({ invocation, completion, state })).not.toBe('symbol');

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { runContestant } from './contest.ts';
 
 const LIMITS = { seconds: 0.2, bytes: 1e9 };
-const LOADED = { event: 'loaded', operations: 3, ms: 1 };
-const CHECKED = {
+const LOADED_EVENT = { event: 'loaded', operations: 3, ms: 1 };
+const CHECKED_EVENT = {
   event: 'checked',
   phase: 'cold',
   verdict: 'valid',
@@ -14,15 +14,19 @@ const CHECKED = {
 };
 
 /** Returns a command that prints these objects as JSON lines and then runs `code`. */
-function program(lines: readonly object[], code = ''): readonly [string, ...string[]] {
+function commandPrinting(lines: readonly object[], code = ''): readonly [string, ...string[]] {
   const said = lines.map((line) => `console.log(${JSON.stringify(JSON.stringify(line))});`).join('');
   return [process.execPath, '-e', said + code];
 }
 
 describe('a benchmarked program', () => {
   test("a benchmarked program's reported result is accepted", async () => {
-    const performed = await runContestant(program([LOADED, CHECKED]), LIMITS);
-    expect(performed).toMatchObject({ loaded: LOADED, rounds: [CHECKED], end: { kind: 'finished' } });
+    const performed = await runContestant(commandPrinting([LOADED_EVENT, CHECKED_EVENT]), LIMITS);
+    expect(performed).toMatchObject({
+      loaded: LOADED_EVENT,
+      rounds: [CHECKED_EVENT],
+      end: { kind: 'finished' },
+    });
   });
 
   test(
@@ -30,24 +34,24 @@ describe('a benchmarked program', () => {
     { tags: ['deep'] },
     async () => {
       const performed = await runContestant(
-        program([LOADED, CHECKED], 'setInterval(() => {}, 1000)'),
+        commandPrinting([LOADED_EVENT, CHECKED_EVENT], 'setInterval(() => {}, 1000)'),
         LIMITS,
       );
-      expect(performed).toMatchObject({ rounds: [CHECKED], end: { kind: 'timeout', seconds: 0.2 } });
+      expect(performed).toMatchObject({ rounds: [CHECKED_EVENT], end: { kind: 'timeout', seconds: 0.2 } });
     },
   );
 
   test('a program that exceeds the memory limit is stopped', { tags: ['deep'] }, async () => {
     const grow = 'const all = []; setInterval(() => all.push(Buffer.alloc(2e7, 1)), 5)';
-    const performed = await runContestant(program([LOADED], grow), { seconds: 60, bytes: 3e8 });
+    const performed = await runContestant(commandPrinting([LOADED_EVENT], grow), { seconds: 60, bytes: 3e8 });
     expect(performed.end).toEqual({ kind: 'memory', bytes: 3e8 });
     expect(performed.peakBytes).toBeGreaterThan(3e8);
   });
 
   test('a program without a verdict counts as unfinished, with the reason', async () => {
-    const unknown = { ...CHECKED, verdict: 'unknown' };
+    const unknown = { ...CHECKED_EVENT, verdict: 'unknown' };
     const ends = [unknown, { ...unknown, reason: 'no memory' }].map(async (round) => {
-      return (await runContestant(program([LOADED, round]), LIMITS)).end;
+      return (await runContestant(commandPrinting([LOADED_EVENT, round]), LIMITS)).end;
     });
     expect(await Promise.all(ends)).toEqual([
       { kind: 'timeout', seconds: 0.2 },
@@ -56,7 +60,10 @@ describe('a benchmarked program', () => {
   });
 
   test('a program that exits with an error counts as failed, with the error line', async () => {
-    const { end } = await runContestant(program([LOADED], 'throw new TypeError("no such thing")'), LIMITS);
+    const { end } = await runContestant(
+      commandPrinting([LOADED_EVENT], 'throw new TypeError("no such thing")'),
+      LIMITS,
+    );
     expect(end).toEqual({ kind: 'failed', message: 'ended with 1: TypeError: no such thing' });
   });
 

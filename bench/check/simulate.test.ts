@@ -14,15 +14,15 @@ import type { Op } from '../../history/op.ts';
 import { simulate, type TrafficSettings } from './simulate.ts';
 import { withStaleRead } from './stale-read.ts';
 
-const REGISTER = { read: 2, write: 1, cas: 1 };
-const KV = { get: 5, put: 2, append: 2, cas: 1 };
-const BASE = { clients: 4, keys: 1, values: 'unique', unknown: 0.1 } as const;
+const REGISTER_WEIGHTS = { read: 2, write: 1, cas: 1 };
+const KV_WEIGHTS = { get: 5, put: 2, append: 2, cas: 1 };
+const BASE_SETTINGS = { clients: 4, keys: 1, values: 'unique', unknown: 0.1 } as const;
 
 const TRAFFIC: Readonly<Record<string, Omit<TrafficSettings, 'seed' | 'operations'>>> = {
-  'a register of unique values': { ...BASE, weights: REGISTER },
-  'a register of few values': { ...BASE, weights: REGISTER, values: 3 },
-  'a store': { ...BASE, weights: { get: 2, put: 1, cas: 1 }, keys: 3 },
-  'a store with appends': { ...BASE, weights: KV, keys: 2 },
+  'a register of unique values': { ...BASE_SETTINGS, weights: REGISTER_WEIGHTS },
+  'a register of few values': { ...BASE_SETTINGS, weights: REGISTER_WEIGHTS, values: 3 },
+  'a store': { ...BASE_SETTINGS, weights: { get: 2, put: 1, cas: 1 }, keys: 3 },
+  'a store with appends': { ...BASE_SETTINGS, weights: KV_WEIGHTS, keys: 2 },
 };
 
 const modelOf = ({ weights }: { weights: TrafficSettings['weights'] }): Model =>
@@ -53,7 +53,7 @@ function isLinearizable(model: Model, left: readonly Operation[], state = model.
   });
 }
 
-const text = (history: readonly Op[]): string => history.map((op) => JSON.stringify(op)).join('\n');
+const formatHistory = (history: readonly Op[]): string => history.map((op) => JSON.stringify(op)).join('\n');
 const seeds = (count: number): readonly number[] => Array.from({ length: count }, (_, seed) => seed);
 
 describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
@@ -73,7 +73,9 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
     for (const seed of seeds(200)) {
       const history = [...simulate({ ...traffic, seed, operations: 10, unknown: 0.2 })];
       for (const operations of partitionsOf(history).values()) {
-        expect(isLinearizable(modelOf(traffic), operations), `seed ${seed}\n${text(history)}`).toBe(true);
+        expect(isLinearizable(modelOf(traffic), operations), `seed ${seed}\n${formatHistory(history)}`).toBe(
+          true,
+        );
       }
     }
   });
@@ -110,7 +112,7 @@ describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'uni
         const partitions = partitionsOf(history);
         const key = history[spoilt]!.key ?? '';
         for (const [label, operations] of partitions) {
-          const message = `seed ${seed}, ${spoilt}\n${text(history)}`;
+          const message = `seed ${seed}, ${spoilt}\n${formatHistory(history)}`;
           expect(isLinearizable(modelOf(traffic), operations), message).toBe(label !== key);
         }
       }
@@ -138,7 +140,7 @@ test.each([
 ])('reads of %s in a generated history return the elements in order', (_, weights) => {
   for (const seed of seeds(20)) {
     const applied: number[] = [];
-    const traffic = { ...BASE, weights, seed, operations: 200, unknown: 0 };
+    const traffic = { ...BASE_SETTINGS, weights, seed, operations: 200, unknown: 0 };
     const history = [...simulate(traffic, (index) => applied.push(index))];
     const operations = new Map(
       [...partitionsOf(history).values()].flat().map((operation) => [operation.id, operation]),

@@ -9,7 +9,7 @@ import { ops } from '../testing/ops.ts';
 import { drawnCalls, simulate, formatHistory } from '../testing/simulate.ts';
 
 /** The staleness bound in ms: a read that begins this long after a write's acknowledgement must see the write. */
-const LATE = MAX_STALENESS_NS / 1e6;
+const MAX_STALENESS_MS = MAX_STALENESS_NS / 1e6;
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
@@ -18,8 +18,8 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      1    0 ok     read x null
      2    0 invoke write x "1"
      3    0 ok     write x "1"
-     ${LATE + 3} 1 invoke read x
-     ${LATE + 4} 1 ok     read x "1"`,
+     ${MAX_STALENESS_MS + 3} 1 invoke read x
+     ${MAX_STALENESS_MS + 4} 1 ok     read x "1"`,
     'valid',
     /2 reads, each with an allowed value/,
   ],
@@ -29,8 +29,8 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      1 0 ok     write "1"
      2 0 invoke write "2"
      3 0 ok     write "2"
-     ${LATE + 2} 1 invoke read
-     ${LATE + 9} 1 ok     read "1"`,
+     ${MAX_STALENESS_MS + 2} 1 invoke read
+     ${MAX_STALENESS_MS + 9} 1 ok     read "1"`,
     'valid',
     /1 read/,
   ],
@@ -40,8 +40,8 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      1 0 ok     write "1"
      2 0 invoke write "2"
      3 0 ok     write "2"
-     ${LATE + 3} 1 invoke read
-     ${LATE + 9} 1 ok     read "1"`,
+     ${MAX_STALENESS_MS + 3} 1 invoke read
+     ${MAX_STALENESS_MS + 9} 1 ok     read "1"`,
     'invalid',
     /a read \(op 4\) saw "1", though a later write \(op 2\) had been acknowledged long before/,
   ],
@@ -49,8 +49,8 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'invalid: an acknowledged write is gone',
     `0 0 invoke write x "1"
      1 0 ok     write x "1"
-     ${LATE + 1} 1 invoke read x
-     ${LATE + 2} 1 ok     read x null`,
+     ${MAX_STALENESS_MS + 1} 1 invoke read x
+     ${MAX_STALENESS_MS + 2} 1 ok     read x null`,
     'invalid',
     /saw null, though a later write \(op 0\)/,
   ],
@@ -60,10 +60,10 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      1 1 invoke write "2"
      2 0 ok     write "1"
      3 1 ok     write "2"
-     ${LATE + 3} 0 invoke read
-     ${LATE + 4} 0 ok     read "1"
-     ${LATE + 5} 1 invoke read
-     ${LATE + 6} 1 ok     read "1"`,
+     ${MAX_STALENESS_MS + 3} 0 invoke read
+     ${MAX_STALENESS_MS + 4} 0 ok     read "1"
+     ${MAX_STALENESS_MS + 5} 1 invoke read
+     ${MAX_STALENESS_MS + 6} 1 ok     read "1"`,
     'valid',
     /2 reads/,
   ],
@@ -73,10 +73,10 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      1 1 invoke write "2"
      2 0 ok     write "1"
      3 1 ok     write "2"
-     ${LATE + 2} 0 invoke read
-     ${LATE + 4} 0 ok     read "1"
-     ${LATE + 5} 0 invoke read
-     ${LATE + 6} 0 ok     read "2"`,
+     ${MAX_STALENESS_MS + 2} 0 invoke read
+     ${MAX_STALENESS_MS + 4} 0 ok     read "1"
+     ${MAX_STALENESS_MS + 5} 0 invoke read
+     ${MAX_STALENESS_MS + 6} 0 ok     read "2"`,
     'valid',
     /2 reads/,
   ],
@@ -86,10 +86,10 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      1 1 invoke write "2"
      2 0 ok     write "1"
      3 1 ok     write "2"
-     ${LATE + 3} 0 invoke read
-     ${LATE + 4} 0 ok     read "1"
-     ${LATE + 5} 0 invoke read
-     ${LATE + 6} 0 ok     read "2"`,
+     ${MAX_STALENESS_MS + 3} 0 invoke read
+     ${MAX_STALENESS_MS + 4} 0 ok     read "1"
+     ${MAX_STALENESS_MS + 5} 0 invoke read
+     ${MAX_STALENESS_MS + 6} 0 ok     read "2"`,
     'invalid',
     /a read \(op 6\) saw "2", and another read \(op 4\) did not, although all writes had succeeded long before/,
   ],
@@ -101,10 +101,10 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      3 1 ok     write "2"
      4 2 invoke write "3"
      5 2 info   write "3"
-     ${LATE + 3} 0 invoke read
-     ${LATE + 4} 0 ok     read "1"
-     ${LATE + 5} 0 invoke read
-     ${LATE + 6} 0 ok     read "2"`,
+     ${MAX_STALENESS_MS + 3} 0 invoke read
+     ${MAX_STALENESS_MS + 4} 0 ok     read "1"
+     ${MAX_STALENESS_MS + 5} 0 invoke read
+     ${MAX_STALENESS_MS + 6} 0 ok     read "2"`,
     'invalid',
     /succeeded long before/,
   ],
@@ -114,12 +114,12 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      1 0 ok     write "1"
      2 1 invoke write "2"
      3 1 info   write "2"
-     ${LATE + 3} 0 invoke read
-     ${LATE + 4} 0 ok     read "1"
-     ${LATE + 5} 0 invoke read
-     ${LATE + 6} 0 ok     read "2"
-     ${LATE + 7} 0 invoke read
-     ${LATE + 8} 0 ok     read "1"`,
+     ${MAX_STALENESS_MS + 3} 0 invoke read
+     ${MAX_STALENESS_MS + 4} 0 ok     read "1"
+     ${MAX_STALENESS_MS + 5} 0 invoke read
+     ${MAX_STALENESS_MS + 6} 0 ok     read "2"
+     ${MAX_STALENESS_MS + 7} 0 invoke read
+     ${MAX_STALENESS_MS + 8} 0 ok     read "1"`,
     'valid',
     /3 reads/,
   ],
@@ -127,12 +127,12 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'valid: the next write is under way',
     `0 0 invoke write "1"
      1 0 ok     write "1"
-     ${LATE + 2} 1 invoke write "2"
-     ${LATE + 3} 0 invoke read
-     ${LATE + 4} 0 ok     read "2"
-     ${LATE + 5} 0 invoke read
-     ${LATE + 6} 0 ok     read "1"
-     ${LATE + 7} 1 ok     write "2"`,
+     ${MAX_STALENESS_MS + 2} 1 invoke write "2"
+     ${MAX_STALENESS_MS + 3} 0 invoke read
+     ${MAX_STALENESS_MS + 4} 0 ok     read "2"
+     ${MAX_STALENESS_MS + 5} 0 invoke read
+     ${MAX_STALENESS_MS + 6} 0 ok     read "1"
+     ${MAX_STALENESS_MS + 7} 1 ok     write "2"`,
     'valid',
     /2 reads/,
   ],
@@ -144,8 +144,8 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      3 1 ok     write "2"
      4 0 invoke write "3"
      5 0 ok     write "3"
-     ${LATE + 5} 0 invoke read
-     ${LATE + 6} 0 ok     read "2"`,
+     ${MAX_STALENESS_MS + 5} 0 invoke read
+     ${MAX_STALENESS_MS + 6} 0 ok     read "2"`,
     'invalid',
     /saw "2", though a later write \(op 4\)/,
   ],
@@ -155,10 +155,10 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      1 0 info   write "1"
      2 1 invoke write "2"
      3 1 ok     write "2"
-     ${LATE + 3} 1 invoke read
-     ${LATE + 4} 1 ok     read "1"
-     ${LATE + 5} 1 invoke read
-     ${LATE + 6} 1 ok     read "2"`,
+     ${MAX_STALENESS_MS + 3} 1 invoke read
+     ${MAX_STALENESS_MS + 4} 1 ok     read "1"
+     ${MAX_STALENESS_MS + 5} 1 invoke read
+     ${MAX_STALENESS_MS + 6} 1 ok     read "2"`,
     'valid',
     /2 reads/,
   ],
@@ -222,12 +222,12 @@ function detailsOf(details: Json): RegionDetails {
   return (details as ObjectsDetails<RegionDetails>).objects[0]!.details!;
 }
 
-interface Whole {
+interface PairedOperation {
   readonly invocation: Op;
   readonly completion: Op | undefined;
 }
 
-function wholes(history: readonly Op[]): Whole[] {
+function pairOperations(history: readonly Op[]): PairedOperation[] {
   return history
     .filter(({ type }) => type === 'invoke')
     .map((invocation) => ({
@@ -241,16 +241,16 @@ function wholes(history: readonly Op[]): Whole[] {
 
 /** A direct implementation of the definition in the checker's header comment. */
 function isValid(history: readonly Op[]): boolean {
-  const all = wholes(history);
+  const all = pairOperations(history);
   const writes = all.filter(({ invocation }) => invocation.f === 'write');
-  const ended = ({ completion }: Whole): number =>
+  const ended = ({ completion }: PairedOperation): number =>
     completion === undefined || completion.type === 'info' ? Infinity : completion.index;
   const succeeded = writes.filter(({ completion }) => completion?.type === 'ok');
   /**
    * Returns the successful writes that began before the read ended, if all of them completed at least the staleness
    * bound before the read began.
    */
-  const settled = ({ invocation, completion }: Whole): readonly Whole[] | undefined => {
+  const settled = ({ invocation, completion }: PairedOperation): readonly PairedOperation[] | undefined => {
     const begun = succeeded.filter((write) => write.invocation.index < completion!.index);
     const isLate = begun.every((write) => write.completion!.time + MAX_STALENESS_NS <= invocation.time);
     return isLate ? begun : undefined;
@@ -358,9 +358,9 @@ describe('gfs-regions', () => {
            1 0 ok     write x "1"
            2 0 invoke read x
            3 0 ok     read x "1" @n2
-           ${LATE + 4} 0 invoke read x
-           ${LATE + 5} 0 ok     read x null @n3
-           ${LATE + 6} 0 invoke write x "2"`),
+           ${MAX_STALENESS_MS + 4} 0 invoke read x
+           ${MAX_STALENESS_MS + 5} 0 ok     read x null @n3
+           ${MAX_STALENESS_MS + 6} 0 invoke write x "2"`),
     );
     expect(detailsOf(details)).toEqual({
       writes: 2,

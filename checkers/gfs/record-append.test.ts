@@ -9,7 +9,7 @@ import { ops } from '../testing/ops.ts';
 import { drawnCalls, simulate, formatHistory } from '../testing/simulate.ts';
 
 /** The staleness bound in ms: a read that begins this long after an append's acknowledgement must see the record. */
-const LATE = MAX_STALENESS_NS / 1e6;
+const MAX_STALENESS_MS = MAX_STALENESS_NS / 1e6;
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
@@ -18,8 +18,8 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      1 1 invoke append "2"
      2 0 ok     append 40
      3 1 ok     append 20
-     ${LATE + 3} 0 invoke records
-     ${LATE + 4} 0 ok     records [[0,"1"],[20,"2"],[40,"1"]]`,
+     ${MAX_STALENESS_MS + 3} 0 invoke records
+     ${MAX_STALENESS_MS + 4} 0 ok     records [[0,"1"],[20,"2"],[40,"1"]]`,
     'valid',
     /2 records acknowledged and found at their offsets, in 1 read/,
   ],
@@ -38,8 +38,8 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'valid: a read that is a little behind',
     `0 0 invoke append "1"
      1 0 ok     append 0
-     ${LATE} 0 invoke records
-     ${LATE + 9} 0 ok     records []`,
+     ${MAX_STALENESS_MS} 0 invoke records
+     ${MAX_STALENESS_MS + 9} 0 ok     records []`,
     'valid',
     /1 record acknowledged/,
   ],
@@ -47,8 +47,8 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'invalid: one that is too far behind',
     `0 0 invoke append "1"
      1 0 ok     append 0
-     ${LATE + 1} 0 invoke records
-     ${LATE + 9} 0 ok     records []`,
+     ${MAX_STALENESS_MS + 1} 0 invoke records
+     ${MAX_STALENESS_MS + 9} 0 ok     records []`,
     'invalid',
     /a read \(op 2\) does not show "1" at offset 0, where it was acknowledged \(op 0\)/,
   ],
@@ -56,8 +56,8 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'invalid: it is there, but not where it was said to be',
     `0 0 invoke append "1"
      1 0 ok     append 0
-     ${LATE + 1} 0 invoke records
-     ${LATE + 9} 0 ok     records [[20,"1"]]`,
+     ${MAX_STALENESS_MS + 1} 0 invoke records
+     ${MAX_STALENESS_MS + 9} 0 ok     records [[20,"1"]]`,
     'invalid',
     /does not show "1" at offset 0/,
   ],
@@ -126,7 +126,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
 
 type Records = readonly (readonly [number, string])[];
 
-const SIZE = 20;
+const RECORD_SIZE = 20;
 
 /**
  * Simulates a file that appends each record once, or twice if the record is a multiple of 3, and returns the last
@@ -141,7 +141,7 @@ function appendTo(
   const times = Number(value) % 3 === 0 ? 2 : 1;
   const grown = Array.from(
     { length: times },
-    (_, n) => [SIZE * (records.length + n), String(value)] as const,
+    (_, n) => [RECORD_SIZE * (records.length + n), String(value)] as const,
   );
   return [[...records, ...grown], grown.at(-1)![0]];
 }
@@ -196,7 +196,7 @@ const mutations: readonly ((op: Op, n: number) => Json)[] = [
   ({ value }, n) =>
     (value as Records).map(([offset, record], at) => [at === n ? offset + 1 : offset, record]),
   ({ value }, n) => (value as Records).map(([offset, record], at) => [offset, at === n ? '8' : record]),
-  ({ value }, n) => [...(value as Records), [SIZE * 99, String(n)]],
+  ({ value }, n) => [...(value as Records), [RECORD_SIZE * 99, String(n)]],
   ({ value }) => [...(value as Records)].reverse(),
 ];
 
@@ -226,7 +226,7 @@ describe('record-append', () => {
         (history, draws, n) => {
           const mutated = history.map((op): Op => {
             if (op.type !== 'ok') return op;
-            if (op.f === 'append') return draws[op.index] === 0 ? { ...op, value: SIZE * n } : op;
+            if (op.f === 'append') return draws[op.index] === 0 ? { ...op, value: RECORD_SIZE * n } : op;
             const mutate = mutations[draws[op.index]!];
             return mutate ? { ...op, value: mutate(op, n) } : op;
           });

@@ -9,21 +9,21 @@ import { Invariants, type InvariantsDetails, type SystemInvariants } from './inv
 const SECOND = 1e9;
 
 /** Returns a `node.status` op as the host records it. Without `facts`, the node did not respond. */
-function look(index: number, node: string, facts?: Json, state = 'up'): Op {
+function statusOp(index: number, node: string, facts?: Json, state = 'up'): Op {
   const said = { role: 'follower', term: 1, leader: null, logEnd: 1, commit: 1, applied: 1 };
   const value = facts === undefined ? { state } : { state, ...said, facts };
   return { index, time: index * SECOND, process: 'host', type: 'info', f: 'node.status', node, value };
 }
 
-const RAFT: SystemInvariants = { system: 'raft-kv', invariants };
-const SAME = { led: [], committed: [[16, 1, 7]] };
+const RAFT_INVARIANTS: SystemInvariants = { system: 'raft-kv', invariants };
+const AGREEING_FACTS = { led: [], committed: [[16, 1, 7]] };
 
 test('the invariants check is valid if there are enough status samples and no violation', () => {
-  const { verdict, summary, details } = judge(new Invariants(RAFT), [
-    look(0, 'n1', SAME),
-    look(1, 'n2', SAME),
-    look(2, 'n3', undefined, 'paused'),
-    look(3, 'n1', SAME),
+  const { verdict, summary, details } = judge(new Invariants(RAFT_INVARIANTS), [
+    statusOp(0, 'n1', AGREEING_FACTS),
+    statusOp(1, 'n2', AGREEING_FACTS),
+    statusOp(2, 'n3', undefined, 'paused'),
+    statusOp(3, 'n1', AGREEING_FACTS),
   ]);
   expect({ verdict, summary }).toEqual({
     verdict: 'valid',
@@ -34,28 +34,33 @@ test('the invariants check is valid if there are enough status samples and no vi
 });
 
 test.each<[string, SystemInvariants | undefined, readonly Op[], RegExp]>([
-  ['no node was sampled', RAFT, [], /^no node status was sampled/],
-  ['no answer', RAFT, [look(0, 'n1'), look(1, 'n2')], /^none of the 2 nodes reported/],
-  ['one node answered', RAFT, [look(0, 'n1', SAME), look(1, 'n2')], /^only n1 reported/],
+  ['no node was sampled', RAFT_INVARIANTS, [], /^no node status was sampled/],
+  ['no answer', RAFT_INVARIANTS, [statusOp(0, 'n1'), statusOp(1, 'n2')], /^none of the 2 nodes reported/],
+  [
+    'one node answered',
+    RAFT_INVARIANTS,
+    [statusOp(0, 'n1', AGREEING_FACTS), statusOp(1, 'n2')],
+    /^only n1 reported/,
+  ],
   [
     'nothing to compare',
-    RAFT,
-    [look(0, 'n1', SAME), look(1, 'n2', { led: [3], committed: [[32, 1, 9]] })],
+    RAFT_INVARIANTS,
+    [statusOp(0, 'n1', AGREEING_FACTS), statusOp(1, 'n2', { led: [3], committed: [[32, 1, 9]] })],
     /^logs-match: no two nodes reported comparable/,
   ],
   [
     'a system without invariants',
     { system: 'mine', invariants: [] },
-    [look(0, 'n1', SAME)],
+    [statusOp(0, 'n1', AGREEING_FACTS)],
     /^mine has no invariants$/,
   ],
   [
     "the system's invariants are not loaded",
     { system: 'mine', invariants: [], missing: 'in ./system' },
-    [look(0, 'n1', SAME)],
+    [statusOp(0, 'n1', AGREEING_FACTS)],
     /^in .\/system$/,
   ],
-  ['no system', undefined, [look(0, 'n1', SAME)], /^the history does not name its system/],
+  ['no system', undefined, [statusOp(0, 'n1', AGREEING_FACTS)], /^the history does not name its system/],
 ])('the invariants check is unknown if there is too little to check: %s', (_, system, ops, summary) => {
   const result = judge(new Invariants(system), ops);
   expect(result.verdict).toBe('unknown');
@@ -63,11 +68,11 @@ test.each<[string, SystemInvariants | undefined, readonly Op[], RegExp]>([
 });
 
 test('the invariants check reports the first violation and also later ones', () => {
-  const { verdict, summary, details } = judge(new Invariants(RAFT), [
-    look(0, 'n1', { led: [4], committed: [[16, 1, 7]] }),
-    look(1, 'n2', { led: [], committed: [[16, 1, 8]] }),
-    look(2, 'n2', { led: [4], committed: [[16, 1, 8]] }),
-    look(3, 'n3', { led: [4], committed: [[16, 2, 9]] }),
+  const { verdict, summary, details } = judge(new Invariants(RAFT_INVARIANTS), [
+    statusOp(0, 'n1', { led: [4], committed: [[16, 1, 7]] }),
+    statusOp(1, 'n2', { led: [], committed: [[16, 1, 8]] }),
+    statusOp(2, 'n2', { led: [4], committed: [[16, 1, 8]] }),
+    statusOp(3, 'n3', { led: [4], committed: [[16, 2, 9]] }),
   ]);
   expect({ verdict, summary }).toEqual({
     verdict: 'invalid',
@@ -93,16 +98,16 @@ test('a violated invariant is not checked again, but the others are', () => {
     },
   });
   const breaches = new Breaches([always('a', true), always('b', false)]);
-  const found = [0, 1, 2].map((index) => breaches.push(look(index, 'n1', null)).map((b) => b.invariant));
+  const found = [0, 1, 2].map((index) => breaches.push(statusOp(index, 'n1', null)).map((b) => b.invariant));
   expect(found).toEqual([['a'], [], []]);
   expect(asked).toEqual({ a: 1, b: 3 });
 });
 
 test('the invariants check ignores ops other than status samples', () => {
-  const { verdict } = judge(new Invariants(RAFT), [
-    look(0, 'n1', { led: [4] }),
-    { ...look(1, 'n2', { led: [4] }), process: 'runner' },
-    { ...look(2, 'n2', { led: [4] }), f: 'node.halted' },
+  const { verdict } = judge(new Invariants(RAFT_INVARIANTS), [
+    statusOp(0, 'n1', { led: [4] }),
+    { ...statusOp(1, 'n2', { led: [4] }), process: 'runner' },
+    { ...statusOp(2, 'n2', { led: [4] }), f: 'node.halted' },
   ]);
   expect(verdict).toBe('unknown');
 });
@@ -111,7 +116,7 @@ describe('a buggy invariant', () => {
   const faulty = (observe: (...given: never[]) => unknown): SystemInvariants['invariants'][number] => {
     return () => ({ name: 'mine', about: 'it', observe }) as unknown as Invariant;
   };
-  const statuses = [look(0, 'n1', SAME), look(1, 'n2', SAME)];
+  const statuses = [statusOp(0, 'n1', AGREEING_FACTS), statusOp(1, 'n2', AGREEING_FACTS)];
 
   test.each<[string, (...given: never[]) => unknown, RegExp]>([
     [

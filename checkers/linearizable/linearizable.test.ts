@@ -4,7 +4,7 @@ import { Linearizable, type LinearizableDetails } from './linearizable.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 
-const STALE = `
+const STALE_READ = `
   0 0 invoke put x "a"
   1 0 ok     put x @n1
   2 1 invoke put x "b"
@@ -27,7 +27,7 @@ async function check(
 test('an invalid result has no counterexample unless an explanation is requested', async () => {
   const { verdict, summary, details } = await judge(
     new Linearizable(kv() as Model, { explain: false }),
-    ops(STALE),
+    ops(STALE_READ),
   );
   expect(verdict).toBe('invalid');
   expect(summary).toBe('not linearizable on key "x"');
@@ -53,7 +53,7 @@ test('a valid result lists every key with its witness', async () => {
 });
 
 test('an invalid result has the key and a minimal counterexample with op indices', async () => {
-  const { verdict, summary, details } = await check(STALE);
+  const { verdict, summary, details } = await check(STALE_READ);
   expect(verdict).toBe('invalid');
   expect(summary).toBe('not linearizable on key "x": no valid order allows get x → "a" (op 5)');
   expect(details.keys.map(({ key, verdict: of }) => `${key} ${of}`)).toEqual(['x invalid', 'y valid']);
@@ -145,7 +145,7 @@ describe('an unknown verdict', () => {
   });
 
   test('an expired time limit gives unknown', async () => {
-    const result = await judge(new Linearizable(kv() as Model, { timeout: -1 }), ops(STALE));
+    const result = await judge(new Linearizable(kv() as Model, { timeout: -1 }), ops(STALE_READ));
     expect(result).toMatchObject({
       verdict: 'unknown',
       summary: expect.stringContaining('no verdict within'),

@@ -4,7 +4,7 @@ import type { Op } from '../../history/op.ts';
 import { OnlineLinearizable, type FoundViolation } from './online.ts';
 
 /** Returns a history in which two clients alternate: each puts a value to its key and reads it back. */
-function turns(rounds: number, answer: (round: number) => string): Op[] {
+function alternatingHistory(rounds: number, answer: (round: number) => string): Op[] {
   const ops: Omit<Op, 'index' | 'time'>[] = [];
   for (let round = 0; round < rounds; round++) {
     const key = `k${round % 2}`;
@@ -27,11 +27,11 @@ function firstViolation(ops: readonly Op[]): FoundViolation | undefined {
 }
 
 test('the online check reports no violation for a correct history', () => {
-  expect(firstViolation(turns(500, String))).toBeUndefined();
+  expect(firstViolation(alternatingHistory(500, String))).toBeUndefined();
 });
 
 test('a stale read is reported while the history grows, with its key and its invocation', () => {
-  const stale = turns(500, (round) => String(round === 100 ? 98 : round));
+  const stale = alternatingHistory(500, (round) => String(round === 100 ? 98 : round));
   expect(firstViolation(stale)).toEqual({
     checker: 'linearizable',
     key: 'k0',
@@ -42,7 +42,7 @@ test('a stale read is reported while the history grows, with its key and its inv
 
 test('reading a pending write is not a violation', () => {
   const write: Op = { index: 0, time: 0, process: 2, type: 'invoke', f: 'put', key: 'k0', value: 'x' };
-  const others = turns(40, (round) => (round === 38 ? 'x' : String(round)));
+  const others = alternatingHistory(40, (round) => (round === 38 ? 'x' : String(round)));
   const ops = [write, ...others.map((op) => ({ ...op, index: op.index + 1 }))];
   expect(firstViolation(ops)).toBeUndefined();
 });

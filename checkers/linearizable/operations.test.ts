@@ -5,7 +5,7 @@ import { OperationPairing, type Input, type Output } from './operations.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import { ops } from '../testing/ops.ts';
 
-function pair(history: readonly Op[]): ReadonlyMap<string, readonly Operation<Input, Output>[]> {
+function pairOperations(history: readonly Op[]): ReadonlyMap<string, readonly Operation<Input, Output>[]> {
   const pairing = new OperationPairing(kv() as Model);
   for (const op of history) pairing.push(op);
   const { partitions } = pairing.finish().recording;
@@ -14,7 +14,7 @@ function pair(history: readonly Op[]): ReadonlyMap<string, readonly Operation<In
 
 /** Formats each operation as one line: `key: f value → output [call, return]`. */
 function transcript(history: string): string[] {
-  return [...pair(ops(history))].flatMap(([key, operations]) =>
+  return [...pairOperations(ops(history))].flatMap(([key, operations]) =>
     operations.map(({ id, input, output, call, return: end }) => {
       const value = input.value === undefined ? '' : ` ${JSON.stringify(input.value)}`;
       expect(call).toBe(id);
@@ -164,13 +164,13 @@ describe('a malformed history is rejected, naming the op', () => {
       'its time is before 5000000',
     ],
   ])('a history is rejected for %s', (_, text, index, problem) => {
-    const thrown = expect(() => pair(ops(text)));
+    const thrown = expect(() => pairOperations(ops(text)));
     thrown.toThrow(MalformedHistoryError);
     thrown.toThrow(`op ${index} (line ${index + 1} of the history): ${problem}`);
   });
 
   test('a history is rejected for decreasing indices', () => {
     const [op] = ops('0 0 invoke put x 1');
-    expect(() => pair([op!, { ...op!, process: 1 }])).toThrow('its index does not follow 0');
+    expect(() => pairOperations([op!, { ...op!, process: 1 }])).toThrow('its index does not follow 0');
   });
 });

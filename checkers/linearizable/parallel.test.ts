@@ -10,7 +10,7 @@ const startThreads =
     threadPool(builtModule(import.meta.url, module), threads, memory);
 
 /** Returns alternating puts and gets on one key. With `stale`, one read in the middle returns an old value. */
-function key(rounds: number, stale: boolean): Operation[] {
+function operationsOnOneKey(rounds: number, stale: boolean): Operation[] {
   const operations = Array.from({ length: rounds }, (_, i) => {
     const put = { id: 2 * i, process: 0, input: { f: 'put', value: i }, output: {} };
     const value = stale && i === rounds >> 1 ? i - 1 : i;
@@ -33,7 +33,11 @@ function historyOf(keys: { readonly [label: string]: readonly Operation[] }): Re
 }
 
 test('keys that the first attempt leaves undecided are checked in worker threads, with complete results', async () => {
-  const keys = historyOf({ a: key(10, false), b: key(1000, true), c: key(500, false) });
+  const keys = historyOf({
+    a: operationsOnOneKey(10, false),
+    b: operationsOnOneKey(1000, true),
+    c: operationsOnOneKey(500, false),
+  });
   const decided: number[] = [];
   const { verdict, partitions } = await checkInParallel(keys, {
     timeout: 60_000,
@@ -49,7 +53,7 @@ test('keys that the first attempt leaves undecided are checked in worker threads
     ['b', 'invalid', 2000],
     ['c', 'valid', 1000],
   ]);
-  expect(partitions[0]!.witness).toEqual(key(10, false).map(({ id }) => id));
+  expect(partitions[0]!.witness).toEqual(operationsOnOneKey(10, false).map(({ id }) => id));
   expect(partitions[1]!.blocked).toBe(1e4 + 1001);
   expect(partitions[1]!.counterexample!.operations.length).toBe(3);
   // Progress is reported after the first try, when the threads start, for each key, and periodically in between.
@@ -59,7 +63,7 @@ test('keys that the first attempt leaves undecided are checked in worker threads
 
 test('a worker thread of the linearizability check does not receive the options of other checkers', async () => {
   const others = { logs: () => [], logPattern: 'panic' };
-  const { verdict } = await checkInParallel(historyOf({ a: key(10, false) }), {
+  const { verdict } = await checkInParallel(historyOf({ a: operationsOnOneKey(10, false) }), {
     ...others,
     timeout: 60_000,
     firstTry: -1,
@@ -69,7 +73,7 @@ test('a worker thread of the linearizability check does not receive the options 
 });
 
 test('a key whose worker thread crashes is unknown, with the reason', async () => {
-  const broken = historyOf({ x: [{ ...key(1, false)[0]!, input: { f: 'no' } }] });
+  const broken = historyOf({ x: [{ ...operationsOnOneKey(1, false)[0]!, input: { f: 'no' } }] });
   const { verdict, partitions } = await checkInParallel(broken, {
     firstTry: -1,
     startThreads: startThreads('no-such-module'),
@@ -79,7 +83,7 @@ test('a key whose worker thread crashes is unknown, with the reason', async () =
 });
 
 test('a worker thread that does not answer by the deadline is abandoned', async () => {
-  const { verdict, partitions } = await checkInParallel(historyOf({ a: key(10, false) }), {
+  const { verdict, partitions } = await checkInParallel(historyOf({ a: operationsOnOneKey(10, false) }), {
     timeout: 60_000,
     deadline: performance.now(),
     firstTry: -1,

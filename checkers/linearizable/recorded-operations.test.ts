@@ -7,7 +7,7 @@ import { OperationReader } from './operations.ts';
 import { RecordedOperations, type Input, type Output } from './recorded-operations.ts';
 import { draws } from '../../testing/same-draws.ts';
 
-interface Drawn {
+interface TestOperation {
   readonly invocation: Op;
   readonly completion: Op | undefined;
   readonly output: Output | undefined;
@@ -23,7 +23,7 @@ const OUTPUTS: readonly (Output | undefined)[] = [
   { value: ['a', 1] },
 ];
 
-const pick = fc.record({
+const operationSpec = fc.record({
   process: fc.nat(9),
   f: fc.constantFrom('get', 'put', 'cas'),
   key: fc.constantFrom(undefined, '', 'a', 'b'),
@@ -33,10 +33,13 @@ const pick = fc.record({
   isOpen: fc.boolean(),
 });
 
-type Picked = typeof pick extends fc.Arbitrary<infer T> ? T : never;
+type OperationSpec = typeof operationSpec extends fc.Arbitrary<infer T> ? T : never;
 
 /** Builds operation `i` of a history in which no operations overlap. */
-function draw({ process, f, key, value, node, output, isOpen }: Picked, i: number): Drawn {
+function buildOperation(
+  { process, f, key, value, node, output, isOpen }: OperationSpec,
+  i: number,
+): TestOperation {
   const common = { process, f, ...(key !== undefined && { key }) };
   const asked = { ...common, ...(value !== undefined && { value }) };
   const type = output === undefined ? 'info' : 'ok';
@@ -57,9 +60,9 @@ test.each([kv(), ownedMutex()] as Model<unknown, Input, Output>[])(
     const reader = new OperationReader(model as Model);
     // 5000 operations cover histories that span several storage chunks.
     fc.assert(
-      fc.property(fc.array(pick, { minLength: 1 }), fc.constantFrom(1, 5000), (picks, atLeast) => {
+      fc.property(fc.array(operationSpec, { minLength: 1 }), fc.constantFrom(1, 5000), (picks, atLeast) => {
         const all = Array.from({ length: Math.max(picks.length, atLeast) }, (_, i) =>
-          draw(picks[i % picks.length]!, i),
+          buildOperation(picks[i % picks.length]!, i),
         );
         const operations = new RecordedOperations(reader, model);
         for (const { invocation, completion, output } of all) operations.add(invocation, completion, output);

@@ -18,7 +18,7 @@ function result(parts: readonly TestPart[] = [PART_0, PART_1], counters: Json = 
 }
 
 /** Returns the result without the output text, as `run` reports it. */
-function short(parts: readonly TestPart[] = [PART_0, PART_1], counters: Json = COUNTERS): Json {
+function resultWithoutText(parts: readonly TestPart[] = [PART_0, PART_1], counters: Json = COUNTERS): Json {
   return result(
     parts.map((part) => Object.fromEntries(Object.entries(part).filter(([field]) => field !== 'text'))),
     counters,
@@ -39,18 +39,18 @@ function history(...lines: readonly Line[]): Op[] {
   }));
 }
 
-const FINAL: Line = ['runner', 'info', 'final-reads'];
+const FINAL_READS_MARK: Line = ['runner', 'info', 'final-reads'];
 
 /** Returns a history with one run, one read of its output, and the sequential reference run. */
-function good({
-  run = short(),
+function validHistory({
+  run = resultWithoutText(),
   output = result(),
   sequential = result(),
 }: { run?: Json; output?: Json; sequential?: Json } = {}): Op[] {
   return history(
     [0, 'invoke', 'run', SPEC],
     [0, 'ok', 'run', run],
-    FINAL,
+    FINAL_READS_MARK,
     [0, 'invoke', 'sequential', SPEC],
     [0, 'ok', 'sequential', sequential],
     [1, 'invoke', 'output'],
@@ -59,32 +59,32 @@ function good({
 }
 
 const verdictOf = (ops: readonly Op[]) => judge(mapreduceOutput(), ops);
-const without = (part: TestPart, change: TestPart): TestPart => ({ ...part, ...change });
+const changedPart = (part: TestPart, change: TestPart): TestPart => ({ ...part, ...change });
 
 test('a MapReduce history is valid if every result equals that of the sequential run', () => {
-  expect(verdictOf(good())).toMatchObject({ verdict: 'valid' });
+  expect(verdictOf(validHistory())).toMatchObject({ verdict: 'valid' });
 });
 
 describe('one change to a valid history is reported as a violation', () => {
-  test.each<[string, Parameters<typeof good>[0], string]>([
+  test.each<[string, Parameters<typeof validHistory>[0], string]>([
     [
       'an extra word in the output',
-      { output: result([PART_0, without(PART_1, { text: 'b\t3\nc\t1\n' })]) },
+      { output: result([PART_0, changedPart(PART_1, { text: 'b\t3\nc\t1\n' })]) },
       'output: partition 1, line 1: "b\\t3" instead of "b\\t2"',
     ],
     [
       'an output that ends early',
-      { output: result([PART_0, without(PART_1, { text: 'b\t2\n' })]) },
+      { output: result([PART_0, changedPart(PART_1, { text: 'b\t2\n' })]) },
       'output: partition 1, line 2: the end instead of "c\\t1"',
     ],
     [
       'an output with extra lines',
-      { output: result([without(PART_0, { text: 'a\t1\nx\t1\n' }), PART_1]) },
+      { output: result([changedPart(PART_0, { text: 'a\t1\nx\t1\n' }), PART_1]) },
       'output: partition 0, line 2: "x\\t1" instead of the end',
     ],
     [
       'a missing final newline',
-      { output: result([without(PART_0, { text: 'a\t1' }), PART_1]) },
+      { output: result([changedPart(PART_0, { text: 'a\t1' }), PART_1]) },
       'output: partition 0, line 2: an unfinished line instead of the end',
     ],
     ['a missing partition', { output: result([PART_0]) }, 'output: lacks partition 1'],
@@ -95,27 +95,27 @@ describe('one change to a valid history is reported as a violation', () => {
     ],
     [
       'a partition number out of range',
-      { output: result([PART_0, PART_1, without(PART_0, { partition: 2 })]) },
+      { output: result([PART_0, PART_1, changedPart(PART_0, { partition: 2 })]) },
       'output: has partition 2, but there are only 2 partitions',
     ],
     [
       "a wrong checksum in the run's result",
-      { run: short([PART_0, without(PART_1, { crc: 23 })]) },
+      { run: resultWithoutText([PART_0, changedPart(PART_1, { crc: 23 })]) },
       'run: partition 1 has 8 bytes with checksum 23, the sequential run’s 8 bytes with checksum 22',
     ],
     [
       "a wrong length in the run's result",
-      { run: short([without(PART_0, { length: 5 }), PART_1]) },
+      { run: resultWithoutText([changedPart(PART_0, { length: 5 }), PART_1]) },
       'run: partition 0 has 5 bytes with checksum 11, the sequential run’s 4 bytes with checksum 11',
     ],
     [
       "a duplicate partition in the run's result",
-      { run: short([PART_0, PART_0, PART_1]) },
+      { run: resultWithoutText([PART_0, PART_0, PART_1]) },
       'run: has partition 0 2 times',
     ],
     [
       'lines counted twice',
-      { run: short(undefined, { ...COUNTERS, lines: 4 }) },
+      { run: resultWithoutText(undefined, { ...COUNTERS, lines: 4 }) },
       'run: counted 4 lines, the sequential run 2',
     ],
     [
@@ -141,7 +141,7 @@ describe('one change to a valid history is reported as a violation', () => {
     ],
     ['gone', { output: null }, 'is missing after it completed'],
   ])('a wrong job result is invalid: %s', (_, change, summary) => {
-    const { verdict, summary: found } = verdictOf(good(change));
+    const { verdict, summary: found } = verdictOf(validHistory(change));
     expect({ verdict, found }).toEqual({
       verdict: 'invalid',
       found: expect.stringContaining(summary) as string,
@@ -149,8 +149,8 @@ describe('one change to a valid history is reported as a violation', () => {
   });
 
   test('a wrong intermediate read is invalid, although later reads are correct', () => {
-    const wrong = result([PART_0, without(PART_1, { text: 'b\t2\n' })]);
-    const [run, answered, ...rest] = good();
+    const wrong = result([PART_0, changedPart(PART_1, { text: 'b\t2\n' })]);
+    const [run, answered, ...rest] = validHistory();
     const look = history([2, 'invoke', 'output'], [2, 'ok', 'output', wrong]);
     const ops = [run!, answered!, ...look, ...rest].map((op, index) => ({ ...op, index, time: index }));
     expect(verdictOf(ops)).toMatchObject({ verdict: 'invalid' });
@@ -161,14 +161,14 @@ describe('allowed histories', () => {
   test.each<[string, Op[]]>([
     [
       'a job that fails in every run, with any message',
-      good({ run: { failed: 'one' }, output: { failed: 'two' }, sequential: { failed: 'three' } }),
+      validHistory({ run: { failed: 'one' }, output: { failed: 'two' }, sequential: { failed: 'three' } }),
     ],
     [
       'a run of unknown outcome that left no output',
       history(
         [0, 'invoke', 'run', SPEC],
         [0, 'info', 'run', SPEC],
-        FINAL,
+        FINAL_READS_MARK,
         [1, 'invoke', 'output'],
         [1, 'ok', 'output', null],
       ),
@@ -178,7 +178,7 @@ describe('allowed histories', () => {
       history(
         [0, 'invoke', 'run', SPEC],
         [0, 'info', 'run', SPEC],
-        FINAL,
+        FINAL_READS_MARK,
         [1, 'invoke', 'sequential', SPEC],
         [1, 'ok', 'sequential', result()],
         [1, 'invoke', 'output'],
@@ -190,16 +190,16 @@ describe('allowed histories', () => {
       history(
         [1, 'invoke', 'output'],
         [0, 'invoke', 'run', SPEC],
-        [0, 'ok', 'run', short()],
+        [0, 'ok', 'run', resultWithoutText()],
         [1, 'ok', 'output', null],
-        FINAL,
+        FINAL_READS_MARK,
         [2, 'invoke', 'sequential', SPEC],
         [2, 'ok', 'sequential', result()],
         [2, 'invoke', 'output'],
         [2, 'ok', 'output', result()],
       ),
     ],
-    ['a large output that is reported only by checksums', good({ output: short() })],
+    ['a large output that is reported only by checksums', validHistory({ output: resultWithoutText() })],
   ])('a MapReduce history is valid with %s', (_, ops) => {
     expect(verdictOf(ops)).toMatchObject({ verdict: 'valid' });
   });
@@ -211,7 +211,7 @@ describe('impossible histories', () => {
       [1, 'invoke', 'output'],
       [1, 'ok', 'output', result()],
       [0, 'invoke', 'run', SPEC],
-      [0, 'ok', 'run', short()],
+      [0, 'ok', 'run', resultWithoutText()],
     );
     expect(verdictOf(ops)).toMatchObject({
       verdict: 'invalid',
@@ -237,18 +237,22 @@ describe('inconclusive histories', () => {
   test.each<[string, Op[], string]>([
     [
       'no sequential run',
-      good().filter(({ f }) => f !== 'sequential'),
+      validHistory().filter(({ f }) => f !== 'sequential'),
       'the result of the sequential run is unknown',
     ],
     [
       'the sequential run of another job',
-      good().map((op) =>
+      validHistory().map((op) =>
         op.f === 'sequential' && op.type === 'invoke' ? { ...op, value: { kind: 'grep' } } : op,
       ),
       'the result of the sequential run is unknown',
     ],
-    ['no final read', good().filter(({ f }) => f !== 'output'), 'the output was not read after the last run'],
-    ['a malformed result', good({ run: 'yes' }), 'expected the result of a job'],
+    [
+      'no final read',
+      validHistory().filter(({ f }) => f !== 'output'),
+      'the output was not read after the last run',
+    ],
+    ['a malformed result', validHistory({ run: 'yes' }), 'expected the result of a job'],
     ['nothing', [], 'no operation to check'],
   ])('a MapReduce history is unknown with %s', (_, ops, summary) => {
     expect(verdictOf(ops)).toMatchObject({
@@ -258,7 +262,7 @@ describe('inconclusive histories', () => {
   });
 
   test('a history in which two jobs have the same ID gives unknown', () => {
-    const ops = good();
+    const ops = validHistory();
     const other = history([3, 'invoke', 'run', { kind: 'grep' }], [3, 'fail', 'run', { kind: 'grep' }]);
     const both = [...other, ...ops].map((op, index) => ({ ...op, index, time: index }));
     expect(verdictOf(both)).toMatchObject({

@@ -9,7 +9,7 @@ import { ConvergenceChecker } from './convergence.ts';
 import { FinalSum } from './final-sum.ts';
 import { PossibleSums } from './possible-sums.ts';
 
-const FINAL = '50 runner info final-reads';
+const FINAL_READS_MARK = '50 runner info final-reads';
 const ADDS = `
   0 0 invoke add 3
   1 0 ok     add 3 @n0
@@ -17,7 +17,7 @@ const ADDS = `
   3 1 info   add 5 @n1
   4 0 invoke add 7
   5 0 fail   add 7 @n0
-  ${FINAL}`;
+  ${FINAL_READS_MARK}`;
 const reads = (...values: string[]) =>
   ops(
     ADDS +

@@ -8,7 +8,7 @@ import { ops } from '../testing/ops.ts';
 import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
 import { hasOrder, inRealTime, operationsOf, stepOf } from '../testing/some-order.ts';
 
-const DECREMENT_AFTER = `0 0 invoke add 5
+const DECREMENT_DURING_READ = `0 0 invoke add 5
                          1 1 invoke read
                          2 0 ok     add
                          3 0 invoke add -3
@@ -98,11 +98,11 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'invalid',
     /between -2 and -2/,
   ],
-  ['valid: before the decrement', `${DECREMENT_AFTER} 5`, 'valid', /1 read/],
-  ['valid: before both', `${DECREMENT_AFTER} 0`, 'valid', /1 read/],
+  ['valid: before the decrement', `${DECREMENT_DURING_READ} 5`, 'valid', /1 read/],
+  ['valid: before both', `${DECREMENT_DURING_READ} 0`, 'valid', /1 read/],
   [
     'invalid: the decrement without the increment before it',
-    `${DECREMENT_AFTER} -3`,
+    `${DECREMENT_DURING_READ} -3`,
     'invalid',
     /between 0 and 5/,
   ],
@@ -150,7 +150,7 @@ describe('counter', () => {
   });
 
   test('each read outside its bounds is listed with those bounds', () => {
-    const { details } = judge(counterBounds(), ops(`${DECREMENT_AFTER} 6`));
+    const { details } = judge(counterBounds(), ops(`${DECREMENT_DURING_READ} 6`));
     expect((details as ObjectsDetails<CounterDetails>).objects[0]!.details).toEqual({
       adds: 2,
       reads: 1,
@@ -160,7 +160,7 @@ describe('counter', () => {
   });
 });
 
-const counter: ApplyOperation<number> = (sum, f, value) =>
+const applyToCounter: ApplyOperation<number> = (sum, f, value) =>
   f === 'read' ? [sum, sum] : [sum + Number(value), undefined];
 
 /** Generates histories of a correct counter in which some reads return the given `answers` instead. */
@@ -173,14 +173,14 @@ function histories(answers: fc.Arbitrary<number | undefined>): fc.Arbitrary<Op[]
     .map(([{ calls, schedule }, drawn]) => {
       let reads = 0;
       const drawnCounter: ApplyOperation<number> = (sum, f, value) =>
-        f === 'read' ? [sum, sum + (drawn[reads++] ?? 0)] : counter(sum, f, value);
+        f === 'read' ? [sum, sum + (drawn[reads++] ?? 0)] : applyToCounter(sum, f, value);
       return simulate(0, drawnCounter, calls, schedule);
     });
 }
 
 function isLinearizableCounter(history: readonly Op[]): boolean {
   const same = (a: Json, b: Json): boolean => a === b;
-  return hasOrder(0, stepOf(counter, same), operationsOf(history, ['read']), inRealTime);
+  return hasOrder(0, stepOf(applyToCounter, same), operationsOf(history, ['read']), inRealTime);
 }
 
 /** Removes all reads but one, so that this read is checked on its own. */

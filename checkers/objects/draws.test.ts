@@ -138,7 +138,7 @@ describe('draws', () => {
   test('the history of a correct system is valid', async () => {
     await fc.assert(
       fc.asyncProperty(calls, schedules, async (made, schedule) => {
-        const history = drawn(made, schedule);
+        const history = simulateHistory(made, schedule);
         const expected = history.some(({ type }) => type === 'ok') ? 'valid' : 'unknown';
         expect((await judge(new Draws(), history)).verdict, formatHistory(history)).toBe(expected);
       }),
@@ -156,7 +156,7 @@ describe('draws', () => {
           maxLength: 3,
         }),
         async (made, schedule, changes) => {
-          const history = drawn(made, schedule);
+          const history = simulateHistory(made, schedule);
           for (const [at, value] of changes) {
             const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok');
             const read = reads[at % Math.max(1, reads.length)];
@@ -176,7 +176,7 @@ describe('draws', () => {
 });
 
 /** Simulates a correct system that generates the tokens `t1`, `t2` and so on. */
-function drawn(calls: readonly PlannedCall[], schedule: readonly number[]): Op[] {
+function simulateHistory(calls: readonly PlannedCall[], schedule: readonly number[]): Op[] {
   const init: { readonly token: string | null; readonly count: number } = { token: null, count: 0 };
   return simulate(
     init,

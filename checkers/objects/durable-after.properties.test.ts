@@ -6,7 +6,7 @@ import { draws } from '../../testing/same-draws.ts';
 import { checkersByName } from '../catalogue.ts';
 
 const NODES = ['n1', 'n2', 'monitor'];
-const LOST = 1;
+const LOST_ELEMENT = 1;
 
 /** One step of a scenario. A fault lasts for `length` further steps, so faults overlap each other and the reads. */
 const step = fc.oneof(
@@ -32,7 +32,7 @@ const scenario = fc.record({
 type Scenario = typeof scenario extends fc.Arbitrary<infer Value> ? Value : never;
 
 /** Times are in ms. */
-interface Facts {
+interface ScenarioRun {
   readonly ops: readonly Op[];
   readonly acknowledged: number;
   readonly reads: readonly { readonly at: number; readonly node: string; readonly has: boolean }[];
@@ -40,10 +40,10 @@ interface Facts {
 }
 
 /** n1 acknowledges the element between `before` and `after`, and its final read lacks it. */
-function play({ before, after }: Scenario): Facts {
+function runScenario({ before, after }: Scenario): ScenarioRun {
   const ops: Op[] = [];
-  const reads: Facts['reads'][number][] = [];
-  const faults: (Facts['faults'][number] & { lane: string; left: number })[] = [];
+  const reads: ScenarioRun['reads'][number][] = [];
+  const faults: (ScenarioRun['faults'][number] & { lane: string; left: number })[] = [];
   let now = 0;
   const pair = (process: number | string, f: string, argument: unknown, result: object): number => {
     for (const op of [
@@ -59,7 +59,7 @@ function play({ before, after }: Scenario): Facts {
         fault.until = pair(fault.lane, `${fault.f}.stop`, null, {});
   };
   const read = (node: string, has: boolean): void =>
-    void reads.push({ at: pair(0, 'read', null, { node, value: has ? [0, LOST] : [0] }), node, has });
+    void reads.push({ at: pair(0, 'read', null, { node, value: has ? [0, LOST_ELEMENT] : [0] }), node, has });
   const perform = (steps: Scenario['after'], isAdded: boolean): void => {
     for (const one of steps) {
       if (one.f === 'wait') now += one.ms;
@@ -75,7 +75,7 @@ function play({ before, after }: Scenario): Facts {
   };
   pair(0, 'add', 0, { node: 'n1' });
   perform(before, false);
-  const acknowledged = pair(0, 'add', LOST, { node: 'n1' });
+  const acknowledged = pair(0, 'add', LOST_ELEMENT, { node: 'n1' });
   perform(after, true);
   heal(() => true);
   read('n1', false);
@@ -83,7 +83,7 @@ function play({ before, after }: Scenario): Facts {
 }
 
 /** Tries every node of every crash, and counts each ms in which that node could have synced. */
-function bruteForce({ acknowledged, reads, faults }: Facts, limit: number): string {
+function bruteForce({ acknowledged, reads, faults }: ScenarioRun, limit: number): string {
   const explaining = new Set<string>();
   for (const crash of faults) {
     if (!['crash', 'power-loss'].includes(crash.f) || crash.from < acknowledged) continue;
@@ -109,7 +109,7 @@ describe.each(['set', 'set-full'] as const)('%s with durableAfter', (name) => {
   test('the verdict equals that of a brute-force search', { tags: ['drawn'] }, async () => {
     const verdicts = new Set<string>();
     const property = fc.asyncProperty(scenario, async (drawn) => {
-      const facts = play(drawn);
+      const facts = runScenario(drawn);
       const checker = checkersByName[name].make({
         model: undefined,
         timeout: 60_000,

@@ -8,21 +8,21 @@ import { ops } from '../testing/ops.ts';
 import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../testing/simulate.ts';
 import { hasOrder, inRealTime, operationsOf, stepOf } from '../testing/some-order.ts';
 
-function judged(history: readonly Op[], options: SetFullOptions = {}) {
+function checkHistory(history: readonly Op[], options: SetFullOptions = {}) {
   const { verdict, summary, details } = judge(setFull(options), history);
   return { verdict, summary, details: (details as ObjectsDetails<SetFullDetails>).objects[0]!.details! };
 }
 
-const ADDED = `0 0 invoke add 1
+const ACKNOWLEDGED_ADD = `0 0 invoke add 1
                1 0 ok     add`;
 
-const STALE = `${ADDED}
+const STALE_READ = `${ACKNOWLEDGED_ADD}
                11 0 invoke read
                12 0 ok     read []
                20 0 invoke read
                21 0 ok     read [1]`;
 
-const OVERLAPPING = `0 2 invoke read
+const READ_OVERLAPPING_ADDS = `0 2 invoke read
                      1 0 invoke add 1
                      2 0 ok     add
                      3 0 invoke add 2
@@ -31,7 +31,7 @@ const OVERLAPPING = `0 2 invoke read
                      6 0 invoke read
                      7 0 ok     read [1,2]`;
 
-const INCOMPARABLE = `0 0 invoke add 1
+const INCOMPARABLE_READS = `0 0 invoke add 1
                       0 1 invoke add 2
                       1 2 invoke read
                       1 3 invoke read
@@ -51,18 +51,18 @@ const cases: readonly [
 ][] = [
   [
     'valid: seen ever since',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1]`,
     true,
     'valid',
     /1 element stable in 1 read, linearizable/,
   ],
-  ['valid: seen late, where reads may be stale', STALE, false, 'valid', /1 stale for up to 10\.0 ms/],
-  ['invalid: seen late, where they may not', STALE, true, 'invalid', /1 stale element \(1\)/],
+  ['valid: seen late, where reads may be stale', STALE_READ, false, 'valid', /1 stale for up to 10\.0 ms/],
+  ['invalid: seen late, where they may not', STALE_READ, true, 'invalid', /1 stale element \(1\)/],
   [
     'invalid: lost, never seen',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read []`,
     false,
@@ -115,7 +115,7 @@ const cases: readonly [
   ],
   [
     'invalid: a phantom',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1,2]`,
     false,
@@ -134,7 +134,7 @@ const cases: readonly [
   ],
   [
     'invalid: seen though its add failed',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke add 2
      3 0 fail   add
      4 0 invoke read
@@ -145,7 +145,7 @@ const cases: readonly [
   ],
   [
     'invalid: twice in a read',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1,1]`,
     false,
@@ -154,35 +154,35 @@ const cases: readonly [
   ],
   [
     'invalid: two adds, and a read of only the second',
-    OVERLAPPING,
+    READ_OVERLAPPING_ADDS,
     true,
     'invalid',
     /op 2?1 completed before op 3 began, but must be ordered after it/,
   ],
-  ['valid: the same where reads may be stale', OVERLAPPING, false, 'valid', /2 elements stable/],
+  ['valid: the same where reads may be stale', READ_OVERLAPPING_ADDS, false, 'valid', /2 elements stable/],
   [
     'invalid: two reads, each without what the other has',
-    INCOMPARABLE,
+    INCOMPARABLE_READS,
     true,
     'invalid',
     /reads in ops 2 and 3 each lack an element/,
   ],
-  ['valid: the same where reads may be stale', INCOMPARABLE, false, 'valid', /2 elements stable/],
-  ['unknown: never read', ADDED, false, 'unknown', /no element became stable in 0 reads/],
+  ['valid: the same where reads may be stale', INCOMPARABLE_READS, false, 'valid', /2 elements stable/],
+  ['unknown: never read', ACKNOWLEDGED_ADD, false, 'unknown', /no element became stable in 0 reads/],
 ];
 
 describe('set-full', () => {
   test.each(cases)(
     'the set-full check gives the expected verdict: %s (%#)',
     (_, history, linearizable, verdict, summary) => {
-      const result = judged(ops(history), { linearizable });
+      const result = checkHistory(ops(history), { linearizable });
       expect(result, history).toMatchObject({ verdict });
       expect(result.summary).toMatch(summary);
     },
   );
 
   test('the details describe each stale and each lost element', () => {
-    const { details } = judged(
+    const { details } = checkHistory(
       ops(`0  0 invoke add 1
            1  0 ok     add
            2  0 invoke add 2
@@ -222,7 +222,7 @@ function isLinearizableSet(history: readonly Op[]): boolean {
   return hasOrder([], stepOf(growingSet, sameContent), operationsOf(history, ['read']), inRealTime);
 }
 
-const contents = fc.uniqueArray(fc.nat(3), { maxLength: 4 });
+const setContents = fc.uniqueArray(fc.nat(3), { maxLength: 4 });
 
 /** Generates histories of a correct set in which some reads return the given `answers` instead. */
 function histories(
@@ -258,7 +258,7 @@ describe('properties of set-full', () => {
   });
 
   test('with distinct elements, the verdict is invalid exactly when brute force finds no valid order', () => {
-    const answers = fc.option(contents, { nil: undefined, freq: 2 });
+    const answers = fc.option(setContents, { nil: undefined, freq: 2 });
     let invalid = 0;
     fc.assert(
       fc.property(histories(true, answers), (history) => {
@@ -272,7 +272,7 @@ describe('properties of set-full', () => {
   });
 
   test('with repeated elements, brute force finds no valid order for an invalid history', () => {
-    const answers = fc.option(contents, { nil: undefined, freq: 2 });
+    const answers = fc.option(setContents, { nil: undefined, freq: 2 });
     fc.assert(
       fc.property(histories(false, answers), (history) => {
         if (verdictOf(history, true) === 'invalid') {

@@ -11,13 +11,13 @@ function detailsOf(details: Json): SetDetails {
   return (details as ObjectsDetails<SetDetails>).objects[0]!.details!;
 }
 
-const ADDED = `0 0 invoke add 1
+const ACKNOWLEDGED_ADD = `0 0 invoke add 1
                1 0 ok     add`;
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
     'valid: everything is there',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1]`,
     'valid',
@@ -25,7 +25,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'invalid: an acknowledged element is lost',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read []`,
     'invalid',
@@ -33,7 +33,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'valid: an earlier read does not count',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read []
      4 0 invoke read
@@ -43,7 +43,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'invalid: the last read is the one invoked last, not the one completed last',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 1 invoke read
      3 2 invoke read
      4 2 ok     read []
@@ -53,7 +53,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'invalid: an element from nowhere',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1,7]`,
     'invalid',
@@ -61,7 +61,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'invalid: an element before its time',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1,2]
      4 0 invoke add 2
@@ -71,7 +71,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'valid: an add of unknown outcome shows up',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 1 invoke add 2
      3 1 info   add !timeout
      4 0 invoke read
@@ -81,7 +81,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'valid: an add of unknown outcome does not show up',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 1 invoke add 2
      3 1 info   add !timeout
      4 0 invoke read
@@ -91,7 +91,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'valid: an add still open at the end shows up',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 1 invoke add 2
      4 0 invoke read
      5 0 ok     read [1,2]`,
@@ -100,7 +100,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'invalid: an add that failed shows up',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 1 invoke add 2
      3 1 fail   add !not-leader
      4 0 invoke read
@@ -110,7 +110,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'valid: an add that failed shows up, and was tried again with success',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 1 invoke add 2
      3 1 fail   add !not-leader
      4 1 invoke add 2
@@ -122,7 +122,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'invalid: an element twice',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read [1,1]`,
     'invalid',
@@ -130,7 +130,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'unknown: an element was added while the last read was under way, and is not in it',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 1 invoke read
      3 0 invoke add 2
      4 0 ok     add
@@ -138,10 +138,10 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'unknown',
     /the last read was invoked before 1 add succeeded/,
   ],
-  ['unknown: never read', ADDED, 'unknown', /never read/],
+  ['unknown: never read', ACKNOWLEDGED_ADD, 'unknown', /never read/],
   [
     'unknown: a read that failed is none',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 fail   read`,
     'unknown',
@@ -156,7 +156,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'unknown: the final reads were not answered, and an earlier one shows nothing of the end',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read []
      4 runner info final-reads
@@ -167,7 +167,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'unknown: a read that is no list',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke read
      3 0 ok     read "1"`,
     'unknown',
@@ -175,7 +175,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'unknown: a function that sets do not have',
-    `${ADDED}
+    `${ACKNOWLEDGED_ADD}
      2 0 invoke remove 1`,
     'unknown',
     /op 2 .*remove: expected add, read/,
@@ -217,7 +217,7 @@ describe('set', () => {
   });
 
   test('times may be negative, because only their order matters', () => {
-    const early = ops(`${ADDED}
+    const early = ops(`${ACKNOWLEDGED_ADD}
                        2 0 invoke read
                        3 0 ok     read [1]`).map((op) => ({ ...op, time: op.time - 1e9 }));
     expect(judge(set(), early).verdict).toBe('valid');
@@ -236,7 +236,7 @@ describe('set', () => {
 });
 
 /** Histories of adds and reads on a correct set, followed by a final read. */
-const correct = drawnCalls({ add: fc.nat(5), read: fc.constant(undefined) }, 10).map(
+const validHistories = drawnCalls({ add: fc.nat(5), read: fc.constant(undefined) }, 10).map(
   ({ calls, schedule }) => {
     const history = simulate<readonly Json[]>(
       [],
@@ -274,7 +274,7 @@ function addedBy(history: readonly Op[]): { acknowledged: Json[]; maybe: Json[] 
 describe('properties of set', () => {
   test('a final read with all acknowledged elements and some unknown ones is valid', () => {
     fc.assert(
-      fc.property(correct, fc.nat(31), (history, mask) => {
+      fc.property(validHistories, fc.nat(31), (history, mask) => {
         const { acknowledged, maybe } = addedBy(history);
         const seen = [...new Set([...acknowledged, ...maybe.filter((_, at) => (mask >> at) & 1)])];
         const { verdict } = judge(set(), readAtTheEnd(history, seen));
@@ -285,7 +285,7 @@ describe('properties of set', () => {
 
   test('a missing acknowledged element is invalid, and so is an unexpected one', () => {
     fc.assert(
-      fc.property(correct, fc.nat(), (history, pick) => {
+      fc.property(validHistories, fc.nat(), (history, pick) => {
         const { acknowledged } = addedBy(history);
         fc.pre(acknowledged.length > 0);
         const dropped = acknowledged[pick % acknowledged.length]!;

@@ -9,7 +9,7 @@ import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../tes
 import { hasOrder, inRealTime, operationsOf, type StepFunction } from '../testing/some-order.ts';
 import { totalQueue, type TotalQueueDetails } from './total-queue.ts';
 
-const PUT = `0 0 invoke enqueue 1
+const ACKNOWLEDGED_ENQUEUE = `0 0 invoke enqueue 1
              1 0 ok     enqueue`;
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
@@ -35,7 +35,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'valid: what went in came out',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke dequeue
      3 0 ok     dequeue 1`,
     'valid',
@@ -43,7 +43,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'valid: it came out in a drain',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke drain
      3 0 ok     drain [1]`,
     'valid',
@@ -51,7 +51,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'invalid: a drain, and it was never dequeued',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke drain
      3 0 ok     drain []`,
     'invalid',
@@ -59,7 +59,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'unknown: it may still be in there',
-    PUT,
+    ACKNOWLEDGED_ENQUEUE,
     'unknown',
     /1 acknowledged element never dequeued; no later drain/,
   ],
@@ -74,7 +74,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'unknown: a drain that failed shows nothing',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke drain
      3 0 fail   drain`,
     'unknown',
@@ -82,7 +82,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'unknown: a dequeue of unknown outcome may have taken it',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 1 invoke dequeue
      3 1 info   dequeue
      4 0 invoke drain
@@ -92,7 +92,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'invalid: but not two of them',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke enqueue 2
      3 0 ok     enqueue
      4 1 invoke dequeue
@@ -104,7 +104,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'unknown: a drain of unknown outcome may have taken all',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke enqueue 2
      3 0 ok     enqueue
      4 1 invoke drain
@@ -116,7 +116,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'invalid: from nowhere',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke drain
      3 0 ok     drain [1,7]`,
     'invalid',
@@ -133,7 +133,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'invalid: its enqueue failed',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke enqueue 2
      3 0 fail   enqueue
      4 0 invoke drain
@@ -143,7 +143,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'valid: its enqueue is of unknown outcome',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 1 invoke enqueue 2
      3 1 info   enqueue
      4 0 invoke drain
@@ -153,7 +153,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'valid: it came out twice',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke drain
      3 0 ok     drain [1,1]`,
     'valid',
@@ -161,7 +161,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'valid: the same element, put in twice',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke enqueue 1
      3 0 ok     enqueue
      4 0 invoke drain
@@ -171,7 +171,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
   ],
   [
     'invalid: the same element, put in twice and out once',
-    `${PUT}
+    `${ACKNOWLEDGED_ENQUEUE}
      2 0 invoke enqueue 1
      3 0 ok     enqueue
      4 0 invoke drain
@@ -207,7 +207,7 @@ describe('total-queue', () => {
   });
 
   test('a duplicate dequeue is a violation only if the option asks for it', () => {
-    const history = ops(`${PUT}
+    const history = ops(`${ACKNOWLEDGED_ENQUEUE}
                          2 0 invoke drain
                          3 0 ok     drain [1,1,1]`);
     const { verdict, summary, details } = judge(totalQueue({ duplicates: 'violation' }), history);
@@ -216,7 +216,7 @@ describe('total-queue', () => {
   });
 
   test('with `refused: report`, a dequeued element whose enqueue failed is counted but is not a violation', () => {
-    const history = ops(`${PUT}
+    const history = ops(`${ACKNOWLEDGED_ENQUEUE}
                          2 0 invoke enqueue 2
                          3 0 fail   enqueue
                          4 0 invoke drain
@@ -254,8 +254,12 @@ const bagStep: StepFunction<{ readonly content: readonly Json[]; readonly mayTak
   return left.length > mayTake ? ILLEGAL : { content: [], mayTake: mayTake - left.length };
 };
 
-const FEW = { enqueue: fc.nat(3), dequeue: fc.constant(undefined), drain: fc.constant(undefined) };
-const drawn = drawnCalls(FEW, 10);
+const ARGUMENTS_BY_FUNCTION = {
+  enqueue: fc.nat(3),
+  dequeue: fc.constant(undefined),
+  drain: fc.constant(undefined),
+};
+const randomCalls = drawnCalls(ARGUMENTS_BY_FUNCTION, 10);
 
 /** Simulates the calls, followed by a final drain. */
 function historyOf(
@@ -288,7 +292,7 @@ describe('properties of total-queue', () => {
 
   test('a correct queue is never invalid, and is valid if every dequeue has a known outcome', () => {
     fc.assert(
-      fc.property(drawn, (calls) => {
+      fc.property(randomCalls, (calls) => {
         const history = historyOf(calls);
         const { verdict, details } = judge(totalQueue(strict), history);
         expect(verdict, formatHistory(history)).not.toBe('invalid');
@@ -301,7 +305,7 @@ describe('properties of total-queue', () => {
 
   test('a lost acknowledged element is invalid if every dequeue has a known outcome', () => {
     fc.assert(
-      fc.property(drawn, fc.nat(), (calls, pick) => {
+      fc.property(randomCalls, fc.nat(), (calls, pick) => {
         const history = historyOf(calls);
         const { excused, recovered } = detailsOf(judge(totalQueue(), history).details);
         const drained = history.at(-1)!;
@@ -317,7 +321,11 @@ describe('properties of total-queue', () => {
   });
 
   test('brute force finds no valid order for a history that the check calls invalid', () => {
-    const mutated = fc.record({ calls: drawnCalls(FEW, 5), value: fc.nat(4), at: fc.nat() });
+    const mutated = fc.record({
+      calls: drawnCalls(ARGUMENTS_BY_FUNCTION, 5),
+      value: fc.nat(4),
+      at: fc.nat(),
+    });
     const explained = (history: readonly Op[]): boolean =>
       hasOrder({ content: [], mayTake: 0 }, bagStep, operationsOf(history, []), inRealTime);
     let invalid = 0;

@@ -11,7 +11,7 @@ const TRACEBACK = `Traceback (most recent call last):
     del log[index]
         ~~~^^^^^^^
 KeyError: 7`;
-const UNCAUGHT = 'uncaught KeyError: 7 in append (raft.py:33)';
+const UNCAUGHT_ERROR_CAUSE = 'uncaught KeyError: 7 in append (raft.py:33)';
 
 test.each([
   ['a Go panic', 'panic: index out of range\n\ngoroutine 7 [running]:', 'panic: index out of range'],
@@ -30,16 +30,20 @@ test.each([
     'Exception in thread "raft-3" java.lang.IllegalStateException: gap',
     'uncaught java.lang.IllegalStateException: gap',
   ],
-  ['an exception in a Python thread', `Exception in thread Thread-3 (serve):\n${TRACEBACK}\nready`, UNCAUGHT],
+  [
+    'an exception in a Python thread',
+    `Exception in thread Thread-3 (serve):\n${TRACEBACK}\nready`,
+    UNCAUGHT_ERROR_CAUSE,
+  ],
   [
     'an exception in an asyncio callback',
     `ERROR:asyncio:Exception in callback receive()\nhandle: <Handle>\n${TRACEBACK}`,
-    UNCAUGHT,
+    UNCAUGHT_ERROR_CAUSE,
   ],
   [
     'a chain of Python exceptions',
     `Exception in thread a:\n${TRACEBACK.replace('KeyError: 7', 'OSError')}\n\nDuring handling of the above exception, another exception occurred:\n\n${TRACEBACK}`,
-    UNCAUGHT,
+    UNCAUGHT_ERROR_CAUSE,
   ],
   [
     'a failed assertion in C',

@@ -13,7 +13,7 @@ function check(lines: readonly Line[], options: NodesOptions = {}) {
   return { ...result, kinds: result.anomalies?.map(({ kind }) => kind) };
 }
 
-const served: Line = { process: 0, type: 'ok', f: 'get', node: 'n1' };
+const successfulGet: Line = { process: 0, type: 'ok', f: 'get', node: 'n1' };
 const exit = (error: string, node = 'n1', f = 'node.exited'): Line => ({
   process: 'host',
   type: 'info',
@@ -25,7 +25,7 @@ const fault = (name: string, mayHalt: string[] = []): Line[] => [
   { process: 'nemesis-0', type: 'invoke', f: `${name}.start` },
   { process: 'nemesis-0', type: 'ok', f: `${name}.start`, value: { targets: ['n1'], mayHalt } },
 ];
-const output = (...lines: string[]): NodesOptions => ({
+const withOutputLog = (...lines: string[]): NodesOptions => ({
   logs: () => [{ node: 'n1', file: 'output.log', lines }],
 });
 
@@ -40,16 +40,16 @@ test.each([
   ['it exited with code 3; last output: bye', 'crash: exit code 3'],
   ['TypeError: entry is undefined\n    at apply (node.js:4:1)', 'crash: TypeError: entry is undefined'],
 ])('a node exit with the reason %j is a finding of the kind %j', (reason, kind) => {
-  expect(check([served, exit(reason)])).toMatchObject({ verdict: 'invalid', kinds: [kind] });
+  expect(check([successfulGet, exit(reason)])).toMatchObject({ verdict: 'invalid', kinds: [kind] });
 });
 
 test.each<[string, readonly Line[]]>([
   ['before any operation succeeded', [exit('it exited with code 1: unknown flag')]],
-  ['that the machine caused', [served, exit('it was killed by SIGKILL')]],
-  ['after an action', [served, ...fault('do'), exit('it exited with code 0; last output: removed')]],
+  ['that the machine caused', [successfulGet, exit('it was killed by SIGKILL')]],
+  ['after an action', [successfulGet, ...fault('do'), exit('it exited with code 0; last output: removed')]],
   [
     'after a jump of the clock',
-    [served, ...fault('clock'), exit('it exited with code 7: FATAL clock offset')],
+    [successfulGet, ...fault('clock'), exit('it exited with code 7: FATAL clock offset')],
   ],
 ])('an orderly exit %s makes the run unknown', (_, lines) => {
   expect(check(lines).verdict).toBe('unknown');
@@ -66,8 +66,8 @@ test('each kind of crash is reported once, whichever node it hits', () => {
 
 test('a crashed thread is a finding although its node keeps running', () => {
   const { verdict, summary } = check(
-    [served],
-    output('ready', 'Exception in thread "raft" java.lang.Error: gap'),
+    [successfulGet],
+    withOutputLog('ready', 'Exception in thread "raft" java.lang.Error: gap'),
   );
   expect([verdict, summary]).toEqual([
     'invalid',
@@ -76,8 +76,8 @@ test('a crashed thread is a finding although its node keeps running', () => {
 });
 
 test('a panic that ends a node, or that logPattern matches, is not reported a second time', () => {
-  expect(check([exit('it exited with code 2: panic: a')], output('panic: a')).kinds).toHaveLength(1);
-  expect(check([served], { ...output('panic: a'), reported: /^panic/ }).verdict).toBe('valid');
+  expect(check([exit('it exited with code 2: panic: a')], withOutputLog('panic: a')).kinds).toHaveLength(1);
+  expect(check([successfulGet], { ...withOutputLog('panic: a'), reported: /^panic/ }).verdict).toBe('valid');
 });
 
 test.each<[string, readonly Line[], string]>([
@@ -88,7 +88,7 @@ test.each<[string, readonly Line[], string]>([
     'Exception in thread "c" java.net.SocketException: Connection reset',
   ],
 ])('a crash %s is only a warning', (_, lines, logged) => {
-  expect(check([served, ...lines], output(logged))).toMatchObject({
+  expect(check([successfulGet, ...lines], withOutputLog(logged))).toMatchObject({
     verdict: 'valid',
     warnings: [expect.stringMatching(/^not counted/)],
   });

@@ -10,7 +10,7 @@ const status = (node: string, value: Json) => ({
   node,
   value,
 });
-const follower = { state: 'up', role: 'follower', leader: null, term: 0, commit: 0 };
+const followerStatus = { state: 'up', role: 'follower', leader: null, term: 0, commit: 0 };
 
 function warningsOf(outcome: string, statuses: readonly object[], lines: readonly string[]) {
   const put = { process: 0, f: 'put', key: 'k', value: 1 };
@@ -21,7 +21,11 @@ function warningsOf(outcome: string, statuses: readonly object[], lines: readonl
 }
 
 test('a run without a successful operation names the statuses and the most frequent problem in the logs', () => {
-  const statuses = [status('n1', follower), status('n2', follower), status('n3', { state: 'up' })];
+  const statuses = [
+    status('n1', followerStatus),
+    status('n2', followerStatus),
+    status('n3', { state: 'up' }),
+  ];
   const lines = [
     'tick 1',
     'tick 2',
@@ -45,5 +49,5 @@ test('a run whose leader commits without a successful operation points to the cl
 });
 
 test('a run with a successful operation gets no diagnosis', () => {
-  expect(warningsOf('ok', [status('n1', follower)], ['error'])).toBeUndefined();
+  expect(warningsOf('ok', [status('n1', followerStatus)], ['error'])).toBeUndefined();
 });

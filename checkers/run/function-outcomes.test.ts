@@ -12,13 +12,13 @@ const failed = (f: string, error: string, more: Partial<Call> = {}): Call => ({
   error,
   ...more,
 });
-const BUSY = {
+const BUSY_MACHINE_OP = {
   process: 'host',
   type: 'info',
   f: 'machine',
   value: { idle: 0, load: 9, processors: 2 },
 } as const;
-const PAUSE = [
+const PAUSE_FAULT_OPS = [
   { process: 'nemesis-0', type: 'invoke', f: 'pause.start' },
   { process: 'nemesis-0', type: 'ok', f: 'pause.start', value: { targets: ['n1'] } },
   { process: 'nemesis-0', type: 'invoke', f: 'pause.stop' },
@@ -28,13 +28,13 @@ const PAUSE = [
 /** Checks a complete run on a busy machine. */
 function check(calls: readonly Call[], workload: Partial<PlannedWorkload> = {}, okOps = 1, hasFault = false) {
   const history = [
-    ...(hasFault ? PAUSE : []),
+    ...(hasFault ? PAUSE_FAULT_OPS : []),
     ...calls.flatMap(({ value, ...call }, process) => [
       { process, type: 'invoke' as const, f: call.f, ...(value !== undefined && { value }) },
       { process, ...call },
     ]),
     { process: 'runner', type: 'info', f: 'final-reads' } as const,
-    BUSY,
+    BUSY_MACHINE_OP,
   ].map((op, index) => ({ ...op, index, time: index * 1e9 }));
   const planned = { isScripted: false, operations: Infinity, ...workload };
   return judge(new NonVacuity({ okOps, faults: 0, workload: planned }), history);

@@ -73,7 +73,7 @@ test('a Jepsen kill that threw an exception is not counted as a fault, and an un
   expect(judge(new Availability(), history).summary).toMatch(/^0 ok[^:]*; not counted as faults: bitflip$/);
 });
 
-const actions = (...names: string[]): string =>
+const nemesisHistory = (...names: string[]): string =>
   names.flatMap((name, at) => [10, 20].map((ms) => `${20 * at + ms} nemesis info ${name}`)).join('\n');
 
 test.each([
@@ -90,11 +90,11 @@ test.each([
   ['start_partition', 'stop_partition', 'partition'],
   ['clock-skew', 'reset-clock', 'clock'],
 ])('the nemesis actions %s and %s start and stop the fault %s', (start, stop, fault) => {
-  expect(windowsOf(actions(start, stop))).toEqual([[fault, null, 10, 40]]);
+  expect(windowsOf(nemesisHistory(start, stop))).toEqual([[fault, null, 10, 40]]);
 });
 
 test('a restart that follows no crash is listed as not counted', () => {
-  expect(judge(new Availability(), ops(actions('restart'))).summary).toContain(
+  expect(judge(new Availability(), ops(nemesisHistory('restart'))).summary).toContain(
     'not counted as faults: restart',
   );
 });

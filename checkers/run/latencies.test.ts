@@ -3,7 +3,7 @@ import { createHistogram } from 'node:perf_hooks';
 import { expect, test } from 'vitest';
 import { Latencies } from './latencies.ts';
 
-const SHARES = [0.1, 25, 50, 95, 99, 99.9, 100];
+const PERCENTILES = [0.1, 25, 50, 95, 99, 99.9, 100];
 
 test('latency percentiles and the maximum equal those of HdrHistogram, also after merging', () => {
   const time = fc.oneof(
@@ -28,7 +28,9 @@ test('latency percentiles and the maximum equal those of HdrHistogram, also afte
           (at < cut ? latencies : others).add(ns);
         });
         latencies.merge(others);
-        expect(latencies.percentiles(SHARES)).toEqual(SHARES.map((share) => known.percentile(share)));
+        expect(latencies.percentiles(PERCENTILES)).toEqual(
+          PERCENTILES.map((share) => known.percentile(share)),
+        );
         expect(latencies.max).toBe(known.max);
       },
     ),

@@ -7,7 +7,7 @@ function log(node: string, ...lines: readonly string[]): LogLines {
 }
 
 /** Yields the lines and then throws a read error. */
-function* torn(...lines: readonly string[]): Generator<string> {
+function* linesThenReadError(...lines: readonly string[]): Generator<string> {
   yield* lines;
   throw new Error('EIO');
 }
@@ -57,14 +57,14 @@ const cases: readonly [
   [
     'unknown: a log could not be read to its end',
     /panic/,
-    [{ node: 'n1', file: 'output.log', lines: torn('started') }],
+    [{ node: 'n1', file: 'output.log', lines: linesThenReadError('started') }],
     'unknown',
     'output.log of n1 could not be read: EIO',
   ],
   [
     'invalid: but a line before that matches',
     /panic/,
-    [{ node: 'n1', file: 'output.log', lines: torn('panic') }],
+    [{ node: 'n1', file: 'output.log', lines: linesThenReadError('panic') }],
     'invalid',
     'n1 logged, on line 1 of output.log: panic',
   ],

@@ -3,32 +3,32 @@ import { NonVacuity, type NonVacuityDetails, type Requirements } from './non-vac
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 
-const OK = `
+const SUCCESSFUL_PUT = `
   0 0 invoke put x 1
   1 0 ok     put x`;
-const FAULT = `
+const PAUSE_FAULT = `
   2 nemesis-0 invoke pause.start
   3 nemesis-0 ok     pause.start {"targets":["n1"]}
   4 nemesis-0 invoke pause.stop
   5 nemesis-0 ok     pause.stop {"observed":true}`;
-const REACHED = `
+const REACHED_MARKS = `
   8 host info reached "leader"
   9 host info reached "snapshot-installed"`;
-const IDLE = `
+const INEFFECTIVE_FAULT = `
   8 nemesis-0 invoke disk.start
   9 nemesis-0 ok     disk.start {"targets":["n1"]}
   10 nemesis-0 invoke disk.stop
   11 nemesis-0 ok     disk.stop {"observed":false,"idle":true}`;
-const PAUSED = `
+const WORKLOAD_PAUSED = `
   1.5 runner info workload.paused`;
-const RESUMED = `
+const WORKLOAD_RESUMED = `
   3.5 runner info workload.resumed`;
-const SKIPPED = `
+const SKIPPED_FAULT = `
   6 nemesis-0 invoke pause.start
   7 nemesis-0 ok     pause.start {"skipped":"no leader"}`;
 
 /** Inserts `more` after the first `lines` lines of `text`. */
-function withIn(text: string, lines: number, more: string): string {
+function insertLines(text: string, lines: number, more: string): string {
   const all = text.split('\n');
   return [...all.slice(0, lines), more, ...all.slice(lines)].join('\n');
 }
@@ -40,26 +40,38 @@ function check(require: Requirements, text: string): { verdict: string; lacks: r
 
 describe('a conclusive run', () => {
   test.each<readonly [string, Requirements, string]>([
-    ['enough traffic, no fault planned', { okOps: 1, faults: 0 }, OK],
-    ['faults on one lane of two, if some lanes suffice', { okOps: 1, faults: 2, lanes: 'some' }, OK + FAULT],
+    ['enough traffic, no fault planned', { okOps: 1, faults: 0 }, SUCCESSFUL_PUT],
+    [
+      'faults on one lane of two, if some lanes suffice',
+      { okOps: 1, faults: 2, lanes: 'some' },
+      SUCCESSFUL_PUT + PAUSE_FAULT,
+    ],
     [
       'traffic, and every mark that is required',
       { okOps: 1, faults: 0, marks: ['snapshot-installed', 'leader'] },
-      OK + REACHED,
+      SUCCESSFUL_PUT + REACHED_MARKS,
     ],
     [
       'a generated delay that met no message, beside a fault that took effect',
       { okOps: 1, faults: 1, lanes: 'some' },
-      OK + FAULT + FAULT.replaceAll('pause', 'delay').replace('true', 'false'),
+      SUCCESSFUL_PUT + PAUSE_FAULT + PAUSE_FAULT.replaceAll('pause', 'delay').replace('true', 'false'),
     ],
-    ['traffic, and a fault that took effect', { okOps: 1, faults: 1 }, OK + FAULT],
-    ['a skipped fault after one that took effect', { okOps: 1, faults: 1 }, OK + FAULT + SKIPPED],
+    ['traffic, and a fault that took effect', { okOps: 1, faults: 1 }, SUCCESSFUL_PUT + PAUSE_FAULT],
+    [
+      'a skipped fault after one that took effect',
+      { okOps: 1, faults: 1 },
+      SUCCESSFUL_PUT + PAUSE_FAULT + SKIPPED_FAULT,
+    ],
     [
       'a fault that outlasted a pause of the workload',
       { okOps: 1, faults: 1 },
-      OK + PAUSED + withIn(FAULT, 3, RESUMED),
+      SUCCESSFUL_PUT + WORKLOAD_PAUSED + insertLines(PAUSE_FAULT, 3, WORKLOAD_RESUMED),
     ],
-    ['an idle fault after one that took effect', { okOps: 1, faults: 1 }, OK + FAULT + IDLE],
+    [
+      'an idle fault after one that took effect',
+      { okOps: 1, faults: 1 },
+      SUCCESSFUL_PUT + PAUSE_FAULT + INEFFECTIVE_FAULT,
+    ],
   ])('a run is conclusive with %s', (_, require, text) =>
     expect(check(require, text)).toEqual({ verdict: 'valid', lacks: [] }),
   );
@@ -70,95 +82,100 @@ describe('an inconclusive run', () => {
     [
       'marks that no node reached',
       { okOps: 1, faults: 0, marks: ['leader', 'figure-8', 'torn-tail'] },
-      OK + REACHED,
+      SUCCESSFUL_PUT + REACHED_MARKS,
       ['no node reached the required mark figure-8', 'no node reached the required mark torn-tail'],
     ],
     [
       'a fault that was on only while the workload was paused',
       { okOps: 1, faults: 1 },
-      OK + PAUSED + FAULT,
+      SUCCESSFUL_PUT + WORKLOAD_PAUSED + PAUSE_FAULT,
       ['nemesis-0 never injected a fault: the workload was paused for the whole fault'],
     ],
     [
       'a fault during a workload pause, if some lanes suffice',
       { okOps: 1, faults: 1, lanes: 'some' },
-      OK + PAUSED + FAULT,
+      SUCCESSFUL_PUT + WORKLOAD_PAUSED + PAUSE_FAULT,
       ['nemesis-0 never injected a fault: the workload was paused for the whole fault'],
     ],
     [
       'only a manual fault',
       { okOps: 1, faults: 1 },
-      OK + FAULT.replaceAll('nemesis-0', 'nemesis-hand'),
+      SUCCESSFUL_PUT + PAUSE_FAULT.replaceAll('nemesis-0', 'nemesis-hand'),
       ['nemesis-0 never injected a fault'],
     ],
     [
       'a manual fault without an observed effect',
       { okOps: 1, faults: 0 },
-      OK + FAULT.replaceAll('nemesis-0', 'nemesis-hand').replace('true', 'false'),
+      SUCCESSFUL_PUT + PAUSE_FAULT.replaceAll('nemesis-0', 'nemesis-hand').replace('true', 'false'),
       ['pause of nemesis-hand at 0.0 s was not observed to take effect'],
     ],
     [
       'a mark that only a client names',
       { okOps: 1, faults: 0, marks: ['leader'] },
-      `${OK}
+      `${SUCCESSFUL_PUT}
   2 0 invoke reached x "leader"`,
       ['no node reached the required mark leader'],
     ],
     ['an empty history', { okOps: 0, faults: 0 }, '', ['0 ok ops, 1 required']],
-    ['too little traffic', { okOps: 2, faults: 0 }, OK, ['1 ok ops, 2 required']],
+    ['too little traffic', { okOps: 2, faults: 0 }, SUCCESSFUL_PUT, ['1 ok ops, 2 required']],
     [
       'a planned fault that was always idle',
       { okOps: 1, faults: 1 },
-      OK + IDLE,
+      SUCCESSFUL_PUT + INEFFECTIVE_FAULT,
       ['nemesis-0 never injected a fault: the fault had nothing to affect'],
     ],
     [
       'a planned fault that is not in the history',
       { okOps: 1, faults: 1 },
-      OK,
+      SUCCESSFUL_PUT,
       ['nemesis-0 never injected a fault'],
     ],
     [
       'a lane of which every fault was skipped',
       { okOps: 1, faults: 1 },
-      OK + SKIPPED,
+      SUCCESSFUL_PUT + SKIPPED_FAULT,
       ['nemesis-0 never injected a fault: no leader'],
     ],
     [
       'no fault on any lane, if some lanes suffice',
       { okOps: 1, faults: 2, lanes: 'some' },
-      OK + SKIPPED,
+      SUCCESSFUL_PUT + SKIPPED_FAULT,
       ['nemesis-0 never injected a fault: no leader', 'nemesis-1 never injected a fault'],
     ],
     [
       'a fault without effect, where some lanes are enough',
       { okOps: 1, faults: 2, lanes: 'some' },
-      OK + FAULT.replace('true', 'false'),
+      SUCCESSFUL_PUT + PAUSE_FAULT.replace('true', 'false'),
       ['pause of nemesis-0 at 0.0 s was not observed to take effect'],
     ],
-    ['faults on one lane of two', { okOps: 1, faults: 2 }, OK + FAULT, ['nemesis-1 never injected a fault']],
+    [
+      'faults on one lane of two',
+      { okOps: 1, faults: 2 },
+      SUCCESSFUL_PUT + PAUSE_FAULT,
+      ['nemesis-1 never injected a fault'],
+    ],
     [
       'a fault that did not take effect',
       { okOps: 1, faults: 1 },
-      OK + FAULT.replace('true', 'false'),
+      SUCCESSFUL_PUT + PAUSE_FAULT.replace('true', 'false'),
       ['pause of nemesis-0 at 0.0 s was not observed to take effect'],
     ],
     [
       'a fault whose record does not say whether it took effect',
       { okOps: 1, faults: 1 },
-      OK + FAULT.replace('{"observed":true}', ''),
+      SUCCESSFUL_PUT + PAUSE_FAULT.replace('{"observed":true}', ''),
       ['pause of nemesis-0 at 0.0 s was not observed to take effect'],
     ],
     [
       'a fault that was on when the history ended',
       { okOps: 1, faults: 1 },
-      OK + FAULT.split('\n').slice(0, 3).join('\n'),
+      SUCCESSFUL_PUT + PAUSE_FAULT.split('\n').slice(0, 3).join('\n'),
       ['pause of nemesis-0 at 0.0 s was not observed to take effect before the history ended'],
     ],
     [
       'a fault that failed to start',
       { okOps: 1, faults: 1 },
-      `${OK}${FAULT}
+      `${SUCCESSFUL_PUT}${PAUSE_FAULT}
        1500 nemesis-0 invoke pause.start
        1501 nemesis-0 info   pause.start !refused`,
       ['pause of nemesis-0 at 1.5 s failed: refused'],
@@ -225,11 +242,11 @@ test('with too little traffic, the summary gives the rate reached, the setting t
 });
 
 test('for a fault without effect, the summary gives the reason and the setting to change', () => {
-  const stopped = FAULT.replace(
+  const stopped = PAUSE_FAULT.replace(
     '{"observed":true}',
     '{"observed":false,"evidence":{"asked":0,"answered":[]}}',
   );
-  expect(check({ okOps: 1, faults: 1 }, OK + stopped).lacks).toEqual([
+  expect(check({ okOps: 1, faults: 1 }, SUCCESSFUL_PUT + stopped).lacks).toEqual([
     'pause of nemesis-0 at 0.0 s was not observed to take effect: the pause ended before any node was probed; raise `for`',
   ]);
 });
@@ -245,19 +262,21 @@ describe('a fault without effect', () => {
   const drawn = { okOps: 1, faults: 2, lanes: 'some' } as const;
 
   test('a generated shutdown that ended with a kill causes only a warning', () => {
-    const { verdict, warnings } = judge(new NonVacuity(drawn), ops(OK + FAULT + KILLED));
+    const { verdict, warnings } = judge(new NonVacuity(drawn), ops(SUCCESSFUL_PUT + PAUSE_FAULT + KILLED));
     expect(verdict).toBe('valid');
     expect(warnings).toEqual([expect.stringContaining('n1 did not exit in time and had to be killed')]);
   });
 
   test('a shutdown without effect makes the run unknown if the plan itself asks for it', () => {
-    expect(check({ okOps: 1, faults: 2 }, OK + FAULT + KILLED).verdict).toBe('unknown');
+    expect(check({ okOps: 1, faults: 2 }, SUCCESSFUL_PUT + PAUSE_FAULT + KILLED).verdict).toBe('unknown');
   });
 
   test('a generated action that never succeeded makes the run unknown', () => {
-    expect(check(drawn, OK + FAULT + FAILED).lacks).toEqual([
+    expect(check(drawn, SUCCESSFUL_PUT + PAUSE_FAULT + FAILED).lacks).toEqual([
       expect.stringMatching(/take effect: n1: timeout$/),
     ]);
-    expect(check(drawn, OK + FAULT + FAILED + fault('do', 8, '{"observed":true}')).verdict).toBe('valid');
+    expect(
+      check(drawn, SUCCESSFUL_PUT + PAUSE_FAULT + FAILED + fault('do', 8, '{"observed":true}')).verdict,
+    ).toBe('valid');
   });
 });

@@ -6,12 +6,12 @@ import type { CheckResult } from '../types.ts';
 
 type Line = Omit<Op, 'index' | 'time'>;
 
-function judged(checker: Recovery | Nodes, lines: readonly Line[]): CheckResult {
+function runChecker(checker: Recovery | Nodes, lines: readonly Line[]): CheckResult {
   lines.forEach((line, index) => checker.push({ index, time: index * 1e9, ...line }));
   return checker.finish();
 }
 
-const mark: Line = { process: 'runner', type: 'info', f: 'final-reads' };
+const finalReadsMark: Line = { process: 'runner', type: 'info', f: 'final-reads' };
 const invoke = (process: number, key: string): Line => ({ process, type: 'invoke', f: 'get', key });
 const ok = (process: number, key: string): Line => ({ process, type: 'ok', f: 'get', key, value: null });
 const fail = (process: number, key: string): Line => ({
@@ -22,39 +22,42 @@ const fail = (process: number, key: string): Line => ({
   error: 'no-leader',
 });
 
-const recovery: [name: string, lines: readonly Line[], verdict: string, summary: RegExp][] = [
+const recoveryCases: [name: string, lines: readonly Line[], verdict: string, summary: RegExp][] = [
   [
     'all answered',
-    [mark, invoke(0, 'a'), ok(0, 'a'), invoke(1, 'b'), ok(1, 'b')],
+    [finalReadsMark, invoke(0, 'a'), ok(0, 'a'), invoke(1, 'b'), ok(1, 'b')],
     'valid',
     /all 2 final reads .* within 4\.00 s/,
   ],
   [
     'answered at the second try',
-    [mark, invoke(0, 'a'), fail(0, 'a'), invoke(0, 'a'), ok(0, 'a')],
+    [finalReadsMark, invoke(0, 'a'), fail(0, 'a'), invoke(0, 'a'), ok(0, 'a')],
     'valid',
     /the final read answered/,
   ],
   [
     'one never answered',
-    [mark, invoke(0, 'a'), ok(0, 'a'), invoke(1, 'b'), fail(1, 'b')],
+    [finalReadsMark, invoke(0, 'a'), ok(0, 'a'), invoke(1, 'b'), fail(1, 'b')],
     'unknown',
     /1 of 2 final reads were never answered/,
   ],
-  ['one still open', [mark, invoke(0, 'a')], 'unknown', /1 of 1/],
+  ['one still open', [finalReadsMark, invoke(0, 'a')], 'unknown', /1 of 1/],
   [
     'answered, but before everything was healed',
     [invoke(0, 'a'), ok(0, 'a')],
     'unknown',
     /ended before its final reads/,
   ],
-  ['a mark and nothing after it', [mark], 'unknown', /no final reads/],
+  ['a mark and nothing after it', [finalReadsMark], 'unknown', /no final reads/],
 ];
-test.each(recovery)('the recovery check gives the expected verdict: %s', (_, lines, verdict, summary) => {
-  const result = judged(new Recovery(), lines);
-  expect(result.verdict).toBe(verdict);
-  expect(result.summary).toMatch(summary);
-});
+test.each(recoveryCases)(
+  'the recovery check gives the expected verdict: %s',
+  (_, lines, verdict, summary) => {
+    const result = runChecker(new Recovery(), lines);
+    expect(result.verdict).toBe(verdict);
+    expect(result.summary).toMatch(summary);
+  },
+);
 
 test("recovery: a system that is stuck in virtual time is a violation, reported with every node's status", () => {
   const stuck: Line = { process: 'runner', type: 'info', f: 'stuck', value: { within: 15_000 } };
@@ -66,7 +69,7 @@ test("recovery: a system that is stuck in virtual time is a violation, reported 
     value: { state: 'up', role },
   });
   const nodes = [status('n1', 'candidate'), status('n2', 'follower')];
-  const result = judged(new Recovery(), [mark, invoke(0, 'a'), fail(0, 'a'), ...nodes, stuck]);
+  const result = runChecker(new Recovery(), [finalReadsMark, invoke(0, 'a'), fail(0, 'a'), ...nodes, stuck]);
   expect(result).toMatchObject({
     verdict: 'invalid',
     summary:
@@ -77,21 +80,21 @@ test("recovery: a system that is stuck in virtual time is a violation, reported 
 
 test('a plan that expects a violation gets unknown from the recovery check if the system never answered', () => {
   const stuck: Line = { process: 'runner', type: 'info', f: 'stuck', value: { within: 15_000 } };
-  const never = [mark, invoke(0, 'a'), fail(0, 'a'), stuck];
+  const never = [finalReadsMark, invoke(0, 'a'), fail(0, 'a'), stuck];
   const once = [invoke(0, 'a'), ok(0, 'a'), ...never];
   const verdictOf = (lines: readonly Line[], isViolationExpected: boolean): string =>
-    judged(new Recovery({ isViolationExpected }), lines).verdict;
+    runChecker(new Recovery({ isViolationExpected }), lines).verdict;
   expect(verdictOf(never, true)).toBe('unknown');
-  expect(judged(new Recovery({ isViolationExpected: true }), never).summary).toMatch(/node\.log/);
+  expect(runChecker(new Recovery({ isViolationExpected: true }), never).summary).toMatch(/node\.log/);
   expect(verdictOf(never, false)).toBe('invalid');
   expect(verdictOf(once, true)).toBe('invalid');
 });
 
 test('the nodes check is valid if no node exited unexpectedly', () => {
-  expect(judged(new Nodes(), [mark, invoke(0, 'a'), ok(0, 'a')]).verdict).toBe('valid');
+  expect(runChecker(new Nodes(), [finalReadsMark, invoke(0, 'a'), ok(0, 'a')]).verdict).toBe('valid');
 });
 
-const halted = (node: string, how = 'halted'): Line => ({
+const nodeHalted = (node: string, how = 'halted'): Line => ({
   process: 'host',
   type: 'info',
   f: `node.${how}`,
@@ -104,55 +107,75 @@ const fault = (type: Line['type'], f: string, value?: Line['value']): Line => ({
   f,
   ...(value !== undefined && { value }),
 });
-const on = (name: string): Line[] => [
+const faultStart = (name: string): Line[] => [
   fault('invoke', `${name}.start`),
   fault('ok', `${name}.start`, { targets: ['n1'], mayHalt: ['n1'] }),
 ];
-const over = (name: string, type: Line['type'] = 'ok'): Line[] => [
+const faultStop = (name: string, type: Line['type'] = 'ok'): Line[] => [
   fault('invoke', `${name}.stop`),
   fault(type, `${name}.stop`, { observed: true }),
 ];
 test.each<readonly [string, readonly Line[], 'valid' | 'unknown']>([
-  ['while its disk failed', [...on('disk'), halted('n1'), ...over('disk')], 'valid'],
-  ['as its disk began to fail', [on('disk')[0]!, halted('n1'), on('disk')[1]!, ...over('disk')], 'valid'],
-  ['as its disk was healed', [...on('disk'), over('disk')[0]!, halted('n1'), over('disk')[1]!], 'valid'],
-  ['while its disk failed, and the run ended', [...on('disk'), halted('n1')], 'valid'],
-  ['while the disk of another node failed', [...on('disk'), halted('n2'), ...over('disk')], 'unknown'],
-  ['before its disk failed', [halted('n1'), ...on('disk'), ...over('disk')], 'unknown'],
-  ['after its disk was healed', [...on('disk'), ...over('disk'), halted('n1')], 'unknown'],
-  ['the node was not restarted', [...on('disk'), halted('n1'), ...over('disk', 'info')], 'unknown'],
+  ['while its disk failed', [...faultStart('disk'), nodeHalted('n1'), ...faultStop('disk')], 'valid'],
+  [
+    'as its disk began to fail',
+    [faultStart('disk')[0]!, nodeHalted('n1'), faultStart('disk')[1]!, ...faultStop('disk')],
+    'valid',
+  ],
+  [
+    'as its disk was healed',
+    [...faultStart('disk'), faultStop('disk')[0]!, nodeHalted('n1'), faultStop('disk')[1]!],
+    'valid',
+  ],
+  ['while its disk failed, and the run ended', [...faultStart('disk'), nodeHalted('n1')], 'valid'],
+  [
+    'while the disk of another node failed',
+    [...faultStart('disk'), nodeHalted('n2'), ...faultStop('disk')],
+    'unknown',
+  ],
+  ['before its disk failed', [nodeHalted('n1'), ...faultStart('disk'), ...faultStop('disk')], 'unknown'],
+  ['after its disk was healed', [...faultStart('disk'), ...faultStop('disk'), nodeHalted('n1')], 'unknown'],
+  [
+    'the node was not restarted',
+    [...faultStart('disk'), nodeHalted('n1'), ...faultStop('disk', 'info')],
+    'unknown',
+  ],
   [
     'while its disk was slow',
     [
       fault('invoke', 'disk.start'),
       fault('ok', 'disk.start', { targets: ['n1'] }),
-      halted('n1'),
-      ...over('disk'),
+      nodeHalted('n1'),
+      ...faultStop('disk'),
     ],
     'unknown',
   ],
   [
     'by an exception while its disk failed',
-    [...on('disk'), halted('n1', 'exited'), ...over('disk')],
+    [...faultStart('disk'), nodeHalted('n1', 'exited'), ...faultStop('disk')],
     'unknown',
   ],
   [
     'long after a bit was flipped on its disk',
-    [...on('flip'), ...over('flip'), halted('n1'), halted('n1')],
+    [...faultStart('flip'), ...faultStop('flip'), nodeHalted('n1'), nodeHalted('n1')],
     'valid',
   ],
-  ['before a bit was flipped on its disk', [halted('n1'), ...on('flip'), ...over('flip')], 'unknown'],
+  [
+    'before a bit was flipped on its disk',
+    [nodeHalted('n1'), ...faultStart('flip'), ...faultStop('flip')],
+    'unknown',
+  ],
 ])(
   'the nodes check accepts a halted node only if a disk fault explains the halt: %s',
   (_, lines, verdict) => {
-    expect(judged(new Nodes(), lines).verdict).toBe(verdict);
+    expect(runChecker(new Nodes(), lines).verdict).toBe(verdict);
   },
 );
 
 test('the nodes check lists the halts that a fault caused', () => {
-  expect(judged(new Nodes(), [...on('disk'), halted('n1'), ...over('disk')]).summary).toBe(
-    'no node exited unexpectedly; 1 halted as expected after a fault: n1 (disk)',
-  );
+  expect(
+    runChecker(new Nodes(), [...faultStart('disk'), nodeHalted('n1'), ...faultStop('disk')]).summary,
+  ).toBe('no node exited unexpectedly; 1 halted as expected after a fault: n1 (disk)');
 });
 
 test('a node that halted without a fault makes the run unknown, with its reason', () => {
@@ -163,10 +186,13 @@ test('a node that halted without a fault makes the run unknown, with its reason'
     node: 'n2',
     error: 'log is corrupt at byte 7\nstack',
   };
-  const result = judged(new Nodes(), [mark, ended]);
+  const result = runChecker(new Nodes(), [finalReadsMark, ended]);
   expect(result.verdict).toBe('unknown');
   expect(result.summary).toBe('n2 halted unexpectedly at 1.0 s: log is corrupt at byte 7');
 
-  const thrown = judged(new Nodes(), [mark, { ...ended, f: 'node.exited', error: 'Error: oh no' }]);
+  const thrown = runChecker(new Nodes(), [
+    finalReadsMark,
+    { ...ended, f: 'node.exited', error: 'Error: oh no' },
+  ]);
   expect(thrown.summary).toBe('n2 exited unexpectedly at 1.0 s: Error: oh no; see nodes/n2/node.log');
 });

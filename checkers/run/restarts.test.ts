@@ -23,58 +23,58 @@ function fault(lane: number, name: string, targets: string[], mayHalt: string[] 
 }
 
 const error = 'it exited with code 2: panic: bad checksum';
-const exited: Line = { process: 'host', type: 'info', f: 'node.exited', node: 'n1', error };
-const halted: Line = { ...exited, f: 'node.halted' };
-const served: Line = { process: 0, type: 'ok', f: 'get', node: 'n1' };
-const crash = fault(0, 'crash', ['n1']);
-const failing = fault(1, 'disk', ['n1'], ['n1']);
-const restart = [...crash.start, crash.stopping];
+const nodeExited: Line = { process: 'host', type: 'info', f: 'node.exited', node: 'n1', error };
+const nodeHalted: Line = { ...nodeExited, f: 'node.halted' };
+const successfulGet: Line = { process: 0, type: 'ok', f: 'get', node: 'n1' };
+const crashFault = fault(0, 'crash', ['n1']);
+const diskFault = fault(1, 'disk', ['n1'], ['n1']);
+const restartOps = [...crashFault.start, crashFault.stopping];
 
 test.each<[string, string, readonly Line[]]>([
-  ['during its restart', 'a failed restart', [...restart, exited, crash.stopped]],
+  ['during its restart', 'a failed restart', [...restartOps, nodeExited, crashFault.stopped]],
   [
     'just after a weak readiness check',
     'a failed restart',
-    [...crash.all, { ...exited, value: { restarting: true } }],
+    [...crashFault.all, { ...nodeExited, value: { restarting: true } }],
   ],
   [
     'during its restart on a slow disk',
     'a failed restart',
-    [...fault(1, 'disk', ['n1']).start, ...restart, exited],
+    [...fault(1, 'disk', ['n1']).start, ...restartOps, nodeExited],
   ],
   [
     'during its restart after a partition',
     'a failed restart',
-    [...fault(1, 'partition', []).all, ...restart, exited],
+    [...fault(1, 'partition', []).all, ...restartOps, nodeExited],
   ],
   [
     'again once its disk is healthy',
     'a failed restart',
-    [...failing.start, halted, failing.stopping, exited],
+    [...diskFault.start, nodeHalted, diskFault.stopping, nodeExited],
   ],
   [
     'while another node’s disk fails',
     'a failed restart',
-    [...fault(1, 'disk', ['n2'], ['n2']).start, ...restart, exited],
+    [...fault(1, 'disk', ['n2'], ['n2']).start, ...restartOps, nodeExited],
   ],
-  ['later', 'a crash', [...crash.all, exited]],
-  ['after it was ready', 'a crash', [...restart, { ...exited, value: { restarting: false } }]],
-  ['after it served', 'a crash', [...restart, served, exited]],
-  ['while another node restarts', 'a crash', [...restart, { ...exited, node: 'n2' }]],
-  ['while it may be cut off', 'a crash', [...fault(1, 'partition', []).start, ...restart, exited]],
-  ['while a peer is down', 'a crash', [...fault(1, 'crash', ['n2']).start, ...restart, exited]],
+  ['later', 'a crash', [...crashFault.all, nodeExited]],
+  ['after it was ready', 'a crash', [...restartOps, { ...nodeExited, value: { restarting: false } }]],
+  ['after it served', 'a crash', [...restartOps, successfulGet, nodeExited]],
+  ['while another node restarts', 'a crash', [...restartOps, { ...nodeExited, node: 'n2' }]],
+  ['while it may be cut off', 'a crash', [...fault(1, 'partition', []).start, ...restartOps, nodeExited]],
+  ['while a peer is down', 'a crash', [...fault(1, 'crash', ['n2']).start, ...restartOps, nodeExited]],
   [
     'after an action while it was down',
     'a crash',
-    [...crash.start, ...fault(1, 'do', ['n2']).all, crash.stopping, exited],
+    [...crashFault.start, ...fault(1, 'do', ['n2']).all, crashFault.stopping, nodeExited],
   ],
   [
     'because its port is taken',
     'unknown',
-    [...restart, { ...exited, error: 'bind: address already in use' }],
+    [...restartOps, { ...nodeExited, error: 'bind: address already in use' }],
   ],
-  ['on a failing disk', 'allowed', [...failing.start, ...restart, halted]],
-  ['on a flipped bit', 'allowed', [...fault(1, 'flip', ['n1'], ['n1']).all, ...restart, halted]],
+  ['on a failing disk', 'allowed', [...diskFault.start, ...restartOps, nodeHalted]],
+  ['on a flipped bit', 'allowed', [...fault(1, 'flip', ['n1'], ['n1']).all, ...restartOps, nodeHalted]],
 ])('a node that panics %s is classified as %s', (_name, expected, lines) => {
   const { verdict, anomalies } = check(lines);
   const kind = anomalies?.[0]?.kind.startsWith('crash: ') ? 'a crash' : 'a failed restart';
@@ -83,25 +83,25 @@ test.each<[string, string, readonly Line[]]>([
 
 test('an orderly exit during a partition is a failed restart only if it recurs after the heal', () => {
   const partition = fault(1, 'partition', []);
-  const gaveUp: Line = { ...exited, error: 'it exited with code 1: no', value: { restarting: true } };
+  const gaveUp: Line = { ...nodeExited, error: 'it exited with code 1: no', value: { restarting: true } };
   const again: Line = { process: 'runner', type: 'info', f: 'second-restart', node: 'n1' };
   const first = [
     ...partition.start,
-    ...restart,
+    ...restartOps,
     gaveUp,
-    crash.stopped,
+    crashFault.stopped,
     partition.stopping,
     partition.stopped,
   ];
-  expect(check([...first, again, served]).verdict).toBe('unknown');
+  expect(check([...first, again, successfulGet]).verdict).toBe('unknown');
   const result = check([...first, again, gaveUp]);
   expect(result.summary).toMatch(/^n1 could not restart on its own data at 10.0 s/);
   expect(explainFailedRestart([result])?.sentences[0]).toContain('started once more at 9.000 s');
-  expect(check([...restart, gaveUp, crash.stopped, again, gaveUp]).summary).not.toContain('more');
+  expect(check([...restartOps, gaveUp, crashFault.stopped, again, gaveUp]).summary).not.toContain('more');
 });
 
 test('a failed restart is summarized and explained with its cause', () => {
-  const result = check([...restart, exited]);
+  const result = check([...restartOps, nodeExited]);
   expect(result.summary).toBe(
     `n1 could not restart on its own data at 3.0 s: ${error}; see nodes/n1/node.log`,
   );
@@ -112,6 +112,6 @@ test('a failed restart is summarized and explained with its cause', () => {
 });
 
 test('the summary of a failed restart keeps multi-line output from an older history', () => {
-  const { summary } = check([{ ...exited, error: 'it exited with code 1; its last lines:\none\ntwo' }]);
+  const { summary } = check([{ ...nodeExited, error: 'it exited with code 1; its last lines:\none\ntwo' }]);
   expect(summary).toContain('its last lines: one | two;');
 });

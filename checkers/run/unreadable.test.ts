@@ -6,21 +6,21 @@ import { Unreadable } from './unreadable.ts';
 
 type Entry = Omit<Op, 'index' | 'time'>;
 
-const done = (request: object, result: object = {}): readonly Entry[] =>
+const completedOperation = (request: object, result: object = {}): readonly Entry[] =>
   [
     { process: 0, type: 'invoke', ...request },
     { process: 0, type: 'ok', node: 'n1', ...request, ...result },
   ] as Entry[];
-const failing = (request: object, error: string, result: object = {}): readonly Entry[] =>
-  [1, 2, 3].flatMap(() => done(request, { type: 'fail', error, ...result }));
+const repeatedFailures = (request: object, error: string, result: object = {}): readonly Entry[] =>
+  [1, 2, 3].flatMap(() => completedOperation(request, { type: 'fail', error, ...result }));
 const fault = (name: string, value: object, stop = 'ok'): readonly Entry[] => [
-  ...done({ process: 'nemesis-0', f: `${name}.start` }, { value }),
-  ...done({ process: 'nemesis-0', f: `${name}.stop` }, { type: stop }),
+  ...completedOperation({ process: 'nemesis-0', f: `${name}.start` }, { value }),
+  ...completedOperation({ process: 'nemesis-0', f: `${name}.stop` }, { type: stop }),
 ];
 
-const HEALED: Entry = { process: 'runner', type: 'info', f: 'final-reads' };
+const FINAL_READS_MARK: Entry = { process: 'runner', type: 'info', f: 'final-reads' };
 const finalWrite = (outcome: string): Entry => ({
-  ...HEALED,
+  ...FINAL_READS_MARK,
   f: 'final-write',
   node: 'n1',
   value: { outcome },
@@ -29,8 +29,8 @@ const [PUT, GET] = [
   { f: 'put', key: 'k1', value: 1 },
   { f: 'get', key: 'k1' },
 ];
-const OTHER = done({ f: 'get', key: 'k2' });
-const LOST = 'status 500: read chunk: 404';
+const READ_OF_OTHER_KEY = completedOperation({ f: 'get', key: 'k2' });
+const LOST_CHUNK_ERROR = 'status 500: read chunk: 404';
 
 function resultOf(...parts: readonly (Entry | readonly Entry[])[]) {
   const checker = new Unreadable();
@@ -39,7 +39,15 @@ function resultOf(...parts: readonly (Entry | readonly Entry[])[]) {
 }
 
 test('a key with an acknowledged write whose final read fails definitely is reported with that error', () => {
-  expect(resultOf(done(PUT), fault('power-loss', {}), HEALED, OTHER, failing(GET, LOST))).toMatchObject({
+  expect(
+    resultOf(
+      completedOperation(PUT),
+      fault('power-loss', {}),
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, LOST_CHUNK_ERROR),
+    ),
+  ).toMatchObject({
     verdict: 'invalid',
     summary: expect.stringMatching(
       /^unreadable data: k1 had acknowledged writes, .* op 14 got .*read chunk: 404/,
@@ -53,37 +61,112 @@ test.each([
   ['queue', { f: 'enqueue', key: 'k1', value: 1 }, { f: 'dequeue', key: 'k1' }],
   ['list', { f: 'txn', value: [['append', 'k1', 1]] }, { f: 'txn', value: [['r', 'k1', null]] }],
 ])('an unreadable %s is invalid if the final write succeeds', (_, write, read) => {
-  const history = [done(write), done(read), HEALED, failing(read, 'XX001: invalid page in block 3')];
+  const history = [
+    completedOperation(write),
+    completedOperation(read),
+    FINAL_READS_MARK,
+    repeatedFailures(read, 'XX001: invalid page in block 3'),
+  ];
   expect(resultOf(...history, finalWrite('ok')).verdict).toBe('invalid');
   expect(resultOf(...history, finalWrite('info')).verdict).toBe('valid');
 });
 
 test.each<[string, readonly (Entry | readonly Entry[])[]]>([
-  ['the read succeeds at last', [done(PUT), HEALED, OTHER, failing(GET, LOST), done(GET)]],
-  ['no write was acknowledged', [done(PUT, { type: 'info' }), HEALED, OTHER, failing(GET, LOST)]],
+  [
+    'the read succeeds at last',
+    [
+      completedOperation(PUT),
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, LOST_CHUNK_ERROR),
+      completedOperation(GET),
+    ],
+  ],
+  [
+    'no write was acknowledged',
+    [
+      completedOperation(PUT, { type: 'info' }),
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, LOST_CHUNK_ERROR),
+    ],
+  ],
   [
     'the key may be deleted',
-    [done({ ...GET, f: 'delete' }, { type: 'info' }), done(PUT), HEALED, OTHER, failing(GET, 'status 404')],
+    [
+      completedOperation({ ...GET, f: 'delete' }, { type: 'info' }),
+      completedOperation(PUT),
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, 'status 404'),
+    ],
   ],
-  ['no read ever succeeded', [done(PUT), HEALED, done(PUT), failing(GET, 'status 404')]],
-  ['only another node answers', [done(PUT), HEALED, OTHER, failing(GET, LOST, { node: 'n2' })]],
+  [
+    'no read ever succeeded',
+    [completedOperation(PUT), FINAL_READS_MARK, completedOperation(PUT), repeatedFailures(GET, 'status 404')],
+  ],
+  [
+    'only another node answers',
+    [
+      completedOperation(PUT),
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, LOST_CHUNK_ERROR, { node: 'n2' }),
+    ],
+  ],
   [
     'another node is silent',
-    [done(PUT), HEALED, OTHER, failing(GET, 'timeout', { node: 'n2' }), failing(GET, LOST)],
+    [
+      completedOperation(PUT),
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, 'timeout', { node: 'n2' }),
+      repeatedFailures(GET, LOST_CHUNK_ERROR),
+    ],
   ],
-  ['the error is temporary', [done(PUT), HEALED, OTHER, failing(GET, 'status 503')]],
+  [
+    'the error is temporary',
+    [completedOperation(PUT), FINAL_READS_MARK, READ_OF_OTHER_KEY, repeatedFailures(GET, 'status 503')],
+  ],
   [
     'a bit was flipped',
-    [done(PUT), fault('flip', { mayHalt: ['n1'] }), HEALED, OTHER, failing(GET, 'bad checksum')],
+    [
+      completedOperation(PUT),
+      fault('flip', { mayHalt: ['n1'] }),
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, 'bad checksum'),
+    ],
   ],
-  ['a node did not restart', [done(PUT), fault('crash', {}, 'info'), HEALED, OTHER, failing(GET, LOST)]],
+  [
+    'a node did not restart',
+    [
+      completedOperation(PUT),
+      fault('crash', {}, 'info'),
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, LOST_CHUNK_ERROR),
+    ],
+  ],
   [
     'a node has exited',
-    [done(PUT), { process: 'host', type: 'info', f: 'node.exited' }, HEALED, OTHER, failing(GET, LOST)],
+    [
+      completedOperation(PUT),
+      { process: 'host', type: 'info', f: 'node.exited' },
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, LOST_CHUNK_ERROR),
+    ],
   ],
   [
     'the run was interrupted',
-    [done(PUT), HEALED, OTHER, failing(GET, LOST), { ...HEALED, f: 'interrupted' }],
+    [
+      completedOperation(PUT),
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, LOST_CHUNK_ERROR),
+      { ...FINAL_READS_MARK, f: 'interrupted' },
+    ],
   ],
 ])('no key is reported as unreadable if %s', (_, history) => {
   expect(resultOf(...history).verdict).toBe('valid');
@@ -131,13 +214,20 @@ test.each([
 
 test.each([
   ['only the unreadable key', [], 'unknown'],
-  ['another key too', failing({ f: 'get', key: 'k3' }, 'timeout'), 'invalid'],
+  ['another key too', repeatedFailures({ f: 'get', key: 'k3' }, 'timeout'), 'invalid'],
 ])(
   'with failing final reads of %s, the recovery check reports a stall only if a key is not known to be unreadable',
   (_, more, verdict) => {
     const unreadable = new Unreadable();
     const recovery = new Recovery({ unreadable });
-    const entries = [done(PUT), HEALED, OTHER, failing(GET, LOST), more, { ...HEALED, f: 'stuck' }].flat();
+    const entries = [
+      completedOperation(PUT),
+      FINAL_READS_MARK,
+      READ_OF_OTHER_KEY,
+      repeatedFailures(GET, LOST_CHUNK_ERROR),
+      more,
+      { ...FINAL_READS_MARK, f: 'stuck' },
+    ].flat();
     for (const [index, entry] of entries.entries())
       for (const checker of [unreadable, recovery]) checker.push({ ...entry, index, time: index });
     expect(unreadable.finish().anomalies).toMatchObject([{ kind: 'unreadable data' }]);

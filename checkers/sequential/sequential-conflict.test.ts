@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { smallestConflict } from './sequential-conflict.ts';
 
-const numbers = Array.from({ length: 20 }, (_, n) => n);
+const operationNumbers = Array.from({ length: 20 }, (_, n) => n);
 /** The contradictory sets: a subset of the operations is contradictory if it contains any of them completely. */
 const conflicts = fc.array(fc.uniqueArray(fc.nat(19), { minLength: 1, maxLength: 5 }), {
   minLength: 1,
@@ -14,7 +14,7 @@ test('the reported set of conflicting operations is contradictory and minimal', 
     fc.property(conflicts, (sets) => {
       const contradict = (kept: ReadonlySet<number>): boolean =>
         sets.some((set) => set.every((one) => kept.has(one)));
-      const found = smallestConflict(numbers, contradict)!;
+      const found = smallestConflict(operationNumbers, contradict)!;
       expect(contradict(new Set(found))).toBe(true);
       for (const one of found) {
         expect(contradict(new Set(found.filter((other) => other !== one)))).toBe(false);
@@ -35,9 +35,9 @@ test('a small set of conflicting operations is found among many with few searche
 });
 
 test('the set of conflicting operations is empty if the fixed operations already contradict each other', () => {
-  expect(smallestConflict(numbers, () => true)).toEqual([]);
+  expect(smallestConflict(operationNumbers, () => true)).toEqual([]);
 });
 
 test('no conflicting operations are reported if a search is undecided', () => {
-  expect(smallestConflict(numbers, () => undefined)).toBeUndefined();
+  expect(smallestConflict(operationNumbers, () => undefined)).toBeUndefined();
 });

@@ -10,12 +10,12 @@ import { drawnCalls, simulate, formatHistory, type ApplyOperation } from '../tes
 import { hasOrder, inProcess, operationsOf, type StepFunction } from '../testing/some-order.ts';
 import { draws } from '../../testing/same-draws.ts';
 
-const STALE = `0 0 invoke write x 1
+const STALE_READ = `0 0 invoke write x 1
                1 0 ok     write x
                2 1 invoke read x
                3 1 ok     read x null`;
 
-const APPENDS = `0 0 invoke append x "a"
+const REORDERED_APPENDS = `0 0 invoke append x "a"
                  1 0 ok     append x
                  2 1 invoke append x "b"
                  3 1 ok     append x
@@ -32,7 +32,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
     'valid',
     /2 operations of 2 processes are sequentially consistent/,
   ],
-  ['valid: a stale read', STALE, 'valid', /2 operations/],
+  ['valid: a stale read', STALE_READ, 'valid', /2 operations/],
   [
     'invalid: a stale read of what the process itself wrote',
     `0 0 invoke write x 1
@@ -140,7 +140,7 @@ describe('sequential', () => {
   });
 
   test('the verdict is unknown if the search is too large', () => {
-    const { verdict, summary } = judge(new Sequential(kv(), { configurations: 0 }), ops(APPENDS));
+    const { verdict, summary } = judge(new Sequential(kv(), { configurations: 0 }), ops(REORDERED_APPENDS));
     expect({ verdict, summary }).toEqual({
       verdict: 'unknown',
       summary:
@@ -149,12 +149,12 @@ describe('sequential', () => {
   });
 
   test('the reported order places a stale read before the write that it missed', () => {
-    const { details } = judge(new Sequential(register()), ops(STALE));
+    const { details } = judge(new Sequential(register()), ops(STALE_READ));
     expect(details).toMatchObject({ by: 'search', order: [2, 0], operations: 2, keys: 1, processes: 2 });
   });
 
   test('appends are ordered by their results', () => {
-    const { verdict, details } = judge(new Sequential(kv()), ops(APPENDS));
+    const { verdict, details } = judge(new Sequential(kv()), ops(REORDERED_APPENDS));
     expect({ verdict, details }).toMatchObject({
       verdict: 'valid',
       details: { by: 'search', order: [2, 0, 4] },
@@ -164,7 +164,7 @@ describe('sequential', () => {
 
 type Registers = { readonly [key: string]: Json };
 
-const registers: ApplyOperation<Registers> = (state, f, value, key = '') => {
+const applyToRegisters: ApplyOperation<Registers> = (state, f, value, key = '') => {
   const there = state[key] ?? null;
   if (f === 'read') return [state, there];
   if (f === 'write') return [{ ...state, [key]: value! }, undefined];
@@ -174,12 +174,12 @@ const registers: ApplyOperation<Registers> = (state, f, value, key = '') => {
 
 /** A reference implementation of registers, independent of the models and their hints. */
 const step: StepFunction<Registers> = (state, { f, key, value }, output) => {
-  const [after, answer] = registers(state, f, value, key);
+  const [after, answer] = applyToRegisters(state, f, value, key);
   if (output === undefined || answer === undefined) return after;
   return answer === (f === 'cas' ? output.ok : output.value) ? after : ILLEGAL;
 };
 
-const drawn = drawnCalls(
+const randomCalls = drawnCalls(
   {
     read: fc.constant(undefined),
     write: fc.nat(2),
@@ -192,25 +192,25 @@ const drawn = drawnCalls(
 /** Generates register histories in which a read may return a random value instead of the stored one. */
 function histories(answers: fc.Arbitrary<Json | undefined>): fc.Arbitrary<Op[]> {
   return fc
-    .tuple(drawn, fc.array(answers, { minLength: 9, maxLength: 9 }))
+    .tuple(randomCalls, fc.array(answers, { minLength: 9, maxLength: 9 }))
     .map(([{ calls, schedule }, read]) => {
       let reads = 0;
       const apply: ApplyOperation<Registers> = (state, f, value, key) => {
-        const [after, answer] = registers(state, f, value, key);
+        const [after, answer] = applyToRegisters(state, f, value, key);
         return f === 'read' ? [after, read[reads++] ?? answer] : [after, answer];
       };
-      return simulate<Registers>({}, apply, calls, schedule).map(inWordsOfHistories);
+      return simulate<Registers>({}, apply, calls, schedule).map(withCasMismatchAsFailure);
     });
 }
 
 /** Records a cas that found another value as a failure with the error `mismatch`, as histories do. */
-function inWordsOfHistories(op: Op): Op {
+function withCasMismatchAsFailure(op: Op): Op {
   if (op.f !== 'cas' || op.type !== 'ok') return op;
   const { value, ...rest } = op;
   return value === true ? rest : { ...rest, type: 'fail', error: 'mismatch' };
 }
 
-const program = fc.record({
+const processProgram = fc.record({
   calls: fc.array(
     fc.record({
       f: fc.constantFrom('read', 'read', 'write', 'write', 'cas'),
@@ -225,7 +225,7 @@ const program = fc.record({
 });
 
 /** Histories in which each process performs all its operations before the next process starts. */
-const oneAfterTheOther = fc.array(program, { minLength: 2, maxLength: 3 }).map((programs): Op[] =>
+const serialHistories = fc.array(processProgram, { minLength: 2, maxLength: 3 }).map((programs): Op[] =>
   programs
     .flatMap(({ calls, lastIsKnown }, process) =>
       calls.flatMap(({ f, key, value, next, matched }, at): Omit<Op, 'index' | 'time'>[] => {
@@ -271,7 +271,7 @@ describe('properties of sequential', () => {
   test('the verdict is invalid exactly when brute force finds no valid order, ignoring real time', () => {
     const count = new Map<string, number>();
     fc.assert(
-      fc.property(oneAfterTheOther, (history) => agrees(history, count)),
+      fc.property(serialHistories, (history) => agrees(history, count)),
       // About one history in 180 is found invalid by the search, so this many runs always give more than five.
       { numRuns: draws(5000, 166) },
     );
@@ -281,7 +281,7 @@ describe('properties of sequential', () => {
 
   test('the order reported for a valid history is legal', () => {
     fc.assert(
-      fc.property(oneAfterTheOther, (history) => {
+      fc.property(serialHistories, (history) => {
         const { verdict, details } = judge(new Sequential(register()), history);
         const { order } = (details ?? { order: null }) as SequentialDetails;
         fc.pre(verdict === 'valid' && order !== null);
@@ -303,7 +303,7 @@ describe('properties of sequential', () => {
 
   test('the results reported for an invalid history contradict each other and are minimal', () => {
     fc.assert(
-      fc.property(oneAfterTheOther, (history) => {
+      fc.property(serialHistories, (history) => {
         const { verdict, details } = judge(new Sequential(register()), history);
         fc.pre(verdict === 'invalid');
         const { conflict, by } = details as SequentialDetails;

@@ -9,7 +9,7 @@ import type { ChangeEvent } from './items.ts';
 import type { Delivery } from './stream.ts';
 import { Watch } from './watch.ts';
 
-function judged(ops: readonly Op[], delivery?: Delivery): string {
+function verdictOf(ops: readonly Op[], delivery?: Delivery): string {
   const checker = new Watch({ delivery });
   for (const op of ops) checker.push(op);
   const { verdict, summary } = checker.finish();
@@ -19,7 +19,7 @@ function judged(ops: readonly Op[], delivery?: Delivery): string {
 const event = (position: number, key: string, value: string | null): Json => ({ position, key, value });
 const [A, B] = [event(2, 'x', 'a'), event(5, 'y', 'b')];
 const poll = (...items: Json[]): string => `1 poll @s; 1 ok ${JSON.stringify(items)}`;
-const START = '0 put @x "a"; 0 ok 2; 0 put @y "b"; 0 ok 5; 1 open @s {"from":1}; 1 ok';
+const SETUP_OPS = '0 put @x "a"; 0 ok 2; 0 put @y "b"; 0 ok 5; 1 open @s {"from":1}; 1 ok';
 const BATCH = '0 batch [["x","c"],["y","d"]]; 0 ok 6';
 
 test.each([
@@ -73,35 +73,35 @@ test.each([
   ['0 put @x "c"; 0 ok 4', 'position went back: op 6 got position 4, although op 2 had already got 5'],
   ['0 put @x "c"; 2 put @x "d"; 0 ok 7; 2 ok 7', 'position reused'],
 ])('after two puts, a watch stream with the polls %s gets the result: %s', (rest, expected) => {
-  expect(judged(historyOf(`${START}; ${rest}`.split('; '))).slice(0, expected.length)).toBe(expected);
+  expect(verdictOf(historyOf(`${SETUP_OPS}; ${rest}`.split('; '))).slice(0, expected.length)).toBe(expected);
 });
 
 test('the watch summary counts the missing events that polls of unknown outcome may have received', () => {
   const checker = new Watch();
-  for (const op of historyOf(`${START}; 2 poll @s; 2 info; ${poll(B)}`.split('; '))) checker.push(op);
+  for (const op of historyOf(`${SETUP_OPS}; 2 poll @s; 2 info; ${poll(B)}`.split('; '))) checker.push(op);
   expect(checker.finish().summary).toMatch(/in order and with 1 gap after a poll of unknown outcome$/);
 });
 
 const OVERWRITE = '0 put @x "c"; 0 ok 6';
-const C = event(6, 'x', 'c');
+const OVERWRITE_EVENT = event(6, 'x', 'c');
 
 test.each<[Delivery, string, string]>([
   ['at-least-once', `${poll(A, B)}; ${poll(A, [B, B])}`, 'valid'],
   ['at-least-once', poll(B, A), 'missed event'],
   ['at-least-once', poll(A, B, event(2, 'x', 'z')), 'conflicting event'],
-  ['latest', `${OVERWRITE}; ${poll(B, C)}`, 'valid'],
-  ['latest', `${OVERWRITE}; ${poll(A, C)}`, 'missed event'],
+  ['latest', `${OVERWRITE}; ${poll(B, OVERWRITE_EVENT)}`, 'valid'],
+  ['latest', `${OVERWRITE}; ${poll(A, OVERWRITE_EVENT)}`, 'missed event'],
   ['latest', `${OVERWRITE}; ${poll(A, B, { progress: 6 })}`, 'progress past a gap'],
-  ['latest', `${OVERWRITE}; ${poll(B, C, A)}`, 'event out of order'],
+  ['latest', `${OVERWRITE}; ${poll(B, OVERWRITE_EVENT, A)}`, 'event out of order'],
   ['latest', `2 delete @x; 2 info; ${poll(B)}`, 'valid'],
   ['latest', `2 delete @x; 2 fail; ${poll(B)}`, 'missed event'],
-  ['latest', `${BATCH}; 0 put @y "e"; 0 ok 7; ${poll(C, event(7, 'y', 'e'))}`, 'valid'],
-  ['latest', `${BATCH}; 0 put @x "e"; 0 ok 7; ${poll(C, event(7, 'x', 'e'))}`, 'partial batch'],
+  ['latest', `${BATCH}; 0 put @y "e"; 0 ok 7; ${poll(OVERWRITE_EVENT, event(7, 'y', 'e'))}`, 'valid'],
+  ['latest', `${BATCH}; 0 put @x "e"; 0 ok 7; ${poll(OVERWRITE_EVENT, event(7, 'x', 'e'))}`, 'partial batch'],
 ])(
   'with the delivery guarantee %s, a watch stream with the polls %s gets the result: %s',
   (delivery, rest, expected) => {
-    const history = historyOf(`${START}; ${rest}`.split('; '));
-    expect(judged(history, delivery).slice(0, expected.length)).toBe(expected);
+    const history = historyOf(`${SETUP_OPS}; ${rest}`.split('; '));
+    expect(verdictOf(history, delivery).slice(0, expected.length)).toBe(expected);
   },
 );
 
@@ -117,30 +117,30 @@ test.each([
       f: 'pause.start',
       time: 0,
     }));
-    const ops: readonly Omit<Op, 'index'>[] = historyOf(`${START}; ${poll(A, B)}`.split('; '));
-    expect(judged(ops.toSpliced(at, 0, ...fault).map((op, index) => ({ ...op, index, time: index })))).toBe(
-      verdict,
-    );
+    const ops: readonly Omit<Op, 'index'>[] = historyOf(`${SETUP_OPS}; ${poll(A, B)}`.split('; '));
+    expect(
+      verdictOf(ops.toSpliced(at, 0, ...fault).map((op, index) => ({ ...op, index, time: index }))),
+    ).toBe(verdict);
   },
 );
 
 test('events that a progress notice overtook count as out of order only if they arrive in the wrong order', () => {
   const summaryOf = (...items: Json[]): string =>
-    judged(historyOf(`${START}; ${poll(...items)}`.split('; ')));
+    verdictOf(historyOf(`${SETUP_OPS}; ${poll(...items)}`.split('; ')));
   expect(summaryOf({ progress: 5 }, A, B)).toMatch(/^progress past a gap: .* at position 2 \(op 0\)$/);
   expect(summaryOf({ progress: 5 }, B, A)).toMatch(/\(also event out of order\)$/);
 });
 
 test('the watch summary names each additional kind of anomaly once', () => {
-  const history = `${START}; ${poll(B, A, A, { ended: true, oldest: 9 })}`;
-  expect(judged(historyOf(history.split('; ')))).toMatch(
+  const history = `${SETUP_OPS}; ${poll(B, A, A, { ended: true, oldest: 9 })}`;
+  expect(verdictOf(historyOf(history.split('; ')))).toMatch(
     /^missed event: .*, and 3 more \(also event out of order, wrong end of stream\)$/,
   );
 });
 
 test('a watch event that conflicts with another is not also reported as a partial batch', () => {
-  const history = `${START}; ${poll(event(2, 'y', 'b'))}`;
-  expect(judged(historyOf(history.split('; ')))).toMatch(/^conflicting event: .* has x="a"$/);
+  const history = `${SETUP_OPS}; ${poll(event(2, 'y', 'b'))}`;
+  expect(verdictOf(historyOf(history.split('; ')))).toMatch(/^conflicting event: .* has x="a"$/);
 });
 
 /** Runs the workload against a store whose operations overlap, fail and time out. `damage` changes what polls return. */
@@ -207,7 +207,7 @@ test.for<[string, (batches: Json[]) => Json[], RegExp]>([
       // In a few runs, compaction ends the streams before they deliver enough for the damage to show.
       if (polls < 3) continue;
       checked++;
-      expect(judged(ops), `seed ${seed}`).toMatch(expected);
+      expect(verdictOf(ops), `seed ${seed}`).toMatch(expected);
     }
     expect(checked).toBeGreaterThan(0.8 * draws(300));
   },
@@ -224,7 +224,7 @@ test('with openAhead, streams start after the newest change, and a correct store
       );
     }
     expect(opens.length).toBeGreaterThan(8);
-    expect(judged(ops)).toBe('valid');
+    expect(verdictOf(ops)).toBe('valid');
   }
 });
 

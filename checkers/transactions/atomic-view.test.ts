@@ -58,12 +58,16 @@ function canFollow(write: Write, before: readonly Transaction[], steps: Transact
   });
 }
 
-function holds(write: Write, left: readonly Transaction[], before: readonly Transaction[] = []): boolean {
+function hasValidOrder(
+  write: Write,
+  left: readonly Transaction[],
+  before: readonly Transaction[] = [],
+): boolean {
   return (
     left.length === 0 ||
     left.some(
       (steps, at) =>
-        canFollow(write, before, steps) && holds(write, left.toSpliced(at, 1), [...before, steps]),
+        canFollow(write, before, steps) && hasValidOrder(write, left.toSpliced(at, 1), [...before, steps]),
     )
   );
 }
@@ -87,7 +91,7 @@ test.for<Write>(['append', 'w'])(
     for (let seed = 1; seed <= draws(5000, 166); seed++) {
       const transactions = randomHistory(seed, write);
       const { verdict, summary } = check(transactions);
-      const expected = holds(write, transactions) ? 'valid' : 'invalid';
+      const expected = hasValidOrder(write, transactions) ? 'valid' : 'invalid';
       expect(verdict, `${summary}\n${JSON.stringify(transactions)}`).toBe(expected);
       summaries.push(summary);
     }

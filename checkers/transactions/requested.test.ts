@@ -9,7 +9,7 @@ import { Transactions, type TransactionsDetails } from './transactions.ts';
 type Steps = readonly (readonly [string, Json, Json])[];
 
 /** Builds a history in which all transactions overlap and commit. */
-function concurrent(...transactions: readonly Steps[]): readonly Op[] {
+function concurrentHistory(...transactions: readonly Steps[]): readonly Op[] {
   const asked = (steps: Steps): Json =>
     steps.map(([f, key, value]) => [f, key, f === 'r' || f === 'select' ? null : value]);
   return [
@@ -40,8 +40,10 @@ test.each([
       ['r', 'x', seen],
       ['r', 'y', missed],
     ];
-    expect(check(concurrent(writer, reads.toReversed()), 'monotonic-atomic-view').verdict).toBe('valid');
-    const { summary, proofs } = check(concurrent(writer, reads), 'monotonic-atomic-view');
+    expect(check(concurrentHistory(writer, reads.toReversed()), 'monotonic-atomic-view').verdict).toBe(
+      'valid',
+    );
+    const { summary, proofs } = check(concurrentHistory(writer, reads), 'monotonic-atomic-view');
     expect(summary).toMatch(/^not monotonic-atomic-view: non-monotonic view; read-committed holds/);
     expect(proofs[0]).toMatchObject({ level: 'monotonic-atomic-view', adya: 'OTV' });
   },
@@ -56,8 +58,8 @@ test('two reads that imply opposite orders of register writes violate monotonic 
     ['r', 'x', x],
     ['r', 'y', y],
   ];
-  expect(check(concurrent(...writers, view(1, 2)), 'monotonic-atomic-view').verdict).toBe('valid');
-  expect(check(concurrent(...writers, view(1, 2), view(2, 1)), 'monotonic-atomic-view').verdict).toBe(
+  expect(check(concurrentHistory(...writers, view(1, 2)), 'monotonic-atomic-view').verdict).toBe('valid');
+  expect(check(concurrentHistory(...writers, view(1, 2), view(2, 1)), 'monotonic-atomic-view').verdict).toBe(
     'invalid',
   );
 });
@@ -73,7 +75,7 @@ test('monotonic atomic view is stronger than read committed and weaker than read
   expect(seen).toContain('valid valid invalid');
 });
 
-const ITEM_SKEW = concurrent(
+const ITEM_SKEW = concurrentHistory(
   [
     ['r', 'x', []],
     ['append', 'y', 1],
@@ -83,7 +85,7 @@ const ITEM_SKEW = concurrent(
     ['append', 'x', 1],
   ],
 );
-const PHANTOM_SKEW = concurrent(
+const PHANTOM_SKEW = concurrentHistory(
   [
     ['select', 'g', []],
     ['insert', 'g', 1],
@@ -108,7 +110,7 @@ test('repeatable read forbids write skew on items, and allows it on predicates',
 
 test('a range select conflicts only with inserts inside its range', () => {
   const skew = (high: number) =>
-    concurrent(
+    concurrentHistory(
       [
         ['select', ['g', 1, high], []],
         ['insert', 'g', 1],
@@ -157,7 +159,7 @@ test.each<[Steps, string]>([
   ],
 ])('an anomaly in the selects %j gets an explanation', (steps, sentence) => {
   const { verdict, proofs } = check(
-    concurrent(
+    concurrentHistory(
       [
         ['insert', 'g', 1],
         ['insert', 'g', 2],
@@ -171,14 +173,14 @@ test.each<[Steps, string]>([
 });
 
 test('a history whose predicates cannot be checked is rejected', () => {
-  const twice = concurrent([['insert', 'g', 1]], [['insert', 'g', 1]]);
+  const twice = concurrentHistory([['insert', 'g', 1]], [['insert', 'g', 1]]);
   expect(check(twice, 'serializable')).toMatchObject({
     verdict: 'unknown',
     summary: expect.stringContaining('only once'),
   });
   expect(
     check(
-      concurrent([
+      concurrentHistory([
         ['insert', 'g', 1],
         ['append', 'x', 1],
       ]),
@@ -199,7 +201,7 @@ test('every kind of anomaly is shown and counted, although the first already vio
     ],
     [['r', key, [1, 2]]],
   ];
-  const ops = concurrent(
+  const ops = concurrentHistory(
     [['append', 'a', 1]],
     [
       ['r', 'a', []],

@@ -40,7 +40,7 @@ function history(...lines: readonly string[]): readonly Op[] {
   return ops;
 }
 
-function judged(ops: readonly Op[], level?: Level) {
+function checkHistory(ops: readonly Op[], level?: Level) {
   const checker = new Transactions(level);
   for (const op of ops) checker.push(op);
   const result = checker.finish();
@@ -104,7 +104,7 @@ describe('anomalies and the levels that still hold', () => {
   test.each(cases)(
     'the check reports the anomaly and the levels that still hold: $what',
     ({ ops, holds, name }) => {
-      const { details, verdict, summary } = judged(ops);
+      const { details, verdict, summary } = checkHistory(ops);
       expect([...details!.holds].sort(), summary).toEqual([...holds].sort());
       expect(details!.broken[0]?.name).toBe(name);
       expect(verdict).toBe(name === undefined ? 'valid' : 'invalid');
@@ -113,7 +113,7 @@ describe('anomalies and the levels that still hold', () => {
 });
 
 test('the text of a proof refers to the transactions that it lists', () => {
-  const { details } = judged(history('+0 r x, a y 1', '+1 r y, a x 1'));
+  const { details } = checkHistory(history('+0 r x, a y 1', '+1 r y, a x 1'));
   const [{ sentences, transactions }] = details!.broken as [TransactionsDetails['broken'][number]];
   expect(sentences).toEqual([
     'T1 read x without 1, which T2 appended, so T1 came before T2.',
@@ -131,7 +131,7 @@ test.each([
   ['r x, r x 1', 'non-repeatable read', 'T1 read x twice, and 1 appeared between the two reads.'],
   ['r x, a x 2, r x 1 2', 'non-repeatable read', 'T1 read x twice, and 1 appeared between the two reads.'],
 ])('a transaction whose reads contradict its own steps is an anomaly: %s', (steps, title, sentence) => {
-  const { summary, details } = judged(history('+0 a x 1', `+2 ${steps}`, '-2 ok'));
+  const { summary, details } = checkHistory(history('+0 a x 1', `+2 ${steps}`, '-2 ok'));
   expect(details!.broken[0]).toMatchObject({ name: 'internal', title });
   expect(details!.broken[0]!.sentences[0]).toBe(sentence);
   expect(summary).toContain(`: ${title};`);
@@ -139,7 +139,7 @@ test.each([
 
 test('the summary names the first proof, and further kinds of anomaly follow it', () => {
   const ops = history('+0 r z, a z 1', '+1 r z, a z 2', '+2 a x 1, a y 1', '+3 r x 1, r y');
-  const { summary, details } = judged(ops, 'snapshot-isolation');
+  const { summary, details } = checkHistory(ops, 'snapshot-isolation');
   expect(summary).toMatch(/^not snapshot-isolation: fractured read;/);
   expect(details!.broken.map(({ name }) => name)).toEqual(['fractured read']);
   expect(details!.others).toMatchObject([{ name: 'lost update', adya: 'P4' }]);
@@ -147,7 +147,7 @@ test('the summary names the first proof, and further kinds of anomaly follow it'
 
 test('an append that was rolled back is reported as lost, with both reads', () => {
   const lines = ['+0 a x 1', '+0 a x 2', '+0 r x 1 2', '+0 a x 3', '+0 r x 1 3'];
-  const [proof] = judged(history(...lines.flatMap((line) => [line, '-0 ok']))).details!.broken;
+  const [proof] = checkHistory(history(...lines.flatMap((line) => [line, '-0 ok']))).details!.broken;
   expect(proof).toMatchObject({ name: 'incompatible order', title: 'lost append' });
   expect(proof!.sentences[0]).toBe('1 acknowledged append to x is lost: 2.');
   expect(proof!.transactions.map(({ steps }) => steps)).toEqual([
@@ -158,16 +158,16 @@ test('an append that was rolled back is reported as lost, with both reads', () =
 });
 
 test('the transaction count includes only committed transactions', () => {
-  const { summary, details } = judged(history('+0 a x 1', '-0 fail', '+0 a x 2', '-0 info', '+1 r x'));
+  const { summary, details } = checkHistory(history('+0 a x 1', '-0 fail', '+0 a x 2', '-0 info', '+1 r x'));
   expect(summary).toBe(
     '1 transaction on 1 key is strict-serializable; 2 more failed or have an unknown outcome',
   );
   expect(details).toMatchObject({ transactions: 3, committed: 1 });
-  expect(judged(history('+0 a x 1', '-0 fail')).verdict).toBe('unknown');
+  expect(checkHistory(history('+0 a x 1', '-0 fail')).verdict).toBe('unknown');
 });
 
 test('a duplicate element is reported with its reader and its writer', () => {
-  const [{ sentences, transactions }] = judged(
+  const [{ sentences, transactions }] = checkHistory(
     history('+0 a x 1', '-0 ok', '+1 a x 2', '-1 ok', '+2 r x 1 2 1'),
   ).details!.broken as [TransactionsDetails['broken'][number]];
   expect(sentences).toEqual(['T1 read 1 from x twice, and T2 appended it once.']);
@@ -178,7 +178,7 @@ test('a cycle is explained in as few steps as its keys and sessions allow', () =
   const between = Array.from({ length: 20 }, (_, at) => `+${at + 2} a x ${at + 2}`);
   const all = Array.from({ length: 22 }, (_, at) => at + 1).join(' ');
   const ops = history('+1 a x 1, a y 1', ...between, '+30 a x 22, r y', `+31 r x ${all}`);
-  const [{ name, sentences }] = judged(ops).details!.broken as [TransactionsDetails['broken'][number]];
+  const [{ name, sentences }] = checkHistory(ops).details!.broken as [TransactionsDetails['broken'][number]];
   expect(name).toBe('read skew');
   expect(sentences).toEqual([
     "T3 read x with T1's 1 before T2's 22, so T1 appended to x before T2.",
@@ -186,7 +186,7 @@ test('a cycle is explained in as few steps as its keys and sessions allow', () =
     'No order of these transactions satisfies all of these constraints.',
   ]);
   const session = Array.from({ length: 20 }, (_, at) => [`+1 a z${at} 1`, '-1 ok']).flat();
-  const stale = judged(history('+1 a x 1', '-1 ok', ...session, '+1 r x')).details!.broken[0]!;
+  const stale = checkHistory(history('+1 a x 1', '-1 ok', ...session, '+1 r x')).details!.broken[0]!;
   expect(stale.transactions).toHaveLength(2);
 });
 
@@ -197,13 +197,13 @@ test('list elements in transactions are compared by content', () => {
     { index: 2, time: 2, process: 1, type: 'invoke', f: 'txn', value: [['r', 'x', null]] },
     { index: 3, time: 3, process: 1, type: 'ok', f: 'txn', value: [['r', 'x', [{ b: 2, a: 1 }]]] },
   ];
-  expect(judged(ops)).toMatchObject({ verdict: 'valid' });
+  expect(checkHistory(ops)).toMatchObject({ verdict: 'valid' });
 });
 
 test('a history that satisfies the requested level is valid, although stronger levels fail', () => {
   const skew = history('+0 r x, a y 1', '+1 r y, a x 1');
-  expect(judged(skew, 'snapshot-isolation').verdict).toBe('valid');
-  expect(judged(skew, 'serializable').verdict).toBe('invalid');
+  expect(checkHistory(skew, 'snapshot-isolation').verdict).toBe('valid');
+  expect(checkHistory(skew, 'serializable').verdict).toBe('invalid');
 });
 
 test.each([
@@ -214,7 +214,7 @@ test.each([
     /expected steps r with append \(lists\) or w \(registers\), but found inc/,
   ],
 ])('the verdict is unknown for a history that cannot be checked: %s', (_, ops, summary) => {
-  expect(judged(ops)).toMatchObject({
+  expect(checkHistory(ops)).toMatchObject({
     verdict: 'unknown',
     summary: expect.stringMatching(summary) as string,
   });
@@ -226,14 +226,14 @@ test('each isolation level implies the weaker ones', () => {
 });
 
 /** The number of small random histories, enough for each level to be both satisfied and violated. */
-const HISTORIES = draws(15_000, 500);
+const HISTORY_COUNT = draws(15_000, 500);
 
 test(
   'the levels of random list histories equal those found by trying every order of transactions',
   { tags: ['drawn'] },
   () => {
     const seen = new Map<string, number>();
-    for (let seed = 1; seed <= HISTORIES; seed++) {
+    for (let seed = 1; seed <= HISTORY_COUNT; seed++) {
       const ops = randomTransactions(seed);
       const found = compareWithBruteForce(ops, 'lists');
       expect(differenceIn(ops, found), `seed ${seed}`).toBeUndefined();

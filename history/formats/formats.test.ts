@@ -31,12 +31,12 @@ async function read(
   return { format, ops };
 }
 
-const brief = ({ process, type, f, key, value, error }: Op): string =>
+const formatOp = ({ process, type, f, key, value, error }: Op): string =>
   [process, type, f, key ?? '-', JSON.stringify(value) ?? '-', ...(error === undefined ? [] : [error])].join(
     ' ',
   );
 
-const EDN = `; a register
+const EDN_SAMPLE = `; a register
 [{:process 0, :type :invoke, :f :write, :value 3 :time 10 :index 0}
  #_{:process 9}
  #jepsen.history.Op{:process :nemesis :type :info :f :start-partition :value [:isolated {"n1" #{"n2"}}] :time 12 :index 1}
@@ -44,7 +44,7 @@ const EDN = `; a register
  {:process 1 :type :invoke :f :read :value nil :time 16 :index 5}
  {:process 1 :type :info :f :read :value nil :error [:timeout "x"] :time 17 :index 6}]
 `;
-const LOG = [
+const JEPSEN_LOG_SAMPLE = [
   'INFO  jepsen.core - Run starts',
   'INFO  jepsen.util - 2\t:invoke\t:write\t3',
   '2023-01-10 12:00:01,123{GMT}\tINFO\t[jepsen worker 3] jepsen.util: 3\t:invoke\t:cas\t[3 4]',
@@ -55,12 +55,12 @@ const LOG = [
   'INFO [2015-01-01] jepsen.util - 4\t:fail\t:read\tnil\t:timed-out',
   '',
 ].join('\n');
-const PORCUPINE = `{:process 4, :type :invoke, :f :append, :key "0", :value "x 4 0 y"}
+const PORCUPINE_SAMPLE = `{:process 4, :type :invoke, :f :append, :key "0", :value "x 4 0 y"}
 {:process 2, :type :invoke, :f :get, :key "0", :value nil}
 {:process 4, :type :ok, :f :append, :key "0", :value "x 4 0 y"}
 {:process 2, :type :ok, :f :get, :key "0", :value ""}
 `;
-const JSONL = `{"index":0,"time":1,"process":0,"type":"invoke","f":"put","key":"x","value":"1"}
+const JSONL_SAMPLE = `{"index":0,"time":1,"process":0,"type":"invoke","f":"put","key":"x","value":"1"}
 {"index":1,"time":2,"process":0,"type":"fail","f":"put","key":"x","error":"no leader"}
 `;
 
@@ -68,7 +68,7 @@ describe('each format is detected', () => {
   const table: readonly [string, string, FormatName, readonly string[]][] = [
     [
       'EDN',
-      EDN,
+      EDN_SAMPLE,
       'edn',
       [
         '0 invoke write - 3',
@@ -80,7 +80,7 @@ describe('each format is detected', () => {
     ],
     [
       'a Jepsen log',
-      LOG,
+      JEPSEN_LOG_SAMPLE,
       'jepsen-log',
       [
         '2 invoke write - 3',
@@ -94,23 +94,23 @@ describe('each format is detected', () => {
     ],
     [
       "Porcupine's text",
-      PORCUPINE,
+      PORCUPINE_SAMPLE,
       'porcupine-kv',
       ['4 invoke append 0 "x 4 0 y"', '2 invoke get 0 -', '4 ok append 0 "x 4 0 y"', '2 ok get 0 ""'],
     ],
-    ['our own', JSONL, 'jsonl', ['0 invoke put x "1"', '0 fail put x - no leader']],
+    ['our own', JSONL_SAMPLE, 'jsonl', ['0 invoke put x "1"', '0 fail put x - no leader']],
     ['nothing at all', '', 'jsonl', []],
   ];
   test.each(table)('the format is detected from the content: %s', async (_, text, format, ops) => {
     for (const bytes of [Buffer.from(text), gzipSync(text)]) {
       const found = await read(bytes);
       expect(found.format).toBe(format);
-      expect(found.ops.map(brief)).toEqual(ops);
+      expect(found.ops.map(formatOp)).toEqual(ops);
     }
   });
 
   test('indices and times are taken from the history if it has them', async () => {
-    const { ops } = await read(EDN);
+    const { ops } = await read(EDN_SAMPLE);
     expect(ops.map(({ index, time }) => [index, time])).toEqual([
       [0, 10],
       [1, 12],
@@ -118,7 +118,7 @@ describe('each format is detected', () => {
       [5, 16],
       [6, 17],
     ]);
-    expect((await read(PORCUPINE)).ops.map(({ index, time }) => [index, time])).toEqual([
+    expect((await read(PORCUPINE_SAMPLE)).ops.map(({ index, time }) => [index, time])).toEqual([
       [0, 0],
       [1, 0],
       [2, 0],
@@ -141,18 +141,18 @@ describe('each format is detected', () => {
       'clients were numbered: reader is process 2',
       'a client that continued after an unknown outcome got a new number',
     ]);
-    await read(EDN, { onChange: (change) => changes.push(change) });
+    await read(EDN_SAMPLE, { onChange: (change) => changes.push(change) });
     expect(changes).toHaveLength(3);
   });
 
   test('ops whose times are slightly out of order keep the order of the file', async () => {
-    const { ops } = await read(EDN.replace(':time 15', ':time 11'));
+    const { ops } = await read(EDN_SAMPLE.replace(':time 15', ':time 11'));
     expect(ops.map(({ time }) => time)).toEqual([10, 12, 12, 16, 17]);
   });
 
   test('a truncated last line of a native history is reported, also in gzip', async () => {
     const torn: TornLine[] = [];
-    const { ops } = await read(gzipSync(JSONL.slice(0, -20)), { onTorn: (line) => torn.push(line) });
+    const { ops } = await read(gzipSync(JSONL_SAMPLE.slice(0, -20)), { onTorn: (line) => torn.push(line) });
     expect(ops).toHaveLength(1);
     expect(torn.map(({ line }) => line)).toEqual([2]);
   });
@@ -183,7 +183,7 @@ describe('each format is detected', () => {
 test('a CSV table is read despite leading comments, mixed line endings and spreadsheet number formats', async () => {
   const text =
     '# run 7\n\nprocess,type,f,value\r\n0E+00,invoke,write,1.5E+01\n0,ok,write,\r\n1,invoke,write,"[1,2]"\n';
-  expect((await read(text)).ops.map(brief)).toEqual([
+  expect((await read(text)).ops.map(formatOp)).toEqual([
     '0 invoke write - 15',
     '0 ok write - -',
     '1 invoke write - [1,2]',
@@ -197,7 +197,7 @@ describe('keys', () => {
   const tuples = `[{:process 0 :type :invoke :f :write :value #jepsen.independent.Tuple{:key 1, :value 5}}
     {:process 1 :type :invoke :f :write :value #clojure.lang.MapEntry ["1" 6]}]`;
   test('tagged tuples are read as keys, and a number differs from its string', async () => {
-    expect((await read(tuples)).ops.map(brief)).toEqual(['0 invoke write 1 5', '1 invoke write "1" 6']);
+    expect((await read(tuples)).ops.map(formatOp)).toEqual(['0 invoke write 1 5', '1 invoke write "1" 6']);
   });
 
   const pairs = `{:process 0 :type :invoke :f :read :value [a nil]}\n{:process 0 :type :ok :f :read :value [a [1 2]]}`;
@@ -278,15 +278,23 @@ describe('a malformed history is rejected with its location', () => {
       Buffer.from('[{:process 1 :type :invoke :f :read :value "\xff"}]', 'latin1'),
       /expected UTF-8/,
     ],
-    ['gzip that is cut off', gzipSync(EDN).subarray(0, 40), /the compressed file is truncated/],
+    ['gzip that is cut off', gzipSync(EDN_SAMPLE).subarray(0, 40), /the compressed file is truncated/],
     [
       'a number that JSON would change',
-      JSONL.replace('"1"', '0.12345678901234567891'),
+      JSONL_SAMPLE.replace('"1"', '0.12345678901234567891'),
       /:1:77: expected a number that a double holds exactly/,
     ],
-    ['a negative zero', JSONL.replace('"1"', '-0'), /:1:77: expected a number/],
-    ['a name twice', JSONL.replace('"1"', '{"a":1,"a":2}'), /:1:84: expected each name of an object once/],
-    ['JSON that is no text', Buffer.from(JSONL.replace('"1"', '"\xff"'), 'latin1'), /:1:78: expected UTF-8/],
+    ['a negative zero', JSONL_SAMPLE.replace('"1"', '-0'), /:1:77: expected a number/],
+    [
+      'a name twice',
+      JSONL_SAMPLE.replace('"1"', '{"a":1,"a":2}'),
+      /:1:84: expected each name of an object once/,
+    ],
+    [
+      'JSON that is no text',
+      Buffer.from(JSONL_SAMPLE.replace('"1"', '"\xff"'), 'latin1'),
+      /:1:78: expected UTF-8/,
+    ],
   ];
   test.each(table)('the error for a malformed history gives the location: %s', async (_, text, message) => {
     await expect(read(text)).rejects.toThrow(HistoryFormatError);
@@ -295,7 +303,7 @@ describe('a malformed history is rejected with its location', () => {
 });
 
 /** Generates values for a history whose operations never overlap, so that every generated history is well formed. */
-const value: fc.Arbitrary<Json> = fc.oneof(
+const anyValue: fc.Arbitrary<Json> = fc.oneof(
   fc.constantFrom<Json[]>(null, true, false),
   fc.maxSafeInteger(),
   fc.string({ unit: 'binary' }),
@@ -306,7 +314,7 @@ const history: fc.Arbitrary<readonly Op[]> = fc
     fc.record({
       f: fc.constantFrom('write', 'cas', 'put'),
       key: fc.option(fc.string(), { nil: undefined }),
-      value,
+      value: anyValue,
     }),
     {
       maxLength: 20,
@@ -324,13 +332,13 @@ const history: fc.Arbitrary<readonly Op[]> = fc
     })),
   );
 
-const inEdn = (value: Json): string =>
+const toEdn = (value: Json): string =>
   value === null
     ? 'nil'
     : typeof value === 'string'
       ? `"${value.replace(/["\\]/g, '\\$&')}"`
       : Array.isArray(value)
-        ? `[${value.map(inEdn).join(' ')}]`
+        ? `[${value.map(toEdn).join(' ')}]`
         : String(value);
 
 describe('printed histories round-trip', () => {
@@ -340,7 +348,7 @@ describe('printed histories round-trip', () => {
         const maps = ops.map(
           ({ index, time, process, type, f, key, value }) =>
             `{:index ${index} :time ${time} :process ${process} :type :${type} :f :${f}` +
-            `${key === undefined ? '' : ` :key ${inEdn(key)}`} :value ${inEdn(value!)}}`,
+            `${key === undefined ? '' : ` :key ${toEdn(key)}`} :value ${toEdn(value!)}}`,
         );
         fc.pre(maps.length > 0);
         const { ops: found } = await read(asList ? `(${maps.join('\n')})` : maps.join('\n'));
@@ -496,7 +504,7 @@ describe('printed histories round-trip', () => {
 });
 
 test('arbitrary bytes are read or rejected without a crash', async () => {
-  const starts = [EDN, LOG, PORCUPINE, JSONL];
+  const starts = [EDN_SAMPLE, JEPSEN_LOG_SAMPLE, PORCUPINE_SAMPLE, JSONL_SAMPLE];
   await fc.assert(
     fc.asyncProperty(
       fc.constantFrom(...starts),

@@ -46,30 +46,32 @@ const history: fc.Arbitrary<readonly Row[]> = fc
     });
   });
 
-const CLOCK = 1_772_355_600_000;
-const table = (rows: readonly Row[], separator: string, time: (ns: number) => string): string =>
+const START_TIME_MS = 1_772_355_600_000;
+const toDelimitedText = (rows: readonly Row[], separator: string, time: (ns: number) => string): string =>
   [
     ['Time', 'Process', 'Type', 'F', 'Value'],
     ...rows.map((row) => [time(row.time), row.process, row.type, row.f, row.value ?? '']),
   ]
     .map((cells) => cells.join(separator))
     .join('\r\n');
-const json = (rows: readonly Row[], time: (ns: number) => unknown): readonly string[] =>
+const toJsonLines = (rows: readonly Row[], time: (ns: number) => unknown): readonly string[] =>
   rows.map((row) => JSON.stringify({ ...row, time: time(row.time) }));
 const shuffled = <T>(lines: readonly T[]): readonly T[] => [...lines].reverse();
 
 const formats: { readonly [name: string]: (rows: readonly Row[]) => string } = {
-  'JSON lines': (rows) => json(rows, (ns) => ns).join('\n'),
+  'JSON lines': (rows) => toJsonLines(rows, (ns) => ns).join('\n'),
   'JSON lines copied with remarks': (rows) =>
-    ['```json', '// from n1', ...json(rows, (ns) => ns), '```'].join('\n'),
-  'JSON lines in another order': (rows) => shuffled(json(rows, (ns) => ns)).join('\n'),
-  'JSON lines with a clock in ms': (rows) => json(rows, (ns) => CLOCK + ns / 1e6).join('\n'),
-  'JSON lines with dates': (rows) => json(rows, (ns) => new Date(CLOCK + ns / 1e6).toISOString()).join('\n'),
-  'a JSON list': (rows) => `[${json(rows, (ns) => ns).join(',\n')}]`,
-  'an object around a JSON list': (rows) => `{"nodes":3,"history":[${json(rows, (ns) => ns).join(',')}]}`,
-  'a table': (rows) => table(rows, ',', String),
-  'a table with semicolons': (rows) => table(rows, ';', String),
-  'a table with tabs': (rows) => table(shuffled(rows), '\t', String),
+    ['```json', '// from n1', ...toJsonLines(rows, (ns) => ns), '```'].join('\n'),
+  'JSON lines in another order': (rows) => shuffled(toJsonLines(rows, (ns) => ns)).join('\n'),
+  'JSON lines with a clock in ms': (rows) => toJsonLines(rows, (ns) => START_TIME_MS + ns / 1e6).join('\n'),
+  'JSON lines with dates': (rows) =>
+    toJsonLines(rows, (ns) => new Date(START_TIME_MS + ns / 1e6).toISOString()).join('\n'),
+  'a JSON list': (rows) => `[${toJsonLines(rows, (ns) => ns).join(',\n')}]`,
+  'an object around a JSON list': (rows) =>
+    `{"nodes":3,"history":[${toJsonLines(rows, (ns) => ns).join(',')}]}`,
+  'a table': (rows) => toDelimitedText(rows, ',', String),
+  'a table with semicolons': (rows) => toDelimitedText(rows, ';', String),
+  'a table with tabs': (rows) => toDelimitedText(shuffled(rows), '\t', String),
   EDN: (rows) =>
     rows
       .map(
@@ -87,7 +89,7 @@ const formats: { readonly [name: string]: (rows: readonly Row[]) => string } = {
   'history.txt': (rows) =>
     rows.map(({ process, type, f, value }) => `${process}\t:${type}\t:${f}\t${value ?? 'nil'}\n`).join(''),
 };
-const ways: { readonly [name: string]: (text: string) => Buffer } = {
+const encodings: { readonly [name: string]: (text: string) => Buffer } = {
   'as it is': (text) => Buffer.from(text),
   'with a byte-order mark': (text) => Buffer.from(`\ufeff${text}`),
   'in UTF-16': (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
@@ -128,11 +130,11 @@ test.each(Object.keys(formats))(
   'the format %s gives the same ops however the file is encoded',
   async (name) => {
     await fc.assert(
-      fc.asyncProperty(history, fc.constantFrom(...Object.keys(ways)), async (rows, way) => {
+      fc.asyncProperty(history, fc.constantFrom(...Object.keys(encodings)), async (rows, way) => {
         const expected = rows.map(({ process, type, f, value }, at) =>
           [at, process, type, f, value ?? '-'].join(' '),
         );
-        expect(await read(ways[way]!(formats[name]!(rows)))).toEqual(expected);
+        expect(await read(encodings[way]!(formats[name]!(rows)))).toEqual(expected);
       }),
       { numRuns: draws(40) },
     );

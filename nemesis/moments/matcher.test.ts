@@ -5,7 +5,7 @@ import { MomentMatcher } from './matcher.ts';
 import { parseOperation, type Moment } from './moment.ts';
 
 /** Returns the indexes of the operations at which the moment comes. */
-function hits(moment: Omit<Moment, 'when'>, operations: readonly string[]): number[] {
+function matchingIndexes(moment: Omit<Moment, 'when'>, operations: readonly string[]): number[] {
   const matcher = new MomentMatcher({ when: 'before', ...moment });
   return operations.flatMap((text, index) => {
     const operation = parseOperation(text)!;
@@ -41,21 +41,21 @@ test.each([
 
 test('a moment triggers once, at the nth matching file operation', () => {
   const operations = ['sync a.wal', 'write a.wal', 'sync db', 'sync b.wal', 'sync b.wal'];
-  expect(hits({ operation: 'sync', file: '*.wal', nth: 2 }, operations)).toEqual([3]);
-  expect(hits({ operation: 'sync', file: '*.wal', nth: 4 }, operations)).toEqual([]);
+  expect(matchingIndexes({ operation: 'sync', file: '*.wal', nth: 2 }, operations)).toEqual([3]);
+  expect(matchingIndexes({ operation: 'sync', file: '*.wal', nth: 4 }, operations)).toEqual([]);
 });
 
 test('a rename matches by either name, unless a destination is given', () => {
   const operations = ['rename tmp to 1.snap', 'rename 1.snap to db'];
-  expect(hits({ operation: 'rename', file: '*.snap' }, operations)).toEqual([0]);
-  expect(hits({ operation: 'rename', file: '*.snap', to: '*' }, operations)).toEqual([1]);
+  expect(matchingIndexes({ operation: 'rename', file: '*.snap' }, operations)).toEqual([0]);
+  expect(matchingIndexes({ operation: 'rename', file: '*.snap', to: '*' }, operations)).toEqual([1]);
 });
 
 test('`following` requires the immediately preceding operations and ignores writes', () => {
   const operations = ['sync b', 'create c', 'sync a', 'remove x', 'sync b', 'create c'];
   const moment = { operation: 'create', following: ['sync a', 'sync b'] } as const;
-  expect(hits(moment, operations)).toEqual([]);
-  expect(hits(moment, [...operations, 'sync a', 'write b', 'sync b', 'create c'])).toEqual([9]);
+  expect(matchingIndexes(moment, operations)).toEqual([]);
+  expect(matchingIndexes(moment, [...operations, 'sync a', 'write b', 'sync b', 'create c'])).toEqual([9]);
 });
 
 test('a trace of file operations groups those whose names differ only in numbers', () => {

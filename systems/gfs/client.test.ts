@@ -10,18 +10,18 @@ import { bytesOf } from './bytes.ts';
 import { GfsClient } from './client.ts';
 import { settingsFrom } from './settings.ts';
 
-const SILENCE = 'silence';
+const NO_RESPONSE = 'silence';
 const NOT_SENT = 'not sent';
 /** The responses to consecutive requests. The last one repeats forever. */
 type Script = readonly Message[];
 
-const HERE: Message = {
+const LOCATION_RESPONSE: Message = {
   ok: { count: 1, index: 0, handle: 4, version: 2, primary: 'n2', replicas: ['n2', 'n3'] },
 };
-const PUSHED: Message = { ok: null };
-const DONE: Message = { ok: 0 };
+const PUSH_RESPONSE: Message = { ok: null };
+const OK_RESPONSE: Message = { ok: 0 };
 
-function play(script: Script, invocation: Invocation) {
+function runScript(script: Script, invocation: Invocation) {
   const queue = new EventQueue();
   const timeline = new VirtualTimeline(queue);
   const asked: { readonly node: string; readonly body: Message }[] = [];
@@ -33,7 +33,7 @@ function play(script: Script, invocation: Invocation) {
     request: (node, body, timeout, done) => {
       const answer = script[Math.min(asked.length, script.length - 1)]!;
       asked.push({ node, body });
-      if (answer === SILENCE) timeline.after(timeout, () => done({ kind: 'no-answer', why: 'timeout' }));
+      if (answer === NO_RESPONSE) timeline.after(timeout, () => done({ kind: 'no-answer', why: 'timeout' }));
       else if (answer === NOT_SENT) timeline.after(1, () => done({ kind: 'not-sent' }));
       else timeline.after(1, () => done({ kind: 'reply', body: answer }));
     },
@@ -51,40 +51,40 @@ const CREATE: Invocation = { f: 'create', key: '/a' };
 const READ: Invocation = { f: 'read', key: '/a', value: { offset: 0, length: 4 } };
 
 describe.each<[string, Script, Invocation, Completion]>([
-  ['a write that is answered', [HERE, PUSHED, DONE], WRITE, { type: 'ok' }],
+  ['a write that is answered', [LOCATION_RESPONSE, PUSH_RESPONSE, OK_RESPONSE], WRITE, { type: 'ok' }],
   [
     'a write to a missing file',
     [{ refused: 'no-such-file' }],
     WRITE,
     { type: 'fail', error: 'no-such-file', node: 'n1' },
   ],
-  ['a write while the master is unreachable', [SILENCE], WRITE, { type: 'fail', error: 'timeout' }],
+  ['a write while the master is unreachable', [NO_RESPONSE], WRITE, { type: 'fail', error: 'timeout' }],
   [
     'a write without an answer from the primary',
-    [HERE, PUSHED, SILENCE],
+    [LOCATION_RESPONSE, PUSH_RESPONSE, NO_RESPONSE],
     WRITE,
     { type: 'info', error: 'timeout' },
   ],
   [
     'a write that the primary rejects repeatedly',
-    [HERE, PUSHED, { refused: 'not-primary' }, { refused: 'unavailable' }],
+    [LOCATION_RESPONSE, PUSH_RESPONSE, { refused: 'not-primary' }, { refused: 'unavailable' }],
     WRITE,
     { type: 'fail', error: 'unavailable' },
   ],
   [
     'a write of unknown outcome whose file is then deleted',
-    [HERE, PUSHED, { unknown: 'the lease ended' }, { refused: 'no-such-file' }],
+    [LOCATION_RESPONSE, PUSH_RESPONSE, { unknown: 'the lease ended' }, { refused: 'no-such-file' }],
     WRITE,
     { type: 'info', error: 'no-such-file', node: 'n1' },
   ],
   [
     'a write of unknown outcome that is answered on retry',
-    [HERE, PUSHED, SILENCE, HERE, PUSHED, DONE],
+    [LOCATION_RESPONSE, PUSH_RESPONSE, NO_RESPONSE, LOCATION_RESPONSE, PUSH_RESPONSE, OK_RESPONSE],
     WRITE,
     { type: 'ok' },
   ],
-  ['data that could not be pushed', [HERE, SILENCE, DONE], WRITE, { type: 'ok' }],
-  ['a creation', [PUSHED], CREATE, { type: 'ok', node: 'n1' }],
+  ['data that could not be pushed', [LOCATION_RESPONSE, NO_RESPONSE, OK_RESPONSE], WRITE, { type: 'ok' }],
+  ['a creation', [PUSH_RESPONSE], CREATE, { type: 'ok', node: 'n1' }],
   [
     'a creation of an existing file',
     [{ refused: 'exists' }],
@@ -93,35 +93,43 @@ describe.each<[string, Script, Invocation, Completion]>([
   ],
   [
     'a retried creation that the master rejects',
-    [SILENCE, { refused: 'exists' }],
+    [NO_RESPONSE, { refused: 'exists' }],
     CREATE,
     { type: 'fail', error: 'exists', node: 'n1' },
   ],
-  ['a creation without an answer', [SILENCE], CREATE, { type: 'info', error: 'timeout' }],
+  ['a creation without an answer', [NO_RESPONSE], CREATE, { type: 'info', error: 'timeout' }],
   ['a creation that was never sent', [NOT_SENT], CREATE, { type: 'fail', error: 'unreachable' }],
   ['a malformed response', ['what?'], CREATE, { type: 'info', error: 'timeout' }],
   [
     'a read',
-    [HERE, { ok: { length: 9 }, bytes: bytesOf('text') }],
+    [LOCATION_RESPONSE, { ok: { length: 9 }, bytes: bytesOf('text') }],
     READ,
     { type: 'ok', value: 'text', node: 'n2' },
   ],
-  ['a read without an answer', [HERE, SILENCE], READ, { type: 'info', error: 'timeout' }],
+  ['a read without an answer', [LOCATION_RESPONSE, NO_RESPONSE], READ, { type: 'info', error: 'timeout' }],
   [
     'a record that is too large',
-    [HERE],
+    [LOCATION_RESPONSE],
     { f: 'append', key: '/a', value: { data: 'x'.repeat(300) } },
     { type: 'fail', error: 'record-too-large' },
   ],
-  ['an unknown operation', [HERE], { f: 'fly', key: '/a' }, { type: 'fail', error: 'bad-request' }],
+  [
+    'an unknown operation',
+    [LOCATION_RESPONSE],
+    { f: 'fly', key: '/a' },
+    { type: 'fail', error: 'bad-request' },
+  ],
 ])('%s', (_, script, invocation, completion) => {
   test(`the client reports the outcome ${completion.type}`, () => {
-    expect(play(script, invocation).completion).toEqual(completion);
+    expect(runScript(script, invocation).completion).toEqual(completion);
   });
 });
 
 test('a retry sends the same request again after a delay', () => {
-  const { asked } = play([HERE, PUSHED, SILENCE, HERE, PUSHED, DONE], WRITE);
+  const { asked } = runScript(
+    [LOCATION_RESPONSE, PUSH_RESPONSE, NO_RESPONSE, LOCATION_RESPONSE, PUSH_RESPONSE, OK_RESPONSE],
+    WRITE,
+  );
   const writes = asked.filter(
     ({ body }) => typeof body === 'object' && body !== null && 'f' in body && body.f === 'write',
   );

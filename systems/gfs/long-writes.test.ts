@@ -7,7 +7,7 @@ import { draws } from '../../testing/same-draws.ts';
 import type { Completion } from '../contract.ts';
 import { beginOperation, runUntilComplete, startedCluster } from './testing/drive.ts';
 
-const SIZE = 3_400_000;
+const WRITE_SIZE = 3_400_000;
 const OPTIONS = {
   chunkSize: 4_194_304,
   compactAfter: 16_777_216,
@@ -50,14 +50,14 @@ test.each(SEEDS)(
     };
 
     for (const letter of ['a', 'b', 'c']) {
-      expect(written(letter.repeat(SIZE))).toMatchObject({ type: 'ok' });
+      expect(written(letter.repeat(WRITE_SIZE))).toMatchObject({ type: 'ok' });
       const read = runUntilComplete(
         cluster,
-        beginOperation(cluster.client(), 'read', '/a', { offset: 7, length: SIZE }, 30_000),
+        beginOperation(cluster.client(), 'read', '/a', { offset: 7, length: WRITE_SIZE }, 30_000),
       );
       const found = typeof read.value === 'string' ? read.value : '';
-      expect(found.length).toBe(SIZE);
-      expect(found === letter.repeat(SIZE)).toBe(true);
+      expect(found.length).toBe(WRITE_SIZE);
+      expect(found === letter.repeat(WRITE_SIZE)).toBe(true);
     }
     expect(crashes).toBeGreaterThan(2);
   },

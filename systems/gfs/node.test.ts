@@ -91,12 +91,12 @@ test('files can be renamed, and deleted files are garbage-collected later', () =
 });
 
 /** Returns text that contains every byte value and does not repeat at piece boundaries. */
-const long = (length: number): string =>
+const textOfLength = (length: number): string =>
   Array.from({ length }, (_, at) => String.fromCharCode(((at * 31) >>> 3) % 256)).join('');
 
 describe('a write that is longer than a mutation', () => {
   const options = { chunkSize: 4_194_304, compactAfter: 16_777_216 };
-  const data = long(2_700_000);
+  const data = textOfLength(2_700_000);
 
   test('a long write is pushed to the replicas before the primary orders it, and is read back unchanged', () => {
     const cluster = startedCluster({ options });

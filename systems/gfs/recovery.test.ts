@@ -17,7 +17,7 @@ const OPTIONS = {
   compactAfter: 256,
   chunkSize: 128,
 };
-const STORY: readonly (readonly [f: string, key: string, value: Json])[] = [
+const SCENARIO: readonly (readonly [f: string, key: string, value: Json])[] = [
   ['write', '/a', { offset: 0, data: 'first', create: true }],
   ['append', '/log', { data: '1'.repeat(30), create: true }],
   ['snapshot', '/a', '/b'],
@@ -28,12 +28,15 @@ const STORY: readonly (readonly [f: string, key: string, value: Json])[] = [
 ];
 
 /** Runs the scenario's operations in sequence on one client, and returns their completions. */
-function told(cluster: Cluster): { readonly completions: readonly Completion[]; readonly isOver: boolean } {
+function runScenario(cluster: Cluster): {
+  readonly completions: readonly Completion[];
+  readonly isOver: boolean;
+} {
   const completions: Completion[] = [];
   const client = cluster.client();
   const state = { completions, isOver: false };
   const next = (at: number): void => {
-    const step = STORY[at];
+    const step = SCENARIO[at];
     if (step === undefined) {
       state.isOver = true;
       return;
@@ -58,7 +61,7 @@ function crashAndRestart(cluster: Cluster, which: readonly string[], share: numb
   for (const id of which) cluster.at(id).start();
 }
 
-const WHO: { readonly [who: string]: readonly string[] } = {
+const NODES_TO_CRASH: { readonly [who: string]: readonly string[] } = {
   'the master': ['n1'],
   'one chunkserver': ['n3'],
   'all chunkservers': ['n2', 'n3', 'n4'],
@@ -66,35 +69,35 @@ const WHO: { readonly [who: string]: readonly string[] } = {
 };
 
 /** The approximate number of events in the scenario. */
-const EVENTS = 420;
-const STEP = Number(process.env['STEP'] ?? 12);
+const EVENT_COUNT = 420;
+const CRASH_POINT_INTERVAL = Number(process.env['STEP'] ?? 12);
 
-test.each(Object.keys(WHO))(
+test.each(Object.keys(NODES_TO_CRASH))(
   'acknowledged operations survive a crash of %s after any event',
   { timeout: 600_000 },
   (who) => {
     let met = 0;
-    for (let point = 1; point <= EVENTS; point += STEP) {
+    for (let point = 1; point <= EVENT_COUNT; point += CRASH_POINT_INTERVAL) {
       const cluster = startedCluster({ nodes: 4, options: OPTIONS });
-      const story = told(cluster);
+      const story = runScenario(cluster);
       for (let event = 0; event < point; event++) cluster.queue.step();
       if (!story.isOver) met++;
-      crashAndRestart(cluster, WHO[who]!, (point % 5) / 4);
+      crashAndRestart(cluster, NODES_TO_CRASH[who]!, (point % 5) / 4);
       while (!story.isOver) if (!cluster.queue.step()) throw new Error('nothing is left to happen');
       const where = `after event ${point}`;
       expect(
         story.completions.map(({ type, error = '' }) => type + error),
         where,
-      ).toEqual(STORY.map(() => 'ok'));
+      ).toEqual(SCENARIO.map(() => 'ok'));
       expect(runOperation(cluster, 'list').value, where).toEqual(['/b', '/c', '/log']);
       expect(runOperation(cluster, 'read', '/b', { offset: 0, length: 9 }).value, where).toBe('first');
       expect(runOperation(cluster, 'read', '/c', { offset: 0, length: 9 }).value, where).toBe('second');
-      const appended = STORY.flatMap(([f, , value], at) =>
+      const appended = SCENARIO.flatMap(([f, , value], at) =>
         f === 'append' ? [[story.completions[at]!.value, (value as { data: string }).data]] : [],
       );
       expect(runOperation(cluster, 'records', '/log').value, where).toEqual(appended);
     }
     // Most crashes must have happened before the scenario ended.
-    expect(met).toBeGreaterThan((EVENTS / STEP) * 0.6);
+    expect(met).toBeGreaterThan((EVENT_COUNT / CRASH_POINT_INTERVAL) * 0.6);
   },
 );

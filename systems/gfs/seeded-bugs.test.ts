@@ -16,29 +16,29 @@ import {
   startedCluster,
 } from './testing/drive.ts';
 
-interface Story {
+interface Scenario {
   readonly options?: OptionValues;
   /** Runs the scenario. Returns the violation that clients saw, or undefined if there was none. */
   readonly tell: (cluster: Cluster) => string | undefined;
 }
 
 const write = (data: string): Json => ({ offset: 0, data, create: true });
-const THREE: Json = { offset: 0, length: 3 };
+const FIRST_THREE_BYTES: Json = { offset: 0, length: 3 };
 
 function isolate(cluster: Cluster, ...ids: readonly NodeId[]): void {
   for (const id of ids) cluster.partition([id], cluster.nodes);
 }
 
-function seen({ type, value }: Completion): string {
+function formatResult({ type, value }: Completion): string {
   return type === 'ok' ? JSON.stringify(value) : type;
 }
 
-function unless(isRight: boolean, what: string): string | undefined {
+function violationUnless(isRight: boolean, what: string): string | undefined {
   return isRight ? undefined : what;
 }
 
 /** A scenario in which a replica misses a write, all other replicas fail, and a client then reads. */
-function staleReplica(restartsMaster: boolean): Story['tell'] {
+function staleReplica(restartsMaster: boolean): Scenario['tell'] {
   return (cluster) => {
     runOperation(cluster, 'write', '/a', write('one'));
     const { primary, secondaries } = replicasOf(cluster, 1);
@@ -52,8 +52,8 @@ function staleReplica(restartsMaster: boolean): Story['tell'] {
     cluster.healAll();
     isolate(cluster, primary, ...others);
     cluster.queue.run(700);
-    const read = runOperation(cluster, 'read', '/a', THREE);
-    return unless(read.type !== 'ok', `read ${seen(read)} after two`);
+    const read = runOperation(cluster, 'read', '/a', FIRST_THREE_BYTES);
+    return violationUnless(read.type !== 'ok', `read ${formatResult(read)} after two`);
   };
 }
 
@@ -61,20 +61,20 @@ function staleReplica(restartsMaster: boolean): Story['tell'] {
  * A scenario in which the primary is cut off from the other nodes, and one client reads from it while another writes
  * elsewhere.
  */
-function twoPrimaries(waitFor: number): Story['tell'] {
+function twoPrimaries(waitFor: number): Scenario['tell'] {
   return (cluster) => {
     const reader = cluster.client();
     runOperation(cluster, 'write', '/a', write('one'));
-    runOperation(cluster, 'read', '/a', THREE, reader);
+    runOperation(cluster, 'read', '/a', FIRST_THREE_BYTES, reader);
     isolate(cluster, replicasOf(cluster, 1).primary);
     cluster.queue.run(waitFor);
     expect(runOperation(cluster, 'write', '/a', write('two')).type).toBe('ok');
-    const read = runOperation(cluster, 'read', '/a', THREE, reader);
-    return unless(read.value === 'two', `read ${seen(read)} after two`);
+    const read = runOperation(cluster, 'read', '/a', FIRST_THREE_BYTES, reader);
+    return violationUnless(read.value === 'two', `read ${formatResult(read)} after two`);
   };
 }
 
-const stories: { readonly [bug in Bug]: Story } = {
+const scenarios: { readonly [bug in Bug]: Scenario } = {
   'ack-before-secondaries': {
     options: { lease: 500, deadAfter: 300 },
     tell: (cluster) => {
@@ -83,8 +83,8 @@ const stories: { readonly [bug in Bug]: Story } = {
       isolate(cluster, replicasOf(cluster, 1).primary);
       expect(runOperation(cluster, 'write', '/a', write('two'), writer).type).toBe('ok');
       cluster.queue.run(1000);
-      const read = runOperation(cluster, 'read', '/a', THREE);
-      return unless(read.value === 'two', `read ${seen(read)} after two`);
+      const read = runOperation(cluster, 'read', '/a', FIRST_THREE_BYTES);
+      return violationUnless(read.value === 'two', `read ${formatResult(read)} after two`);
     },
   },
   'stale-replica-served': { options: { lease: 500, deadAfter: 300 }, tell: staleReplica(false) },
@@ -116,11 +116,14 @@ const stories: { readonly [bug in Bug]: Story } = {
       }
       cluster.isHoldingMessages = false;
       cluster.queue.run(100);
-      const before = runOperation(cluster, 'read', '/a', THREE);
+      const before = runOperation(cluster, 'read', '/a', FIRST_THREE_BYTES);
       isolate(cluster, primary, other);
       cluster.queue.run(700);
-      const after = runOperation(cluster, 'read', '/a', THREE);
-      return unless(after.value === before.value, `read ${seen(before)}, then ${seen(after)}`);
+      const after = runOperation(cluster, 'read', '/a', FIRST_THREE_BYTES);
+      return violationUnless(
+        after.value === before.value,
+        `read ${formatResult(before)}, then ${formatResult(after)}`,
+      );
     },
   },
   'append-visible-before-commit': {
@@ -137,7 +140,10 @@ const stories: { readonly [bug in Bug]: Story } = {
       runUntilComplete(cluster, appended);
       cluster.queue.run(1000);
       const after = runOperation(cluster, 'records', '/log', {});
-      return unless(seen(before) === seen(after), `read ${seen(before)}, then ${seen(after)}`);
+      return violationUnless(
+        formatResult(before) === formatResult(after),
+        `read ${formatResult(before)}, then ${formatResult(after)}`,
+      );
     },
   },
   'no-append-dedup': {
@@ -154,7 +160,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       expect(runUntilComplete(cluster, second).type).toBe('ok');
       const records = runOperation(cluster, 'records', '/log', {}).value;
       const count = Array.isArray(records) ? records.length : 0;
-      return unless(count === 2, `${count} records after two appends`);
+      return violationUnless(count === 2, `${count} records after two appends`);
     },
   },
   'master-acks-before-log': {
@@ -164,7 +170,10 @@ const stories: { readonly [bug in Bug]: Story } = {
       cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
       cluster.at('n1').start();
       const list = runOperation(cluster, 'list');
-      return unless(seen(list) === '["/a"]', `list ${seen(list)} after /a was created`);
+      return violationUnless(
+        formatResult(list) === '["/a"]',
+        `list ${formatResult(list)} after /a was created`,
+      );
     },
   },
   'checkpoint-drops-log-tail': {
@@ -177,7 +186,10 @@ const stories: { readonly [bug in Bug]: Story } = {
       cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
       cluster.at('n1').start();
       const list = runOperation(cluster, 'list');
-      return unless(seen(list) === JSON.stringify(paths), `list ${seen(list)} after ${paths.join(' ')}`);
+      return violationUnless(
+        formatResult(list) === JSON.stringify(paths),
+        `list ${formatResult(list)} after ${paths.join(' ')}`,
+      );
     },
   },
   'no-checksum': {
@@ -191,8 +203,8 @@ const stories: { readonly [bug in Bug]: Story } = {
       disk.flipBit('chunk-1', disk.read('chunk-1')!.length - 13, 0);
       cluster.at(primary).start();
       cluster.queue.run(1000);
-      const read = runOperation(cluster, 'read', '/a', THREE);
-      return unless(read.value === 'one', `read ${seen(read)} after one`);
+      const read = runOperation(cluster, 'read', '/a', FIRST_THREE_BYTES);
+      return violationUnless(read.value === 'one', `read ${formatResult(read)} after one`);
     },
   },
   'split-read-wrong-offset': {
@@ -201,7 +213,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       const data = Array.from({ length: 300 }, (_, at) => String.fromCharCode(at % 251)).join('');
       runOperation(cluster, 'write', '/a', write(data));
       const read = runOperation(cluster, 'read', '/a', { offset: 100, length: 150 });
-      return unless(read.value === data.slice(100, 250), `read ${seen(read)}`);
+      return violationUnless(read.value === data.slice(100, 250), `read ${formatResult(read)}`);
     },
   },
 };
@@ -209,7 +221,7 @@ const stories: { readonly [bug in Bug]: Story } = {
 test.each(Object.keys(bugs) as Bug[])(
   'the scenario of the bug %s fails with the bug and passes without it',
   (bug) => {
-    const { options = {}, tell } = stories[bug];
+    const { options = {}, tell } = scenarios[bug];
     expect(tell(startedCluster({ nodes: 4, options })), 'without the bug').toBeUndefined();
     expect(tell(startedCluster({ nodes: 4, options, bugs: [bug] })), 'with the bug').toBeDefined();
   },

@@ -2,10 +2,10 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { crc32 } from './crc32.ts';
 
-const text = (value: string): Uint8Array => new TextEncoder().encode(value);
+const utf8Bytes = (value: string): Uint8Array => new TextEncoder().encode(value);
 
 /** A reference CRC-32 that processes one bit at a time. */
-function plain(bytes: Uint8Array): number {
+function referenceCrc32(bytes: Uint8Array): number {
   let sum = 0xffffffff;
   for (const byte of bytes) {
     sum ^= byte;
@@ -15,8 +15,8 @@ function plain(bytes: Uint8Array): number {
 }
 
 test('crc32 equals the checksum of zlib', () => {
-  expect(crc32(text('123456789'), 0, 9)).toBe(0xcbf43926);
-  expect(crc32(text('The quick brown fox jumps over the lazy dog'), 0, 43)).toBe(0x414fa339);
+  expect(crc32(utf8Bytes('123456789'), 0, 9)).toBe(0xcbf43926);
+  expect(crc32(utf8Bytes('The quick brown fox jumps over the lazy dog'), 0, 43)).toBe(0x414fa339);
 });
 
 test('crc32 equals a bitwise implementation for any byte range, computed in one step or two', () => {
@@ -25,8 +25,8 @@ test('crc32 equals a bitwise implementation for any byte range, computed in one 
     fc.property(bytes, fc.nat(7), fc.nat(), (whole, from, where) => {
       const part = whole.subarray(from);
       const middle = where % (part.length + 1);
-      expect(crc32(whole, Math.min(from, whole.length), whole.length)).toBe(plain(part));
-      expect(crc32(part, middle, part.length, crc32(part, 0, middle))).toBe(plain(part));
+      expect(crc32(whole, Math.min(from, whole.length), whole.length)).toBe(referenceCrc32(part));
+      expect(crc32(part, middle, part.length, crc32(part, 0, middle))).toBe(referenceCrc32(part));
     }),
   );
 });

@@ -6,7 +6,7 @@ import { encodeJson, parseAll } from './json-records.ts';
 import { encodeTextRecord, scanRecords } from './records.ts';
 import { draws } from '../../testing/same-draws.ts';
 
-const plain = fc.letrec<{ json: Json }>((tie) => ({
+const anyJson = fc.letrec<{ json: Json }>((tie) => ({
   json: fc.oneof(
     { maxDepth: 3 },
     fc.constantFrom<Json>(null, true, false, 0, -0, 7, 10, 99, 100, 2 ** 31 - 1, 2 ** 31, -5, 0.25, 1e21),
@@ -20,7 +20,7 @@ const plain = fc.letrec<{ json: Json }>((tie) => ({
 test('encodeJson gives the same record as encoding the JSON text, for any value and length', () => {
   fc.assert(
     fc.property(
-      fc.array(fc.oneof(plain, fc.jsonValue() as fc.Arbitrary<Json>), { maxLength: 6 }),
+      fc.array(fc.oneof(anyJson, fc.jsonValue() as fc.Arbitrary<Json>), { maxLength: 6 }),
       (given) => {
         // Encode all values before comparing, to show that no record overwrites another.
         const records = given.map((json) => encodeJson(json));
@@ -50,7 +50,7 @@ test('JSON records are decoded as a batch, and one invalid record fails the batc
     );
   };
   fc.assert(
-    fc.property(fc.array(plain, { maxLength: 6 }), (given) => {
+    fc.property(fc.array(anyJson, { maxLength: 6 }), (given) => {
       const texts = given.map((json) => JSON.stringify(json));
       expect(parsed(texts)).toEqual(texts.map((text) => JSON.parse(text) as Json));
     }),

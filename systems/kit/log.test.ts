@@ -7,7 +7,7 @@ import type { Entry } from '../raft-kv/replicated.ts';
 import { CorruptFile } from './json-records.ts';
 import { Log } from './log.ts';
 
-function rig() {
+function createFixture() {
   const queue = new EventQueue();
   const log: { current?: Log<Entry> } = {};
   const disk = new SimDisk({
@@ -24,17 +24,17 @@ function rig() {
   return { queue, disk, log: log.current };
 }
 
-const put = (value: string): Entry => [1, ['put', 1, 1, 'x', value]];
+const putEntry = (value: string): Entry => [1, ['put', 1, 1, 'x', value]];
 
 /** Returns a log after three syncs, the last with two runs of entries. With `rewritten`, the file is also compacted. */
-function synced(rewritten: boolean) {
-  const { queue, disk, log } = rig();
-  log.write(1, [put('one')]);
+function syncedLog(rewritten: boolean) {
+  const { queue, disk, log } = createFixture();
+  log.write(1, [putEntry('one')]);
   queue.run(5);
-  log.write(2, [put('two'), put('three')]);
+  log.write(2, [putEntry('two'), putEntry('three')]);
   queue.run(5);
-  log.write(4, [put('four')]);
-  log.write(5, [put('five')]);
+  log.write(4, [putEntry('four')]);
+  log.write(5, [putEntry('five')]);
   queue.run(5);
   if (rewritten) {
     log.compact(2);
@@ -44,7 +44,7 @@ function synced(rewritten: boolean) {
   return { disk, log };
 }
 
-function recovered(disk: SimDisk): Log<Entry> {
+function recoverLog(disk: SimDisk): Log<Entry> {
   const log = new Log(disk, raftEntries);
   log.recover();
   return log;
@@ -53,13 +53,13 @@ function recovered(disk: SimDisk): Log<Entry> {
 test.each([false, true])(
   'a flipped bit never silently loses a synced log entry (log rewritten: %s)',
   (rewritten) => {
-    const bits = 8 * synced(rewritten).disk.read('log')!.length;
+    const bits = 8 * syncedLog(rewritten).disk.read('log')!.length;
     let noticed = 0;
     for (let bit = 0; bit < bits; bit++) {
-      const { disk, log } = synced(rewritten);
+      const { disk, log } = syncedLog(rewritten);
       disk.flip((bit + 0.5) / bits);
       try {
-        const again = recovered(disk);
+        const again = recoverLog(disk);
         for (let index = log.start.index + 1; index <= 5; index++) {
           expect(again.at(index), `bit ${bit}, entry ${index}`).toEqual(log.at(index));
         }
@@ -74,14 +74,14 @@ test.each([false, true])(
 );
 
 test('a crash keeps all synced entries, and unsynced leftovers are not mistaken for corruption', () => {
-  const { log: whole } = synced(false);
+  const { log: whole } = syncedLog(false);
   for (let operations = 0; operations <= 4; operations++) {
     for (let torn = 0; torn < 60; torn++) {
-      const { disk, log } = synced(false);
-      log.write(6, [put('six')]);
-      log.write(7, [put('seven')]);
+      const { disk, log } = syncedLog(false);
+      log.write(6, [putEntry('six')]);
+      log.write(7, [putEntry('seven')]);
       disk.crash(() => ({ operations, torn }));
-      const again = recovered(disk);
+      const again = recoverLog(disk);
       for (let index = 1; index <= 5; index++) expect(again.at(index)).toEqual(whole.at(index));
       expect(again.lastIndex).toBeGreaterThanOrEqual(5);
     }
@@ -89,13 +89,13 @@ test('a crash keeps all synced entries, and unsynced leftovers are not mistaken 
 });
 
 test('after a log is truncated, new entries follow the point of truncation', () => {
-  const { disk, log } = synced(false);
-  log.write(6, [put('six')]);
+  const { disk, log } = syncedLog(false);
+  log.write(6, [putEntry('six')]);
   disk.crash(() => ({ operations: 0, torn: 20 }));
-  const again = recovered(disk);
+  const again = recoverLog(disk);
   expect(again.lastIndex).toBe(5);
-  again.write(6, [put('another six')]);
+  again.write(6, [putEntry('another six')]);
   disk.crash((pending) => ({ operations: pending, torn: 0 }));
-  expect(recovered(disk).at(6)).toEqual(put('another six'));
+  expect(recoverLog(disk).at(6)).toEqual(putEntry('another six'));
   disk.crash(LOSE_ALL);
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import * as fc from 'fast-check';
 import { encodeRecord, encodeTextRecord, scanRecords } from './records.ts';
 
-const text = (value: string): Uint8Array => new TextEncoder().encode(value);
+const utf8Bytes = (value: string): Uint8Array => new TextEncoder().encode(value);
 
 function fileOf(payloads: readonly Uint8Array[]): Uint8Array {
   return Uint8Array.from(payloads.flatMap((payload) => [...encodeRecord(payload)]));
@@ -24,7 +24,7 @@ test('encoding a string gives the same record as encoding its UTF-8 bytes', () =
   fc.assert(
     fc.property(fc.string(), fc.array(fc.nat(0xffff), { maxLength: 3 }), (ascii, units) => {
       const written = ascii + String.fromCharCode(...units);
-      expect([...encodeTextRecord(written)]).toEqual([...encodeRecord(text(written))]);
+      expect([...encodeTextRecord(written)]).toEqual([...encodeRecord(utf8Bytes(written))]);
     }),
   );
 });

@@ -9,16 +9,16 @@ import { VirtualTimeline } from '../../harness/hosts/sim/timeline.ts';
 import { SessionClient } from './session-client.ts';
 
 const service = { isRead: ({ f }: Invocation) => f === 'get', answering: ['get'], attemptTimeout: 100 };
-const SILENCE = 'silence';
+const NO_RESPONSE = 'silence';
 const NOT_SENT = 'not sent';
 /** The responses to consecutive requests. The last one repeats forever. */
 type Script = readonly Json[];
 
-const NOBODY = { refused: 'not-leader', leader: null };
-const SESSION = { ok: 7 };
-const DONE = { ok: null };
+const NO_LEADER_RESPONSE = { refused: 'not-leader', leader: null };
+const SESSION_RESPONSE = { ok: 7 };
+const OK_RESPONSE = { ok: null };
 
-function play(script: Script, invocation: Invocation = { f: 'append', key: 'x', value: 'a' }) {
+function runScript(script: Script, invocation: Invocation = { f: 'append', key: 'x', value: 'a' }) {
   const queue = new EventQueue();
   const timeline = new VirtualTimeline(queue);
   const asked: { node: string; body: Message }[] = [];
@@ -30,7 +30,7 @@ function play(script: Script, invocation: Invocation = { f: 'append', key: 'x', 
     request: (node, body, timeout, done: (answer: Answer) => void) => {
       const answer = script[Math.min(asked.length, script.length - 1)]!;
       asked.push({ node, body });
-      if (answer === SILENCE) timeline.after(timeout, () => done({ kind: 'no-answer', why: 'timeout' }));
+      if (answer === NO_RESPONSE) timeline.after(timeout, () => done({ kind: 'no-answer', why: 'timeout' }));
       else if (answer === NOT_SENT) timeline.after(1, () => done({ kind: 'not-sent' }));
       else timeline.after(1, () => done({ kind: 'reply', body: answer }));
     },
@@ -44,63 +44,71 @@ function play(script: Script, invocation: Invocation = { f: 'append', key: 'x', 
 }
 
 describe.each<[string, Script, Completion]>([
-  ['answered', [SESSION, DONE], { type: 'ok', node: 'n1' }],
+  ['answered', [SESSION_RESPONSE, OK_RESPONSE], { type: 'ok', node: 'n1' }],
   [
     'a request answered after a redirect',
-    [{ refused: 'not-leader', leader: 'n3' }, SESSION, DONE],
+    [{ refused: 'not-leader', leader: 'n3' }, SESSION_RESPONSE, OK_RESPONSE],
     { type: 'ok', node: 'n3' },
   ],
-  ['a request answered only on retry', [SESSION, SILENCE, DONE], { type: 'ok', node: 'n2' }],
-  ['no node leads', [SESSION, NOBODY], { type: 'fail', error: 'no-leader' }],
-  ['no node can be reached', [NOT_SENT], { type: 'fail', error: 'unreachable' }],
-  ['the registration is never answered', [SILENCE], { type: 'fail', error: 'timeout' }],
   [
-    'a registration whose leader was deposed',
-    [{ unknown: 'lost-leadership' }, SESSION, DONE],
+    'a request answered only on retry',
+    [SESSION_RESPONSE, NO_RESPONSE, OK_RESPONSE],
     { type: 'ok', node: 'n2' },
   ],
-  ['never answered', [SESSION, SILENCE], { type: 'info', error: 'timeout' }],
+  ['no node leads', [SESSION_RESPONSE, NO_LEADER_RESPONSE], { type: 'fail', error: 'no-leader' }],
+  ['no node can be reached', [NOT_SENT], { type: 'fail', error: 'unreachable' }],
+  ['the registration is never answered', [NO_RESPONSE], { type: 'fail', error: 'timeout' }],
+  [
+    'a registration whose leader was deposed',
+    [{ unknown: 'lost-leadership' }, SESSION_RESPONSE, OK_RESPONSE],
+    { type: 'ok', node: 'n2' },
+  ],
+  ['never answered', [SESSION_RESPONSE, NO_RESPONSE], { type: 'info', error: 'timeout' }],
   [
     'a timeout followed by a definite rejection',
-    [SESSION, SILENCE, NOBODY],
+    [SESSION_RESPONSE, NO_RESPONSE, NO_LEADER_RESPONSE],
     { type: 'info', error: 'timeout' },
   ],
   [
     'a request whose leader was deposed',
-    [SESSION, { unknown: 'lost-leadership' }, NOBODY],
+    [SESSION_RESPONSE, { unknown: 'lost-leadership' }, NO_LEADER_RESPONSE],
     { type: 'info', error: 'timeout' },
   ],
-  ['overloaded all the time', [SESSION, { refused: 'overloaded' }], { type: 'fail', error: 'overloaded' }],
-  ['overloaded once', [SESSION, { refused: 'overloaded' }, DONE], { type: 'ok', node: 'n1' }],
+  [
+    'overloaded all the time',
+    [SESSION_RESPONSE, { refused: 'overloaded' }],
+    { type: 'fail', error: 'overloaded' },
+  ],
+  ['overloaded once', [SESSION_RESPONSE, { refused: 'overloaded' }, OK_RESPONSE], { type: 'ok', node: 'n1' }],
   [
     'an expired session',
-    [SESSION, { refused: 'session-expired' }, { ok: 9 }, DONE],
+    [SESSION_RESPONSE, { refused: 'session-expired' }, { ok: 9 }, OK_RESPONSE],
     { type: 'ok', node: 'n1' },
   ],
   [
     'a session that expired after an attempt of unknown outcome',
-    [SESSION, SILENCE, { refused: 'session-expired' }],
+    [SESSION_RESPONSE, NO_RESPONSE, { refused: 'session-expired' }],
     { type: 'info', error: 'session-expired', node: 'n2' },
   ],
-  ['a malformed response', [SESSION, 'what?'], { type: 'info', error: 'timeout' }],
+  ['a malformed response', [SESSION_RESPONSE, 'what?'], { type: 'info', error: 'timeout' }],
   [
     'a value rejected as too large',
-    [SESSION, { refused: 'value-too-large' }],
+    [SESSION_RESPONSE, { refused: 'value-too-large' }],
     { type: 'fail', error: 'value-too-large', node: 'n1' },
   ],
   [
     'a request rejected as malformed',
-    [SESSION, { refused: 'bad-request', why: 'it is' }],
+    [SESSION_RESPONSE, { refused: 'bad-request', why: 'it is' }],
     { type: 'fail', error: 'bad-request', node: 'n1' },
   ],
 ])('%s', (_, script, completion) => {
   test(`the client reports the outcome ${completion.type}`, () => {
-    expect(play(script).completion).toEqual(completion);
+    expect(runScript(script).completion).toEqual(completion);
   });
 });
 
 test('a retry sends an identical request', () => {
-  const { asked } = play([SESSION, SILENCE, SILENCE, DONE]);
+  const { asked } = runScript([SESSION_RESPONSE, NO_RESPONSE, NO_RESPONSE, OK_RESPONSE]);
   const body = { f: 'append', session: 7, seq: 1, key: 'x', value: 'a' };
   expect(asked).toEqual([
     { node: 'n1', body: { f: 'register' } },
@@ -111,14 +119,14 @@ test('a retry sends an identical request', () => {
 });
 
 test('a read needs no session and returns the value that it found', () => {
-  const { completion, asked } = play([{ ok: 'a' }], { f: 'get', key: 'x' });
+  const { completion, asked } = runScript([{ ok: 'a' }], { f: 'get', key: 'x' });
   expect(asked).toEqual([{ node: 'n1', body: { f: 'get', key: 'x' } }]);
   expect(completion).toEqual({ type: 'ok', value: 'a', node: 'n1' });
 });
 
 test('a cas that found another value is a mismatch, even after an attempt of unknown outcome', () => {
   const cas = { f: 'cas', key: 'x', value: ['a', 'b'] };
-  expect(play([SESSION, SILENCE, { mismatch: true }], cas).completion).toEqual({
+  expect(runScript([SESSION_RESPONSE, NO_RESPONSE, { mismatch: true }], cas).completion).toEqual({
     type: 'fail',
     error: 'mismatch',
     node: 'n2',
@@ -126,7 +134,7 @@ test('a cas that found another value is a mismatch, even after an attempt of unk
 });
 
 test('the client backs off if two nodes redirect to each other', () => {
-  const { completion, asked } = play([
+  const { completion, asked } = runScript([
     ...Array.from({ length: 200 }, (_, at) => ({
       refused: 'not-leader',
       leader: at % 2 === 0 ? 'n2' : 'n1',

@@ -12,26 +12,29 @@ import {
   runUntilMark,
 } from './testing/jobs.ts';
 
-function expectRight(cluster: Cluster, key = 'j', job: Json = JOB): void {
+function expectCorrectOutput(cluster: Cluster, key = 'j', job: Json = JOB): void {
   const { found, sequential } = actualAndExpectedOutput(cluster, key, job);
   expect(sequential).not.toBeNull();
   expect(found).toEqual(sequential);
 }
 
-const COUNT = { kind: 'word-count', reducers: 2, texts: ['a b a\n', 'b a\n'] };
+const WORD_COUNT_JOB = { kind: 'word-count', reducers: 2, texts: ['a b a\n', 'b a\n'] };
 
 test('a job runs, and its output is returned and can be read', () => {
   const cluster = startJobs();
-  const { type, value, node } = runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', COUNT));
+  const { type, value, node } = runUntilComplete(
+    cluster,
+    beginOperation(cluster, 'run', 'j', WORD_COUNT_JOB),
+  );
   expect([type, node]).toEqual(['ok', 'n1']);
   const counters = { lines: 2, pairs: 5, keys: 2, out: 2 };
   expect(value).toMatchObject({ counters });
-  const { found } = actualAndExpectedOutput(cluster, 'j', COUNT);
+  const { found } = actualAndExpectedOutput(cluster, 'j', WORD_COUNT_JOB);
   const texts = (found as { readonly parts: readonly { readonly text: string }[] }).parts.map(
     ({ text }) => text,
   );
   expect(texts.join('').split('\n').sort()).toEqual(['', 'a\t3', 'b\t2']);
-  expectRight(cluster, 'j', COUNT);
+  expectCorrectOutput(cluster, 'j', WORD_COUNT_JOB);
 });
 
 test('the output of a job that was never run is null', () => {
@@ -49,7 +52,7 @@ test('several concurrent jobs of every kind complete', () => {
   const jobs = kinds.map((kind) => ({ ...(JOB as object), ...(kind as object) }) as Json);
   const pending = jobs.map((job, at) => beginOperation(cluster, 'run', `j${at}`, job));
   for (const one of pending) expect(runUntilComplete(cluster, one).type).toBe('ok');
-  for (const [at, job] of jobs.entries()) expectRight(cluster, `j${at}`, job);
+  for (const [at, job] of jobs.entries()) expectCorrectOutput(cluster, `j${at}`, job);
 });
 
 test('a job that is submitted repeatedly runs only once', () => {
@@ -65,7 +68,7 @@ test('a job that is submitted repeatedly runs only once', () => {
 test('a different job with the same ID is rejected', () => {
   const cluster = startJobs();
   runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
-  expect(runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', COUNT))).toMatchObject({
+  expect(runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', WORD_COUNT_JOB))).toMatchObject({
     type: 'fail',
     error: 'job-differs',
   });
@@ -86,7 +89,7 @@ describe('a worker', () => {
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['worker-dead']).toBe(1);
     expect(cluster.marks['map-lost']).toBeGreaterThan(0);
-    expectRight(cluster);
+    expectCorrectOutput(cluster);
   });
 
   test('a worker that restarts without its files reports their loss', () => {
@@ -99,7 +102,7 @@ describe('a worker', () => {
     }
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['output-gone'] ?? 0).toBeGreaterThan(0);
-    expectRight(cluster);
+    expectCorrectOutput(cluster);
   });
 
   test('the coordinator detects a worker that restarts with truncated files', () => {
@@ -112,7 +115,7 @@ describe('a worker', () => {
     }
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['output-damaged']).toBeGreaterThan(0);
-    expectRight(cluster);
+    expectCorrectOutput(cluster);
   });
 
   test('the map tasks of a worker that only the coordinator can reach are run again', () => {
@@ -125,7 +128,7 @@ describe('a worker', () => {
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['fetch-timed-out']).toBeGreaterThan(0);
     expect(cluster.marks['worker-dead'] ?? 0).toBe(0);
-    expectRight(cluster);
+    expectCorrectOutput(cluster);
   });
 
   test('a slow worker gets a backup task, and its late result is ignored', () => {
@@ -139,7 +142,7 @@ describe('a worker', () => {
     cluster.at('n2').resume();
     cluster.queue.run(2000);
     expect(cluster.marks['reduce-done']).toBe(3);
-    expectRight(cluster);
+    expectCorrectOutput(cluster);
   });
 
   test('a worker deletes the files of a finished job', () => {
@@ -165,7 +168,7 @@ describe('the coordinator', () => {
     expect(cluster.marks['recovered-unfinished']).toBe(1);
     // Maps whose completion was durable are not run again.
     expect(cluster.marks['map-done']).toBeLessThanOrEqual(6 + 3);
-    expectRight(cluster);
+    expectCorrectOutput(cluster);
   });
 
   test('a coordinator that restarts lets workers finish their running tasks', () => {
@@ -176,7 +179,7 @@ describe('the coordinator', () => {
     cluster.at('n1').start();
     runUntilComplete(cluster, job);
     expect(cluster.marks['attempt-adopted']).toBeGreaterThan(0);
-    expectRight(cluster);
+    expectCorrectOutput(cluster);
   });
 
   test('the coordinator remembers finished jobs after any number of restarts and checkpoints', () => {
@@ -187,7 +190,7 @@ describe('the coordinator', () => {
       cluster.at('n1').start();
     }
     expect(cluster.marks['checkpoint']).toBeGreaterThan(3);
-    for (let at = 0; at < 5; at++) expectRight(cluster, `j${at}`);
+    for (let at = 0; at < 5; at++) expectCorrectOutput(cluster, `j${at}`);
     // Only the newest log is kept, plus the one that a checkpoint in progress will replace.
     cluster.queue.run(100);
     expect(
@@ -205,10 +208,10 @@ describe('the coordinator', () => {
     cluster.crashNow('n1', () => ({ operations: 0, torn: 20 }));
     cluster.at('n1').start();
     expect(cluster.marks['torn-tail']).toBe(1);
-    expectRight(cluster);
+    expectCorrectOutput(cluster);
     cluster.crashNow('n1', loseAll);
     cluster.at('n1').start();
-    expectRight(cluster);
+    expectCorrectOutput(cluster);
   });
 
   test.each(['log-0', 'out'])('a coordinator with damage in %s does not serve requests', (prefix) => {
@@ -245,7 +248,7 @@ describe('a user module', () => {
     });
     const cluster = startJobs({ options: { module: 'lengths' } });
     expect(runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', job)).type).toBe('ok');
-    expectRight(cluster, 'j', job);
+    expectCorrectOutput(cluster, 'j', job);
   });
 
   test.each<[string, unknown]>([
@@ -276,7 +279,7 @@ describe('a user module', () => {
       value: { failed: 'Error: boom' },
     });
     expect(runUntilComplete(cluster, beginOperation(cluster, 'run', 'k', JOB)).type).toBe('ok');
-    expectRight(cluster, 'k');
+    expectCorrectOutput(cluster, 'k');
     expect(actualAndExpectedOutput(cluster, 'j', job).sequential).toEqual({ failed: 'Error: boom' });
     // The failure is still reported after a restart.
     cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));

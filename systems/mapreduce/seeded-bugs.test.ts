@@ -17,7 +17,7 @@ function planOf(bug: string, seed: number, change: readonly string[] = []): Plan
   return loaded.plan;
 }
 
-const failed = async (plan: Plan): Promise<string[]> =>
+const failedCheckers = async (plan: Plan): Promise<string[]> =>
   (await simulate(plan)).checks
     .filter(({ verdict }) => verdict === 'invalid')
     .map(({ checker, summary }) => `${checker}: ${summary}`);
@@ -29,8 +29,8 @@ test.each(Object.keys(bugs))(
     expect(planOf(bug, 1).system.bugs).toEqual([bug]);
     const found: string[] = [];
     for (let seed = 1; seed <= SEEDS && found.length === 0; seed++)
-      found.push(...(await failed(planOf(bug, seed))));
+      found.push(...(await failedCheckers(planOf(bug, seed))));
     expect(found, `${bug} within ${SEEDS} seeds`).not.toEqual([]);
-    expect(await failed(planOf(bug, 1, ['system.bugs=[]']))).toEqual([]);
+    expect(await failedCheckers(planOf(bug, 1, ['system.bugs=[]']))).toEqual([]);
   },
 );

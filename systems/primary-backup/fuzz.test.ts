@@ -4,7 +4,7 @@ import { expectNoProblem, seedsToRun } from '../testing/fuzz-tests.ts';
 import { marks } from './marks.ts';
 import { fuzz } from './testing/fuzz.ts';
 
-const all = seedsToRun(150);
+const seeds = seedsToRun(150);
 
 test(
   'under all faults at once, each epoch has one primary, replicas agree, histories are linearizable and the system recovers',
@@ -12,15 +12,15 @@ test(
   () => {
     const reached = new Set<string>();
     let operations = 0;
-    for (const seed of all) {
+    for (const seed of seeds) {
       const result = fuzz({ seed: `primary-backup ${seed}` });
       expectNoProblem(seed, result);
       for (const mark of Object.keys(result.marks)) reached.add(mark);
       operations += result.completed;
     }
-    if (all.length < 100) return;
+    if (seeds.length < 100) return;
     // Check that the runs were meaningful: operations succeeded, and every mark was reached.
-    expect(operations / all.length).toBeGreaterThan(50);
+    expect(operations / seeds.length).toBeGreaterThan(50);
     expect([...reached].sort()).toEqual(Object.keys(marks).sort());
   },
 );

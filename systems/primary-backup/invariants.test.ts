@@ -3,21 +3,21 @@ import { describe, expect, test } from 'vitest';
 import type { Json } from '../../history/op.ts';
 import { invariants } from './invariants.ts';
 
-type Look = readonly [node: string, facts: Json];
+type StatusSample = readonly [node: string, facts: Json];
 
-const UP = { role: 'backup', term: 9, leader: null, logEnd: 0, commit: 0, applied: 0 };
+const DEFAULT_STATUS = { role: 'backup', term: 9, leader: null, logEnd: 0, commit: 0, applied: 0 };
 
 /** Returns the names of the invariants that each sample violates. */
-function broken(looks: readonly Look[]): string[][] {
+function violatedInvariants(looks: readonly StatusSample[]): string[][] {
   const all = invariants.map((make) => make());
   return looks.map(([node, facts], index) => {
-    const sample = { node, time: index, index, state: 'up', status: { ...UP, facts } };
+    const sample = { node, time: index, index, state: 'up', status: { ...DEFAULT_STATUS, facts } };
     return all.flatMap((invariant) => (invariant.observe(sample) ? [invariant.name] : []));
   });
 }
 
 describe('no violation', () => {
-  test.each<[string, readonly Look[]]>([
+  test.each<[string, readonly StatusSample[]]>([
     [
       'repeated samples of epochs with different primaries',
       [
@@ -66,13 +66,13 @@ describe('no violation', () => {
       ],
     ],
   ])('the invariants hold for %s', (_, looks) => {
-    expect(broken(looks).flat()).toEqual([]);
+    expect(violatedInvariants(looks).flat()).toEqual([]);
   });
 });
 
 test('two primaries in one epoch are a violation once the second reports it', () => {
   expect(
-    broken([
+    violatedInvariants([
       ['n2', { served: [1, 2] }],
       ['n3', { served: [3] }],
       ['n4', { served: [2] }],
@@ -82,7 +82,7 @@ test('two primaries in one epoch are a violation once the second reports it', ()
 
 test('different states at the same log position are a violation', () => {
   expect(
-    broken([
+    violatedInvariants([
       [
         'n2',
         {
@@ -107,7 +107,7 @@ test('different states at the same log position are a violation', () => {
 
 test('a node that replays its log to a different state is a violation', () => {
   expect(
-    broken([
+    violatedInvariants([
       ['n3', { digests: [[1, 4, 11]] }],
       ['n3', { digests: [[1, 4, 12]] }],
     ]),
@@ -121,7 +121,7 @@ test('the evidence of a violated invariant names the nodes and their statuses', 
     time: 0,
     index: 0,
     state: 'up',
-    status: { ...UP, facts },
+    status: { ...DEFAULT_STATUS, facts },
   });
   onePrimary!.observe(look('n2', { served: [5] }));
   expect(onePrimary!.observe(look('n3', { served: [5] }))).toEqual({

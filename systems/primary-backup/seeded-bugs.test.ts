@@ -10,33 +10,38 @@ import { expect, test } from 'vitest';
 import { bugs, type Bug } from './bugs.ts';
 import { fuzz, type FuzzOptions } from './testing/fuzz.ts';
 
-const APPENDS = { get: 4, append: 6 };
-const SOON = { attemptTimeout: 60 };
+const APPEND_WEIGHTS = { get: 4, append: 6 };
+const SHORT_ATTEMPT_TIMEOUT = { attemptTimeout: 60 };
 
 const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
   'no-output-rule': { troubles: { isolatePrimary: 8 } },
-  'no-test-and-set': { nodes: 3, options: SOON, troubles: { partPair: 8 } },
-  'loser-keeps-serving': { options: SOON, troubles: { partPair: 8, pause: 6 } },
-  'non-atomic-test-and-set': { nodes: 3, options: SOON, troubles: { partPair: 8 }, arbiterSync: 100 },
+  'no-test-and-set': { nodes: 3, options: SHORT_ATTEMPT_TIMEOUT, troubles: { partPair: 8 } },
+  'loser-keeps-serving': { options: SHORT_ATTEMPT_TIMEOUT, troubles: { partPair: 8, pause: 6 } },
+  'non-atomic-test-and-set': {
+    nodes: 3,
+    options: SHORT_ATTEMPT_TIMEOUT,
+    troubles: { partPair: 8 },
+    arbiterSync: 100,
+  },
   'arbiter-forgets': { nodes: 3, troubles: { partPair: 8, crashArbiter: 6 } },
   'nondeterminism-not-logged': { mix: { get: 1, draw: 3 } },
-  'replay-out-of-order': { mix: APPENDS },
-  'state-transfer-loses-tail': { options: { transferChunk: 64 }, mix: APPENDS },
-  'rearm-too-early': { options: { transferChunk: 64, maxBatch: 1 }, mix: APPENDS },
+  'replay-out-of-order': { mix: APPEND_WEIGHTS },
+  'state-transfer-loses-tail': { options: { transferChunk: 64 }, mix: APPEND_WEIGHTS },
+  'rearm-too-early': { options: { transferChunk: 64, maxBatch: 1 }, mix: APPEND_WEIGHTS },
   'old-primary-resumes': { troubles: { crashPrimary: 8, isolatePrimary: 6 } },
   'no-dedup-after-failover': {
-    options: SOON,
-    mix: APPENDS,
+    options: SHORT_ATTEMPT_TIMEOUT,
+    mix: APPEND_WEIGHTS,
     troubles: { cutClients: 8, crashPrimary: 6 },
   },
 };
 
-const ENOUGH = 300;
+const DEFAULT_RUN_COUNT = 300;
 
 test.each(Object.keys(bugs) as Bug[])('fuzzing finds the seeded bug %s', { timeout: 1e9 }, (bug) => {
   const all = process.env['SEEDS'];
   const found = { byClients: 0, byPromises: 0 };
-  const runs = Number(all ?? ENOUGH);
+  const runs = Number(all ?? DEFAULT_RUN_COUNT);
   for (let seed = 0; seed < runs; seed++) {
     const { broken, violations } = fuzz({ seed: `bug ${seed}`, bugs: [bug], ...plans[bug] });
     if (broken.length > 0) found.byClients++;

@@ -5,9 +5,9 @@ import { expectNoProblem, seedsToRun } from '../testing/fuzz-tests.ts';
 import { marks } from './marks.ts';
 import { fuzz, NO_FAULTS, type FuzzOptions } from './testing/fuzz.ts';
 
-const all = seedsToRun(300);
+const seeds = seedsToRun(300);
 
-const WITH_LEASES: readonly string[] = ['lease-read', 'promise-kept'];
+const LEASE_MARKS: readonly string[] = ['lease-read', 'promise-kept'];
 
 test(
   'under all faults at once, the Raft properties hold, histories are linearizable and the system recovers',
@@ -15,33 +15,33 @@ test(
   () => {
     const reached = new Set<string>();
     let operations = 0;
-    for (const seed of all) {
+    for (const seed of seeds) {
       const result = fuzz({ seed: `raft ${seed}` });
       expectNoProblem(seed, result);
       for (const mark of Object.keys(result.marks)) reached.add(mark);
       operations += result.completed;
     }
-    if (all.length < 100) return;
+    if (seeds.length < 100) return;
     // Check that the runs were meaningful: operations succeeded, and every mark was reached.
-    expect(operations / all.length).toBeGreaterThan(50);
-    const without = Object.keys(marks).filter((mark) => !WITH_LEASES.includes(mark));
+    expect(operations / seeds.length).toBeGreaterThan(50);
+    const without = Object.keys(marks).filter((mark) => !LEASE_MARKS.includes(mark));
     expect([...reached].sort()).toEqual(without.sort());
   },
 );
 
 test('the Raft properties hold during membership changes', { tags: ['deep'], timeout: 1e9 }, () => {
   let changes = 0;
-  for (const seed of all) {
+  for (const seed of seeds) {
     const options = { members: 3 };
     const result = fuzz({ seed: `members ${seed}`, nodes: 5, options, troubles: { changeMembers: 12 } });
     expectNoProblem(seed, result);
     changes += result.log.filter((line) => /"(added|removed)"/.test(line)).length;
   }
-  expect(changes / all.length).toBeGreaterThan(1);
+  expect(changes / seeds.length).toBeGreaterThan(1);
 });
 
 /** Fuzzes with leases. Clocks are off by up to `clockError` ms, while the nodes assume at most `clockBound`. */
-function withLeases(
+function fuzzWithLeases(
   seed: number,
   {
     clockBound,
@@ -66,13 +66,13 @@ test(
   { tags: ['deep'], timeout: 1e9 },
   () => {
     const counts = new Map<string, number>();
-    for (const seed of all) {
-      const result = withLeases(seed, { clockBound: 110, clockError: 110 });
+    for (const seed of seeds) {
+      const result = fuzzWithLeases(seed, { clockBound: 110, clockError: 110 });
       expectNoProblem(seed, result);
-      for (const mark of WITH_LEASES) counts.set(mark, (counts.get(mark) ?? 0) + (result.marks[mark] ?? 0));
+      for (const mark of LEASE_MARKS) counts.set(mark, (counts.get(mark) ?? 0) + (result.marks[mark] ?? 0));
     }
-    if (all.length < 100) return;
-    expect(counts.get('lease-read')! / all.length).toBeGreaterThan(10);
+    if (seeds.length < 100) return;
+    expect(counts.get('lease-read')! / seeds.length).toBeGreaterThan(10);
     expect(counts.get('promise-kept')).toBeGreaterThan(0);
   },
 );
@@ -82,7 +82,7 @@ test('lease reads can be stale when clock drift exceeds the bound', { tags: ['dr
   // The violation needs an isolated leader that still trusts its lease after the others have elected a new leader.
   const troubles = { ...NO_FAULTS, isolateLeader: 6, heal: 5 };
   const off = { clockBound: 0, clockError: 200, troubles };
-  expect(tries.some((seed) => withLeases(seed, off).broken.length > 0)).toBe(true);
+  expect(tries.some((seed) => fuzzWithLeases(seed, off).broken.length > 0)).toBe(true);
 });
 
 test('the same seed gives the same run', () => {

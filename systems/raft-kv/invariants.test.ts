@@ -4,26 +4,26 @@ import type { Json } from '../../history/op.ts';
 import type { NodeSample } from '../contract.ts';
 import { invariants } from './invariants.ts';
 
-type Look = readonly [node: string, facts: Json];
+type StatusSample = readonly [node: string, facts: Json];
 
-const UP = { role: 'follower', term: 9, leader: null, logEnd: 0, commit: 0, applied: 0 };
+const DEFAULT_STATUS = { role: 'follower', term: 9, leader: null, logEnd: 0, commit: 0, applied: 0 };
 
-function sample([node, facts]: Look, index: number): NodeSample {
-  return { node, time: index, index, state: 'up', status: { ...UP, facts } };
+function sample([node, facts]: StatusSample, index: number): NodeSample {
+  return { node, time: index, index, state: 'up', status: { ...DEFAULT_STATUS, facts } };
 }
 
 /** Returns the names of the invariants that each sample violates. */
-function broken(looks: readonly Look[]): string[][] {
+function violatedInvariants(looks: readonly StatusSample[]): string[][] {
   const all = invariants.map((make) => make());
   return looks.map((look, index) =>
     all.flatMap((invariant) => (invariant.observe(sample(look, index)) ? [invariant.name] : [])),
   );
 }
 
-const A = [16, 2, 111];
+const COMMITTED_ENTRY = [16, 2, 111];
 
 describe('no violation', () => {
-  test.each<[string, readonly Look[]]>([
+  test.each<[string, readonly StatusSample[]]>([
     [
       'repeated samples of one node that leads many terms',
       [
@@ -35,31 +35,31 @@ describe('no violation', () => {
     [
       'two nodes at the same position',
       [
-        ['n1', { committed: [A] }],
-        ['n2', { committed: [A] }],
+        ['n1', { committed: [COMMITTED_ENTRY] }],
+        ['n2', { committed: [COMMITTED_ENTRY] }],
       ],
     ],
     [
       'a node that is behind',
       [
-        ['n1', { committed: [A, [32, 2, 222], [40, 3, 333]] }],
-        ['n2', { committed: [A, [20, 2, 444]] }],
-        ['n2', { committed: [A, [32, 2, 222]] }],
+        ['n1', { committed: [COMMITTED_ENTRY, [32, 2, 222], [40, 3, 333]] }],
+        ['n2', { committed: [COMMITTED_ENTRY, [20, 2, 444]] }],
+        ['n2', { committed: [COMMITTED_ENTRY, [32, 2, 222]] }],
       ],
     ],
     [
       "a snapshot that matches another node's log",
       [
-        ['n1', { committed: [A] }],
-        ['n2', { committed: [[20, 2, 444]], snapshot: A }],
+        ['n1', { committed: [COMMITTED_ENTRY] }],
+        ['n2', { committed: [[20, 2, 444]], snapshot: COMMITTED_ENTRY }],
       ],
     ],
     [
       'a restarted node that reports an earlier position',
       [
-        ['n1', { led: [5], committed: [A, [20, 2, 444]] }],
+        ['n1', { led: [5], committed: [COMMITTED_ENTRY, [20, 2, 444]] }],
         ['n1', { led: [], committed: [], snapshot: null }],
-        ['n1', { led: [6], committed: [A] }],
+        ['n1', { led: [6], committed: [COMMITTED_ENTRY] }],
       ],
     ],
     [
@@ -71,12 +71,12 @@ describe('no violation', () => {
       ],
     ],
   ])('the invariants hold for %s', (_, looks) => {
-    expect(broken(looks).flat()).toEqual([]);
+    expect(violatedInvariants(looks).flat()).toEqual([]);
   });
 });
 
 describe('violations', () => {
-  test.each<[string, readonly Look[], readonly string[]]>([
+  test.each<[string, readonly StatusSample[], readonly string[]]>([
     [
       'a term that two nodes led, though at different times',
       [
@@ -89,7 +89,7 @@ describe('violations', () => {
     [
       'different logs before the same index and term',
       [
-        ['n1', { committed: [A] }],
+        ['n1', { committed: [COMMITTED_ENTRY] }],
         ['n2', { committed: [[16, 2, 999]] }],
       ],
       ['logs-match', 'committed-entries-survive'],
@@ -97,7 +97,7 @@ describe('violations', () => {
     [
       'a different entry at a committed index',
       [
-        ['n1', { committed: [A] }],
+        ['n1', { committed: [COMMITTED_ENTRY] }],
         ['n2', { committed: [[16, 3, 999]] }],
       ],
       ['committed-entries-survive'],
@@ -105,7 +105,7 @@ describe('violations', () => {
     [
       'a different entry after a restart of the same node',
       [
-        ['n1', { committed: [A] }],
+        ['n1', { committed: [COMMITTED_ENTRY] }],
         ['n1', { committed: [] }],
         ['n1', { committed: [[16, 3, 999]] }],
       ],
@@ -114,13 +114,13 @@ describe('violations', () => {
     [
       'a snapshot that differs from the log',
       [
-        ['n1', { committed: [A] }],
+        ['n1', { committed: [COMMITTED_ENTRY] }],
         ['n2', { committed: [], snapshot: [16, 2, 555] }],
       ],
       ['logs-match', 'committed-entries-survive'],
     ],
   ])('the invariants detect %s', (_, looks, names) => {
-    const found = broken(looks);
+    const found = violatedInvariants(looks);
     expect(found.slice(0, -1).flat()).toEqual([]);
     expect(found.at(-1)).toEqual(names);
   });
@@ -133,11 +133,11 @@ describe('violations', () => {
       nodes: ['n1', 'n4'],
       evidence: { term: 5, leaders: ['n1', 'n4'] },
     });
-    stays!.observe(sample(['n1', { committed: [A] }], 0));
+    stays!.observe(sample(['n1', { committed: [COMMITTED_ENTRY] }], 0));
     expect(stays!.observe(sample(['n4', { committed: [[16, 3, 9]] }], 1))).toEqual({
       what: 'n1 has committed an entry of term 2 at 16, and n4 one of term 3',
       nodes: ['n1', 'n4'],
-      evidence: { index: 16, claims: [A, [16, 3, 9]] },
+      evidence: { index: 16, claims: [COMMITTED_ENTRY, [16, 3, 9]] },
     });
   });
 });
@@ -145,10 +145,10 @@ describe('violations', () => {
 test('only pairs of statuses from different nodes are counted as comparisons', () => {
   const [, match, stays] = invariants.map((make) => make());
   for (const invariant of [match!, stays!]) {
-    invariant.observe(sample(['n1', { committed: [A] }], 0));
-    invariant.observe(sample(['n1', { committed: [A] }], 1));
+    invariant.observe(sample(['n1', { committed: [COMMITTED_ENTRY] }], 0));
+    invariant.observe(sample(['n1', { committed: [COMMITTED_ENTRY] }], 1));
     expect(invariant.compared).toBe(0);
-    invariant.observe(sample(['n2', { committed: [A] }], 2));
+    invariant.observe(sample(['n2', { committed: [COMMITTED_ENTRY] }], 2));
     expect(invariant.compared).toBe(1);
   }
 });

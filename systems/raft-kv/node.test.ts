@@ -27,19 +27,19 @@ function leaderOf(cluster: Cluster): string {
   return cluster.nodes.find((id) => cluster.at(id).node?.status().role === 'leader')!;
 }
 
-function ask(cluster: Cluster, body: Json): Message | undefined {
+function requestFromLeader(cluster: Cluster, body: Json): Message | undefined {
   let reply: Message | undefined;
   cluster.request(leaderOf(cluster), body, 1000, (answer) => (reply = answer));
   cluster.queue.run(200);
   return reply;
 }
 
-const types = ['ask-vote', 'vote', 'append', 'ack', 'nack', 'snapshot', 'snapshot-ack', 'other'];
-const garbage = fc.oneof(
+const messageTypes = ['ask-vote', 'vote', 'append', 'ack', 'nack', 'snapshot', 'snapshot-ack', 'other'];
+const malformedMessages = fc.oneof(
   fc.jsonValue() as fc.Arbitrary<Json>,
   fc.record(
     {
-      type: fc.constantFrom(...types),
+      type: fc.constantFrom(...messageTypes),
       pre: fc.oneof(fc.boolean(), fc.constant(1)),
       granted: fc.boolean(),
       ...Object.fromEntries(
@@ -74,7 +74,7 @@ const garbage = fc.oneof(
 
 test('no node throws, whatever message it receives', () => {
   fc.assert(
-    fc.property(fc.array(garbage, { maxLength: 30 }), (messages) => {
+    fc.property(fc.array(malformedMessages, { maxLength: 30 }), (messages) => {
       const cluster = clusterOf(3);
       for (const message of messages) {
         for (const id of cluster.nodes) {
@@ -105,7 +105,7 @@ test.each<[string, Json]>([
     { f: 'put', session: 2, seq: 1, key: 'x', value: 'v'.repeat(262_145) },
   ],
 ])('a request with %s is refused', (_, body) => {
-  expect(ask(clusterOf(1), body)).toMatchObject({ refused: 'bad-request' });
+  expect(requestFromLeader(clusterOf(1), body)).toMatchObject({ refused: 'bad-request' });
 });
 
 test('a malformed message is logged and ignored', () => {
@@ -118,9 +118,9 @@ test('a malformed message is logged and ignored', () => {
 
 test('an append that would make a value too long is rejected, also on retry', () => {
   const cluster = clusterOf(1);
-  ask(cluster, { f: 'register' });
+  requestFromLeader(cluster, { f: 'register' });
   const append = (seq: number): Message | undefined =>
-    ask(cluster, { f: 'append', session: 2, seq, key: 'x', value: 'v'.repeat(262_144) });
+    requestFromLeader(cluster, { f: 'append', session: 2, seq, key: 'x', value: 'v'.repeat(262_144) });
   expect([1, 2, 3, 4].map(append)).toEqual(Array(4).fill({ ok: null }));
   expect(append(5)).toEqual({ refused: 'value-too-large' });
   expect(append(5)).toEqual({ refused: 'value-too-large' });
@@ -152,7 +152,7 @@ test('the leader keeps at most maxInFlight appends pending for a partitioned fol
     if (link.from === leader && link.to === slow && !text.includes('"entries":[]')) sent.entries++;
   };
   cluster.network.cut([{ from: leader, to: slow }], 'discard');
-  for (let at = 0; at < 50; at++) ask(cluster, { f: 'register' });
+  for (let at = 0; at < 50; at++) requestFromLeader(cluster, { f: 'register' });
   expect(sent.entries).toBe(4);
   expect(cluster.at(leader).node!.status().commit).toBe(51);
   cluster.healAll();
@@ -175,19 +175,19 @@ test('a node halts if its disk fails', () => {
   const cluster = clusterOf(3);
   const leader = leaderOf(cluster);
   cluster.at(leader).disk.trouble = { kind: 'fail' };
-  ask(cluster, { f: 'register' });
+  requestFromLeader(cluster, { f: 'register' });
   expect(cluster.halted(leader)).toBe('the disk failed: EIO: i/o error');
   cluster.queue.run(2000);
-  expect(ask(cluster, { f: 'register' })).toHaveProperty('ok');
+  expect(requestFromLeader(cluster, { f: 'register' })).toHaveProperty('ok');
 });
 
 test('every node evicts the same least recently used session', () => {
   const cluster = clusterOf(3, { maxSessions: 2 });
-  const sessions = [1, 2].map(() => (ask(cluster, { f: 'register' }) as { ok: number }).ok);
+  const sessions = [1, 2].map(() => (requestFromLeader(cluster, { f: 'register' }) as { ok: number }).ok);
   const put = (session: number, seq: number): Message | undefined =>
-    ask(cluster, { f: 'put', session, seq, key: 'x', value: 'a' });
+    requestFromLeader(cluster, { f: 'put', session, seq, key: 'x', value: 'a' });
   put(sessions[0]!, 1);
-  ask(cluster, { f: 'register' });
+  requestFromLeader(cluster, { f: 'register' });
   expect(put(sessions[1]!, 1)).toEqual({ refused: 'session-expired' });
   expect(put(sessions[0]!, 1)).toEqual({ ok: null });
   cluster.queue.run(200);

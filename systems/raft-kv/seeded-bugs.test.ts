@@ -10,9 +10,9 @@ import { expect, test } from 'vitest';
 import { bugs, type Bug } from './bugs.ts';
 import { fuzz, NO_FAULTS, type FuzzOptions } from './testing/fuzz.ts';
 
-const APPENDS = { get: 4, append: 6 };
+const APPEND_WEIGHTS = { get: 4, append: 6 };
 /** Options that cause constant elections: a short timeout, no pre-vote and no quorum check. */
-const RESTLESS = { electionTimeout: 40, heartbeat: 10, preVote: false, checkQuorum: false };
+const FREQUENT_ELECTIONS = { electionTimeout: 40, heartbeat: 10, preVote: false, checkQuorum: false };
 
 const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
   'stale-read': {
@@ -32,18 +32,24 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
   'ack-before-commit': {},
   'commit-by-count': {
     nodes: 3,
-    options: { ...RESTLESS, electionTimeout: 50, maxBatch: 1, maxInFlight: 1, snapshotEvery: 10_000 },
+    options: {
+      ...FREQUENT_ELECTIONS,
+      electionTimeout: 50,
+      maxBatch: 1,
+      maxInFlight: 1,
+      snapshotEvery: 10_000,
+    },
     hunt: 30,
     clients: 6,
     troubles: { ...NO_FAULTS, pause: 1 },
-    mix: APPENDS,
+    mix: APPEND_WEIGHTS,
   },
   'vote-not-persisted': {
     nodes: 3,
-    options: RESTLESS,
+    options: FREQUENT_ELECTIONS,
     pace: 80,
     troubles: { ...NO_FAULTS, crashVoter: 12, isolateLeader: 6, cutLinks: 8, heal: 5 },
-    mix: APPENDS,
+    mix: APPEND_WEIGHTS,
   },
   'log-not-fsynced': { troubles: { crashAll: 4 } },
   'vote-ignores-log': {},
@@ -55,30 +61,30 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
     hunt: 300,
     troubles: { ...NO_FAULTS, heal: 1 },
     clients: 6,
-    mix: APPENDS,
+    mix: APPEND_WEIGHTS,
   },
-  'no-dedup': { mix: APPENDS },
+  'no-dedup': { mix: APPEND_WEIGHTS },
   'snapshot-loses-dedup': {
     options: { snapshotEvery: 10, attemptTimeout: 60, maxSessions: 10_000 },
     troubles: { cutClients: 8, crashAll: 4, crashLeader: 6 },
-    mix: APPENDS,
+    mix: APPEND_WEIGHTS,
   },
   'snapshot-loses-tail': {
     options: { snapshotEvery: 10, maxPending: 10_000, maxBatch: 1024, maxInFlight: 32 },
     clients: 10,
     troubles: { crashAll: 4, crashLeader: 6 },
-    mix: APPENDS,
+    mix: APPEND_WEIGHTS,
   },
   'apply-twice-on-restart': {
     options: { snapshotEvery: 10 },
     troubles: { crashAll: 3, crashLeader: 6 },
-    mix: APPENDS,
+    mix: APPEND_WEIGHTS,
   },
   'two-leaders-one-term': {
-    options: RESTLESS,
+    options: FREQUENT_ELECTIONS,
     pace: 100,
     troubles: { crashLeader: 6, cutLinks: 6 },
-    mix: APPENDS,
+    mix: APPEND_WEIGHTS,
   },
   'outsiders-count': { nodes: 5, options: { members: 3 }, troubles: { split: 8 } },
   'changes-overlap': {
@@ -99,12 +105,12 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
  * The number of runs. The rarest bug shows in about one run in 20, so it is missed by chance about once in a thousand
  * times.
  */
-const ENOUGH = 150;
+const DEFAULT_RUN_COUNT = 150;
 
 test.each(Object.keys(bugs) as Bug[])('fuzzing finds the seeded bug %s', { timeout: 1e9 }, (bug) => {
   const all = process.env['SEEDS'];
   const found = { byClients: 0, byInvariants: 0 };
-  const runs = Number(all ?? ENOUGH);
+  const runs = Number(all ?? DEFAULT_RUN_COUNT);
   for (let seed = 0; seed < runs; seed++) {
     const { broken, violations } = fuzz({ seed: `bug ${seed}`, bugs: [bug], ...plans[bug] });
     if (broken.length > 0) found.byClients++;

@@ -24,14 +24,14 @@ function planOf(path: string, ...set: string[]): Plan {
   throw new Error(JSON.stringify(resolved.problems));
 }
 
-const SHORT = ['time=8s', 'require.okOps=50'];
+const SHORT_RUN_OVERRIDES = ['time=8s', 'require.okOps=50'];
 
 test.each(['txn-kv', 'txn-kv-snapshot-isolation', 'txn-kv-read-committed', 'txn-kv-bank'])(
   'the plan %s satisfies its isolation level',
   { tags: ['drawn'] },
   async (path) => {
     for (let seed = 1; seed <= draws(3); seed++) {
-      const { verdict, checks } = await simulate(planOf(path, `seed=${seed}`, ...SHORT));
+      const { verdict, checks } = await simulate(planOf(path, `seed=${seed}`, ...SHORT_RUN_OVERRIDES));
       expect(verdict, JSON.stringify(checks)).toBe('valid');
     }
   },
@@ -41,7 +41,7 @@ test.each([
   ['snapshot-isolation', 'serializable'],
   ['read-committed', 'read-atomic'],
 ])('the store in mode %s violates the stronger isolation level %s', async (isolation, stronger) => {
-  const { checks } = await simulate(planOf(`txn-kv-${isolation}`, 'seed=1', ...SHORT));
+  const { checks } = await simulate(planOf(`txn-kv-${isolation}`, 'seed=1', ...SHORT_RUN_OVERRIDES));
   const { details } = checks.find(({ checker }) => checker === 'transactions')!;
   const broken = (details as unknown as TransactionsDetails).broken.map(({ level }) => level);
   expect(broken).toContain(stronger);

@@ -13,11 +13,11 @@ import { drawnCalls, simulate, formatHistory } from '../../checkers/testing/simu
 import { hasOrder, inRealTime, operationsOf, type StepFunction } from '../../checkers/testing/some-order.ts';
 
 /** Returns each possible result of an operation, with the next state. The first is that of a correct object. */
-type Options<S> = (state: S, f: string, value: Json) => readonly (readonly [answer: Json, after: S])[];
+type ReferenceStep<S> = (state: S, f: string, value: Json) => readonly (readonly [answer: Json, after: S])[];
 
-type Names = readonly string[];
+type NamespaceState = readonly string[];
 
-const names: Options<Names> = (state, f, value) => {
+const namespaceStep: ReferenceStep<NamespaceState> = (state, f, value) => {
   const [from, to] = Array.isArray(value) ? (value as [string, string]) : [String(value), ''];
   const there = (path: string): boolean => state.includes(path);
   const others = state.filter((path) => path !== from);
@@ -28,7 +28,7 @@ const names: Options<Names> = (state, f, value) => {
       return there(from) ? [['done', others]] : [['no-such-file', state]];
     case 'rename':
     case 'snapshot': {
-      const wrong: [Json, Names][] = [];
+      const wrong: [Json, NamespaceState][] = [];
       if (!there(from)) wrong.push(['no-such-file', state]);
       if (there(to)) wrong.push(['exists', state]);
       const kept = f === 'rename' ? others : state;
@@ -41,12 +41,12 @@ const names: Options<Names> = (state, f, value) => {
   }
 };
 
-interface Snapped {
+interface SnapshotState {
   readonly content: Json;
   readonly taken: { readonly [n: string]: Json };
 }
 
-const snapped: Options<Snapped> = (state, f, value) => {
+const snapshotStep: ReferenceStep<SnapshotState> = (state, f, value) => {
   const { content, taken } = state;
   const n = String(value);
   const isThere = Object.hasOwn(taken, n);
@@ -57,7 +57,7 @@ const snapped: Options<Snapped> = (state, f, value) => {
       return [[content, state]];
     case 'snapshot': {
       if (isThere) return [['exists', state]];
-      const done: [Json, Snapped] = ['done', { content, taken: { ...taken, [n]: content } }];
+      const done: [Json, SnapshotState] = ['done', { content, taken: { ...taken, [n]: content } }];
       return content === null ? [done, ['no-such-file', state]] : [done];
     }
     default:
@@ -65,18 +65,18 @@ const snapped: Options<Snapped> = (state, f, value) => {
   }
 };
 
-type Records = readonly Json[];
+type RecordLogState = readonly Json[];
 
 /** A reference record log. Its offsets derive from the record number, because the model ignores them. */
-const records: Options<Records> = (state, f, value) =>
+const recordLogStep: ReferenceStep<RecordLogState> = (state, f, value) =>
   f === 'append'
     ? [[state.length, [...state, value]]]
     : [[state.map((record, n) => [10 * n, record]), state]];
 
-interface Object<S> {
+interface ModelUnderTest<S> {
   readonly model: () => Model;
   readonly init: S;
-  readonly options: Options<S>;
+  readonly options: ReferenceStep<S>;
   readonly functions: { readonly [f: string]: fc.Arbitrary<Json | undefined> };
   readonly reads: readonly string[];
   /** The functions whose results only repeat the argument, or depend on state that the model does not track. */
@@ -86,7 +86,7 @@ interface Object<S> {
 
 const path = fc.constantFrom('/a', '/b');
 const twoPaths = fc.constantFrom<Json>(['/a', '/b'], ['/b', '/a']);
-const nothing = fc.constant(undefined);
+const noArgument = fc.constant(undefined);
 
 /** Removes the offsets from the result of a read of records. */
 function withoutOffsets(answer: Json): Json {
@@ -100,7 +100,10 @@ async function verdictOf(model: Model, history: readonly Op[]): Promise<string> 
   return verdict;
 }
 
-function suite<S>(name: string, { model, init, options, functions, reads, silent, wrong }: Object<S>): void {
+function describeModel<S>(
+  name: string,
+  { model, init, options, functions, reads, silent, wrong }: ModelUnderTest<S>,
+): void {
   describe(name, () => {
     const histories = drawnCalls(functions, 7).map(({ calls, schedule }) =>
       simulate<S>(
@@ -158,23 +161,30 @@ function suite<S>(name: string, { model, init, options, functions, reads, silent
   });
 }
 
-suite<Names>('namespace', {
+describeModel<NamespaceState>('namespace', {
   model: namespaceModel,
   init: [],
-  options: names,
-  functions: { create: path, delete: path, rename: twoPaths, snapshot: twoPaths, stat: path, list: nothing },
+  options: namespaceStep,
+  functions: {
+    create: path,
+    delete: path,
+    rename: twoPaths,
+    snapshot: twoPaths,
+    stat: path,
+    list: noArgument,
+  },
   reads: ['stat', 'list'],
   silent: [],
   wrong: fc.constantFrom<Json>('done', 'exists', 'no-such-file', true, false, [], ['/a'], ['/a', '/b']),
 });
 
-suite<Snapped>('snapshots', {
+describeModel<SnapshotState>('snapshots', {
   model: snapshotModel,
   init: { content: null, taken: {} },
-  options: snapped,
+  options: snapshotStep,
   functions: {
     write: fc.constantFrom('x', 'y'),
-    read: nothing,
+    read: noArgument,
     snapshot: fc.constantFrom(1, 2),
     'read-snapshot': fc.constantFrom(1, 2),
   },
@@ -183,11 +193,11 @@ suite<Snapped>('snapshots', {
   wrong: fc.constantFrom<Json>('done', 'exists', 'no-such-file', 'x', 'y', null),
 });
 
-suite<Records>('record-log', {
+describeModel<RecordLogState>('record-log', {
   model: recordLog,
   init: [],
-  options: records,
-  functions: { append: fc.constantFrom('x', 'y', 'z'), records: nothing },
+  options: recordLogStep,
+  functions: { append: fc.constantFrom('x', 'y', 'z'), records: noArgument },
   reads: ['records'],
   silent: ['append'],
   wrong: fc.constantFrom<Json>(

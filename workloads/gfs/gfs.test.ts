@@ -19,20 +19,26 @@ function randomOf(seed: number): Random {
   return { int: (bound) => uniformInt(generator, 0, bound - 1) };
 }
 
-interface Stored {
+interface StoredFile {
   bytes: string;
   records: (readonly [number, string])[];
 }
 
 /** The bugs that the test file system can have. Each represents a class of failures. */
-type Breakage = 'torn' | 'elsewhere' | 'shared-snapshot' | 'half-rename' | 'lost-record' | 'doubled-record';
+type FileSystemBug =
+  | 'torn'
+  | 'elsewhere'
+  | 'shared-snapshot'
+  | 'half-rename'
+  | 'lost-record'
+  | 'doubled-record';
 
 /** An in-memory file system that takes client operations. It is correct unless `broken` enables a bug. */
 class FileSystem {
-  readonly #files = new Map<string, Stored>();
-  readonly #broken: Breakage | undefined;
+  readonly #files = new Map<string, StoredFile>();
+  readonly #broken: FileSystemBug | undefined;
 
-  constructor(broken?: Breakage) {
+  constructor(broken?: FileSystemBug) {
     this.#broken = broken;
   }
 
@@ -100,7 +106,7 @@ class FileSystem {
  * Runs the operations in sequence and then the final reads. Each takes a second, so that no read is allowed to be
  * stale.
  */
-function historyOf(workload: Workload, generator: Generator, count: number, broken?: Breakage): Op[] {
+function historyOf(workload: Workload, generator: Generator, count: number, broken?: FileSystemBug): Op[] {
   const files = new FileSystem(broken);
   const history: Op[] = [];
   const invocations = Array.from({ length: count }, () => () => generator.next(0));
@@ -140,9 +146,9 @@ async function verdictOf(workload: Workload, check: Check, history: readonly Op[
   return (await checker.finish()).verdict;
 }
 
-const all = [gfsFile, gfsAppend, gfsNamespace, gfsSnapshot];
+const gfsWorkloads = [gfsFile, gfsAppend, gfsNamespace, gfsSnapshot];
 
-describe.each(all)('$name', (workload) => {
+describe.each(gfsWorkloads)('$name', (workload) => {
   test('the same seed generates the same operations, and another seed different ones', () => {
     const run = (seed: number): Op[] =>
       historyOf(workload, workload.generator({ keys: 3, ops: workload.functions }, randomOf(seed)), 60);
@@ -199,7 +205,7 @@ test('a correct run of the workload gfs-file also passes the gfs-regions check',
   expect(await verdictOf(gfsFile, 'gfs-regions', historyOf(gfsFile, generator, 200))).toBe('valid');
 });
 
-test.each<[Breakage, Workload, Check]>([
+test.each<[FileSystemBug, Workload, Check]>([
   ['torn', gfsFile, 'linearizable'],
   ['torn', gfsFile, 'gfs-regions'],
   ['elsewhere', gfsFile, 'linearizable'],

@@ -10,7 +10,7 @@ import { ops } from '../../testing/ops.ts';
 import { Linearizable, type LinearizableDetails } from '../linearizable.ts';
 import { LongLinearizable } from './long-linearizable.ts';
 
-const KV = kv() as Model;
+const KV_MODEL = kv() as Model;
 
 interface Outcome extends LinearizableDetails {
   readonly verdict: string;
@@ -19,7 +19,12 @@ interface Outcome extends LinearizableDetails {
   readonly passes: number;
 }
 
-async function inSegments(history: readonly Op[], size: number, model = KV, ms = Infinity): Promise<Outcome> {
+async function checkInSegments(
+  history: readonly Op[],
+  size: number,
+  model = KV_MODEL,
+  ms = Infinity,
+): Promise<Outcome> {
   let passes = 0;
   const reread = (push: (op: Op) => void): Promise<void> => {
     passes++;
@@ -31,7 +36,7 @@ async function inSegments(history: readonly Op[], size: number, model = KV, ms =
   return { ...(details as unknown as LinearizableDetails), verdict, summary, passes };
 }
 
-const SOAK: TrafficSettings = {
+const SOAK_SETTINGS: TrafficSettings = {
   seed: 1,
   operations: 4000,
   clients: 10,
@@ -42,20 +47,23 @@ const SOAK: TrafficSettings = {
 };
 
 /** Operations of process 9 that overwrite `x` and read it back. */
-function traffic(count: number): string {
+function putGetPairs(count: number): string {
   const pair = (n: number): string =>
     `1 9 invoke put x "v${n}"\n1 9 ok put x\n1 9 invoke get x\n1 9 ok get x "v${n}"`;
   return Array.from({ length: count }, (_, n) => pair(n)).join('\n');
 }
 
 test('a valid history with unique values is checked in one pass', async () => {
-  expect(await inSegments([...simulate(SOAK)], 500)).toMatchObject({ verdict: 'valid', passes: 0 });
+  expect(await checkInSegments([...simulate(SOAK_SETTINGS)], 500)).toMatchObject({
+    verdict: 'valid',
+    passes: 0,
+  });
 });
 
 test('a stale read near the end gets the same counterexample as in memory', async () => {
-  const history = [...withStaleRead(simulate(SOAK), 7600)];
-  const whole = await judge(new Linearizable(KV), history);
-  const { summary, keys, passes } = await inSegments(history, 500);
+  const history = [...withStaleRead(simulate(SOAK_SETTINGS), 7600)];
+  const whole = await judge(new Linearizable(KV_MODEL), history);
+  const { summary, keys, passes } = await checkInSegments(history, 500);
   expect(whole.verdict).toBe('invalid');
   expect([summary, passes]).toEqual([whole.summary, 1]);
   expect(keys[0]!.counterexample).toEqual(
@@ -64,7 +72,10 @@ test('a stale read near the end gets the same counterexample as in memory', asyn
 });
 
 test('a stale read of a value from the first segment is shown with the write of that value', async () => {
-  const { verdict, keys } = await inSegments(ops(`${traffic(200)}\n2 0 invoke get x\n2 0 ok get x "v0"`), 20);
+  const { verdict, keys } = await checkInSegments(
+    ops(`${putGetPairs(200)}\n2 0 invoke get x\n2 0 ok get x "v0"`),
+    20,
+  );
   expect(verdict).toBe('invalid');
   expect(keys[0]!.counterexample!.operations.map(({ invoke }) => invoke)).toContain(0);
 });
@@ -72,21 +83,21 @@ test('a stale read of a value from the first segment is shown with the write of 
 test('a timed-out write may take effect many segments later, but only once', async () => {
   const lost = '0 0 invoke put x "late"\n0 0 info put x';
   const seen = '1 1 invoke get x\n1 1 ok get x "late"';
-  expect((await inSegments(ops([lost, traffic(200), seen].join('\n')), 20)).verdict).toBe('valid');
-  expect((await inSegments(ops([lost, seen, traffic(200), seen].join('\n')), 20)).summary).toBe(
+  expect((await checkInSegments(ops([lost, putGetPairs(200), seen].join('\n')), 20)).verdict).toBe('valid');
+  expect((await checkInSegments(ops([lost, seen, putGetPairs(200), seen].join('\n')), 20)).summary).toBe(
     'not linearizable on key "x": no valid order allows get x → "late" (op 804)',
   );
 });
 
 test('a write that was read and fails many segments later is a violation', async () => {
   const history = (end: string): Op[] =>
-    ops(`0 0 invoke put x "a"\n0 1 invoke get x\n0 1 ok get x "a"\n${traffic(200)}\n2 0 ${end} put x`);
-  expect((await inSegments(history('fail'), 20)).verdict).toBe('invalid');
-  for (const end of ['ok', 'info']) expect((await inSegments(history(end), 20)).verdict).toBe('valid');
+    ops(`0 0 invoke put x "a"\n0 1 invoke get x\n0 1 ok get x "a"\n${putGetPairs(200)}\n2 0 ${end} put x`);
+  expect((await checkInSegments(history('fail'), 20)).verdict).toBe('invalid');
+  for (const end of ['ok', 'info']) expect((await checkInSegments(history(end), 20)).verdict).toBe('valid');
 });
 
 test('checking in segments with a time limit of zero gives unknown', async () => {
-  const { verdict, summary } = await inSegments([...simulate(SOAK)], 500, KV, 0);
+  const { verdict, summary } = await checkInSegments([...simulate(SOAK_SETTINGS)], 500, KV_MODEL, 0);
   expect(verdict).toBe('unknown');
   expect(summary).toContain('no verdict within 0 s');
 });
@@ -102,7 +113,7 @@ test(
       values: fc.constantFrom<TrafficSettings['values']>('unique', 3, 12),
       unknown: fc.constantFrom(0, 0.02, 0.1),
       weights: fc.constantFrom<TrafficSettings['weights']>(
-        SOAK.weights,
+        SOAK_SETTINGS.weights,
         { read: 2, write: 1, cas: 1 },
         { read: 1, cas: 2 },
       ),
@@ -132,9 +143,9 @@ test(
             ? history.filter(({ index, process }) => index < op.index || process !== op.process)
             : history.with(history.indexOf(op), changed);
       }
-      const model = 'get' in rest.weights ? KV : (register() as Model);
+      const model = 'get' in rest.weights ? KV_MODEL : (register() as Model);
       const whole = await judge(new Linearizable(model, { explain: false }), history);
-      expect(verdicts(await inSegments(history, size, model))).toEqual(
+      expect(verdicts(await checkInSegments(history, size, model))).toEqual(
         verdicts(whole.details as unknown as LinearizableDetails),
       );
     });

@@ -16,7 +16,7 @@ import { Random } from './testing/random.ts';
 import { simulate, type KvOperation, type SimulationSettings } from './testing/simulate.ts';
 
 const SEEDS = 2 * draws(80);
-const MIXES = [
+const OPERATION_MIXES = [
   { get: 5, put: 3, cas: 2, append: 0, delete: 0 },
   { get: 4, put: 2, cas: 3, append: 0, delete: 1 },
   { get: 4, put: 1, cas: 0, append: 3, delete: 0 },
@@ -28,15 +28,15 @@ function settings(seed: number): SimulationSettings {
     operations: 30 + (seed % 170),
     clients: 2 + (seed % 6),
     keys: 1,
-    weights: MIXES[seed % 3]!,
+    weights: OPERATION_MIXES[seed % 3]!,
     unknown: [0, 0.05, 0.15][(seed >> 2) % 3]!,
     ...(seed % 5 === 0 && { values: 4 }),
   };
 }
 
-type Answers = Readonly<Record<'auto' | 'zones' | 'jit' | 'general' | 'online', Verdict>>;
+type VerdictsByAlgorithm = Readonly<Record<'auto' | 'zones' | 'jit' | 'general' | 'online', Verdict>>;
 
-function answers(history: readonly KvOperation[]): Answers {
+function verdictsOf(history: readonly KvOperation[]): VerdictsByAlgorithm {
   const by = (algorithm: 'auto' | 'zones' | 'jit' | 'general'): Verdict =>
     checkOperations(kv(), history, { algorithm, timeout: algorithm === 'general' ? 300 : 20_000 }).verdict;
   const checker = online(kv());
@@ -57,10 +57,10 @@ describe.each(['none', ...MUTATION_NAMES] as const)('mutation: %s', (change) => 
     for (let seed = 1; seed <= SEEDS; seed++) {
       const valid = simulate(settings(seed));
       const history = change === 'none' ? valid : mutate(valid, change, new Random(seed));
-      const given = answers(history);
+      const given = verdictsOf(history);
       verdicts[given.auto]++;
       if (change === 'none') expect(given.auto, `seed ${seed}`).toBe('valid');
-      for (const name of Object.keys(decided) as (keyof Answers)[]) {
+      for (const name of Object.keys(decided) as (keyof VerdictsByAlgorithm)[]) {
         if (given[name] === 'unknown') continue;
         decided[name]++;
         expect(given[name], `seed ${seed}: ${JSON.stringify(given)}`).toBe(given.auto);

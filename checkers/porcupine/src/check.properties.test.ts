@@ -42,7 +42,7 @@ function histories<I, O>(step: fc.Arbitrary<readonly [I, O | undefined]>): fc.Ar
   );
 }
 
-const small = fc.constantFrom(null, 1, 2);
+const smallValue = fc.constantFrom(null, 1, 2);
 const mayBeUnknown = <O>(output: fc.Arbitrary<O>): fc.Arbitrary<O | undefined> =>
   fc.oneof({ weight: 15, arbitrary: output }, { weight: 1, arbitrary: fc.constant(undefined) });
 
@@ -54,24 +54,27 @@ function cas<V>(
 }
 
 const registerStep: fc.Arbitrary<readonly [RegisterInput, RegisterOutput | undefined]> = fc.oneof(
-  fc.tuple(fc.constant({ f: 'read' as const }), mayBeUnknown(small.map((value) => ({ value })))),
+  fc.tuple(fc.constant({ f: 'read' as const }), mayBeUnknown(smallValue.map((value) => ({ value })))),
   fc.tuple(
-    small.map((value) => ({ f: 'write' as const, value })),
+    smallValue.map((value) => ({ f: 'write' as const, value })),
     fc.constant({}),
   ),
-  { weight: 2, arbitrary: cas(small) },
+  { weight: 2, arbitrary: cas(smallValue) },
 );
 
-const texts = fc.constantFrom(null, '', 'a', 'b', 'ab', 1);
+const kvValue = fc.constantFrom(null, '', 'a', 'b', 'ab', 1);
 const kvStep: fc.Arbitrary<readonly [KvInput, KvOutput | undefined]> = fc.oneof(
   {
     weight: 3,
-    arbitrary: fc.tuple(fc.constant({ f: 'get' as const }), mayBeUnknown(texts.map((value) => ({ value })))),
+    arbitrary: fc.tuple(
+      fc.constant({ f: 'get' as const }),
+      mayBeUnknown(kvValue.map((value) => ({ value }))),
+    ),
   },
   {
     weight: 2,
     arbitrary: fc.tuple(
-      texts.map((value) => ({ f: 'put' as const, value })),
+      kvValue.map((value) => ({ f: 'put' as const, value })),
       fc.constant({}),
     ),
   },
@@ -83,11 +86,18 @@ const kvStep: fc.Arbitrary<readonly [KvInput, KvOutput | undefined]> = fc.oneof(
     ),
   },
   fc.tuple(fc.constant({ f: 'delete' as const }), fc.constant({})),
-  { weight: 2, arbitrary: cas(texts) },
+  { weight: 2, arbitrary: cas(kvValue) },
 );
 
 /** Strips a model's performance hints, so that the search uses only `step`. */
-function plain<S, I, O>({ name, init, step, equal, hash, describeState }: Model<S, I, O>): Model<S, I, O> {
+function withoutHints<S, I, O>({
+  name,
+  init,
+  step,
+  equal,
+  hash,
+  describeState,
+}: Model<S, I, O>): Model<S, I, O> {
   return {
     name,
     init,
@@ -122,7 +132,7 @@ const counter: Model<number, 'increment' | 'read', number> = {
 
 const queueStep: fc.Arbitrary<readonly [number | 'take', { value: number | null } | undefined]> = fc.oneof(
   fc.tuple(fc.constantFrom(1, 2), fc.constant({ value: null })),
-  fc.tuple(fc.constant('take' as const), mayBeUnknown(small.map((value) => ({ value })))),
+  fc.tuple(fc.constant('take' as const), mayBeUnknown(smallValue.map((value) => ({ value })))),
 );
 const counterStep: fc.Arbitrary<readonly ['increment' | 'read', number | undefined]> = fc.oneof(
   fc.tuple(fc.constant('increment' as const), fc.constant(0)),
@@ -130,7 +140,7 @@ const counterStep: fc.Arbitrary<readonly ['increment' | 'read', number | undefin
 );
 
 /** Asserts that the verdict, witness and counterexample of a small history agree with brute force. */
-function holds<S, I, O>(model: Model<S, I, O>, history: Operation<I, O>[]): void {
+function expectBruteForceAgrees<S, I, O>(model: Model<S, I, O>, history: Operation<I, O>[]): void {
   const { verdict, partitions } = checkOperations(model, history, { witness: true, counterexample: true });
   expect(verdict).toBe(isLinearizable(model, history) ? 'valid' : 'invalid');
   // The `jit` search must reach the same verdict, whichever algorithm decided above.
@@ -178,32 +188,34 @@ function violationHolds<S, I, O>(
 describe('random histories', () => {
   test('the verdict of a random register history equals that of brute force', () =>
     fc.assert(
-      fc.property(histories(registerStep), (history) => holds(register(), history)),
+      fc.property(histories(registerStep), (history) => expectBruteForceAgrees(register(), history)),
       { numRuns: RUNS },
     ));
   test('the verdict of a random kv history equals that of brute force', () =>
     fc.assert(
-      fc.property(histories(kvStep), (history) => holds(kv(), history)),
+      fc.property(histories(kvStep), (history) => expectBruteForceAgrees(kv(), history)),
       { numRuns: RUNS },
     ));
   test('without model hints, the verdict of a random register history equals that of brute force', () =>
     fc.assert(
-      fc.property(histories(registerStep), (history) => holds(plain(register()), history)),
+      fc.property(histories(registerStep), (history) =>
+        expectBruteForceAgrees(withoutHints(register()), history),
+      ),
       { numRuns: RUNS / 4 },
     ));
   test('without model hints, the verdict of a random kv history equals that of brute force', () =>
     fc.assert(
-      fc.property(histories(kvStep), (history) => holds(plain(kv()), history)),
+      fc.property(histories(kvStep), (history) => expectBruteForceAgrees(withoutHints(kv()), history)),
       { numRuns: RUNS / 4 },
     ));
   test('the verdict of a random queue history equals that of brute force', () =>
     fc.assert(
-      fc.property(histories(queueStep), (history) => holds(queue, history)),
+      fc.property(histories(queueStep), (history) => expectBruteForceAgrees(queue, history)),
       { numRuns: RUNS },
     ));
   test('the verdict of a random counter history equals that of brute force', () =>
     fc.assert(
-      fc.property(histories(counterStep), (history) => holds(counter, history)),
+      fc.property(histories(counterStep), (history) => expectBruteForceAgrees(counter, history)),
       { numRuns: RUNS },
     ));
 });
@@ -226,8 +238,8 @@ describe('histories of a correct store, with one answer changed', () => {
         const valid = simulate({ ...options, keys: 1, weights });
         expect(isLinearizable(kv(), valid)).toBe(true);
         const history = mutate(valid, new Random(options.seed));
-        holds(kv(), valid);
-        holds(kv(), history);
+        expectBruteForceAgrees(kv(), valid);
+        expectBruteForceAgrees(kv(), history);
         if (!isLinearizable(kv(), history)) invalid++;
       }),
       { numRuns: RUNS / 2 },
@@ -242,7 +254,9 @@ describe('histories of a correct store, with one answer changed', () => {
         const valid = simulate({ ...options, operations: options.operations * 4, keys: 1, weights });
         const history = mutate(valid, new Random(options.seed));
         expect(checkOperations(kv(), valid).verdict).toBe('valid');
-        expect(checkOperations(kv(), history).verdict).toBe(checkOperations(plain(kv()), history).verdict);
+        expect(checkOperations(kv(), history).verdict).toBe(
+          checkOperations(withoutHints(kv()), history).verdict,
+        );
       }),
       { numRuns: RUNS / 10 },
     );

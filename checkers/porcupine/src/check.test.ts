@@ -12,7 +12,7 @@ import { useSteppingClock } from './testing/stepping-clock.ts';
 
 type Row = readonly [name: string, verdict: Verdict, drawing: string];
 
-const REGISTER: readonly Row[] = [
+const REGISTER_CASES: readonly Row[] = [
   ['nothing happened', 'valid', ''],
   ['initial read', 'valid', 'read → nil |--|'],
   ['read of what was never written', 'invalid', 'read → 1 |--|'],
@@ -135,7 +135,7 @@ const REGISTER: readonly Row[] = [
   ],
 ];
 
-const KV: readonly Row[] = [
+const KV_CASES: readonly Row[] = [
   [
     'appends in one of their orders',
     'valid',
@@ -182,8 +182,8 @@ const KV: readonly Row[] = [
 ];
 
 describe.each([
-  ['register', register(), REGISTER],
-  ['kv', kv(), KV],
+  ['register', register(), REGISTER_CASES],
+  ['kv', kv(), KV_CASES],
 ])('%s', (_, model, rows) => {
   test.each(rows)('the history with %s gets the verdict %s', (_name, verdict, drawing) => {
     const result = checkOperations(model as Model, timeline(drawing), {
@@ -238,7 +238,7 @@ describe('a malformed history is refused', () => {
 });
 
 // A hard case: sixteen concurrent insertions into a bag allow 2^16 states before one element is found missing.
-const bag: Model<string, number, boolean> = {
+const bagModel: Model<string, number, boolean> = {
   name: 'bag',
   init: () => '',
   step: (state, input, output) => {
@@ -246,7 +246,7 @@ const bag: Model<string, number, boolean> = {
     return [...state.split(' '), String(input)].sort().join(' ');
   },
 };
-const hard = [...Array(17).keys()].map((id) => ({
+const hardHistory = [...Array(17).keys()].map((id) => ({
   id,
   process: id,
   input: id === 16 ? -1 : id,
@@ -262,7 +262,7 @@ describe('an exhausted budget gives unknown, with the partial result', () => {
     ['aborted', { signal: { aborted: true } }],
   ])('an exhausted budget gives unknown: %s', (kind, options) => {
     useSteppingClock();
-    const { verdict, partitions } = checkOperations(bag, hard, options);
+    const { verdict, partitions } = checkOperations(bagModel, hardHistory, options);
     expect(verdict).toBe('unknown');
     expect(partitions[0]!.reason).toMatchObject({ kind, completions: expect.any(Number) });
     expect(partitions[0]!.reason!.explained).toBeLessThan(partitions[0]!.reason!.completions);
@@ -518,8 +518,8 @@ describe('stopping early', () => {
 
 test('a partition that is too hard to decide does not block the verdicts of the others', () => {
   useSteppingClock();
-  const twoKeys: typeof bag = {
-    ...bag,
+  const twoKeys: typeof bagModel = {
+    ...bagModel,
     partition: (history) => [
       { label: 'hopeless', operations: history.filter(({ id }) => id < 100) },
       { label: 'easy', operations: history.filter(({ id }) => id >= 100) },
@@ -535,7 +535,7 @@ test('a partition that is too hard to decide does not block the verdicts of the 
   }));
   const heard: CheckProgress[] = [];
   const options = { timeout: 300, onProgress: (progress: CheckProgress): number => heard.push(progress) };
-  const { verdict, partitions } = checkOperations(twoKeys, [...hard, ...easy], options);
+  const { verdict, partitions } = checkOperations(twoKeys, [...hardHistory, ...easy], options);
   expect(verdict).toBe('unknown');
   expect(partitions.map(({ label, verdict: of }) => [label, of])).toEqual([
     ['hopeless', 'unknown'],
@@ -548,8 +548,8 @@ test('a partition that is too hard to decide does not block the verdicts of the 
 
 test('an undecided partition is not retried once another partition has made the history invalid', () => {
   useSteppingClock();
-  const twoKeys: typeof bag = {
-    ...bag,
+  const twoKeys: typeof bagModel = {
+    ...bagModel,
     partition: (history) => [
       { label: 'hopeless', operations: history.filter(({ id }) => id < 100) },
       { label: 'broken', operations: history.filter(({ id }) => id >= 100) },
@@ -564,7 +564,7 @@ test('an undecided partition is not retried once another partition has made the 
     return: 101 + 2 * id,
   }));
   const heard: string[] = [];
-  const { verdict, partitions } = checkOperations(twoKeys, [...hard, ...broken], {
+  const { verdict, partitions } = checkOperations(twoKeys, [...hardHistory, ...broken], {
     timeout: 1000,
     exhaustive: false,
     onProgress: ({ label }) => heard.push(label),

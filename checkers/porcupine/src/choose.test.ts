@@ -7,44 +7,46 @@ import { register } from './models/register.ts';
 import type { RegisterInput, RegisterOutput } from './models/register.ts';
 import { timeline } from './testing/timeline.ts';
 
-const stale = timeline<RegisterInput, RegisterOutput>(`write 1   |--|
+const staleReadHistory = timeline<RegisterInput, RegisterOutput>(`write 1   |--|
                                                        write 2        |--|
                                                        read → 2            |--|
                                                        read → 1                 |--|`);
 
 describe('the algorithm', () => {
   test('the result names the algorithm that was chosen, and the reason', () => {
-    const { partitions } = checkOperations(register(), stale);
+    const { partitions } = checkOperations(register(), staleReadHistory);
     expect(partitions[0]!.algorithm).toEqual({ name: 'zones', why: 'all written values are distinct' });
   });
 
   test.each(['general', 'jit', 'zones'] as const)(
     'the algorithm %s is used if the options request it',
     (name) => {
-      const { verdict, partitions } = checkOperations(register(), stale, { algorithm: name });
+      const { verdict, partitions } = checkOperations(register(), staleReadHistory, { algorithm: name });
       expect(verdict).toBe('invalid');
       expect(partitions[0]).toMatchObject({ algorithm: { name, why: 'requested explicitly' }, blocked: 3 });
     },
   );
 
   test('requesting an algorithm that does not apply to the model gives unknown', () => {
-    const { verdict, partitions } = checkOperations(register(), stale, { algorithm: 'distinct' });
+    const { verdict, partitions } = checkOperations(register(), staleReadHistory, { algorithm: 'distinct' });
     expect(verdict).toBe('unknown');
     expect(partitions[0]!.reason).toMatchObject({ kind: 'inapplicable', explained: 0, completions: 4 });
   });
 
   test('an algorithm that cannot decide gives the reason', () => {
-    const choices = [{ name: 'zones', make: never('values repeat'), why: 'requested explicitly' } as const];
-    const decision = new FirstToDecide(choices, register(), { operations: stale }, new Budget({}));
+    const choices = [
+      { name: 'zones', make: undecidingAlgorithm('values repeat'), why: 'requested explicitly' } as const,
+    ];
+    const decision = new FirstToDecide(choices, register(), { operations: staleReadHistory }, new Budget({}));
     expect(decision.run()).toEqual({ kind: 'undecided', why: 'zones: values repeat' });
   });
 
   test('an inapplicable algorithm falls back to the next one, and this is reported', () => {
     const choices = [
-      { name: 'zones', make: never('values repeat'), why: 'values are distinct' } as const,
+      { name: 'zones', make: undecidingAlgorithm('values repeat'), why: 'values are distinct' } as const,
       ...choose('jit'),
     ];
-    const decision = new FirstToDecide(choices, register(), { operations: stale }, new Budget({}));
+    const decision = new FirstToDecide(choices, register(), { operations: staleReadHistory }, new Budget({}));
     expect(decision.run().kind).toBe('invalid');
     expect(decision.chosen).toMatchObject({
       name: 'jit',
@@ -62,7 +64,7 @@ describe('the algorithm', () => {
   });
 });
 
-function never(why: string): ReturnType<typeof choose>[number]['make'] {
+function undecidingAlgorithm(why: string): ReturnType<typeof choose>[number]['make'] {
   return () => ({
     run: () => ({ kind: 'undecided', why }),
     progress: () => ({ explained: 0, longest: [] }),

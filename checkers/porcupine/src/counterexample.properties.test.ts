@@ -10,14 +10,14 @@ import { modelOf, randomHistory } from './testing/histories.ts';
 import { whyNotMinimal } from './testing/minimal.ts';
 import { Random } from './testing/random.ts';
 
-const HISTORIES = 300;
+const HISTORY_COUNT = 300;
 
 describe.each(Object.keys(models))('%s', (name) => {
   test('a counterexample is invalid, and becomes valid if any operation is removed', () => {
     const model = modelOf(name);
     const random = new Random(7);
     let violations = 0;
-    for (let i = 0; i < HISTORIES; i++) {
+    for (let i = 0; i < HISTORY_COUNT; i++) {
       const history = randomHistory(name, random, 7);
       const { partitions } = checkOperations(model, history, { counterexample: true });
       const parts = model.partition?.(history) ?? [{ label: '', operations: history }];
@@ -27,7 +27,7 @@ describe.each(Object.keys(models))('%s', (name) => {
         expect(whyNotMinimal(model, parts[at]!.operations, partition)).toBeUndefined();
       }
     }
-    expect(violations).toBeGreaterThan(HISTORIES / 20);
+    expect(violations).toBeGreaterThan(HISTORY_COUNT / 20);
   });
 });
 

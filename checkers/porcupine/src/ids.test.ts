@@ -8,14 +8,14 @@ function operationsOf(ids: readonly number[]): Operation[] {
 }
 
 const random = new Random(1);
-const SPREADS: readonly (readonly [string, () => number])[] = [
+const ID_DISTRIBUTIONS: readonly (readonly [string, () => number])[] = [
   ['close together', () => random.int(100)],
   ['far apart', () => random.int(1e9) - 5e8],
   ['too far apart for whole numbers', () => random.int(2 ** 32) * 2 ** 20],
   ['no integers', () => random.real()],
 ];
 
-describe.each(SPREADS)('ids %s', (_, draw) => {
+describe.each(ID_DISTRIBUTIONS)('ids %s', (_, draw) => {
   test('a lookup returns the last position of a known ID, and UNKNOWN_ID for any other', () => {
     for (let run = 0; run < 500; run++) {
       const ids = Array.from({ length: random.int(20) }, draw);

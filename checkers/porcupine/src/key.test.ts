@@ -5,7 +5,7 @@ class Point {
   readonly x = 1;
 }
 
-const marked = { [Symbol('mark')]: 1 };
+const objectWithSymbolKey = { [Symbol('mark')]: 1 };
 const point = new Point();
 
 describe('the key', () => {
@@ -58,7 +58,7 @@ describe('the key', () => {
       new Point(),
       point,
       { x: 1 },
-      marked,
+      objectWithSymbolKey,
       (): number => 1,
       new Map(),
     ];

@@ -18,7 +18,7 @@ import { draws } from './testing/draws.ts';
 const RUNS = draws(10_000);
 
 /** A register that may start as null or 1, and whose cas may fail even if it finds the expected value. */
-const weak: NondeterministicModel<Value, RegisterInput, RegisterOutput> = {
+const weakCasRegister: NondeterministicModel<Value, RegisterInput, RegisterOutput> = {
   name: 'weak register',
   init: () => [null, 1],
   step(state, input, output) {
@@ -48,8 +48,9 @@ describe.each(['jit', 'general'] as const)('%s', (algorithm) => {
     const verdicts = new Map<string, number>();
     for (let seed = 0; seed < RUNS; seed++) {
       const history = randomHistory(new Random(seed), 6, registerStep);
-      const { verdict } = checkOperations(toModel(weak), history, { algorithm });
-      if (verdict !== (isLegal(weak, history) ? 'valid' : 'invalid')) expect.fail(`seed ${seed}: ${verdict}`);
+      const { verdict } = checkOperations(toModel(weakCasRegister), history, { algorithm });
+      if (verdict !== (isLegal(weakCasRegister, history) ? 'valid' : 'invalid'))
+        expect.fail(`seed ${seed}: ${verdict}`);
       verdicts.set(verdict, (verdicts.get(verdict) ?? 0) + 1);
     }
     expect(Math.min(verdicts.get('valid') ?? 0, verdicts.get('invalid') ?? 0)).toBeGreaterThan(RUNS / 10);

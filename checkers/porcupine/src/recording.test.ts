@@ -15,21 +15,21 @@ const OPTIONS = { witness: true, counterexample: true };
 
 type KvRecording = Recording<KvState, KvInput, KvOutput>;
 
-function recorded(history: readonly KvOperation[]): KvRecording {
+function recordingOf(history: readonly KvOperation[]): KvRecording {
   const recording = new Recording(kv());
   for (const operation of history) recording.add(operation);
   return recording;
 }
 
 /** Returns a recording in which most partitions get their numeric rows only when they are checked. */
-function recordedLate(history: readonly KvOperation[]): KvRecording {
+function lazyRecordingOf(history: readonly KvOperation[]): KvRecording {
   const recording = new Recording(kv(), { written: 1 });
   for (const operation of history) recording.add(operation);
   return recording;
 }
 
 /** Returns a recording whose operations are created on each access, so no two accesses return the same object. */
-function recordedElsewhere(history: readonly KvOperation[]): KvRecording {
+function copyingRecordingOf(history: readonly KvOperation[]): KvRecording {
   const operations = { length: history.length, at: (i: number) => structuredClone(history[i]!) };
   const recording = new Recording(kv(), { operations });
   for (const operation of history) recording.add(structuredClone(operation), keyOf(operation.input));
@@ -37,7 +37,7 @@ function recordedElsewhere(history: readonly KvOperation[]): KvRecording {
 }
 
 /** Returns a result without its timings. */
-function judged({ verdict, partitions }: CheckedHistory): unknown {
+function withoutTimings({ verdict, partitions }: CheckedHistory): unknown {
   return { verdict, partitions: partitions.map(({ elapsed: _, ...rest }) => rest) };
 }
 
@@ -68,10 +68,12 @@ describe.each<readonly [string, Partial<SimulationSettings>]>([
           seed % 3 === 0 ? good : mutate(good, MUTATION_NAMES[random.int(MUTATION_NAMES.length)]!, random);
         const expected = checkOperations(kv(), history, OPTIONS);
         verdicts.add(expected.verdict);
-        const recording = recorded(history);
-        for (const again of [recording, recording, recordedElsewhere(history), recordedLate(history)])
-          expect(judged(checkRecording(again, OPTIONS))).toEqual(judged(expected));
-        expect(judged(checkPartitions(kv(), byKey(history), OPTIONS))).toEqual(judged(expected));
+        const recording = recordingOf(history);
+        for (const again of [recording, recording, copyingRecordingOf(history), lazyRecordingOf(history)])
+          expect(withoutTimings(checkRecording(again, OPTIONS))).toEqual(withoutTimings(expected));
+        expect(withoutTimings(checkPartitions(kv(), byKey(history), OPTIONS))).toEqual(
+          withoutTimings(expected),
+        );
       }
       expect([...verdicts].sort()).toEqual(['invalid', 'valid']);
     },
@@ -90,7 +92,7 @@ describe.each<readonly [string, Partial<SimulationSettings>]>([
       });
       const byReturn = good.toSorted((a, b) => (a.return === b.return ? a.id - b.id : a.return - b.return));
       for (const algorithm of ['auto', 'jit', 'general'] as const) {
-        const { verdict } = checkRecording(recorded(byReturn), { algorithm });
+        const { verdict } = checkRecording(recordingOf(byReturn), { algorithm });
         expect(verdict).toBe('valid');
       }
     }
@@ -107,7 +109,7 @@ test('operations that are recorded in any order are checked in their real-time o
     const expected = checkOperations(kv(), history);
     const shuffled = history.map((operation) => ({ operation, at: random.int(1000) }));
     shuffled.sort((a, b) => a.at - b.at);
-    const { verdict } = checkRecording(recorded(shuffled.map(({ operation }) => operation)), {
+    const { verdict } = checkRecording(recordingOf(shuffled.map(({ operation }) => operation)), {
       witness: true,
     });
     expect(verdict).toBe(expected.verdict);
@@ -226,7 +228,7 @@ describe('a malformed history is rejected in every input form', () => {
     const whole: Operations<KvInput, KvOutput> = history;
     for (const algorithm of ['auto', 'jit'] as const) {
       expect(() => checkOperations(kv(), whole, { algorithm })).toThrow(MalformedHistory);
-      expect(() => checkRecording(recorded(history), { algorithm })).toThrow(MalformedHistory);
+      expect(() => checkRecording(recordingOf(history), { algorithm })).toThrow(MalformedHistory);
       const partition = { label: '', operations: history };
       expect(() => checkPartitions(kv(), [partition], { algorithm })).toThrow(MalformedHistory);
     }
@@ -235,7 +237,7 @@ describe('a malformed history is rejected in every input form', () => {
   test('a recording accepts operation IDs in any order', () => {
     const history = [put(5, 0, 1), put(6, 2, 3), put(4, 4, 5)];
     expect(checkOperations(kv(), history).verdict).toBe('valid');
-    expect(checkRecording(recorded(history)).verdict).toBe('valid');
+    expect(checkRecording(recordingOf(history)).verdict).toBe('valid');
   });
 });
 

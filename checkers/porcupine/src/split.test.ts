@@ -20,7 +20,7 @@ const get = (id: number, key?: string): KvOperation => ({
  * Returns the operations in the order in which `inMemoryOrder` visits them, and checks each one's partition and
  * position.
  */
-function visited({ partitions, ...history }: Split<KvInput, KvOutput>): KvOperation[] {
+function operationsInVisitOrder({ partitions, ...history }: Split<KvInput, KvOutput>): KvOperation[] {
   const found: KvOperation[] = [];
   const reached = partitions.map(() => 0);
   inMemoryOrder({ partitions, ...history }, (operation, partition) => {
@@ -41,7 +41,7 @@ test('a history of a model with keys is partitioned by key, and its operations a
       const history = drawn.map((key, id) => get(id, key));
       const found = split(kv(), history).partitions;
       expect(found.map(({ label, operations }) => ({ label, operations }))).toEqual(byKey(history));
-      expect(visited(split(kv(), history))).toEqual(history);
+      expect(operationsInVisitOrder(split(kv(), history))).toEqual(history);
     }),
   );
 });
@@ -51,10 +51,10 @@ test("a history is split by the model's partition function, or is a single parti
   const label = 'all but the first';
   const own = { ...kv(), partition: () => [{ label, operations: history.slice(1) }] };
   expect(split(own, history).partitions).toMatchObject([{ label, operations: history.slice(1) }]);
-  expect(visited(split(own, history))).toEqual(history.slice(1));
+  expect(operationsInVisitOrder(split(own, history))).toEqual(history.slice(1));
   const { partition: _, ...whole } = kv();
   expect(split(whole, history).partitions).toMatchObject([{ label: '', operations: history }]);
-  expect(visited(split(whole, history))).toEqual(history);
+  expect(operationsInVisitOrder(split(whole, history))).toEqual(history);
 });
 
 test('iterating over a history that was partitioned in advance yields each operation once', () => {
@@ -65,7 +65,7 @@ test('iterating over a history that was partitioned in advance yields each opera
         label: `${i}`,
         operations: Array.from({ length }, (_, id) => get(id)),
       }));
-      const found = visited(splitBefore(partitions));
+      const found = operationsInVisitOrder(splitBefore(partitions));
       expect(found.length).toBe(drawn.reduce((sum, length) => sum + length, 0));
     }),
     { numRuns: 20 },
@@ -76,7 +76,7 @@ test('a history that was partitioned during recording is iterated in recording o
   const labels = ['a', 'b', 'nobody'];
   const partitionOf = Int32Array.of(0, 1, 0);
   const history = ['a', 'b', 'a'].map((key, id) => get(id, key));
-  expect(visited(splitByIndex(history, labels, partitionOf))).toEqual(history);
+  expect(operationsInVisitOrder(splitByIndex(history, labels, partitionOf))).toEqual(history);
   const operations = { length: 3, at: (i: number) => ({ ...history[i]! }) };
   const { partitions } = splitByIndex(operations, labels, partitionOf);
   expect(partitions.map(({ label, operations }) => [label, operations])).toEqual([

@@ -6,7 +6,7 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => void vi.useRealTimers());
 
 /** Returns which partitions are decided within `timeout`, if each needs the given number of ms. */
-function decidedOf(needs: readonly number[], timeout: number): number[] {
+function decidedPartitions(needs: readonly number[], timeout: number): number[] {
   const decided: number[] = [];
   decideInTimeSlices([...needs.keys()], new Budget({ timeout }), (part, share) => {
     const isEnough = needs[part]! <= share.remainingMs;
@@ -18,20 +18,20 @@ function decidedOf(needs: readonly number[], timeout: number): number[] {
   return decided.sort((a, b) => a - b);
 }
 
-const easy = (count: number): number[] => Array.from({ length: count }, () => 0.25);
+const shortDurations = (count: number): number[] => Array.from({ length: count }, () => 0.25);
 
 test.each<readonly [string, readonly number[], number]>([
-  ['thousands of quick partitions', easy(4000), 2000],
-  ['one partition needs almost all the time', [...easy(1000), 1200], 2000],
-  ['some partitions need a hundred times their share', [...easy(1000), 100, 100, 100, 100], 2000],
-  ['the first partition needs more than its share', [600, ...easy(100)], 1000],
+  ['thousands of quick partitions', shortDurations(4000), 2000],
+  ['one partition needs almost all the time', [...shortDurations(1000), 1200], 2000],
+  ['some partitions need a hundred times their share', [...shortDurations(1000), 100, 100, 100, 100], 2000],
+  ['the first partition needs more than its share', [600, ...shortDurations(100)], 1000],
 ])('every partition is decided within the timeout: %s', (_, needs, timeout) => {
-  expect(decidedOf(needs, timeout)).toEqual([...needs.keys()]);
+  expect(decidedPartitions(needs, timeout)).toEqual([...needs.keys()]);
 });
 
 test('partitions that are too hard to decide do not block the verdicts of others', () => {
   const hopeless = Array.from({ length: 1500 }, () => Infinity);
-  expect(decidedOf([...hopeless, ...easy(500)], 2000)).toEqual(
+  expect(decidedPartitions([...hopeless, ...shortDurations(500)], 2000)).toEqual(
     Array.from({ length: 500 }, (_, i) => 1500 + i),
   );
 });

@@ -14,7 +14,7 @@ function columnsOf(operations: readonly Operation[]): { columns: Columns; initia
   return { columns: rows.columns(new Scratch(0)), initial: rows.initial };
 }
 
-function faultIn(drawing: string, order: readonly number[]): unknown {
+function verifyOrder(drawing: string, order: readonly number[]): unknown {
   const { columns, initial } = columnsOf(timeline(drawing));
   return verifyRowLinearization(columns, initial, Int32Array.from(order));
 }
@@ -23,7 +23,7 @@ const WRITES_AND_A_READ = `write 1      |--|
                            write 2            |----|
                            read → 1             |----|
                            write 3 → ?          |---`;
-const CAS = `cas 1 2 → mismatch  |--|
+const CAS_TIMELINE = `cas 1 2 → mismatch  |--|
              write 1                 |---|
              cas 1 2 → ok            |---|
              cas 2 3 → ?             |---`;
@@ -49,30 +49,30 @@ describe('a linearization', () => {
       { operation: -1, kind: 'occursTwice' },
     ],
     ['that violates real-time order', WRITES_AND_A_READ, [3, 0, 2, 1], { operation: 0, kind: 'tooLate' }],
-    ['of cas', CAS, [0, 1, 2], undefined],
-    ['of cas, with one of unknown outcome', CAS, [0, 1, 2, 3], undefined],
-    ['with one of unknown outcome that changes nothing', CAS, [0, 1, 3, 2], undefined],
-    ['with an illegal cas', CAS, [0, 2, 1], { operation: 2, kind: 'illegal' }],
-    ['with a cas that should have succeeded', CAS, [1, 0, 2], { operation: 0, kind: 'tooLate' }],
+    ['of cas', CAS_TIMELINE, [0, 1, 2], undefined],
+    ['of cas, with one of unknown outcome', CAS_TIMELINE, [0, 1, 2, 3], undefined],
+    ['with one of unknown outcome that changes nothing', CAS_TIMELINE, [0, 1, 3, 2], undefined],
+    ['with an illegal cas', CAS_TIMELINE, [0, 2, 1], { operation: 2, kind: 'illegal' }],
+    ['with a cas that should have succeeded', CAS_TIMELINE, [1, 0, 2], { operation: 0, kind: 'tooLate' }],
   ])('verification accepts or rejects a linearization %s', (_, drawing, order, fault) => {
-    expect(faultIn(drawing, order)).toEqual(fault);
+    expect(verifyOrder(drawing, order)).toEqual(fault);
   });
 
   test('verification rejects a mismatched cas that should have succeeded', () => {
     const drawing = `write 1             |------|
                      cas 1 2 → mismatch  |------|`;
-    expect(faultIn(drawing, [0, 1])).toEqual({ operation: 1, kind: 'illegal' });
-    expect(faultIn(drawing, [1, 0])).toBe(undefined);
+    expect(verifyOrder(drawing, [0, 1])).toEqual({ operation: 1, kind: 'illegal' });
+    expect(verifyOrder(drawing, [1, 0])).toBe(undefined);
   });
 });
 
 test('fast verification agrees with stepping through the model', () => {
-  const drawings = [WRITES_AND_A_READ, CAS];
+  const drawings = [WRITES_AND_A_READ, CAS_TIMELINE];
   let right = 0;
   for (const drawing of drawings) {
     const operations = timeline(drawing);
     const { columns, initial } = columnsOf(operations);
-    for (const order of orders(operations.length)) {
+    for (const order of subsetPermutations(operations.length)) {
       const expected = verifyWitness(register(), operations as never, order) === undefined;
       expect(verifyRowLinearization(columns, initial, Int32Array.from(order)) === undefined).toBe(expected);
       if (expected) right++;
@@ -82,8 +82,9 @@ test('fast verification agrees with stepping through the model', () => {
 });
 
 /** Returns all orderings of all subsets of the first `count` numbers. */
-function orders(count: number, taken: readonly number[] = []): number[][] {
+function subsetPermutations(count: number, taken: readonly number[] = []): number[][] {
   const longer: number[][] = [[...taken]];
-  for (let i = 0; i < count; i++) if (!taken.includes(i)) longer.push(...orders(count, [...taken, i]));
+  for (let i = 0; i < count; i++)
+    if (!taken.includes(i)) longer.push(...subsetPermutations(count, [...taken, i]));
   return longer;
 }

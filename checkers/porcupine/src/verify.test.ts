@@ -4,7 +4,7 @@ import { register } from './models/register.ts';
 import { timeline } from './testing/timeline.ts';
 import { verifyWitness } from './verify.ts';
 
-const DRAWING = `write 1      |--|
+const REGISTER_TIMELINE = `write 1      |--|
                  write 2            |----|
                  read → 1             |----|
                  write 3 → ?          |---`;
@@ -24,7 +24,7 @@ describe('a linearization', () => {
     ['that violates real-time order', [1, 0, 2], 'operation 1 was called after a later one returned'],
   ])('verification accepts or rejects a linearization %s', (_, order, wrong) => {
     const model = register() as Model;
-    const found = verifyWitness(model, timeline(DRAWING), order);
+    const found = verifyWitness(model, timeline(REGISTER_TIMELINE), order);
     expect(found).toBe(wrong);
   });
 

@@ -6,7 +6,7 @@ import { compareWithBruteForce, differenceIn } from '../testing/compare.ts';
 import { randomTransactions } from '../testing/random-transactions.ts';
 import { Transactions, type TransactionsDetails } from '../transactions.ts';
 
-function judged(ops: readonly Op[], level?: Level) {
+function checkHistory(ops: readonly Op[], level?: Level) {
   const checker = new Transactions(level);
   for (const op of ops) checker.push(op);
   const result = checker.finish();
@@ -14,7 +14,7 @@ function judged(ops: readonly Op[], level?: Level) {
 }
 
 /** Builds a history of concurrent transactions. Each is a list of steps such as `r x 1, w y 2`. */
-function concurrent(...transactions: readonly string[]): readonly Op[] {
+function concurrentHistory(...transactions: readonly string[]): readonly Op[] {
   const steps = transactions.map((text) =>
     text.split(', ').map((step): Json => {
       const [f, key, value] = step.split(' ');
@@ -39,7 +39,7 @@ function concurrent(...transactions: readonly string[]): readonly Op[] {
 }
 
 test('write skew is explained by the reads of both transactions', () => {
-  const { verdict, details } = judged(concurrent('r x, w y 1', 'r y, w x 2'), 'serializable');
+  const { verdict, details } = checkHistory(concurrentHistory('r x, w y 1', 'r y, w x 2'), 'serializable');
   expect(verdict).toBe('invalid');
   expect(details!.holds).toEqual(['strong-snapshot-isolation']);
   expect(details!.broken[0]).toMatchObject({
@@ -53,12 +53,14 @@ test('write skew is explained by the reads of both transactions', () => {
 });
 
 test('reading a value that its own transaction later overwrote is an anomaly', () => {
-  expect(judged(concurrent('w x 1, w x 2', 'r x 1')).details!.broken[0]!.name).toBe('intermediate read');
-  expect(judged(concurrent('w x 1, w x 2, r x 2', 'r x 2')).verdict).toBe('valid');
+  expect(checkHistory(concurrentHistory('w x 1, w x 2', 'r x 1')).details!.broken[0]!.name).toBe(
+    'intermediate read',
+  );
+  expect(checkHistory(concurrentHistory('w x 1, w x 2, r x 2', 'r x 2')).verdict).toBe('valid');
 });
 
 test('a history that mixes list and register transactions cannot be checked', () => {
-  const { verdict, summary } = judged([
+  const { verdict, summary } = checkHistory([
     { index: 0, time: 0, process: 0, type: 'invoke', f: 'txn', value: [['w', 'x', 1]] },
     { index: 1, time: 1, process: 1, type: 'invoke', f: 'txn', value: [['append', 'y', 1]] },
   ]);
@@ -66,14 +68,14 @@ test('a history that mixes list and register transactions cannot be checked', ()
   expect(summary).toContain('on registers, and this one is on lists');
 });
 
-const HISTORIES = draws(4000, 133);
+const HISTORY_COUNT = draws(4000, 133);
 
 test(
   'the levels of random register histories equal those found by trying every schedule and write order',
   { tags: ['drawn'] },
   () => {
     const seen = new Map<string, number>();
-    for (let seed = 1; seed <= HISTORIES; seed++) {
+    for (let seed = 1; seed <= HISTORY_COUNT; seed++) {
       const ops = randomTransactions(seed, 'registers');
       const all = compareWithBruteForce(ops, 'registers');
       expect(differenceIn(ops, all), `seed ${seed}`).toBeUndefined();

@@ -31,7 +31,7 @@ function chunkOn(disk: SimDisk, compactAfter = 10_000): Chunk {
 }
 
 /** Returns a chunk with three mutations on disk, two of them committed. */
-function written(compactAfter?: number) {
+function chunkWithMutations(compactAfter?: number) {
   const { disk, flush } = diskWith((token) => void chunk.file.completed(token));
   const chunk = chunkOn(disk, compactAfter);
   chunk.raise(3, false);
@@ -44,7 +44,7 @@ function written(compactAfter?: number) {
   return { chunk, disk, flush };
 }
 
-function text(chunk: Chunk): string {
+function contentOf(chunk: Chunk): string {
   return Buffer.from(chunk.read(0, 1024)).toString('latin1');
 }
 
@@ -53,7 +53,7 @@ describe.each([
   ['rewritten after each mutation', 1],
 ])('%s', (_, compactAfter) => {
   test('recovery restores a chunk, and keeps mutations that may be uncommitted as pending', () => {
-    const { disk } = written(compactAfter);
+    const { disk } = chunkWithMutations(compactAfter);
     const again = chunkOn(disk);
     expect(again.recover(true)).toEqual({ torn: 0 });
     expect({ version: again.version, begun: again.begun, last: again.last }).toEqual({
@@ -62,31 +62,35 @@ describe.each([
       last: 3,
     });
     again.commitTo(3);
-    expect(text(again)).toBe('ONE-two');
+    expect(contentOf(again)).toBe('ONE-two');
     expect(again.lastOf(11)).toMatchObject({ seq: 2, offset: 0 });
     expect(again.lastOf(12)).toMatchObject({ seq: 5, offset: 3 });
   });
 
   test('a flipped bit is either detected or affects no mutation', () => {
-    const size = written(compactAfter).disk.read(FILE)!.length;
+    const size = chunkWithMutations(compactAfter).disk.read(FILE)!.length;
     for (let offset = 0; offset < size; offset++) {
-      const { disk } = written(compactAfter);
+      const { disk } = chunkWithMutations(compactAfter);
       disk.flipBit(FILE, offset, offset % 8);
       const again = chunkOn(disk);
       const found = again.recover(true);
       if (found !== undefined && 'damagedAt' in found) continue;
       again.commitTo(3);
-      expect({ offset, text: text(again), last: again.last }).toEqual({ offset, text: 'ONE-two', last: 3 });
+      expect({ offset, text: contentOf(again), last: again.last }).toEqual({
+        offset,
+        text: 'ONE-two',
+        last: 3,
+      });
     }
   });
 });
 
 test('recovery drops a torn write at any position and keeps the synced data before it', () => {
-  const whole = written();
+  const whole = chunkWithMutations();
   whole.chunk.prepare([4, 'write', 0, 11, 3, bytesOf('torn')]);
-  const sizes = whole.disk.read(FILE)!.length - written().disk.read(FILE)!.length;
+  const sizes = whole.disk.read(FILE)!.length - chunkWithMutations().disk.read(FILE)!.length;
   for (let torn = 1; torn < sizes; torn++) {
-    const { chunk, disk } = written();
+    const { chunk, disk } = chunkWithMutations();
     chunk.prepare([4, 'write', 0, 11, 3, bytesOf('torn')]);
     disk.crash(() => ({ operations: 0, torn }));
     const again = chunkOn(disk);
@@ -95,7 +99,7 @@ test('recovery drops a torn write at any position and keeps the synced data befo
     expect(found).toBeDefined();
     expect([3, 4]).toContain(again.last);
     again.commitTo(3);
-    expect(text(again)).toBe('ONE-two');
+    expect(contentOf(again)).toBe('ONE-two');
   }
 });
 
@@ -109,7 +113,7 @@ test('recovery drops a long write that is torn in its data or at its end', () =>
     [1, 99_999, 3],
     [2, 0, 4],
   ] as const) {
-    const { chunk, disk } = written();
+    const { chunk, disk } = chunkWithMutations();
     chunk.file.append({ op: [4, 'write', 0, 11, 3] }, data);
     disk.crash(() => ({ operations, torn }));
     const again = new Chunk(disk, 7, options);
@@ -144,7 +148,7 @@ test('recovery of a long chunk file restores the committed content and leaves fe
 });
 
 test("a new primary's first message keeps a secondary's matching mutations and replaces the others", () => {
-  const { chunk, disk, flush } = written();
+  const { chunk, disk, flush } = chunkWithMutations();
   chunk.prepare([4, 'append', 7, 13, 1, bytesOf('gone')]);
   chunk.begin(4, 2, 4, [
     [3, 'write', 0, 11, 2, bytesOf('ONE')],
@@ -154,14 +158,14 @@ test("a new primary's first message keeps a secondary's matching mutations and r
   const again = chunkOn(disk);
   again.recover(true);
   again.commitTo(4);
-  expect(text(again)).toBe('ONE-twokept');
+  expect(contentOf(again)).toBe('ONE-twokept');
   expect(again.lastOf(13)).toBeUndefined();
 });
 
 test('a crash while a new primary starts never loses mutations that both replicas had', () => {
   const operations = 3;
   for (let kept = 0; kept <= operations; kept++) {
-    const { chunk, disk } = written();
+    const { chunk, disk } = chunkWithMutations();
     chunk.begin(4, 0, 3, chunk.tail);
     disk.crash(() => ({ operations: kept, torn: 0 }));
     const again = chunkOn(disk);

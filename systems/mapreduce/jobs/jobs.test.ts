@@ -18,10 +18,10 @@ function specOf(json: Json, module = ''): JobSpec {
   return spec;
 }
 
-const TEXTS = ['the cat saw the dog\nthe dog\n', 'a cat\n\nno dog here\n'];
+const INPUT_TEXTS = ['the cat saw the dog\nthe dog\n', 'a cat\n\nno dog here\n'];
 
 /** Runs a job as the workers do, with maps that read `slice` characters at a time. */
-function distributed(spec: JobSpec, slice: number): SequentialRun {
+function runDistributed(spec: JobSpec, slice: number): SequentialRun {
   const { job, splits, reducers } = spec;
   const maps = Array.from({ length: splits }, (_, split) => {
     const run = new MapRun(job, split, spec.textOf(split, noFile));
@@ -52,26 +52,26 @@ describe('job outputs', () => {
   test.each<[string, Json, string, SequentialRun['counters']]>([
     [
       'word count',
-      { kind: 'word-count', reducers: 1, texts: TEXTS },
+      { kind: 'word-count', reducers: 1, texts: INPUT_TEXTS },
       'a\t1\ncat\t2\ndog\t3\nhere\t1\nno\t1\nsaw\t1\nthe\t3\n',
       { lines: 5, pairs: 12, keys: 7, out: 7 },
     ],
     [
       'inverted index',
-      { kind: 'inverted-index', reducers: 1, texts: TEXTS },
+      { kind: 'inverted-index', reducers: 1, texts: INPUT_TEXTS },
       'a\t1:0\ncat\t0:0 1:0\ndog\t0:0 0:1 1:2\nhere\t1:2\nno\t1:2\nsaw\t0:0\nthe\t0:0 0:1\n',
       { lines: 5, pairs: 11, keys: 7, out: 7 },
     ],
     [
       'grep',
-      { kind: 'grep', pattern: '(cat|no)', reducers: 1, texts: [...TEXTS, 'a cat'] },
+      { kind: 'grep', pattern: '(cat|no)', reducers: 1, texts: [...INPUT_TEXTS, 'a cat'] },
       'a cat\t1:0\na cat\t2:0\nno dog here\t1:2\nthe cat saw the dog\t0:0\n',
       { lines: 6, pairs: 4, keys: 3, out: 4 },
     ],
   ])('the built-in job produces the expected output: %s', (_, json, output, counters) => {
     const expected = { output: [output], counters };
     expect(sequentialRun(specOf(json), noFile)).toEqual(expected);
-    expect(distributed(specOf(json), 1000)).toEqual(expected);
+    expect(runDistributed(specOf(json), 1000)).toEqual(expected);
   });
 
   test('a job with a user module produces the expected output', () => {
@@ -125,7 +125,7 @@ test('map and reduce tasks give the result of the sequential run, however the in
         // `joining` has no `combine` and outputs every value, which reveals the order of the values.
         const { map, name } = spec.job;
         const shown = joins ? { ...spec, job: { name, map, reduce: joining } } : spec;
-        expect(distributed(shown, slice)).toEqual(sequentialRun(shown, noFile));
+        expect(runDistributed(shown, slice)).toEqual(sequentialRun(shown, noFile));
       },
     ),
   );

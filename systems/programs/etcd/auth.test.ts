@@ -4,7 +4,7 @@ import type { ProgramEnv } from '../../program.ts';
 import { clientFor, envOf, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
-const runOn = async (): Promise<string> => '';
+const fakeRunOnNode = async (): Promise<string> => '';
 const refusal = (message: string): string =>
   httpResponse(403, JSON.stringify({ message: `etcdserver: ${message}` }));
 
@@ -31,18 +31,18 @@ async function member() {
 
 test('with `auth`, the status is read as root, with one login for each start of the etcd member', async () => {
   const { env, state } = await member();
-  await system.program.prepare!(env, runOn, { auth: true });
+  await system.program.prepare!(env, fakeRunOnNode, { auth: true });
   const loginsBefore = state.logins;
   for (const restarts of [0, 0, 1, 1]) {
     state.restarts = restarts;
-    expect(await system.program.status!(env, 'n1', runOn)).toMatchObject({ role: 'leader', term: 3 });
+    expect(await system.program.status!(env, 'n1', fakeRunOnNode)).toMatchObject({ role: 'leader', term: 3 });
   }
   expect(state.logins - loginsBefore).toBe(2);
 });
 
 test('with `auth`, a compaction request is sent as root', async () => {
   const { env } = await member();
-  await system.program.prepare!(env, runOn, { auth: true });
+  await system.program.prepare!(env, fakeRunOnNode, { auth: true });
   const trim = { f: 'trim', value: 5, object: 'stream' };
   expect((await invokeAndWait(clientFor(system, env, { auth: true }), trim)).type).toBe('ok');
 });
@@ -53,5 +53,8 @@ test("if the plan's user may not read the status, the role comes from the metric
     ...env,
     reach: (node, port) => ({ ...env.reach(node, port), login: { user: 'tester', password: 'x' } }),
   };
-  expect(await system.program.status!(asTester, 'n1', runOn)).toEqual({ role: 'leader', leader: 'n1' });
+  expect(await system.program.status!(asTester, 'n1', fakeRunOnNode)).toEqual({
+    role: 'leader',
+    leader: 'n1',
+  });
 });

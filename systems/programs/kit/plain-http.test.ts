@@ -4,14 +4,14 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { ResponseReader } from './http-response.ts';
 import { PlainHttpSender } from './plain-http.ts';
 
-const OK = 'HTTP/1.1 200 OK\r\n';
+const OK_STATUS_LINE = 'HTTP/1.1 200 OK\r\n';
 const REQUEST = { method: 'POST', path: '/put', body: 'é' };
 
 test.for([
-  ['a length', `${OK}Content-Length: 3\r\n\r\naé`, 200, 'aé', true],
+  ['a length', `${OK_STATUS_LINE}Content-Length: 3\r\n\r\naé`, 200, 'aé', true],
   [
     'chunks and a trailer',
-    `${OK}Transfer-Encoding: chunked\r\n\r\n1;x\r\na\r\nA\r\n0123\r\n6789\r\n0\r\nA: b\r\n\r\n`,
+    `${OK_STATUS_LINE}Transfer-Encoding: chunked\r\n\r\n1;x\r\na\r\nA\r\n0123\r\n6789\r\n0\r\nA: b\r\n\r\n`,
     200,
     'a0123\r\n6789',
     true,
@@ -32,9 +32,9 @@ test.for([
 
 test.for([
   ['status line', 'SSH-2.0\r\n\r\n'],
-  ['content length', `${OK}Content-Length: -1\r\n\r\n`],
-  ['chunk size', `${OK}Transfer-Encoding: chunked\r\n\r\nx\r\n`],
-  ['end of a chunk', `${OK}Transfer-Encoding: chunked\r\n\r\n1\r\nab\r\n`],
+  ['content length', `${OK_STATUS_LINE}Content-Length: -1\r\n\r\n`],
+  ['chunk size', `${OK_STATUS_LINE}Transfer-Encoding: chunked\r\n\r\nx\r\n`],
+  ['end of a chunk', `${OK_STATUS_LINE}Transfer-Encoding: chunked\r\n\r\n1\r\nab\r\n`],
 ])('a response with an invalid %s is rejected', ([part, text]) => {
   expect(() => new ResponseReader().add(Buffer.from(text!))).toThrow(`invalid ${part}`);
 });
@@ -55,7 +55,7 @@ async function serve(answer: (socket: Socket) => void) {
 
 test('consecutive requests share one connection', async () => {
   const { requests, address, send } = await serve((socket) =>
-    socket.write(`${OK}content-length: 1\r\n\r\nx`),
+    socket.write(`${OK_STATUS_LINE}content-length: 1\r\n\r\nx`),
   );
   expect([await send(), await send()]).toEqual(Array(2).fill({ status: 200, body: 'x' }));
   const text = `POST /put HTTP/1.1\r\nhost: 127.0.0.1:${address.port}\r\ncontent-length: 2\r\n\r\né`;
@@ -63,14 +63,14 @@ test('consecutive requests share one connection', async () => {
 });
 
 test('a response without a length ends with its connection', async () => {
-  const { requests, send } = await serve((socket) => socket.end(`${OK}\r\nall`));
+  const { requests, send } = await serve((socket) => socket.end(`${OK_STATUS_LINE}\r\nall`));
   expect([await send(), await send()]).toEqual(Array(2).fill({ status: 200, body: 'all' }));
   expect(requests).toHaveLength(2);
 });
 
 test.for([
   ['', 'socket hang up'],
-  [`${OK}content-length: 9\r\n\r\npart`, 'aborted'],
+  [`${OK_STATUS_LINE}content-length: 9\r\n\r\npart`, 'aborted'],
 ])('a request whose connection closes after %j fails, and is not sent again', async ([text, message]) => {
   const { requests, attempt, send } = await serve((socket) => socket.end(text!));
   await expect(send()).rejects.toMatchObject({ message, code: 'ECONNRESET' });
@@ -79,7 +79,7 @@ test.for([
 });
 
 test('a request is not written if its deadline has passed while it connected', async () => {
-  const { requests, attempt, send } = await serve((socket) => socket.end(`${OK}\r\n`));
+  const { requests, attempt, send } = await serve((socket) => socket.end(`${OK_STATUS_LINE}\r\n`));
   attempt.sending.mockImplementationOnce(() => {
     throw new Error('timeout');
   });

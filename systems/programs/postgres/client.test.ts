@@ -6,10 +6,10 @@ import { system } from './index.ts';
 import { closedPort } from '../../../testing/ports.ts';
 
 const PUT = { f: 'put', key: 'k1', value: '1' };
-const READ_ONLY = { f: 'txn', value: [['r', 'k1', null]] };
-const withRows = (socket: Socket): void => void socket.write(recoveryRow(false));
-const silent = () => postgresServer({ greet: () => undefined });
-const standby = () => postgresServer({ isStandby: true, answer: withRows });
+const READ_ONLY_TXN = { f: 'txn', value: [['r', 'k1', null]] };
+const answerWithRows = (socket: Socket): void => void socket.write(recoveryRow(false));
+const silentServer = () => postgresServer({ greet: () => undefined });
+const standbyServer = () => postgresServer({ isStandby: true, answer: answerWithRows });
 const envFor = (servers: readonly { readonly port: number }[]) => envOf(...servers.map(({ port }) => port));
 
 test('a connection that is still open after an operation is reused by the next', async () => {
@@ -25,17 +25,17 @@ test('a connection that is still open after an operation is reused by the next',
 });
 
 test('with two primaries, the client uses the one that was promoted last', async () => {
-  const env = envFor(await Promise.all([postgresServer(), silent(), postgresServer()]));
+  const env = envFor(await Promise.all([postgresServer(), silentServer(), postgresServer()]));
   expect(await invokeAndWait(clientFor(system, env), PUT)).toEqual({ type: 'ok', node: 'n3' });
 });
 
 test('a server that does not answer does not block the search for the primary', async () => {
-  const env = envFor(await Promise.all([postgresServer(), standby(), silent()]));
+  const env = envFor(await Promise.all([postgresServer(), standbyServer(), silentServer()]));
   expect(await invokeAndWait(clientFor(system, env), PUT)).toEqual({ type: 'ok', node: 'n1' });
 });
 
 test('without a primary, the error says why each node was rejected', async () => {
-  const env = envOf(await closedPort(), (await standby()).port);
+  const env = envOf(await closedPort(), (await standbyServer()).port);
   const error = 'no primary (n1: ECONNREFUSED, n2: standby)';
   expect(await invokeAndWait(clientFor(system, env), PUT)).toEqual({ type: 'fail', error });
 });
@@ -44,14 +44,16 @@ test.each(['n2', 'n3'])(
   'with `reads: standby`, a client assigned to %s sends read-only transactions to that standby',
   async (home) => {
     const env = {
-      ...envFor(await Promise.all([postgresServer({ answer: withRows }), standby(), standby()])),
+      ...envFor(
+        await Promise.all([postgresServer({ answer: answerWithRows }), standbyServer(), standbyServer()]),
+      ),
       home,
     };
     const client = clientFor(system, env, { reads: 'standby' });
-    const writing = { f: 'txn', value: [...READ_ONLY.value, ['append', 'k1', 1]] };
-    expect(await invokeAndWait(client, READ_ONLY)).toMatchObject({ type: 'ok', node: home });
+    const writing = { f: 'txn', value: [...READ_ONLY_TXN.value, ['append', 'k1', 1]] };
+    expect(await invokeAndWait(client, READ_ONLY_TXN)).toMatchObject({ type: 'ok', node: home });
     expect(await invokeAndWait(client, writing)).toMatchObject({ type: 'ok', node: 'n1' });
-    expect(await invokeAndWait(client, { ...READ_ONLY, final: true })).toMatchObject({
+    expect(await invokeAndWait(client, { ...READ_ONLY_TXN, final: true })).toMatchObject({
       type: 'ok',
       node: 'n1',
     });

@@ -2,15 +2,16 @@ import { expect, test } from 'vitest';
 import { clientFor, envOf, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
-const list = (...items: unknown[]) =>
+const respArray = (...items: unknown[]) =>
   `*${items.length}\r\n${items.map((item) => `$${String(item).length}\r\n${String(item)}\r\n`).join('')}`;
 
 test('a final read goes to the master of the latest failover', async () => {
   // Each node answers as both a server and a Sentinel, and its Sentinel names the node itself as the master.
   const node = (epoch: number, elements: number[]) =>
     mockServer((text, socket) => {
-      if (text.includes('get-master-addr')) socket.write(list('127.0.0.1', socket.localPort));
-      else socket.write(text.includes('sentinel') ? list('config-epoch', epoch) : list(...elements));
+      if (text.includes('get-master-addr')) socket.write(respArray('127.0.0.1', socket.localPort));
+      else
+        socket.write(text.includes('sentinel') ? respArray('config-epoch', epoch) : respArray(...elements));
     });
   const [replaced, current] = await Promise.all([node(0, [1]), node(1, [2])]);
   const client = clientFor(system, envOf(replaced.port, current.port));

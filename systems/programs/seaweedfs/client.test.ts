@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { clientFor, envOf, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
-const hex = (text: string): string => `x${Buffer.from(text).toString('hex')}`;
-const page = (elements: readonly string[], hasMore = false): string =>
+const hexName = (text: string): string => `x${Buffer.from(text).toString('hex')}`;
+const listingPage = (elements: readonly string[], hasMore = false): string =>
   httpResponse(
     200,
     JSON.stringify({
-      Entries: elements.map((element) => ({ FullPath: `/faultline/set/${hex(element)}` })),
+      Entries: elements.map((element) => ({ FullPath: `/faultline/set/${hexName(element)}` })),
       LastFileName: 'next',
       ShouldDisplayLoadMore: hasMore,
     }),
@@ -15,7 +15,7 @@ const page = (elements: readonly string[], hasMore = false): string =>
 const NOT_FOUND = httpResponse(404, '');
 
 /** Returns a function that reads the set `key` from a filer that answers each request with `answer`. */
-async function reader(key: string, answer: (path: string) => string) {
+async function createSetReader(key: string, answer: (path: string) => string) {
   const { port } = await mockServer((text, socket) => socket.write(answer(text.split(' ')[1]!)));
   const client = clientFor(system, envOf(port));
   return (more: { readonly final?: true } = {}) =>
@@ -31,17 +31,17 @@ test.each([
   ],
   [
     'a later page fails',
-    (path: string) => (path.endsWith('=') ? page(['1'], true) : NOT_FOUND),
+    (path: string) => (path.endsWith('=') ? listingPage(['1'], true) : NOT_FOUND),
     { type: 'fail' },
   ],
 ])('a listing that gets 404 is complete only if it is empty: %s', async (_, answer, expected) => {
-  expect(await (await reader('k1', answer))()).toMatchObject(expected);
+  expect(await (await createSetReader('k1', answer))()).toMatchObject(expected);
 });
 
 test('a final read fails until every listed file is readable, and returns the contents', async () => {
-  const files = new Map([[hex('1'), '1']]);
-  const read = await reader('final', (path) => {
-    if (path.includes('limit=')) return page(['1', '2']);
+  const files = new Map([[hexName('1'), '1']]);
+  const read = await createSetReader('final', (path) => {
+    if (path.includes('limit=')) return listingPage(['1', '2']);
     const content = files.get(path.split('/').at(-1)!);
     return content === undefined ? httpResponse(500, 'read chunk: 404') : httpResponse(200, content);
   });
@@ -50,6 +50,6 @@ test('a final read fails until every listed file is readable, and returns the co
     type: 'fail',
     error: 'the file of 2: status 500: read chunk: 404',
   });
-  files.set(hex('2'), 'damaged');
+  files.set(hexName('2'), 'damaged');
   expect(await read({ final: true })).toMatchObject({ type: 'ok', value: [1, 'damaged'] });
 });

@@ -26,7 +26,7 @@ import { draws } from '../testing/draws.ts';
 
 const RUNS = Number(process.env['RUNS'] ?? draws(50_000, 1666));
 const SEED = Number(process.env['SEED'] ?? 1);
-const LONG = { timeout: 600_000 };
+const LONG_TIMEOUT = { timeout: 600_000 };
 
 const WEIGHTS: Readonly<Record<Kind, CollectionSimulation['weights']>> = {
   fifo: { insert: 4, remove: 5, whole: 0 },
@@ -35,7 +35,7 @@ const WEIGHTS: Readonly<Record<Kind, CollectionSimulation['weights']>> = {
   set: { insert: 2, remove: 0, whole: 1, contains: 1 },
 };
 
-class Count {
+class VerdictCounts {
   valid = 0;
   invalid = 0;
   undecided = 0;
@@ -45,7 +45,7 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
   const model = collection(kind);
 
   const agree = (draw: (random: Random) => readonly CollectionOperation[]): void => {
-    const count = new Count();
+    const count = new VerdictCounts();
     for (let seed = SEED; seed < SEED + RUNS; seed++) {
       const history = draw(new Random(seed));
       const wrong = whatIsWrong(model, history, count);
@@ -56,21 +56,24 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
     expect(Math.min(count.valid, count.invalid)).toBeGreaterThan(RUNS / 5);
   };
 
-  test('the verdict of a random history equals that of brute force', LONG, () =>
+  test('the verdict of a random history equals that of brute force', LONG_TIMEOUT, () =>
     agree((random) => anyHistory(kind, random)),
   );
 
-  test("the verdict of a collection's history with changed outputs equals that of brute force", LONG, () =>
-    agree((random) => {
-      const options = {
-        seed: random.int(2 ** 31),
-        operations: 2 + random.int(7),
-        clients: 1 + random.int(5),
-        unknown: random.int(3) / 4,
-      };
-      const history = simulateCollection({ ...options, kind, weights: WEIGHTS[kind] });
-      return random.int(4) === 0 ? history : changed(changed(history, random), random);
-    }),
+  test(
+    "the verdict of a collection's history with changed outputs equals that of brute force",
+    LONG_TIMEOUT,
+    () =>
+      agree((random) => {
+        const options = {
+          seed: random.int(2 ** 31),
+          operations: 2 + random.int(7),
+          clients: 1 + random.int(5),
+          unknown: random.int(3) / 4,
+        };
+        const history = simulateCollection({ ...options, kind, weights: WEIGHTS[kind] });
+        return random.int(4) === 0 ? history : withChangedResult(withChangedResult(history, random), random);
+      }),
   );
 });
 
@@ -81,7 +84,7 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
 function whatIsWrong(
   model: CollectionModel,
   history: readonly CollectionOperation[],
-  count: Count,
+  count: VerdictCounts,
 ): string | undefined {
   const answer = distinct(model, { operations: history }, new Budget({})).run();
   count[answer.kind]++;
@@ -118,7 +121,7 @@ function anyHistory(kind: Kind, random: Random): CollectionOperation[] {
 }
 
 /** Swaps the results of two operations that observe the collection, or changes the result of one. */
-function changed(history: readonly CollectionOperation[], random: Random): CollectionOperation[] {
+function withChangedResult(history: readonly CollectionOperation[], random: Random): CollectionOperation[] {
   const observers = history.filter(({ input, output }) => output && input.f !== 'insert');
   const victim = observers[random.int(observers.length)];
   const other = observers[random.int(observers.length)];

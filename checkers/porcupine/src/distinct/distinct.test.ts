@@ -10,7 +10,7 @@ import { distinct } from './distinct.ts';
 /**
  * Parses a drawn history. For sets, also accepts `contains 1 → yes`, `whole → 1,2` and, for the empty set, `whole → ,`.
  */
-function drawn(drawing: string): CollectionOperation[] {
+function parseDrawing(drawing: string): CollectionOperation[] {
   return timeline<CollectionInput, CollectionOutput & { value?: unknown }>(drawing).map((operation) => {
     const { input, output } = operation;
     if (input.f === 'contains' && output)
@@ -25,14 +25,14 @@ function drawn(drawing: string): CollectionOperation[] {
 }
 
 function decide(kind: Kind, drawing: string): AlgorithmResult {
-  const history = drawn(drawing);
+  const history = parseDrawing(drawing);
   const answer = distinct(collection(kind), { operations: history }, new Budget({})).run();
   if (answer.kind === 'valid')
     expect(verifyWitness(collection(kind), history, answer.witness)).toBeUndefined();
   return answer;
 }
 
-const VALID: readonly (readonly [name: string, kinds: readonly Kind[], drawing: string])[] = [
+const VALID_CASES: readonly (readonly [name: string, kinds: readonly Kind[], drawing: string])[] = [
   ['nothing', ['fifo', 'lifo', 'bag', 'set'], ''],
   [
     'an element comes out while it still goes in',
@@ -139,7 +139,7 @@ const VALID: readonly (readonly [name: string, kinds: readonly Kind[], drawing: 
   ],
 ];
 
-const INVALID: readonly (readonly [
+const INVALID_CASES: readonly (readonly [
   name: string,
   kinds: readonly Kind[],
   suspects: readonly number[],
@@ -280,7 +280,7 @@ const INVALID: readonly (readonly [
   ],
 ];
 
-const UNDECIDED: readonly (readonly [name: string, kinds: readonly Kind[], drawing: string])[] = [
+const UNDECIDED_CASES: readonly (readonly [name: string, kinds: readonly Kind[], drawing: string])[] = [
   [
     'the same element is inserted twice',
     ['fifo', 'lifo', 'bag', 'set'],
@@ -297,7 +297,7 @@ const UNDECIDED: readonly (readonly [name: string, kinds: readonly Kind[], drawi
   ],
 ];
 
-const each = <Rest extends readonly unknown[]>(
+const casesPerKind = <Rest extends readonly unknown[]>(
   table: readonly (readonly [name: string, kinds: readonly Kind[], ...Rest])[],
 ): [Kind, string, ...Rest][] =>
   table.flatMap(([name, kinds, ...rest]) =>
@@ -305,13 +305,13 @@ const each = <Rest extends readonly unknown[]>(
   );
 
 describe('valid', () => {
-  test.each(each(VALID))('a %s history is valid: %s', (kind, _, drawing) => {
+  test.each(casesPerKind(VALID_CASES))('a %s history is valid: %s', (kind, _, drawing) => {
     expect(decide(kind, drawing).kind).toBe('valid');
   });
 });
 
 describe('invalid, and the operations that show it', () => {
-  test.each(each(INVALID))(
+  test.each(casesPerKind(INVALID_CASES))(
     'a %s history is invalid, and the responsible operations are named: %s',
     (kind, _, suspects, drawing) => {
       const answer = decide(kind, drawing);
@@ -322,7 +322,7 @@ describe('invalid, and the operations that show it', () => {
 });
 
 describe('undecided', () => {
-  test.each(each(UNDECIDED))(
+  test.each(casesPerKind(UNDECIDED_CASES))(
     'the algorithm for distinct elements does not decide a %s history: %s',
     (kind, _, drawing) => {
       expect(decide(kind, drawing).kind).toBe('undecided');

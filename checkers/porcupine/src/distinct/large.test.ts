@@ -15,30 +15,33 @@ import {
 import { verifyWitness } from '../verify.ts';
 import { distinct } from './distinct.ts';
 
-const OFTEN_EMPTY = { insert: 4, remove: 5, whole: 0 };
-const RARELY_EMPTY = { insert: 20, remove: 19, whole: 0 };
-const LIMIT = { timeout: 300_000 };
+const OFTEN_EMPTY_WEIGHTS = { insert: 4, remove: 5, whole: 0 };
+const RARELY_EMPTY_WEIGHTS = { insert: 20, remove: 19, whole: 0 };
+const LONG_TIMEOUT = { timeout: 300_000 };
 
 const CASES: readonly (readonly [
   kind: Kind,
   name: string,
   options: Pick<CollectionSimulation, 'weights' | 'unknown'>,
 ])[] = [
-  ['fifo', 'often empty', { weights: OFTEN_EMPTY, unknown: 0.02 }],
-  ['fifo', 'rarely empty', { weights: RARELY_EMPTY, unknown: 0.02 }],
-  ['lifo', 'often empty', { weights: OFTEN_EMPTY, unknown: 0.02 }],
-  ['lifo', 'rarely empty', { weights: RARELY_EMPTY, unknown: 0.02 }],
-  ['bag', 'often empty', { weights: OFTEN_EMPTY, unknown: 0.02 }],
+  ['fifo', 'often empty', { weights: OFTEN_EMPTY_WEIGHTS, unknown: 0.02 }],
+  ['fifo', 'rarely empty', { weights: RARELY_EMPTY_WEIGHTS, unknown: 0.02 }],
+  ['lifo', 'often empty', { weights: OFTEN_EMPTY_WEIGHTS, unknown: 0.02 }],
+  ['lifo', 'rarely empty', { weights: RARELY_EMPTY_WEIGHTS, unknown: 0.02 }],
+  ['bag', 'often empty', { weights: OFTEN_EMPTY_WEIGHTS, unknown: 0.02 }],
   ['set', 'read now and then', { weights: { insert: 200, remove: 0, whole: 1 }, unknown: 0.02 }],
 ];
 
-const simulated = (kind: Kind, options: Pick<CollectionSimulation, 'weights' | 'unknown'>, seed: number) =>
-  simulateCollection({ ...options, seed, kind, operations: 5000, clients: 20 });
+const simulateHistory = (
+  kind: Kind,
+  options: Pick<CollectionSimulation, 'weights' | 'unknown'>,
+  seed: number,
+) => simulateCollection({ ...options, seed, kind, operations: 5000, clients: 20 });
 
 describe.each(CASES)('%s, %s', (kind, _, options) => {
   test.each([1, 2, 3])('a large generated history is valid, with a correct witness (seed %i)', (seed) => {
-    const history = simulated(kind, options, seed);
-    const answer = distinct(collection(kind), { operations: history }, new Budget(LIMIT)).run();
+    const history = simulateHistory(kind, options, seed);
+    const answer = distinct(collection(kind), { operations: history }, new Budget(LONG_TIMEOUT)).run();
     expect(answer).toMatchObject({ kind: 'valid' });
     if (answer.kind === 'valid')
       expect(verifyWitness(collection(kind), history, answer.witness)).toBeUndefined();
@@ -49,8 +52,8 @@ describe.each(CASES.filter(([kind]) => kind === 'fifo' || kind === 'lifo'))('%s,
   test.each([0.1, 0.5, 0.9])(
     'swapping the results of two removals at fraction %d of a large history makes it invalid',
     (part) => {
-      const history = withAnswersExchanged(simulated(kind, options, 4), part);
-      const answer = distinct(collection(kind), { operations: history }, new Budget(LIMIT)).run();
+      const history = withAnswersExchanged(simulateHistory(kind, options, 4), part);
+      const answer = distinct(collection(kind), { operations: history }, new Budget(LONG_TIMEOUT)).run();
       expect(answer.kind).toBe('invalid');
       if (answer.kind === 'invalid') expect(answer.suspects!.length).toBeLessThan(300);
     },

@@ -22,7 +22,10 @@ import { draws } from '../testing/draws.ts';
 const RUNS = draws(60_000);
 
 /** Asserts that the verdict, witness and reported progress agree with brute force. */
-function holds<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>[]): boolean {
+function expectBruteForceAgrees<S, I, O>(
+  model: Model<S, I, O>,
+  history: readonly Operation<I, O>[],
+): boolean {
   const algorithm = general(model, { operations: history }, new Budget({}));
   const answer = algorithm.run();
   const isValid = isLinearizable(model, history);
@@ -46,8 +49,11 @@ function holds<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>
 
 describe('agrees with the definition', () => {
   const cases = [
-    ['register', (random: Random) => holds(register(), randomHistory(random, 7, registerStep))],
-    ['kv', (random: Random) => holds(kv(), randomHistory(random, 7, kvStep))],
+    [
+      'register',
+      (random: Random) => expectBruteForceAgrees(register(), randomHistory(random, 7, registerStep)),
+    ],
+    ['kv', (random: Random) => expectBruteForceAgrees(kv(), randomHistory(random, 7, kvStep))],
   ] as const;
   test.each(cases)('the general search agrees with brute force: %s', (_, agrees) => {
     for (let seed = 0; seed < RUNS; seed++) if (!agrees(new Random(seed))) expect.fail(`seed ${seed}`);
@@ -76,7 +82,7 @@ describe('agrees with the just-in-time search', () => {
       const verdicts = { valid: 0, invalid: 0, unknown: 0 };
       for (let seed = 0; seed < draws(2000); seed++) {
         const valid = simulate(settings(seed));
-        for (const history of [valid, changed(valid, new Random(seed))]) {
+        for (const history of [valid, withChangedResult(valid, new Random(seed))]) {
           const ours = checkOperations(kv(), history, { algorithm: 'general', timeout: 300_000 });
           const other = checkOperations(kv(), history, { algorithm: 'jit', timeout: 300_000 });
           if (ours.verdict !== other.verdict) expect.fail(`seed ${seed}: ${ours.verdict}, ${other.verdict}`);
@@ -92,7 +98,7 @@ describe('agrees with the just-in-time search', () => {
 });
 
 /** Changes the result of one completed read or cas. */
-function changed(history: readonly KvOperation[], random: Random): KvOperation[] {
+function withChangedResult(history: readonly KvOperation[], random: Random): KvOperation[] {
   const observers = history.filter(({ input, output }) => output && (input.f === 'get' || input.f === 'cas'));
   const victim = observers[random.int(observers.length)];
   const seen = history.flatMap(({ output }) => (output?.value === undefined ? [] : [output.value]));

@@ -3,9 +3,9 @@ import { Random } from '../testing/random.ts';
 import { EMPTY_MULTISET, SpentTable } from './spent.ts';
 
 /** Arbitrary class numbers, some of them far apart. */
-const CLASSES = [0, 1, 2, 3, 7, 1000, 90_000];
+const CLASS_NUMBERS = [0, 1, 2, 3, 7, 1000, 90_000];
 
-function counted(steps: readonly number[]): string {
+function multisetKeyOf(steps: readonly number[]): string {
   return [...steps].sort((a, b) => a - b).join();
 }
 
@@ -17,10 +17,10 @@ it('two multisets are interned to the same ID exactly when they are equal, in an
     const steps: number[] = [];
     let id = EMPTY_MULTISET;
     for (let i = random.int(8); i >= 0; i--) {
-      const of = CLASSES[random.int(CLASSES.length)]!;
+      const of = CLASS_NUMBERS[random.int(CLASS_NUMBERS.length)]!;
       id = table.spend(id, of);
       steps.push(of);
-      const multiset = counted(steps);
+      const multiset = multisetKeyOf(steps);
       expect(ids.get(multiset) ?? id, multiset).toBe(id);
       ids.set(multiset, id);
     }
@@ -35,7 +35,7 @@ it('the subset test of two multisets agrees with their contents', () => {
     const counts = new Map<number, number>();
     let id = EMPTY_MULTISET;
     for (let i = random.int(7); i > 0; i--) {
-      const of = CLASSES[random.int(4)]!;
+      const of = CLASS_NUMBERS[random.int(4)]!;
       id = table.spend(id, of);
       counts.set(of, (counts.get(of) ?? 0) + 1);
     }

@@ -18,9 +18,9 @@ import { models } from './models.ts';
 import { draws } from '../testing/draws.ts';
 
 const SEED = 20260;
-const HISTORIES = draws(3000, 100);
+const HISTORY_COUNT = draws(3000, 100);
 /** Models in which the state after a step depends on the step's result. Each has its own test. */
-const ANSWER_DECIDES: ReadonlySet<string> = new Set([
+const RESULT_DEPENDENT_MODELS: ReadonlySet<string> = new Set([
   'unordered-queue',
   'fenced-mutex',
   'unique-ids',
@@ -33,7 +33,7 @@ describe.each(Object.keys(models))('%s', (name) => {
   const steps = domain.inputs.flatMap((input) =>
     [undefined, ...domain.answers(input)].map((output) => ({ input, output })),
   );
-  const states = reachable(model, domain.inputs, 4);
+  const states = reachableStates(model, domain.inputs, 4);
 
   test('the effect and purity hints agree with step in every state reachable in four steps', () => {
     for (const { input, output } of steps) {
@@ -51,7 +51,7 @@ describe.each(Object.keys(models))('%s', (name) => {
   });
 
   test('equal states have equal hashes and the same text', () => {
-    const all = reachable(model, domain.inputs, 3, false);
+    const all = reachableStates(model, domain.inputs, 3, false);
     for (const [i, a] of all.entries()) {
       const b = all[(i * 7919) % all.length];
       for (const other of [b, ...states]) {
@@ -70,7 +70,8 @@ describe.each(Object.keys(models))('%s', (name) => {
         const unknown = model.step(from, input, undefined);
         const known = model.step(from, input, output);
         expect(unknown).not.toBe(ILLEGAL);
-        if (known !== ILLEGAL && !ANSWER_DECIDES.has(name)) expect(model.equal!(known, unknown)).toBe(true);
+        if (known !== ILLEGAL && !RESULT_DEPENDENT_MODELS.has(name))
+          expect(model.equal!(known, unknown)).toBe(true);
       }
     }
   });
@@ -78,19 +79,19 @@ describe.each(Object.keys(models))('%s', (name) => {
   test('the verdict of a random history equals that of brute force', () => {
     const random = new Random(SEED);
     let invalid = 0;
-    for (let i = 0; i < HISTORIES; i++) {
+    for (let i = 0; i < HISTORY_COUNT; i++) {
       const history = randomHistory(name, random);
       const { expected, found } = compare(name, history);
       if (expected !== found) expect.fail(explainDisagreement(name, history));
       if (expected === 'invalid') invalid++;
     }
-    expect(invalid).toBeGreaterThan(HISTORIES / 10);
-    expect(invalid).toBeLessThan((HISTORIES * 9) / 10);
+    expect(invalid).toBeGreaterThan(HISTORY_COUNT / 10);
+    expect(invalid).toBeLessThan((HISTORY_COUNT * 9) / 10);
   });
 
   test.skipIf(!model.collection)('the collection hints agree with step', () => {
     const random = new Random(SEED);
-    for (let i = 0; i < HISTORIES; i++) {
+    for (let i = 0; i < HISTORY_COUNT; i++) {
       const path = Array.from({ length: 8 }, () => steps[random.int(steps.length)]!);
       const operations = path.map(({ input, output }) => [input, output] as const);
       expect(firstDisagreement(model, operations), JSON.stringify(path)).toBe(-1);
@@ -99,7 +100,7 @@ describe.each(Object.keys(models))('%s', (name) => {
 
   test.skipIf(!model.keyOf)('the online check of random histories agrees with the offline check', () => {
     const random = new Random(SEED);
-    for (let i = 0; i < HISTORIES / 10; i++) {
+    for (let i = 0; i < HISTORY_COUNT / 10; i++) {
       const history = randomHistory(name, random);
       const checker = online(model);
       for (const event of eventsOf(history)) checker.push(event);
@@ -117,7 +118,7 @@ describe.each(Object.keys(models))('%s', (name) => {
 /**
  * Returns the states that up to `most` steps of unknown outcome lead to. With `once`, each state is listed only once.
  */
-function reachable(model: Model, inputs: readonly unknown[], most: number, once = true): unknown[] {
+function reachableStates(model: Model, inputs: readonly unknown[], most: number, once = true): unknown[] {
   const states: unknown[] = [model.init()];
   let last = states;
   for (let length = 1; length <= most; length++) {

@@ -7,7 +7,7 @@ import { models, type ModelOptions } from './models.ts';
 
 type Row = readonly [name: string, verdict: Verdict, drawing: string, options?: ModelOptions];
 
-const QUEUES: readonly Row[] = [
+const QUEUE_CASES: readonly Row[] = [
   ['empty at first', 'valid', 'dequeue → empty |--|'],
   [
     'never what was not put in',
@@ -44,7 +44,7 @@ const QUEUES: readonly Row[] = [
   ],
 ];
 
-const ROWS: Readonly<Record<string, readonly Row[]>> = {
+const CASES_BY_MODEL: Readonly<Record<string, readonly Row[]>> = {
   'cas-register': [
     ['of an initial value', 'valid', 'read → 7 |--|', { initial: 7 }],
     [
@@ -169,7 +169,7 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ],
   ],
   'fifo-queue': [
-    ...QUEUES,
+    ...QUEUE_CASES,
     [
       'out of order',
       'invalid',
@@ -195,7 +195,7 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ],
   ],
   'unordered-queue': [
-    ...QUEUES,
+    ...QUEUE_CASES,
     [
       'out of order',
       'valid',
@@ -222,7 +222,7 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
     ],
   ],
   'priority-queue': [
-    ...QUEUES,
+    ...QUEUE_CASES,
     [
       'the smallest first',
       'invalid',
@@ -541,14 +541,14 @@ const ROWS: Readonly<Record<string, readonly Row[]>> = {
   ],
 };
 
-const TABLE = Object.entries(ROWS).flatMap(([model, rows]) =>
+const ALL_CASES = Object.entries(CASES_BY_MODEL).flatMap(([model, rows]) =>
   rows.map(([name, verdict, drawing, options]) => ({ model, name, verdict, drawing, options })),
 );
 
-test.each(TABLE)('$model: the history "$name" is $verdict', ({ model, drawing, verdict, options }) => {
+test.each(ALL_CASES)('$model: the history "$name" is $verdict', ({ model, drawing, verdict, options }) => {
   const { needsProcess, make } = models[model]!;
   const drawn = timeline(drawing);
-  const history = needsProcess ? drawn.map(byClient) : drawn;
+  const history = needsProcess ? drawn.map(withClientInInput) : drawn;
   const result = checkOperations(make(options), history);
   expect(result.verdict, JSON.stringify(result.partitions, undefined, 1)).toBe(verdict);
 });
@@ -558,7 +558,7 @@ describe('every model', () => {
     'the table of example histories has a valid and an invalid one for the model %s',
     (name) => {
       if (name === 'register' || name === 'kv') return;
-      const verdicts = new Set(ROWS[name]!.map(([, verdict]) => verdict));
+      const verdicts = new Set(CASES_BY_MODEL[name]!.map(([, verdict]) => verdict));
       expect(verdicts.has('valid') && verdicts.has('invalid')).toBe(true);
     },
   );
@@ -576,7 +576,7 @@ test('a set history without reads of the whole set is partitioned by element', (
   expect(partitions.map(({ label }) => label)).toEqual(['1', '2']);
 });
 
-function byClient({
+function withClientInInput({
   input: { f, value },
   ...operation
 }: Operation<DrawnInput, DrawnOutput>): Operation<unknown, DrawnOutput> {

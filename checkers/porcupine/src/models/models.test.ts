@@ -12,7 +12,7 @@ import { register, type RegisterInput } from './register.ts';
 import type { Value } from './value.ts';
 import { draws } from '../testing/draws.ts';
 
-const value: fc.Arbitrary<Value> = fc.oneof(
+const anyValue: fc.Arbitrary<Value> = fc.oneof(
   fc.constantFrom<Value[]>(
     null,
     '',
@@ -31,11 +31,11 @@ const value: fc.Arbitrary<Value> = fc.oneof(
   ),
   fc.string({ maxLength: 4 }),
 );
-const casInput = fc.tuple(value, value).map((pair) => ({ f: 'cas' as const, value: pair }));
-const output = fc.option(
+const casInput = fc.tuple(anyValue, anyValue).map((pair) => ({ f: 'cas' as const, value: pair }));
+const anyOutput = fc.option(
   fc.oneof(
     fc.constant({}),
-    value.map((seen) => ({ value: seen })),
+    anyValue.map((seen) => ({ value: seen })),
     fc.boolean().map((ok) => ({ ok })),
   ),
   { nil: undefined },
@@ -43,14 +43,14 @@ const output = fc.option(
 
 const registerInput: fc.Arbitrary<RegisterInput> = fc.oneof(
   fc.constant({ f: 'read' as const }),
-  value.map((written) => ({ f: 'write' as const, value: written })),
+  anyValue.map((written) => ({ f: 'write' as const, value: written })),
   casInput,
 );
-const text = fc.oneof(fc.constantFrom('', 'a', 'b', 'ab'), fc.string({ maxLength: 3 }));
+const shortString = fc.oneof(fc.constantFrom('', 'a', 'b', 'ab'), fc.string({ maxLength: 3 }));
 const kvInput: fc.Arbitrary<KvInput> = fc.oneof(
   fc.constantFrom({ f: 'get' as const }, { f: 'delete' as const }),
-  value.map((put) => ({ f: 'put' as const, value: put })),
-  text.map((appended) => ({ f: 'append' as const, value: appended })),
+  anyValue.map((put) => ({ f: 'put' as const, value: put })),
+  shortString.map((appended) => ({ f: 'append' as const, value: appended })),
   casInput,
 );
 
@@ -89,10 +89,10 @@ describe.each([
 
   test('the effect hints agree with the step function', () => {
     fc.assert(
-      fc.property(state, input, output, (from, step, answer) => {
+      fc.property(state, input, anyOutput, (from, step, answer) => {
         const effect = model.effect!(step, answer)!;
         const result = model.step(from, step, answer);
-        if (effect.kind === 'update') updates(model, effect, from, result);
+        if (effect.kind === 'update') expectAppendExtendsState(model, effect, from, result);
         else expect(areStatesEqual(model, result, resultOf(model, effect, from))).toBe(true);
       }),
       { numRuns: draws(20_000) },
@@ -101,7 +101,7 @@ describe.each([
 });
 
 /** Asserts that an appending update extends a state that has a string, and leaves other states unchanged. */
-function updates<S>(
+function expectAppendExtendsState<S>(
   model: Model<S>,
   { appends }: Extract<Effect<S>, { kind: 'update' }>,
   from: S,
@@ -129,7 +129,7 @@ describe('updates of a key', () => {
 
   test('appending a string gives the same state as putting it', () => {
     fc.assert(
-      fc.property(text, text, (a, b) => {
+      fc.property(shortString, shortString, (a, b) => {
         const appended = append(put(a), b);
         expect(model.equal!(appended, put(a + b))).toBe(true);
         expect(model.hash!(appended)).toBe(model.hash!(put(a + b)));
@@ -139,7 +139,7 @@ describe('updates of a key', () => {
 
   test('the earlier states that `lineage` lists after appends include all those that it listed before them', () => {
     fc.assert(
-      fc.property(value, fc.array(text, { maxLength: 3 }), (start, added) => {
+      fc.property(anyValue, fc.array(shortString, { maxLength: 3 }), (start, added) => {
         const from = put(start);
         const to = added.reduce(append, from);
         const lineage = [...model.lineage!(to)];
@@ -156,10 +156,10 @@ describe('updates of a key', () => {
   test('the effect of an append is visible in every state that further appends produce', () => {
     fc.assert(
       fc.property(
-        value,
-        fc.array(text, { maxLength: 2 }),
-        text,
-        fc.array(text, { maxLength: 2 }),
+        anyValue,
+        fc.array(shortString, { maxLength: 2 }),
+        shortString,
+        fc.array(shortString, { maxLength: 2 }),
         (start, before, x, after) => {
           const from = before.reduce(append, put(start));
           const changed = append(from, x);

@@ -17,12 +17,12 @@ interface Step {
 }
 
 /** Returns all states that a step may lead to, one for each matching result. Returns none if the step is illegal. */
-type Nondeterministic<S> = (state: S, step: Step) => readonly S[];
+type NondeterministicStep<S> = (state: S, step: Step) => readonly S[];
 
-function sameLanguage<S>(
+function expectSameLegalSequences<S>(
   model: Model,
   initial: S,
-  next: Nondeterministic<S>,
+  next: NondeterministicStep<S>,
   step: fc.Arbitrary<Step>,
   maxLength: number,
 ): void {
@@ -51,7 +51,7 @@ function sameLanguage<S>(
 
 describe('nondeterministic states', () => {
   test('after dequeues of unknown outcome, the unordered queue model allows every possible content', () => {
-    const next: Nondeterministic<readonly number[]> = (world, { input, answer }) => {
+    const next: NondeterministicStep<readonly number[]> = (world, { input, answer }) => {
       if (input.f === 'enqueue') return [[...world, Number(input.value)].sort()];
       if (answer?.ok === false) return world.length === 0 ? [world] : [];
       if (world.length === 0) return answer === undefined ? [world] : [];
@@ -66,7 +66,7 @@ describe('nondeterministic states', () => {
       { weight: 2, arbitrary: fc.constant({ input: { f: 'dequeue' }, answer: undefined }) },
       { weight: 1, arbitrary: fc.constant({ input: { f: 'dequeue' }, answer: { ok: false } }) },
     );
-    sameLanguage(modelOf('unordered-queue'), [], next, step, 14);
+    expectSameLegalSequences(modelOf('unordered-queue'), [], next, step, 14);
   });
 
   test('after acquires of unknown outcome, the fenced mutex model allows every possible last token', () => {
@@ -76,7 +76,7 @@ describe('nondeterministic states', () => {
     }
     // Enough tokens to exceed the greatest returned token by more than the number of steps.
     const tokens = Array.from({ length: 20 }, (_, token) => token);
-    const next: Nondeterministic<World> = (world, { input, answer }) => {
+    const next: NondeterministicStep<World> = (world, { input, answer }) => {
       const holder = input.client!;
       const may = world.holder === (input.f === 'acquire' ? null : holder);
       if (answer?.ok === false) return may ? [] : [world];
@@ -98,12 +98,12 @@ describe('nondeterministic states', () => {
       fc.tuple(client, answer).map(([by, told]) => ({ input: { f: 'acquire', client: by }, answer: told })),
       client.map((by) => ({ input: { f: 'release', client: by }, answer: undefined })),
     );
-    sameLanguage(modelOf('fenced-mutex'), { holder: null, last: -1 }, next, step, 10);
+    expectSameLegalSequences(modelOf('fenced-mutex'), { holder: null, last: -1 }, next, step, 10);
   });
 
   test('an ID generated with an unknown outcome can only be one that was still unused', () => {
     const ids = Array.from({ length: 14 }, (_, id) => id);
-    const next: Nondeterministic<readonly number[]> = (given, { answer }) =>
+    const next: NondeterministicStep<readonly number[]> = (given, { answer }) =>
       ids
         .filter((id) => !given.includes(id) && (answer?.value === undefined || answer.value === id))
         .map((id) => [...given, id].sort((a, b) => a - b));
@@ -113,6 +113,6 @@ describe('nondeterministic states', () => {
         { nil: undefined },
       )
       .map((answer) => ({ input: { f: 'generate' }, answer }));
-    sameLanguage(modelOf('unique-ids'), [], next, step, 5);
+    expectSameLegalSequences(modelOf('unique-ids'), [], next, step, 5);
   });
 });

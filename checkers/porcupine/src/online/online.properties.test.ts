@@ -16,7 +16,7 @@ import { simulate, withStaleRead, type KvOperation, type SimulationSettings } fr
 import { online, type OnlineEvent } from './online.ts';
 import { draws } from '../testing/draws.ts';
 
-interface Draw<I, O> {
+interface OperationGenerator<I, O> {
   input(random: Random): I;
   output(input: I, random: Random): O;
 }
@@ -24,7 +24,7 @@ interface Draw<I, O> {
 const pick = <T>(random: Random, list: readonly T[]): T => list[random.int(list.length)]!;
 
 const VALUES = [null, 1, 2];
-const ofRegister: Draw<RegisterInput, RegisterOutput> = {
+const registerGenerator: OperationGenerator<RegisterInput, RegisterOutput> = {
   input(random) {
     switch (random.int(5)) {
       case 0:
@@ -42,22 +42,25 @@ const ofRegister: Draw<RegisterInput, RegisterOutput> = {
   },
 };
 
-const TEXTS = [null, '', 'a', 'b', 'ab', 1];
-const ofKv: Draw<KvInput, KvOutput> = {
+const KV_VALUES = [null, '', 'a', 'b', 'ab', 1];
+const kvGenerator: OperationGenerator<KvInput, KvOutput> = {
   input(random) {
     const f = random.weighted({ get: 3, put: 2, append: 3, delete: 1, cas: 2 });
-    if (f === 'put') return { f, value: pick(random, TEXTS) };
+    if (f === 'put') return { f, value: pick(random, KV_VALUES) };
     if (f === 'append') return { f, value: pick(random, ['a', 'b', '']) };
-    return f === 'cas' ? { f, value: [pick(random, TEXTS), pick(random, TEXTS)] } : { f };
+    return f === 'cas' ? { f, value: [pick(random, KV_VALUES), pick(random, KV_VALUES)] } : { f };
   },
   output({ f }, random) {
-    if (f === 'get') return { value: pick(random, TEXTS) };
+    if (f === 'get') return { value: pick(random, KV_VALUES) };
     return f === 'cas' && random.int(20) > 0 ? { ok: random.int(2) === 0 } : {};
   },
 };
 
 /** Generates up to seven operations, at most five concurrently. Some time out, some fail, and some stay pending. */
-function randomEvents<I, O>({ input, output }: Draw<I, O>, random: Random): OnlineEvent<I, O>[] {
+function randomEvents<I, O>(
+  { input, output }: OperationGenerator<I, O>,
+  random: Random,
+): OnlineEvent<I, O>[] {
   const events: OnlineEvent<I, O>[] = [];
   const open: { readonly id: number; readonly input: I }[] = [];
   const operations = 3 + random.int(5);
@@ -101,7 +104,11 @@ function operationsOf<I, O>(events: readonly OnlineEvent<I, O>[]): Operation<I, 
 }
 
 /** Asserts agreement with brute force on random histories, and returns how many of them were invalid. */
-function agrees<S, I, O>(model: Model<S, I, O>, draw: Draw<I, O>, histories: number): number {
+function expectBruteForceAgrees<S, I, O>(
+  model: Model<S, I, O>,
+  draw: OperationGenerator<I, O>,
+  histories: number,
+): number {
   let invalid = 0;
   for (let seed = 0; seed < histories; seed++) {
     const random = new Random(seed);
@@ -122,23 +129,27 @@ function agrees<S, I, O>(model: Model<S, I, O>, draw: Draw<I, O>, histories: num
   return invalid;
 }
 
-function plain<S, I, O>({ name, init, step, equal, hash }: Model<S, I, O>): Model<S, I, O> {
+function withoutHints<S, I, O>({ name, init, step, equal, hash }: Model<S, I, O>): Model<S, I, O> {
   return { name, init, step, ...(equal && { equal }), ...(hash && { hash }) };
 }
 
 describe('after each event of a random history, the verdict is that of the definition', () => {
   const HISTORIES = draws(3000);
   test('the online verdict of a register equals that of brute force after each event', () => {
-    expect(agrees(register(), ofRegister, HISTORIES)).toBeGreaterThan(HISTORIES / 4);
+    expect(expectBruteForceAgrees(register(), registerGenerator, HISTORIES)).toBeGreaterThan(HISTORIES / 4);
   });
   test('the online verdict of a kv store equals that of brute force after each event', () => {
-    expect(agrees(kv(), ofKv, HISTORIES)).toBeGreaterThan(HISTORIES / 4);
+    expect(expectBruteForceAgrees(kv(), kvGenerator, HISTORIES)).toBeGreaterThan(HISTORIES / 4);
   });
   test('without model hints, the online verdict of a register equals that of brute force', () => {
-    expect(agrees(plain(register()), ofRegister, HISTORIES / 4)).toBeGreaterThan(HISTORIES / 16);
+    expect(
+      expectBruteForceAgrees(withoutHints(register()), registerGenerator, HISTORIES / 4),
+    ).toBeGreaterThan(HISTORIES / 16);
   });
   test('without model hints, the online verdict of a kv store equals that of brute force', () => {
-    expect(agrees(plain(kv()), ofKv, HISTORIES / 4)).toBeGreaterThan(HISTORIES / 16);
+    expect(expectBruteForceAgrees(withoutHints(kv()), kvGenerator, HISTORIES / 4)).toBeGreaterThan(
+      HISTORIES / 16,
+    );
   });
 });
 

@@ -13,11 +13,11 @@ const call = (id: number, input: RegisterInput): RegisterEvent => ({ kind: 'call
 const returns = (id: number, output: RegisterOutput = {}): RegisterEvent => ({ kind: 'return', id, output });
 const write = (id: number, value: number, key = 'x'): RegisterEvent => call(id, { f: 'write', key, value });
 const read = (id: number, key = 'x'): RegisterEvent => call(id, { f: 'read', key });
-const unknown = (id: number): RegisterEvent => ({ kind: 'unknown', id });
+const unknownOutcome = (id: number): RegisterEvent => ({ kind: 'unknown', id });
 const fail = (id: number): RegisterEvent => ({ kind: 'fail', id });
 
 /** Returns the checker's response to each event. */
-function said(events: readonly RegisterEvent[]): string[] {
+function responsesTo(events: readonly RegisterEvent[]): string[] {
   const checker = online(register());
   return events.map((event) => {
     const violation = checker.push(event);
@@ -26,25 +26,28 @@ function said(events: readonly RegisterEvent[]): string[] {
 }
 
 /** Asserts that the last event is the first violation. */
-function violates(events: readonly RegisterEvent[], operation: number): void {
-  expect(said(events)).toEqual([...events.slice(1).map(() => 'ok'), `x: ${operation}`]);
+function expectViolation(events: readonly RegisterEvent[], operation: number): void {
+  expect(responsesTo(events)).toEqual([...events.slice(1).map(() => 'ok'), `x: ${operation}`]);
 }
 
-function holds(events: readonly RegisterEvent[]): void {
-  expect(said(events)).toEqual(events.map(() => 'ok'));
+function expectNoViolation(events: readonly RegisterEvent[]): void {
+  expect(responsesTo(events)).toEqual(events.map(() => 'ok'));
 }
 
 describe('a violation is named with the event that completes it', () => {
   test('a stale read is reported at its completion', () =>
-    violates([write(0, 1), returns(0), write(1, 2), returns(1), read(2), returns(2, { value: 1 })], 2));
+    expectViolation(
+      [write(0, 1), returns(0), write(1, 2), returns(1), read(2), returns(2, { value: 1 })],
+      2,
+    ));
 
   test('a long-running read may return a value from the start of its interval', () =>
-    holds([read(0), write(1, 1), returns(1), write(2, 2), returns(2), returns(0, { value: 1 })]));
+    expectNoViolation([read(0), write(1, 1), returns(1), write(2, 2), returns(2), returns(0, { value: 1 })]));
 
   test('a write of unknown outcome may take effect later', () =>
-    holds([
+    expectNoViolation([
       write(0, 1),
-      unknown(0),
+      unknownOutcome(0),
       read(1),
       returns(1, { value: null }),
       read(2),
@@ -52,8 +55,8 @@ describe('a violation is named with the event that completes it', () => {
     ]));
 
   test('a write of unknown outcome takes effect only once', () =>
-    violates(
-      [write(0, 1), unknown(0), write(1, 2), read(2), returns(2, { value: 1 }), returns(1)].concat([
+    expectViolation(
+      [write(0, 1), unknownOutcome(0), write(1, 2), read(2), returns(2, { value: 1 }), returns(1)].concat([
         read(3),
         returns(3, { value: 2 }),
         read(4),
@@ -63,13 +66,13 @@ describe('a violation is named with the event that completes it', () => {
     ));
 
   test('a read of a write that fails later is reported at the failure', () =>
-    violates([write(0, 1), read(1), returns(1, { value: 1 }), fail(0)], 0));
+    expectViolation([write(0, 1), read(1), returns(1, { value: 1 }), fail(0)], 0));
 
   test('a read of a write that had already failed is reported at the read', () =>
-    violates([write(0, 1), fail(0), read(1), returns(1, { value: 1 })], 1));
+    expectViolation([write(0, 1), fail(0), read(1), returns(1, { value: 1 })], 1));
 
   test('a failed write that no read observed is not a violation', () =>
-    holds([
+    expectNoViolation([
       write(0, 1),
       read(1),
       returns(1, { value: null }),
@@ -79,7 +82,7 @@ describe('a violation is named with the event that completes it', () => {
     ]));
 
   test('a cas that failed although its condition held is a violation', () =>
-    violates([call(0, { f: 'cas', key: 'x', value: [null, 1] }), returns(0, { ok: false })], 0));
+    expectViolation([call(0, { f: 'cas', key: 'x', value: [null, 1] }), returns(0, { ok: false })], 0));
 });
 
 test('checking ends for an invalid key and continues for the others', () => {
@@ -105,7 +108,7 @@ test('a malformed history is rejected', () => {
   checker.push(read(0));
   expect(() => checker.push(read(0))).toThrow(MalformedHistory);
   expect(() => checker.push(returns(1))).toThrow(MalformedHistory);
-  checker.push(unknown(0));
+  checker.push(unknownOutcome(0));
   expect(() => checker.push(returns(0))).toThrow(MalformedHistory);
 });
 

@@ -18,7 +18,7 @@ import { draws } from '../testing/draws.ts';
 
 const RUNS = Number(process.env['ZONES_RUNS'] ?? draws(300));
 /** The time limit of the `jit` search, which may take exponential time on histories that are easy for `zones`. */
-const MILLISECONDS = 2000;
+const JIT_TIMEOUT_MS = 2000;
 
 const WEIGHTS = {
   'reads and writes': { get: 5, put: 5, append: 0, cas: 0, delete: 0 },
@@ -42,13 +42,13 @@ describe.each(Object.entries(WEIGHTS))('%s', (name, weights) => {
         weights,
         unknown: random.pick([0, 0.05, 0.2, 0.5]),
       });
-      const history = changed(simulated, random.int(3), random);
-      const answer = decided(zones, history);
+      const history = withChangedResults(simulated, random.int(3), random);
+      const answer = runAlgorithm(zones, history);
       tally[answer.kind]++;
       if (answer.kind === 'undecided') continue;
       if (answer.kind === 'valid') expect(verifyWitness(kv(), history, answer.witness)).toBeUndefined();
       else {
-        const searched = decided(jit, history);
+        const searched = runAlgorithm(jit, history);
         if (searched.kind === 'undecided') tally.unsearched++;
         else expect(searched.kind, JSON.stringify(history)).toBe('invalid');
       }
@@ -59,9 +59,9 @@ describe.each(Object.entries(WEIGHTS))('%s', (name, weights) => {
   });
 });
 
-function decided(make: MakeAlgorithm, history: readonly KvOperation[]): AlgorithmResult {
+function runAlgorithm(make: MakeAlgorithm, history: readonly KvOperation[]): AlgorithmResult {
   try {
-    return make(kv(), { operations: history }, new Budget({ timeout: MILLISECONDS })).run();
+    return make(kv(), { operations: history }, new Budget({ timeout: JIT_TIMEOUT_MS })).run();
   } catch (error) {
     if (error instanceof OutOfBudget) return { kind: 'undecided', why: error.message };
     throw error;
@@ -69,7 +69,11 @@ function decided(make: MakeAlgorithm, history: readonly KvOperation[]): Algorith
 }
 
 /** Gives some reads the result of another read, or inverts the results of some cas operations. */
-function changed(history: readonly KvOperation[], times: number, random: Random): readonly KvOperation[] {
+function withChangedResults(
+  history: readonly KvOperation[],
+  times: number,
+  random: Random,
+): readonly KvOperation[] {
   const observers = history.filter(({ input, output }) => output && (input.f === 'get' || input.f === 'cas'));
   if (times === 0 || observers.length === 0) return history;
   const victim = random.pick(observers);
@@ -77,5 +81,5 @@ function changed(history: readonly KvOperation[], times: number, random: Random)
   const seen: Value = history.at(near)?.output?.value ?? null;
   const output = victim.input.f === 'cas' ? { ok: !victim.output!.ok } : { value: seen };
   const once = history.map((operation) => (operation === victim ? { ...operation, output } : operation));
-  return changed(once, times - 1, random);
+  return withChangedResults(once, times - 1, random);
 }

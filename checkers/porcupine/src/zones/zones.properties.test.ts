@@ -24,7 +24,11 @@ interface Tally {
   undecided: number;
 }
 
-function agrees<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>[], tally: Tally): void {
+function expectBruteForceAgrees<S, I, O>(
+  model: Model<S, I, O>,
+  history: readonly Operation<I, O>[],
+  tally: Tally,
+): void {
   const answer = zones(model, { operations: history }, new Budget({})).run();
   tally[answer.kind]++;
   if (answer.kind === 'undecided') return;
@@ -34,7 +38,7 @@ function agrees<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O
   else expect(answer.suspects!.length).toBeGreaterThan(0);
 }
 
-const MIXES: Readonly<Record<string, OperationWeights>> = {
+const OPERATION_MIXES: Readonly<Record<string, OperationWeights>> = {
   'unique values': { read: 4, write: 4, cas: 0, append: 0, unknown: 0.1, values: 'unique' },
   'cas and unknown outcomes': { read: 3, write: 2, cas: 5, append: 0, unknown: 0.4, values: 'unique' },
   'few values': { read: 4, write: 3, cas: 2, append: 0, unknown: 0.2, values: 'few' },
@@ -43,13 +47,14 @@ const MIXES: Readonly<Record<string, OperationWeights>> = {
   'ambiguous appends': { read: 4, write: 1, cas: 1, append: 4, unknown: 0.2, values: 'few' },
 };
 
-describe.each(Object.entries(MIXES))('%s', (_, mix) => {
+describe.each(Object.entries(OPERATION_MIXES))('%s', (_, mix) => {
   test('the zones algorithm agrees with brute force on small random histories', { timeout: 600_000 }, () => {
     const random = new Random(Number(process.env['ZONES_SEED'] ?? 1));
     const tally = { valid: 0, invalid: 0, undecided: 0 };
     for (let run = 0; run < RUNS; run++) {
-      if (mix.append === 0 && run % 2) agrees(register(), smallHistory(random, mix, register()), tally);
-      else agrees(kv(), smallHistory(random, mix, kv()), tally);
+      if (mix.append === 0 && run % 2)
+        expectBruteForceAgrees(register(), smallHistory(random, mix, register()), tally);
+      else expectBruteForceAgrees(kv(), smallHistory(random, mix, kv()), tally);
     }
     if (process.env['ZONES_RUNS']) process.stdout.write(`${_}: ${JSON.stringify(tally)}\n`);
     expect(tally.valid).toBeGreaterThan(RUNS / 20);

@@ -13,7 +13,7 @@ import { zones } from './zones.ts';
  */
 type Row = readonly [name: string, expected: 'valid' | readonly number[] | string, drawing: string];
 
-const REGISTER: readonly Row[] = [
+const REGISTER_CASES: readonly Row[] = [
   ['nothing happened', 'valid', ''],
   [
     'a read of what was never written',
@@ -260,7 +260,7 @@ const REGISTER: readonly Row[] = [
   ],
 ];
 
-const KV: readonly Row[] = [
+const KV_CASES: readonly Row[] = [
   [
     'appends in the order in which they were seen',
     'valid',
@@ -315,8 +315,8 @@ const KV: readonly Row[] = [
 ];
 
 describe.each([
-  ['register', register() as Model, REGISTER],
-  ['kv', kv() as Model, KV],
+  ['register', register() as Model, REGISTER_CASES],
+  ['kv', kv() as Model, KV_CASES],
 ] as const)('%s', (_, model, rows) => {
   test.each(rows)('the zones algorithm gives the expected result: %s', (_name, expected, drawing) => {
     const history = timeline(drawing);
