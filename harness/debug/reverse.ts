@@ -69,7 +69,7 @@ export class Reverse {
       const { stop } = this.#session;
       const isCurrent = tid === stop.tid && stop.position.step !== END.step;
       const position = isCurrent ? stop.position : { ...stop.position, moves: [] };
-      const result = await this.#goBefore(position, await this.#previousOf(tid));
+      const result = await this.#goBefore(position, await this.#previousStretchOf(tid));
       if (result.reason === 'too far' || this.#session.stop === stop) await this.#goTo(stop.position);
       return result;
     });
@@ -104,11 +104,11 @@ export class Reverse {
       });
     return this.#goBefore(
       base,
-      report.kind === 'missed' ? report.previous : await this.#previousOf(report.tid),
+      report.kind === 'missed' ? report.previous : await this.#previousStretchOf(report.tid),
     );
   }
 
-  async #previousOf(tid: number): Promise<Stretch | undefined> {
+  async #previousStretchOf(tid: number): Promise<Stretch | undefined> {
     return (await this.#session.replay.query('threads')).find((thread) => thread.tid === tid)?.previous;
   }
 

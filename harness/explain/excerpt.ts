@@ -23,26 +23,26 @@ const STATUS_AGE = 2e9;
 export class Excerpt {
   readonly #key: string;
   readonly #blockedIndex: number;
-  readonly #time: number;
-  readonly #members: ReadonlySet<number>;
+  readonly #violationTime: number;
+  readonly #requiredIndexes: ReadonlySet<number>;
   /** The values that the counterexample's operations observed. */
   readonly #values: readonly Json[];
   readonly #contextSize: number;
   readonly #otherOps: Op[] = [];
-  readonly #open = new Map<ProcessId, RetainedOperation>();
+  readonly #openOperations = new Map<ProcessId, RetainedOperation>();
   readonly #requiredOperations: RetainedOperation[] = [];
   #writers: RetainedOperation[] = [];
-  #unknown: RetainedOperation[] = [];
-  #recent: RetainedOperation[] = [];
-  #countAfter = 0;
-  #elsewhere = 0;
+  #unknownOperations: RetainedOperation[] = [];
+  #recentOperations: RetainedOperation[] = [];
+  #laterOperationCount = 0;
+  #otherKeyWriteCount = 0;
 
   constructor(key: string, { operations, blocked }: CounterexampleDetails, around: number) {
     const last = operations.find(({ invoke }) => invoke === blocked)!;
     this.#key = key;
     this.#blockedIndex = last.complete ?? blocked;
-    this.#time = last.completed ?? last.invoked;
-    this.#members = new Set(operations.map(({ invoke }) => invoke));
+    this.#violationTime = last.completed ?? last.invoked;
+    this.#requiredIndexes = new Set(operations.map(({ invoke }) => invoke));
     this.#values = operations.map(({ f, value, result }) =>
       f === 'cas' && isList(value) ? value[0]! : result,
     );
@@ -59,22 +59,26 @@ export class Excerpt {
 
   push(op: Op): void {
     if (!isClientOp(op)) {
-      if (op.f !== 'node.status' || Math.abs(op.time - this.#time) <= STATUS_AGE) this.#otherOps.push(op);
+      if (op.f !== 'node.status' || Math.abs(op.time - this.#violationTime) <= STATUS_AGE)
+        this.#otherOps.push(op);
     } else if (op.type !== 'invoke') {
-      const kept = this.#open.get(op.process);
+      const kept = this.#openOperations.get(op.process);
       if (kept === undefined) return;
       kept.completion = op;
-      this.#open.delete(op.process);
+      this.#openOperations.delete(op.process);
     } else if ((op.key ?? '') === this.#key) this.#onInvocation(op);
-    else if (this.#elsewhere < EARLIER_OPERATIONS && this.#values.includes(valueWrittenBy(op) ?? NaN)) {
-      this.#elsewhere++;
+    else if (
+      this.#otherKeyWriteCount < EARLIER_OPERATIONS &&
+      this.#values.includes(valueWrittenBy(op) ?? NaN)
+    ) {
+      this.#otherKeyWriteCount++;
       this.#otherOps.push(op);
     }
   }
 
   /** The selected ops, in history order. */
   ops(): readonly Op[] {
-    return [this.#requiredOperations, this.#writers, this.#unknown, this.#recent]
+    return [this.#requiredOperations, this.#writers, this.#unknownOperations, this.#recentOperations]
       .flat()
       .flatMap(({ invocation, completion }) => (completion ? [invocation, completion] : [invocation]))
       .concat(this.#otherOps)
@@ -84,27 +88,27 @@ export class Excerpt {
   #onInvocation(invocation: Op): void {
     const kept = { invocation };
     if (invocation.index < this.#blockedIndex) {
-      if (this.#recent.length >= 2 * this.#contextSize) this.#dropOldOperations();
-    } else if (this.#countAfter++ >= this.#contextSize) {
+      if (this.#recentOperations.length >= 2 * this.#contextSize) this.#dropOldOperations();
+    } else if (this.#laterOperationCount++ >= this.#contextSize) {
       // Far from the violation, keep only possible writers. Keeping some reads but not others could hide a read that
       // contradicts the explanation.
       if (!this.#mayHaveWritten(invocation) || this.#requiredOperations.length >= EARLIER_OPERATIONS) return;
       this.#requiredOperations.push(kept);
-      this.#open.set(invocation.process, kept);
+      this.#openOperations.set(invocation.process, kept);
       return;
     }
-    this.#recent.push(kept);
-    this.#open.set(invocation.process, kept);
+    this.#recentOperations.push(kept);
+    this.#openOperations.set(invocation.process, kept);
   }
 
   #dropOldOperations(): void {
-    for (const kept of this.#recent.splice(0, this.#contextSize)) {
-      if (this.#members.has(kept.invocation.index)) this.#requiredOperations.push(kept);
+    for (const kept of this.#recentOperations.splice(0, this.#contextSize)) {
+      if (this.#requiredIndexes.has(kept.invocation.index)) this.#requiredOperations.push(kept);
       else if (this.#mayHaveWritten(kept.invocation)) this.#writers.push(kept);
-      else if ((kept.completion?.type ?? 'info') === 'info') this.#unknown.push(kept);
+      else if ((kept.completion?.type ?? 'info') === 'info') this.#unknownOperations.push(kept);
     }
     this.#writers = this.#writers.slice(-EARLIER_OPERATIONS);
-    this.#unknown = this.#unknown.slice(-EARLIER_OPERATIONS);
+    this.#unknownOperations = this.#unknownOperations.slice(-EARLIER_OPERATIONS);
   }
 
   /** Matches substrings too, because a string built by appends contains the argument of each append. */

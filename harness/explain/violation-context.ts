@@ -27,7 +27,7 @@ export class ViolationContext {
   /** Whether Faultline recorded the history. */
   isOurs = false;
   readonly #key: string | undefined;
-  readonly #open = new Map<ProcessId, KeyOperation>();
+  readonly #openOperations = new Map<ProcessId, KeyOperation>();
   readonly #faults = new FaultLog();
   readonly #reportedRoles = new Map<string, ReportedRole[]>();
   /** Maps each value written to other keys to the first such key. */
@@ -71,11 +71,11 @@ export class ViolationContext {
       if (!isOfKey) return this.#recordWrite(op);
       const happening = { invocation: op, completion: undefined };
       this.operations.push(happening);
-      this.#open.set(op.process, happening);
+      this.#openOperations.set(op.process, happening);
       return;
     }
-    const happening = this.#open.get(op.process);
-    this.#open.delete(op.process);
+    const happening = this.#openOperations.get(op.process);
+    this.#openOperations.delete(op.process);
     if (happening !== undefined) happening.completion = op;
   }
 

@@ -46,7 +46,7 @@ interface MutableFailureGroup extends FailureGroup {
 export class Failures {
   readonly #groups = new Map<string, MutableFailureGroup>();
   /** The groups in which every seed so far had a restart. */
-  readonly #restarted = new Set<MutableFailureGroup>();
+  readonly #groupsWithRestarts = new Set<MutableFailureGroup>();
   readonly #maxKept: number;
   #count = 0;
 
@@ -70,8 +70,8 @@ export class Failures {
     this.#count++;
     let isKept = false;
     for (const [group, { summary }] of new Map(causes.map((cause) => [this.#groupOf(cause), cause]))) {
-      if (group.count === 0 && hasRestart) this.#restarted.add(group);
-      const isMilder = !hasRestart && this.#restarted.delete(group);
+      if (group.count === 0 && hasRestart) this.#groupsWithRestarts.add(group);
+      const isMilder = !hasRestart && this.#groupsWithRestarts.delete(group);
       const isExample = group.count === 0 || isMilder;
       isKept ||= isExample;
       if (isExample || group.failures.length < this.#maxKept)

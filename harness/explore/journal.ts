@@ -42,7 +42,7 @@ export class Journal {
   readonly size: number;
   /** Wall ms that those seeds took. */
   readonly elapsed: number;
-  readonly #unread: Iterator<JournalEntry>;
+  readonly #unreadEntries: Iterator<JournalEntry>;
   /** Outcomes read but not yet requested. Lines are in completion order, not seed order. */
   readonly #bufferedOutcomes = new Map<number, SeedOutcome>();
 
@@ -51,7 +51,7 @@ export class Journal {
     this.head = head;
     this.size = size;
     this.elapsed = elapsed;
-    this.#unread = entriesOf(join(folder, JOURNAL_FILE), size);
+    this.#unreadEntries = entriesOf(join(folder, JOURNAL_FILE), size);
   }
 
   static begin(folder: string, head: JournalHead): Journal {
@@ -92,7 +92,7 @@ export class Journal {
 
   #takeOutcome(seed: number): SeedOutcome | undefined {
     while (!this.#bufferedOutcomes.has(seed)) {
-      const next = this.#unread.next();
+      const next = this.#unreadEntries.next();
       if (next.done) return undefined;
       this.#bufferedOutcomes.set(next.value[0], next.value[1]);
     }

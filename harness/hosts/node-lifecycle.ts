@@ -37,8 +37,8 @@ export class NodeLifecycle<P extends Incarnation> {
   /** `up` or `paused` while a process exists; otherwise how the last process ended. */
   #state: NodeState = 'down';
   #reason: string | undefined;
-  #starts = 0;
-  #changes: Promise<unknown> = Promise.resolve();
+  #startCount = 0;
+  #changeQueue: Promise<unknown> = Promise.resolve();
   #isStopped = false;
   /** The process that the host is ending. Its exit is expected, even before it has been reported. */
   #endingProcess: P | undefined;
@@ -77,7 +77,7 @@ export class NodeLifecycle<P extends Incarnation> {
   }
 
   get startCount(): number {
-    return this.#starts;
+    return this.#startCount;
   }
 
   get isStopped(): boolean {
@@ -86,11 +86,11 @@ export class NodeLifecycle<P extends Incarnation> {
 
   /** Runs `work` after all earlier changes have settled. Rejects if the host was stopped by then. */
   change<T>(work: () => Promise<T>): Promise<T> {
-    const change = this.#changes.then(() => {
+    const change = this.#changeQueue.then(() => {
       this.checkNotStopped();
       return work();
     });
-    this.#changes = change.catch(() => undefined);
+    this.#changeQueue = change.catch(() => undefined);
     return change;
   }
 
@@ -112,7 +112,7 @@ export class NodeLifecycle<P extends Incarnation> {
   start(spawn: SpawnProcess<P>): P {
     this.checkStartable();
     this.#reason = undefined;
-    this.#process = spawn(this.#starts++, (end) => {
+    this.#process = spawn(this.#startCount++, (end) => {
       this.#process = undefined;
       this.#state = end?.state ?? 'down';
       this.#reason = end?.reason;

@@ -28,11 +28,11 @@ export interface TranslationSettings {
 export class Translator {
   readonly #settings: TranslationSettings;
   readonly #emit: (op: Op) => void;
-  readonly #isPlain: boolean;
-  readonly #names = new KeyNames();
+  readonly #needsNoTranslation: boolean;
+  readonly #keyNames = new KeyNames();
   /** Ops buffered since the first invocation that is waiting for its argument. */
   readonly #bufferedOps: Op[] = [];
-  readonly #waiting = new Map<ProcessId, number>();
+  readonly #bufferIndexByProcess = new Map<ProcessId, number>();
   /** The function and key of each process's current step, for completions that omit the step. */
   readonly #currentSteps = new Map<ProcessId, Pick<Op, 'f' | 'key'>>();
   /** Processes that are writing `false`. For them, a `false` result is the written value and not a failure. */
@@ -41,7 +41,7 @@ export class Translator {
   constructor(wording: TranslationSettings, give: (op: Op) => void) {
     this.#settings = wording;
     this.#emit = give;
-    this.#isPlain = wording.functions === undefined && wording.keys === 'as they are';
+    this.#needsNoTranslation = wording.functions === undefined && wording.keys === 'as they are';
   }
 
   /** Returns an error message if the op is invalid. Otherwise emits the op, now or later. */
@@ -50,34 +50,34 @@ export class Translator {
       this.#emitOrBuffer(read);
       return undefined;
     }
-    const op = this.#isPlain ? read : this.#translate(read);
+    const op = this.#needsNoTranslation ? read : this.#translate(read);
     if (typeof op === 'string') return op;
     if (op.type === 'invoke') {
-      if ((op.value === undefined || op.value === null) && this.#waitsFor(op)) {
-        this.#waiting.set(op.process, this.#bufferedOps.push(op) - 1);
+      if ((op.value === undefined || op.value === null) && this.#needsCompletion(op)) {
+        this.#bufferIndexByProcess.set(op.process, this.#bufferedOps.push(op) - 1);
         return undefined;
       }
       if (op.value === false) this.#processesWritingFalse.add(op.process);
       return this.#check(op);
     }
-    const at = this.#waiting.size === 0 ? undefined : this.#waiting.get(op.process);
+    const at = this.#bufferIndexByProcess.size === 0 ? undefined : this.#bufferIndexByProcess.get(op.process);
     const problem = at === undefined ? undefined : this.#completeBufferedInvocation(at, op);
     return problem ?? this.#complete(op);
   }
 
   /** Flushes the buffer. Returns an error message if a pending invocation lacks its argument. */
   end(): string | undefined {
-    for (const at of this.#waiting.values()) {
+    for (const at of this.#bufferIndexByProcess.values()) {
       const op = this.#bufferedOps[at]!;
       const problem = this.#unknownArgument(op);
       if (problem !== undefined) return `op ${op.index}: ${problem}`;
     }
-    this.#waiting.clear();
+    this.#bufferIndexByProcess.clear();
     this.#flush();
     return undefined;
   }
 
-  #waitsFor(op: Op): boolean {
+  #needsCompletion(op: Op): boolean {
     return needsArgument(op.f) || (this.#settings.keys === 'in values' && op.key === undefined);
   }
 
@@ -102,7 +102,7 @@ export class Translator {
       completion.type === 'fail' && value === undefined ? undefined : this.#settings.problemOf?.(whole);
     if (problem !== undefined) return problem;
     this.#bufferedOps[at] = this.#settings.words?.(whole) ?? whole;
-    this.#waiting.delete(completion.process);
+    this.#bufferIndexByProcess.delete(completion.process);
     return undefined;
   }
 
@@ -143,7 +143,7 @@ export class Translator {
       return;
     }
     this.#bufferedOps.push(op);
-    if (this.#waiting.size === 0) this.#flush();
+    if (this.#bufferIndexByProcess.size === 0) this.#flush();
   }
 
   #flush(): void {
@@ -165,12 +165,12 @@ export class Translator {
     const pair = pairOf(value) ?? (op.f === 'cas' ? keyedCas(value) : undefined);
     if (pair !== undefined) {
       const isAsked = op.type === 'invoke' && !needsArgument(op.f) && pair[1] === null;
-      const key = this.#names.of(pair[0]);
+      const key = this.#keyNames.of(pair[0]);
       return isAsked ? extendObject(op, { key }) : extendObject(op, { key, value: pair[1] });
     }
     // For a function that takes no argument, the value is the key, as in `acquire door`.
     if (op.type !== 'invoke') return extendObject(op, { value });
-    if (!needsArgument(op.f)) return extendObject(op, { key: this.#names.of(value) });
+    if (!needsArgument(op.f)) return extendObject(op, { key: this.#keyNames.of(value) });
     return `expected a value [key value], but found ${excerpt(value)}`;
   }
 
@@ -180,7 +180,7 @@ export class Translator {
       return extendObject(op, this.#currentSteps.get(op.process) ?? {});
     if (step === undefined || step.f === 'other' || more.length > 0)
       return `expected a transaction of one read or write, but found ${excerpt(value ?? null)}`;
-    const doing = { f: step.f, key: this.#names.of(step.key) };
+    const doing = { f: step.f, key: this.#keyNames.of(step.key) };
     if (op.type === 'invoke') this.#currentSteps.set(op.process, doing);
     const isAsked = op.type === 'invoke' && step.f === 'read';
     return extendObject(op, isAsked ? doing : { value: step.value, ...doing });

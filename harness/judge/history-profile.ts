@@ -43,17 +43,17 @@ type ShapeSets = { readonly [name in keyof FunctionShapes]-?: Set<Shape> };
 
 export class HistoryProfiler {
   readonly #functions = new Map<string, ShapeSets>();
-  readonly #open = new Map<ProcessId, Op>();
+  readonly #openOperations = new Map<ProcessId, Op>();
   readonly #returnNumbers = new Set<string>();
   #hasKeys = false;
-  #pairs = true;
+  #areAllValuesPairs = true;
   /**
    * Evidence on whether values contain keys. `#hasKeyEvidence`: an invocation looks like `[key nil]` or a keyed cas. `#hasCounterEvidence`: a
    * pair appears as a result or as an unneeded argument. `#empty`: an invocation has no value.
    */
   #hasKeyEvidence = false;
   #hasCounterEvidence = false;
-  #empty = false;
+  #hasEmptyInvocation = false;
   #transactions: HistoryProfile['transactions'] = 'none';
   #hasAppends = false;
   #hasOtherSteps = false;
@@ -81,12 +81,12 @@ export class HistoryProfiler {
       this.#transactions = steps.length === 1 && ['read', 'write'].includes(steps[0]!.f) ? 'single' : 'many';
     const use = this.#shapesOf(op.f);
     if (type === 'invoke') {
-      this.#open.set(process, op);
+      this.#openOperations.set(process, op);
       use.asked.add(shapeOf(value));
       this.#lookForKey(op);
       return;
     }
-    const asked = this.#open.get(process)?.value;
+    const asked = this.#openOperations.get(process)?.value;
     if (type !== 'ok') {
       this.#hasUnansweredReads ||= matchingFunction(op.f, ['read']) !== undefined;
       return;
@@ -101,7 +101,7 @@ export class HistoryProfiler {
     if (pair !== undefined) {
       use.answeredInPairs.add(shapeOf(pair[1]));
       this.#hasCounterEvidence = true;
-    } else if (value !== undefined && value !== null) this.#pairs = false;
+    } else if (value !== undefined && value !== null) this.#areAllValuesPairs = false;
   }
 
   finish(): HistoryProfile {
@@ -121,8 +121,8 @@ export class HistoryProfiler {
   }
 
   #keysInValues(): HistoryProfile['keysInValues'] {
-    if (!this.#pairs || this.#hasKeys || this.#transactions !== 'none') return 'no';
-    if (this.#hasKeyEvidence && !this.#empty) return 'yes';
+    if (!this.#areAllValuesPairs || this.#hasKeys || this.#transactions !== 'none') return 'no';
+    if (this.#hasKeyEvidence && !this.#hasEmptyInvocation) return 'yes';
     return this.#hasCounterEvidence || this.#hasKeyEvidence ? 'perhaps' : 'no';
   }
 
@@ -139,9 +139,9 @@ export class HistoryProfiler {
     const isCas = matchingFunction(f, ['cas']) !== undefined;
     if (isCas && keyedCas(value) !== undefined) this.#hasKeyEvidence = true;
     else if (pair === undefined) {
-      if (value === undefined || value === null) this.#empty = true;
-      else this.#pairs = false;
-    } else if (isCas && !isList(pair[1])) this.#pairs = false;
+      if (value === undefined || value === null) this.#hasEmptyInvocation = true;
+      else this.#areAllValuesPairs = false;
+    } else if (isCas && !isList(pair[1])) this.#areAllValuesPairs = false;
     else if (isCas || pair[1] === null) this.#hasKeyEvidence = true;
     else if (!asksForArgument(f)) this.#hasCounterEvidence = true;
   }

@@ -4,7 +4,7 @@ import type { TracedOperation } from './trace.ts';
 
 export class AskedOps {
   readonly #wantedIndices: readonly number[];
-  readonly #open = new Map<ProcessId, Op>();
+  readonly #openOperations = new Map<ProcessId, Op>();
   readonly #foundOperations = new Map<number, TracedOperation>();
 
   constructor(wanted: readonly number[]) {
@@ -13,12 +13,12 @@ export class AskedOps {
 
   push(op: Op): void {
     if (!isClientOp(op)) return;
-    const invocation = this.#open.get(op.process);
+    const invocation = this.#openOperations.get(op.process);
     if (op.type === 'invoke') {
-      this.#open.set(op.process, op);
+      this.#openOperations.set(op.process, op);
       return;
     }
-    this.#open.delete(op.process);
+    this.#openOperations.delete(op.process);
     if (invocation === undefined) return;
     const wanted = this.#wantedIndices.find((index) => index === op.index || index === invocation.index);
     if (wanted !== undefined) this.#foundOperations.set(wanted, { invocation, completion: op });
@@ -26,7 +26,7 @@ export class AskedOps {
 
   /** The operations found, in the requested order. */
   get found(): readonly TracedOperation[] {
-    for (const invocation of this.#open.values())
+    for (const invocation of this.#openOperations.values())
       if (this.#wantedIndices.includes(invocation.index))
         this.#foundOperations.set(invocation.index, { invocation, completion: undefined });
     return this.#wantedIndices.flatMap((index) => this.#foundOperations.get(index) ?? []);

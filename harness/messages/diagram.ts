@@ -52,7 +52,7 @@ class Lifelines {
   readonly width: number;
   readonly #names: readonly string[];
   /** Width of one lifeline, or undefined if there is no room for lifelines. */
-  readonly #lifeline: number | undefined;
+  readonly #lifelineWidth: number | undefined;
 
   constructor(hops: readonly TracedMessage[], room: number) {
     const names = new Set(hops.flatMap(({ message }) => [nameOf(message.src), nameOf(message.dest)]));
@@ -62,12 +62,12 @@ class Lifelines {
     const longest = Math.max(...this.#names.map((name) => name.length));
     const lifeline = Math.max(5, longest + 2);
     const isRoom = lifeline * this.#names.length <= room;
-    this.#lifeline = isRoom ? lifeline : undefined;
+    this.#lifelineWidth = isRoom ? lifeline : undefined;
     this.width = isRoom ? lifeline * this.#names.length : 2 * longest + 4;
   }
 
   get head(): string {
-    const lifeline = this.#lifeline;
+    const lifeline = this.#lifelineWidth;
     if (lifeline === undefined) return '';
     return this.#names
       .map((name) => `${' '.repeat(Math.ceil((lifeline - name.length) / 2))}${name}`.padEnd(lifeline))
@@ -76,7 +76,7 @@ class Lifelines {
 
   arrow({ fate, message }: TracedMessage): string {
     const [src, dest] = [nameOf(message.src), nameOf(message.dest)];
-    const lifeline = this.#lifeline;
+    const lifeline = this.#lifelineWidth;
     if (lifeline === undefined) return `${src} ${fate === 'ok' ? '─▶' : '─✗'} ${dest}`.padEnd(this.width);
     const at = (name: string): number => this.#names.indexOf(name) * lifeline + Math.ceil(lifeline / 2);
     const cells = Array.from({ length: this.width }, () => ' ');

@@ -65,9 +65,9 @@ export class QueueClient implements SeedRunner {
   readonly #endController = new AbortController();
   readonly #failureController = new AbortController();
   readonly #outstandingJobs = new Map<string, OutstandingJob>();
-  readonly #refused = new Set<string>();
-  readonly #loops: readonly Promise<void>[];
-  #waiting: WaitingSeed[] = [];
+  readonly #refusedWorkers = new Set<string>();
+  readonly #backgroundLoops: readonly Promise<void>[];
+  #waitingSeeds: WaitingSeed[] = [];
   #workers = 0;
   #cores = 0;
   #peakWorkers = 0;
@@ -85,7 +85,7 @@ export class QueueClient implements SeedRunner {
     server.lost.addEventListener('abort', () => this.#failAll(server.lost.reason), { once: true });
     this.#workerRegistry = new WorkerRegistry(server.client, 'workers');
     const notices = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
-    this.#loops = [
+    this.#backgroundLoops = [
       notices.keepRenewing(campaign.id, () => campaign, this.#endController.signal),
       this.#fetchAnswers(),
       this.#lookForWorkers(),
@@ -117,7 +117,7 @@ export class QueueClient implements SeedRunner {
       const abort = (): void => done({ kind: 'aborted' });
       setMaxListeners(0, signal); // lift the limit: each pending seed adds a listener
       signal.addEventListener('abort', abort, { once: true });
-      if (this.#waiting.push({ plan, signal, done }) === 1) setImmediate(() => this.#send());
+      if (this.#waitingSeeds.push({ plan, signal, done }) === 1) setImmediate(() => this.#send());
     });
   }
 
@@ -139,13 +139,13 @@ export class QueueClient implements SeedRunner {
     this.#endController.abort();
     if (this.#failureController.signal.aborted) return;
     const { lost } = this.#options.server;
-    await unlessAborted(Promise.all(this.#loops), lost);
+    await unlessAborted(Promise.all(this.#backgroundLoops), lost);
     if (isOver) await unlessAborted(this.#queue.obliterate({ force: true }), lost).catch(() => undefined);
   }
 
   #send(): void {
-    const waiting = this.#waiting;
-    this.#waiting = [];
+    const waiting = this.#waitingSeeds;
+    this.#waitingSeeds = [];
     const size = trialOf(this.#options.campaign).cost === 'thread' ? SEEDS_PER_BATCH : 1;
     for (let at = 0; at < waiting.length; at += size) void this.#sendBatch(waiting.slice(at, at + size));
   }
@@ -268,8 +268,8 @@ export class QueueClient implements SeedRunner {
         this.#peakWorkers = Math.max(this.#peakWorkers, this.#cores);
         for (const { name, refuses } of all) {
           const why = refuses[campaign.id];
-          if (why === undefined || this.#refused.has(name)) continue;
-          this.#refused.add(name);
+          if (why === undefined || this.#refusedWorkers.has(name)) continue;
+          this.#refusedWorkers.add(name);
           onRefusal(name, why);
         }
       } catch {

@@ -22,8 +22,8 @@ export class Excerpt {
   readonly #indexes: ReadonlySet<number>;
   readonly #values: ReadonlySet<string>;
   /** The op to center on. If it is undefined, the first operation with one of the values is used. */
-  #center: number | undefined;
-  readonly #open = new Map<ProcessId, PairedOperation>();
+  #centerIndex: number | undefined;
+  readonly #openOperations = new Map<ProcessId, PairedOperation>();
   readonly #involvedPairs: PairedOperation[] = [];
   #pairsBefore: PairedOperation[] = [];
   readonly #pairsAfter: PairedOperation[] = [];
@@ -35,7 +35,7 @@ export class Excerpt {
   constructor({ indexes, values }: Evidence) {
     this.#indexes = new Set(indexes);
     this.#values = new Set(values);
-    this.#center = indexes[0];
+    this.#centerIndex = indexes[0];
   }
 
   push(op: Op): void {
@@ -47,7 +47,7 @@ export class Excerpt {
     if (!isNamed && (this.#involvedPairs.length >= MAX_INVOLVED_OPERATIONS || !this.#hasValue(op))) return;
     pair.isInvolved = true;
     this.#involvedPairs.push(pair);
-    this.#center ??= op.index;
+    this.#centerIndex ??= op.index;
   }
 
   /** Returns the end of the history if the violation names no operation, and null if there are no operations. */
@@ -60,7 +60,7 @@ export class Excerpt {
     );
     const nearby = [...before.slice(start), ...this.#pairsAfter];
     if (nearby.length === 0) return null;
-    const center = this.#center ?? Infinity;
+    const center = this.#centerIndex ?? Infinity;
     const focus = this.#involvedPairs.find(
       (pair) => pair.invocation.index === center || pair.completion?.index === center,
     );
@@ -81,8 +81,8 @@ export class Excerpt {
 
   #onInvocation(invocation: Op): PairedOperation {
     const pair: PairedOperation = { invocation, isInvolved: false };
-    this.#open.set(invocation.process, pair);
-    if (invocation.index <= (this.#center ?? Infinity)) {
+    this.#openOperations.set(invocation.process, pair);
+    if (invocation.index <= (this.#centerIndex ?? Infinity)) {
       if (this.#pairsBefore.push(pair) > 2 * MAX_OPERATIONS_BEFORE) {
         this.#pairsBefore = this.#pairsBefore.slice(-MAX_OPERATIONS_BEFORE);
         this.#hasDroppedEarlier = true;
@@ -93,8 +93,8 @@ export class Excerpt {
   }
 
   #onCompletion(completion: Op): PairedOperation | undefined {
-    const pair = this.#open.get(completion.process);
-    this.#open.delete(completion.process);
+    const pair = this.#openOperations.get(completion.process);
+    this.#openOperations.delete(completion.process);
     if (pair !== undefined) pair.completion = completion;
     return pair;
   }

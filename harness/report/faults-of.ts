@@ -12,7 +12,7 @@ import type { FaultWindow } from './page/data.ts';
 export class FaultDescriptions {
   /** The time of the last op in ns, until which a fault that was never healed lasted. */
   end = 0;
-  readonly #byStart = new Map<string, string>();
+  readonly #descriptionsByStart = new Map<string, string>();
   /** The time at which each nemesis lane last began an operation. */
   readonly #lastInvokedAt = new Map<Op['process'], number>();
 
@@ -23,12 +23,12 @@ export class FaultDescriptions {
     const about = memberOf(value, 'about');
     if (typeof about !== 'string') return;
     for (const start of [time, this.#lastInvokedAt.get(process)])
-      this.#byStart.set(`${process} ${start}`, truncateText(about));
+      this.#descriptionsByStart.set(`${process} ${start}`, truncateText(about));
   }
 
   /** `start` is the time in ns at which the start of the fault was invoked or completed. */
   get(lane: string, start: number): string | undefined {
-    return this.#byStart.get(`${lane} ${start}`);
+    return this.#descriptionsByStart.get(`${lane} ${start}`);
   }
 }
 

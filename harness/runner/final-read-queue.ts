@@ -10,7 +10,7 @@ const MAX_PAUSE_MS = 1000;
 export class FinalReadQueue {
   readonly #timeline: Timeline;
   readonly #onDue: () => void;
-  #due: Invocation[] = [];
+  #dueReads: Invocation[] = [];
   /** The deadline for repeating an incomplete read. */
   #deadline = 0;
   /** The deadline for retrying a failed read, which may be later. */
@@ -26,14 +26,14 @@ export class FinalReadQueue {
 
   /** Starts a round of reads. Failed reads are retried for at most `limit` ms, and slowly after `timeout` ms. */
   begin(reads: Invocation[], timeout: number, limit: number): void {
-    this.#due = reads;
+    this.#dueReads = reads;
     this.#deadline = this.#timeline.now() + timeout;
     this.#retryDeadline = this.#deadline - timeout + limit;
   }
 
   /** The reads that wait for a client. After the round, these are the reads that never succeeded. */
   get due(): readonly Invocation[] {
-    return this.#due;
+    return this.#dueReads;
   }
 
   get hasDelayedReads(): boolean {
@@ -45,11 +45,11 @@ export class FinalReadQueue {
   }
 
   next(): Invocation | undefined {
-    return this.#due.shift();
+    return this.#dueReads.shift();
   }
 
   retryFailed(read: Invocation): void {
-    this.#due.push(read);
+    this.#dueReads.push(read);
   }
 
   /** Returns how long a client waits after a failed read, ms. It need not wait long if no retry follows. */
@@ -66,7 +66,7 @@ export class FinalReadQueue {
     this.#delayedCount++;
     this.#timeline.after(wait, () => {
       this.#delayedCount--;
-      this.#due.push(read);
+      this.#dueReads.push(read);
       this.#onDue();
     });
   }

@@ -23,12 +23,12 @@ export class GeneratedSource implements OperationSource {
   readonly #generator: Generator;
   readonly #rate: number;
   /** Due time of operation 0, in ms. Advances when operations are skipped. */
-  #origin = 0;
-  #started = 0;
-  readonly #scatter: Random | undefined;
+  #firstDueTime = 0;
+  #startedCount = 0;
+  readonly #jitterRandom: Random | undefined;
   readonly #bursts: BurstClock | undefined;
   /** Offsets of the batch's remaining operations within its interval, latest first. */
-  #places: number[] = [];
+  #batchOffsets: number[] = [];
 
   /**
    * `rate` is in operations per second across all clients; Infinity means as fast as possible. Without `scatter`,
@@ -39,32 +39,36 @@ export class GeneratedSource implements OperationSource {
     this.#bursts = burst && new BurstClock(burst, rate);
     this.#generator = generator;
     this.#rate = rate;
-    this.#scatter = scatter;
+    this.#jitterRandom = scatter;
   }
 
   next(time: number, idle: readonly IdleClient[]): NextOperation {
     if (this.#rate !== Infinity) {
       const now = this.#bursts?.at(time) ?? time;
-      const due = this.#origin + (this.#nextDueTime() * 1000) / this.#rate;
+      const due = this.#firstDueTime + (this.#nextDueTime() * 1000) / this.#rate;
       if (due > now) return { wait: this.#bursts?.wait(time, due - now) ?? due - now };
-      if (now - due > MAX_LAG_MS) this.#origin += now - due - MAX_LAG_MS;
+      if (now - due > MAX_LAG_MS) this.#firstDueTime += now - due - MAX_LAG_MS;
     }
-    this.#started++;
-    this.#places.pop();
-    const takesTurns = this.#generator.takesTurns ?? this.#scatter !== undefined;
+    this.#startedCount++;
+    this.#batchOffsets.pop();
+    const takesTurns = this.#generator.takesTurns ?? this.#jitterRandom !== undefined;
     const by = takesTurns ? 0 : idle.length - 1;
     return { invocation: this.#generator.next(idle[by]!.process), by };
   }
 
   /** Returns the due time of the next operation, in units of 1 / rate. */
   #nextDueTime(): number {
-    const scatter = this.#scatter;
-    if (scatter === undefined) return this.#started;
-    if (this.#places.length === 0)
-      this.#places = Array.from({ length: SCATTER_BATCH }, () =>
+    const scatter = this.#jitterRandom;
+    if (scatter === undefined) return this.#startedCount;
+    if (this.#batchOffsets.length === 0)
+      this.#batchOffsets = Array.from({ length: SCATTER_BATCH }, () =>
         scatter.int(SCATTER_BATCH * SCATTER_POSITIONS),
       ).sort((a, b) => b - a);
-    return this.#started - (SCATTER_BATCH - this.#places.length) + this.#places.at(-1)! / SCATTER_POSITIONS;
+    return (
+      this.#startedCount -
+      (SCATTER_BATCH - this.#batchOffsets.length) +
+      this.#batchOffsets.at(-1)! / SCATTER_POSITIONS
+    );
   }
 
   completed(invocation: Invocation, completion: Completion): void {

@@ -12,7 +12,7 @@ type CompletionListener = Pick<Generator, 'completed' | 'isSettled'>;
 export class ScriptedSource implements OperationSource {
   /** Operations not yet invoked, sorted by time. Ties keep the plan's order. */
   readonly #remainingOperations: PlanOperation[];
-  readonly #final: readonly Invocation[];
+  readonly #finalOperations: readonly Invocation[];
   readonly #completionListener: CompletionListener;
 
   /** `settling` tracks acknowledged operations to decide whether a final read is complete. */
@@ -22,7 +22,7 @@ export class ScriptedSource implements OperationSource {
     settling: CompletionListener = {},
   ) {
     this.#remainingOperations = [...operations].sort((a, b) => a.at - b.at);
-    this.#final = final;
+    this.#finalOperations = final;
     this.#completionListener = settling;
   }
 
@@ -47,7 +47,7 @@ export class ScriptedSource implements OperationSource {
   }
 
   final(): readonly Invocation[] {
-    return this.#final;
+    return this.#finalOperations;
   }
 
   isSettled(invocation: Invocation, completion: Completion): boolean {

@@ -12,13 +12,13 @@ import { LineFile } from './line-file.ts';
 const MAX_BYTES = 512 * 2 ** 20;
 
 export class StatementLog {
-  readonly #open: () => LineFile;
+  readonly #openFile: () => LineFile;
   /** Converts the clients' clock to the run's. */
   readonly #offset: number;
   #file: LineFile | undefined;
 
   constructor(folder: RunFolder, timeline: Timeline, onError: (error: unknown) => void) {
-    this.#open = () => new LineFile(folder.statements, MAX_BYTES, onError);
+    this.#openFile = () => new LineFile(folder.statements, MAX_BYTES, onError);
     this.#offset = timeline.now() - performance.now();
   }
 
@@ -29,7 +29,7 @@ export class StatementLog {
       sent: ms(one.sent),
       ...(one.answered !== undefined && { answered: ms(one.answered) }),
     }));
-    this.#file ??= this.#open();
+    this.#file ??= this.#openFile();
     this.#file.write(JSON.stringify({ op: invocation, end: index, type, node, session, statements: timed }));
   }
 

@@ -48,9 +48,9 @@ export class WorkerPool {
   readonly #listener: PoolListener;
   /** Returns the object type of an invocation. Undefined unless the system is an external program. */
   readonly #objectTypeOf: ((invocation: Invocation) => string | undefined) | undefined;
-  #idle: Worker[];
+  #idleWorkers: Worker[];
   /** Workers without an operation that a fault has suspended. */
-  #suspended: Worker[] = [];
+  #suspendedWorkers: Worker[] = [];
   #nextProcess: number;
 
   constructor(options: LoadOptions, listener: PoolListener) {
@@ -65,22 +65,24 @@ export class WorkerPool {
       connection: this.#newClient(process, process),
       current: undefined,
     }));
-    this.#idle = [...this.workers].reverse();
+    this.#idleWorkers = [...this.workers].reverse();
   }
 
   /** The workers that can start an operation. The one that was released last is at the end. */
   get idle(): readonly Worker[] {
-    return this.#idle;
+    return this.#idleWorkers;
   }
 
   /** Removes the worker at `position` from `idle`, and returns it. */
   take(position: number): Worker {
-    return position === this.#idle.length - 1 ? this.#idle.pop()! : this.#idle.splice(position, 1)[0]!;
+    return position === this.#idleWorkers.length - 1
+      ? this.#idleWorkers.pop()!
+      : this.#idleWorkers.splice(position, 1)[0]!;
   }
 
   release(worker: Worker): void {
-    if (!this.holds.isEmpty && this.holds.isHeld(worker.client)) this.#suspended.push(worker);
-    else this.#idle.push(worker);
+    if (!this.holds.isEmpty && this.holds.isHeld(worker.client)) this.#suspendedWorkers.push(worker);
+    else this.#idleWorkers.push(worker);
     this.#listener.onIdle();
   }
 
@@ -117,9 +119,9 @@ export class WorkerPool {
   }
 
   #applyHolds(): void {
-    const free = [...this.#suspended, ...this.#idle];
-    this.#suspended = free.filter(({ client }) => this.holds.isHeld(client));
-    this.#idle = free.filter(({ client }) => !this.holds.isHeld(client));
+    const free = [...this.#suspendedWorkers, ...this.#idleWorkers];
+    this.#suspendedWorkers = free.filter(({ client }) => this.holds.isHeld(client));
+    this.#idleWorkers = free.filter(({ client }) => !this.holds.isHeld(client));
     this.#listener.onIdle();
   }
 }

@@ -7,12 +7,12 @@ import { DROP_REASONS, type HoldsDropped } from './sound-run.ts';
 export class HoldNotes {
   readonly #droppedCounts = new Map<HoldsDropped, number>();
   readonly #compilers = new Set<string>();
-  readonly #isListed: boolean;
+  readonly #hasHoldList: boolean;
   #unmatchedNames: readonly string[] | undefined;
   #hasHeld = false;
 
   constructor(options: HoldOptions | undefined) {
-    this.#isListed = (options?.list?.length ?? 0) > 0;
+    this.#hasHoldList = (options?.list?.length ?? 0) > 0;
   }
 
   add(summary: HoldSummary | undefined, dropped: HoldsDropped | undefined): void {
@@ -26,7 +26,7 @@ export class HoldNotes {
 
   /** Set if `--holds-in` or `--holds-from` had no effect in any seed, so that the seeds have not tested what was meant. */
   get mistake(): string | undefined {
-    if (!this.#isListed || this.#hasHeld) return unmatchedText('--holds-in', this.#unmatchedNames);
+    if (!this.#hasHoldList || this.#hasHeld) return unmatchedText('--holds-in', this.#unmatchedNames);
     return '--holds-from: none of the holds took place; they apply only to the binary for which they were saved';
   }
 

@@ -35,9 +35,9 @@ export interface SupervisedOptions extends WorkerSetup {
 export class SupervisedChecks implements HistoryChecks {
   readonly #options: SupervisedOptions;
   #worker: Worker | undefined;
-  #isFirst = true;
+  #isFirstTask = true;
   /** The limit of resident memory. Set when the first worker has started. */
-  #memory: number | undefined;
+  #memoryLimit: number | undefined;
   /** For each validated path: the time that validation took in ms, or the report if validation reached a limit. */
   readonly #validationResults = new Map<string, number | Report>();
 
@@ -66,8 +66,8 @@ export class SupervisedChecks implements HistoryChecks {
     const history = historyAt(path);
     const worker = (this.#worker ??= await this.#start());
     // The startup time of the process counts towards the first history's timeout, so that the command ends in time.
-    if (this.#isFirst) spent += Math.min(performance.now(), MAX_START_MS, checkRequest.timeout / 4);
-    this.#isFirst = false;
+    if (this.#isFirstTask) spent += Math.min(performance.now(), MAX_START_MS, checkRequest.timeout / 4);
+    this.#isFirstTask = false;
     const deadline = checkRequest.isTimeoutDefault
       ? undefined
       : performance.now() + checkRequest.timeout - spent;
@@ -77,7 +77,7 @@ export class SupervisedChecks implements HistoryChecks {
       const isStream = isReadOnce(history) && !statSync(history).isDirectory();
       const copy = isStream ? { path: history, fd: await keptCopy(history, abort.signal) } : undefined;
       const timeLeft = deadline && deadline - performance.now();
-      worker.postMessage({ kind, path, copy, timeLeft, memory: this.#memory } satisfies CheckTask);
+      worker.postMessage({ kind, path, copy, timeLeft, memory: this.#memoryLimit } satisfies CheckTask);
       return this.#awaitResult(worker, history, known);
     };
     try {
@@ -109,7 +109,7 @@ export class SupervisedChecks implements HistoryChecks {
     });
     await new Promise((resolve, reject) => worker.once('message', resolve).once('error', reject));
     if (memory !== undefined) {
-      this.#memory ??= Math.max(memory, process.memoryUsage.rss() + MIN_CHECK_MEMORY);
+      this.#memoryLimit ??= Math.max(memory, process.memoryUsage.rss() + MIN_CHECK_MEMORY);
       // Restrain heap growth: by default the heap may grow to four times its live size between collections.
       setFlagsFromString('--heap-growing-percent=25');
     }
@@ -138,7 +138,7 @@ export class SupervisedChecks implements HistoryChecks {
     signal: AbortSignal,
   ): Promise<InterruptedCheck['limit']> {
     const end = deadline + Math.max(GRACE_MS, GRACE_SHARE * this.#options.checkRequest.timeout);
-    const memory = this.#memory;
+    const memory = this.#memoryLimit;
     return new Promise((resolve) => {
       const poll = (): void => {
         // Skip the grace period if the worker is still reading a large file, because no result will arrive in time.

@@ -22,7 +22,7 @@ export type SiteResource = { readonly page: string } | { readonly file: string }
 
 /** The results at the time of one request. */
 export class ResultsSite {
-  readonly #out: string;
+  readonly #resultsFolder: string;
   readonly #root: string;
   readonly #runs: readonly RunPlace[];
   readonly #campaigns: readonly string[];
@@ -36,7 +36,7 @@ export class ResultsSite {
   };
 
   constructor(out: string) {
-    this.#out = out;
+    this.#resultsFolder = out;
     this.#root = resolve(out);
     this.#runs = findRuns(this.#root);
     this.#campaigns = findCampaigns(this.#root);
@@ -73,7 +73,7 @@ export class ResultsSite {
       campaignRow(path, this.#nameOf(path), this.#campaignAddress(path), this.links),
     );
     return resultsPageHtml(
-      this.#out,
+      this.#resultsFolder,
       campaigns,
       this.#runs.map((run) => runRow(run, this.links)),
     );

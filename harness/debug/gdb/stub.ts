@@ -40,7 +40,7 @@ class Stub {
   readonly #session: Session;
   readonly #connection: Connection;
   readonly #inspection: Inspection;
-  readonly #reverse: Reverse;
+  readonly #reverseExecution: Reverse;
   readonly #insertedTraps = new InsertedTraps();
   #passedSignals: readonly number[] = [];
   /** The thread that `bs` steps back. */
@@ -50,8 +50,11 @@ class Stub {
   constructor(socket: Socket, session: Session) {
     this.#session = session;
     this.#inspection = new Inspection(session);
-    this.#reverse = new Reverse(session);
-    this.#connection = new Connection(socket, () => this.#reverse.interrupt() || session.replay.interrupt());
+    this.#reverseExecution = new Reverse(session);
+    this.#connection = new Connection(
+      socket,
+      () => this.#reverseExecution.interrupt() || session.replay.interrupt(),
+    );
   }
 
   async serve(): Promise<void> {
@@ -89,7 +92,7 @@ class Stub {
       /^bs$/,
       async () =>
         this.#reverseStopReply(
-          await this.#reverse.toPreviousInstruction(this.#steppedThread ?? this.#session.stop.tid),
+          await this.#reverseExecution.toPreviousInstruction(this.#steppedThread ?? this.#session.stop.tid),
         ),
     ],
     [/^qRcmd,(.*)/, (command) => this.#runMonitorCommand(fromHex(command).trim())],
@@ -128,7 +131,7 @@ class Stub {
     const own = breakpoints.filter(
       (address) => loader === undefined || address < loader.start || address >= loader.end,
     );
-    return this.#reverseStopReply(await this.#reverse.toPreviousHit({ breakpoints: own, watches }));
+    return this.#reverseStopReply(await this.#reverseExecution.toPreviousHit({ breakpoints: own, watches }));
   }
 
   #reverseStopReply({ reason, watch }: ReverseStop): string {

@@ -53,7 +53,7 @@ class OutputLines {
   readonly #fd: number;
   readonly #decoder = new TextDecoder();
   #lastEntry: OutputEntry | undefined;
-  #partial = '';
+  #partialLine = '';
 
   constructor(file: string) {
     this.#fd = openSync(file, 'r');
@@ -63,14 +63,14 @@ class OutputLines {
     const offset = this.#lastEntry?.size ?? 0;
     const bytes = Buffer.alloc(Math.max(0, growth.size - offset));
     readSync(this.#fd, bytes, 0, bytes.length, offset);
-    const lines = (this.#partial + this.#decoder.decode(bytes, { stream: true })).split('\n');
-    [this.#lastEntry, this.#partial] = [growth, lines.pop()!];
+    const lines = (this.#partialLine + this.#decoder.decode(bytes, { stream: true })).split('\n');
+    [this.#lastEntry, this.#partialLine] = [growth, lines.pop()!];
     return lines.map((line) => this.#eventOf(line));
   }
 
   close(): TraceEvent[] {
     closeSync(this.#fd);
-    return this.#partial === '' ? [] : [this.#eventOf(this.#partial)];
+    return this.#partialLine === '' ? [] : [this.#eventOf(this.#partialLine)];
   }
 
   #eventOf(raw: string): TraceEvent {

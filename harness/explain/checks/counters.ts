@@ -12,21 +12,21 @@ const MAX_READS = 3;
 
 /** Sums the additions that were acknowledged before op `from`, and those that may have taken effect by op `until`. */
 class AdditionSums {
-  readonly #from: number;
-  readonly #until: number;
+  readonly #fromIndex: number;
+  readonly #untilIndex: number;
   readonly #certainAdds = { count: 0, sum: 0 };
   readonly #possibleAdds = { count: 0, up: 0, down: 0 };
   latest: ObservedOperation | undefined;
 
   constructor(from: number, until: number) {
-    this.#from = from;
-    this.#until = until;
+    this.#fromIndex = from;
+    this.#untilIndex = until;
   }
 
   add(act: ObservedOperation): void {
-    if (act.f !== 'add' || !mayTakeEffect(act) || act.op > this.#until) return;
+    if (act.f !== 'add' || !mayTakeEffect(act) || act.op > this.#untilIndex) return;
     const amount = Number(act.value);
-    if (act.end < this.#from) {
+    if (act.end < this.#fromIndex) {
       this.#certainAdds.count++;
       this.#certainAdds.sum += amount;
       this.latest = act;

@@ -39,7 +39,7 @@ const TOPIC_BY_CHECKER: { readonly [checker: string]: (check: CheckResult) => To
 export class CheckExplainer {
   /** Ordered from most to least specific. The last topic always produces an explanation. */
   readonly #topics: readonly { readonly topic: Topic; readonly acts: ObservedOperation[] }[];
-  readonly #open = new Map<ProcessId, Op>();
+  readonly #openOperations = new Map<ProcessId, Op>();
   readonly #faults = new FaultLog();
   /** The time span of the operations that the explanation cites. Set by `finish`. */
   period: ProofPeriod = WHOLE_RUN;
@@ -51,14 +51,14 @@ export class CheckExplainer {
 
   push(op: Op): void {
     if (!isClientOp(op)) return void this.#faults.push(op);
-    if (op.type === 'invoke') return void this.#open.set(op.process, op);
-    const invocation = this.#open.get(op.process);
-    this.#open.delete(op.process);
+    if (op.type === 'invoke') return void this.#openOperations.set(op.process, op);
+    const invocation = this.#openOperations.get(op.process);
+    this.#openOperations.delete(op.process);
     if (invocation !== undefined) this.#offerOperation(invocation, op);
   }
 
   finish(): ViolationText {
-    for (const invocation of this.#open.values()) this.#offerOperation(invocation, undefined);
+    for (const invocation of this.#openOperations.values()) this.#offerOperation(invocation, undefined);
     const account = this.#topics.reduce<CheckExplanation | undefined>(
       (found, { topic, acts }) => found ?? topic.explain(acts.sort((a, b) => a.op - b.op)),
       undefined,

@@ -27,24 +27,24 @@ class SampleCounts {
 export class TraitCounts {
   readonly #traitsOf: TraitsOf;
   readonly #firstSeed: number;
-  readonly #shards: number;
+  readonly #shardCount: number;
   readonly #passingSample = new SampleCounts();
   readonly #failingSample = new SampleCounts();
   readonly #findings = new Map<string, SampleCounts>();
   readonly #firstSeen = new Map<string, number>();
-  readonly #blocks: [seeds: number, blocks: number][] = [];
+  readonly #coverageGrowth: [seeds: number, blocks: number][] = [];
   #seeds = 0;
 
   /** `first` is the campaign's first seed, and `shards` its number of shards. */
   constructor(traitsOf: TraitsOf, first: number, shards: number) {
     this.#traitsOf = traitsOf;
     this.#firstSeed = first;
-    this.#shards = shards;
+    this.#shardCount = shards;
   }
 
   add(candidate: Candidate, outcome: JudgedSeed, { status, failures, known }: Triage): void {
     const { seed } = candidate.plan;
-    const position = Math.floor(((seed - this.#firstSeed) >>> 0) / this.#shards) + 1;
+    const position = Math.floor(((seed - this.#firstSeed) >>> 0) / this.#shardCount) + 1;
     const signatures = [...new Set([...failures, ...known].map(signatureOf))];
     for (const signature of signatures) this.#registerTrait(`finding: ${signature}`, position);
     const traits = this.#traitsOf(candidate, outcome).filter((trait) => this.#registerTrait(trait, position));
@@ -61,18 +61,19 @@ export class TraitCounts {
   /** Call once for each seed with a verdict. `gained` is the number of blocks that no earlier seed reached. */
   addBlocks(gained: number): void {
     this.#seeds++;
-    if (gained > 0) this.#blocks.push([this.#seeds, (this.#blocks.at(-1)?.[1] ?? 0) + gained]);
+    if (gained > 0)
+      this.#coverageGrowth.push([this.#seeds, (this.#coverageGrowth.at(-1)?.[1] ?? 0) + gained]);
   }
 
   get report(): TraitReport {
-    const [seeds, blocks = 0] = this.#blocks.at(-1) ?? [];
+    const [seeds, blocks = 0] = this.#coverageGrowth.at(-1) ?? [];
     const end: [number, number][] = seeds === this.#seeds ? [] : [[this.#seeds, blocks]];
     return {
       passing: this.#passingSample.sample,
       failing: this.#failingSample.sample,
       findings: sortedRecord([...this.#findings].map(([signature, { sample }]) => [signature, sample])),
       firstSeen: sortedRecord(this.#firstSeen),
-      blocks: blocks === 0 ? [] : [[...this.#blocks, ...end]],
+      blocks: blocks === 0 ? [] : [[...this.#coverageGrowth, ...end]],
     };
   }
 

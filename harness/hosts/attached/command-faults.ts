@@ -37,23 +37,23 @@ interface ActiveFault {
 }
 
 export class CommandFaults {
-  readonly #active = new Map<string, ActiveFault>();
-  readonly #position: () => PastPoint['position'];
+  readonly #activeFaults = new Map<string, ActiveFault>();
+  readonly #historyPosition: () => PastPoint['position'];
 
   constructor(position: () => PastPoint['position']) {
-    this.#position = position;
+    this.#historyPosition = position;
   }
 
   /** Returns when the last of these faults took effect, or undefined unless all of them were seen. */
   onsetOf(names: readonly string[]): PastPoint | undefined {
-    const checks = names.flatMap((name) => this.#active.get(name)?.seenBy ?? []);
+    const checks = names.flatMap((name) => this.#activeFaults.get(name)?.seenBy ?? []);
     const [last] = checks.sort((a, b) => b.at - a.at);
     if (last === undefined || checks.length < names.length) return undefined;
     return { position: last.position, age: performance.now() - last.at };
   }
 
   isActive(name: string): boolean {
-    return this.#active.has(name);
+    return this.#activeFaults.has(name);
   }
 
   /** Resolves when the fault is seen. Otherwise runs `stop` and rejects. */
@@ -64,9 +64,9 @@ export class CommandFaults {
       throw new Error(`${name} was not started, because its effect was already observed: ${sign}`);
     const guard = new GuardedFault(injection);
     const active: ActiveFault = { injection, guard };
-    this.#active.set(name, active);
+    this.#activeFaults.set(name, active);
     const check = async (): Promise<boolean> => {
-      const start = { position: this.#position(), at: performance.now() };
+      const start = { position: this.#historyPosition(), at: performance.now() };
       if (await isSeen()) active.seenBy = start;
       return active.seenBy !== undefined;
     };
@@ -77,7 +77,7 @@ export class CommandFaults {
           `\`${start.join(' ')}\` succeeded, but the effect of ${name} did not appear: ${sign}`,
         );
     } catch (error) {
-      this.#active.delete(name);
+      this.#activeFaults.delete(name);
       await withCommandTimeout(injection.stop, guard.stop()).catch((another: unknown) => {
         throw new Error(`${errorText(error)}; ${errorText(another)}`);
       });
@@ -87,7 +87,7 @@ export class CommandFaults {
 
   /** Resolves when the fault is no longer seen. If it rejects, the fault remains active. */
   async end(name: string): Promise<void> {
-    const active = this.#active.get(name);
+    const active = this.#activeFaults.get(name);
     if (active === undefined) return;
     const { injection, guard } = active;
     await withCommandTimeout(injection.stop, guard.stop());
@@ -95,13 +95,13 @@ export class CommandFaults {
       throw new Error(
         `${name} was not over ${END_TIMEOUT / 1000} s after \`${injection.stop.join(' ')}\`: ${injection.sign}`,
       );
-    this.#active.delete(name);
+    this.#activeFaults.delete(name);
   }
 
   /** Runs the `stop` command of every fault that is still active. Never rejects. */
   async close(): Promise<void> {
     await Promise.allSettled(
-      [...this.#active.values()].map(({ injection, guard }) =>
+      [...this.#activeFaults.values()].map(({ injection, guard }) =>
         withCommandTimeout(injection.stop, guard.stop()),
       ),
     );

@@ -11,8 +11,8 @@ const RESULT_MEMBERS = ['position', 'key', 'value', 'progress', 'ended', 'oldest
  */
 export class ResultRedactor {
   readonly #redact: (text: string) => string;
-  readonly #written = new Set(RESULT_MEMBERS);
-  #longest = Math.max(...RESULT_MEMBERS.map(({ length }) => length));
+  readonly #writtenTexts = new Set(RESULT_MEMBERS);
+  #maxWrittenLength = Math.max(...RESULT_MEMBERS.map(({ length }) => length));
 
   constructor(redact: (text: string) => string) {
     this.#redact = redact;
@@ -21,8 +21,8 @@ export class ResultRedactor {
   /** Call for each invocation, before any result can contain its values. */
   onInvocation({ key = '', value = null }: Invocation): void {
     mapTexts([key, value], (text) => {
-      this.#written.add(text);
-      this.#longest = Math.max(this.#longest, text.length);
+      this.#writtenTexts.add(text);
+      this.#maxWrittenLength = Math.max(this.#maxWrittenLength, text.length);
       return text;
     });
   }
@@ -53,8 +53,8 @@ export class ResultRedactor {
   #isWritten(text: string): boolean {
     const ends = new Set([0]);
     for (const start of ends)
-      for (let end = start + 1; end <= Math.min(text.length, start + this.#longest); end++)
-        if (this.#written.has(text.slice(start, end))) ends.add(end);
+      for (let end = start + 1; end <= Math.min(text.length, start + this.#maxWrittenLength); end++)
+        if (this.#writtenTexts.has(text.slice(start, end))) ends.add(end);
     return ends.has(text.length);
   }
 }

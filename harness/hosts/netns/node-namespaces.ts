@@ -40,14 +40,14 @@ export class NodeNamespaces {
   readonly nodes: readonly NodeId[];
   readonly identities: NodeIdentities;
   readonly #neededPaths: readonly string[];
-  readonly #tuning: TcpTuning;
+  readonly #tcpTuning: TcpTuning;
   #folder = '';
 
   constructor({ nodes, identities, needed }: NodeNamespacesOptions, tuning: TcpTuning) {
     this.nodes = nodes;
     this.identities = identities;
     this.#neededPaths = needed;
-    this.#tuning = tuning;
+    this.#tcpTuning = tuning;
   }
 
   async up(): Promise<void> {
@@ -60,7 +60,7 @@ export class NodeNamespaces {
     await Promise.all([
       addHostNames(this, this.#folder),
       ownSharedMemory(this.#neededPaths),
-      connectNamespaces(this, this.#folder, this.#tuning),
+      connectNamespaces(this, this.#folder, this.#tcpTuning),
     ]);
   }
 

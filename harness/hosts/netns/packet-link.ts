@@ -12,7 +12,7 @@ export class PacketLink {
   readonly #link: DirectedLink;
   readonly #deliver: (packet: Uint8Array) => void;
   readonly #queue: DelayedPacket[] = [];
-  #cancel: (() => void) | undefined;
+  #cancelTimer: (() => void) | undefined;
 
   constructor(from: Endpoint, to: Endpoint, deliver: (packet: Uint8Array) => void) {
     this.#link = new DirectedLink(from, to, Math.random);
@@ -48,8 +48,8 @@ export class PacketLink {
     const later = this.#queue.findIndex(({ due }) => due > now);
     const ready = this.#queue.splice(0, later < 0 ? this.#queue.length : later);
     for (const { packet } of ready) this.#deliver(packet);
-    this.#cancel?.();
+    this.#cancelTimer?.();
     const [next] = this.#queue;
-    this.#cancel = next && setTimer(next.due - now, () => this.#release());
+    this.#cancelTimer = next && setTimer(next.due - now, () => this.#release());
   }
 }

@@ -54,13 +54,13 @@ END`;
 export class Shaper {
   readonly #helper: Helper<ShaperCalls>;
   readonly #addresses: EndpointAddresses;
-  readonly #within: readonly string[];
+  readonly #commandPrefix: readonly string[];
   readonly #shapedLinks = new Set<string>();
 
   private constructor(helper: Helper<ShaperCalls>, addresses: EndpointAddresses, within: readonly string[]) {
     this.#helper = helper;
     this.#addresses = addresses;
-    this.#within = within;
+    this.#commandPrefix = within;
   }
 
   /** Starts the shaper. `within` is prepended to every command that the shaper runs. */
@@ -116,7 +116,7 @@ export class Shaper {
   }
 
   #run(command: readonly string[]): Promise<void> {
-    const [program = '', ...args] = [...this.#within, ...command];
+    const [program = '', ...args] = [...this.#commandPrefix, ...command];
     return new Promise((resolve, reject) => {
       execFile(program, args, (error, _output, complaint) => {
         if (error === null) resolve();

@@ -45,7 +45,7 @@ export class OutputLog {
   readonly #onLine: OnLine;
   readonly #buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   readonly #decoder = new TextDecoder();
-  readonly #recent: string[] = [];
+  readonly #recentLines: string[] = [];
   #watcher: FSWatcher | undefined;
   #timer: NodeJS.Timeout;
   #partialLine = '';
@@ -66,12 +66,12 @@ export class OutputLog {
 
   /** The last few lines, joined. */
   get outputTail(): string {
-    return this.#recent.slice(-LAST_LINES).join('\n');
+    return this.#recentLines.slice(-LAST_LINES).join('\n');
   }
 
   /** The most recent lines, oldest first, for `describeFailure`. */
   get recentLines(): readonly string[] {
-    return this.#recent.slice(-RECENT_LINES);
+    return this.#recentLines.slice(-RECENT_LINES);
   }
 
   /** Reads the output that exists now, but not what the program adds meanwhile. */
@@ -144,7 +144,7 @@ export class OutputLog {
       const line = stripVTControlCharacters(raw).trimEnd().slice(0, MAX_LINE_LENGTH);
       if (line === '') continue;
       this.#log.write(line);
-      if (this.#recent.push(line) === 2 * RECENT_LINES) this.#recent.splice(0, RECENT_LINES);
+      if (this.#recentLines.push(line) === 2 * RECENT_LINES) this.#recentLines.splice(0, RECENT_LINES);
       this.#onLine(line, isCut || raw.length >= MAX_LINE_LENGTH);
     }
   }

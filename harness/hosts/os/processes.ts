@@ -21,15 +21,15 @@ export function processesIn(file: string): () => readonly number[] {
 }
 
 export class Processes {
-  readonly #find: () => readonly number[];
+  readonly #findPids: () => readonly number[];
 
   constructor(find: () => readonly number[]) {
-    this.#find = find;
+    this.#findPids = find;
   }
 
   /** Returns the running and stopped processes, excluding zombies. */
   list(): readonly number[] {
-    return this.#find().filter((pid) => !areAllThreadsIn(pid, ENDED_STATES));
+    return this.#findPids().filter((pid) => !areAllThreadsIn(pid, ENDED_STATES));
   }
 
   /** Resolves when every thread of every process has stopped. */

@@ -8,21 +8,21 @@ const MAX_DELAY_MS = 100;
 const STABLE_CONNECTION_MS = 200;
 
 export class Backoff {
-  #pause = 0;
+  #delay = 0;
   #connectedAt: number | undefined;
-  #notBefore = 0;
-  #waiting: NodeJS.Timeout | undefined;
+  #nextAttemptTime = 0;
+  #retryTimer: NodeJS.Timeout | undefined;
 
   /** Calls `dial` now or after the backoff delay. Does nothing if an attempt is already scheduled. */
   attempt(dial: () => void): void {
-    if (this.#waiting !== undefined) return;
-    const left = this.#notBefore - performance.now();
+    if (this.#retryTimer !== undefined) return;
+    const left = this.#nextAttemptTime - performance.now();
     if (left <= 0) {
       dial();
       return;
     }
-    this.#waiting = setTimeout(() => {
-      this.#waiting = undefined;
+    this.#retryTimer = setTimeout(() => {
+      this.#retryTimer = undefined;
       dial();
     }, left);
   }
@@ -36,12 +36,12 @@ export class Backoff {
     const now = performance.now();
     const lasted = this.#connectedAt !== undefined && now - this.#connectedAt >= STABLE_CONNECTION_MS;
     this.#connectedAt = undefined;
-    this.#pause = lasted ? 0 : Math.min(MAX_DELAY_MS, Math.max(INITIAL_DELAY_MS, this.#pause * 2));
-    this.#notBefore = now + this.#pause;
+    this.#delay = lasted ? 0 : Math.min(MAX_DELAY_MS, Math.max(INITIAL_DELAY_MS, this.#delay * 2));
+    this.#nextAttemptTime = now + this.#delay;
   }
 
   cancel(): void {
-    clearTimeout(this.#waiting);
-    this.#waiting = undefined;
+    clearTimeout(this.#retryTimer);
+    this.#retryTimer = undefined;
   }
 }

@@ -31,12 +31,12 @@ export class ClientLink {
   readonly #backoff = new Backoff();
   readonly #writer = new FrameWriter();
   /** Requests not yet written. */
-  readonly #waiting = new Map<number, PendingRequest>();
+  readonly #unsentRequests = new Map<number, PendingRequest>();
   /** Requests written at least in part. */
   readonly #sentRequests = new Map<number, PendingRequest>();
   readonly #flush = () => this.#write();
   #socket: Socket | undefined;
-  #welcome = false;
+  #isWelcomed = false;
   #closed = false;
   #requests = 0;
 
@@ -55,7 +55,7 @@ export class ClientLink {
       return;
     }
     const cancelTimeout = setTimer(timeout, () => this.#onTimeout(id));
-    this.#waiting.set(id, { payload, done, cancelTimeout });
+    this.#unsentRequests.set(id, { payload, done, cancelTimeout });
     this.#endOfTurn.add(this.#flush);
   }
 
@@ -67,14 +67,14 @@ export class ClientLink {
   }
 
   #write(): void {
-    if (this.#waiting.size === 0 || this.#closed) return;
+    if (this.#unsentRequests.size === 0 || this.#closed) return;
     if (this.#socket === undefined) this.#backoff.attempt(() => this.#openConnection());
-    if (this.#socket === undefined || !this.#welcome || this.#socket.destroyed) return;
-    for (const [id, pending] of this.#waiting) {
+    if (this.#socket === undefined || !this.#isWelcomed || this.#socket.destroyed) return;
+    for (const [id, pending] of this.#unsentRequests) {
       this.#writer.push(pending.payload);
       this.#sentRequests.set(id, pending);
     }
-    this.#waiting.clear();
+    this.#unsentRequests.clear();
     writeAll(this.#socket, this.#writer.take());
   }
 
@@ -100,7 +100,7 @@ export class ClientLink {
     socket.on('error', () => undefined); // ignore: a 'close' event always follows an error
     socket.on('close', () => {
       this.#socket = undefined;
-      this.#welcome = false;
+      this.#isWelcomed = false;
       this.#backoff.lost();
       this.#onConnectionLost();
     });
@@ -108,7 +108,7 @@ export class ClientLink {
 
   #onFrame(frame: wire.Frame): void {
     if (frame.kind === 'welcome') {
-      this.#welcome = true;
+      this.#isWelcomed = true;
       this.#backoff.connected();
       this.#write();
     } else if (frame.kind === 'reply') {
@@ -120,9 +120,9 @@ export class ClientLink {
   }
 
   #onTimeout(id: number): void {
-    const waiting = this.#waiting.get(id);
+    const waiting = this.#unsentRequests.get(id);
     const pending = waiting ?? this.#sentRequests.get(id);
-    this.#waiting.delete(id);
+    this.#unsentRequests.delete(id);
     this.#sentRequests.delete(id);
     if (pending === undefined) return;
     completeRequest(
@@ -133,9 +133,9 @@ export class ClientLink {
 
   #onConnectionLost(): void {
     const sent = [...this.#sentRequests.values()];
-    const waiting = [...this.#waiting.values()];
+    const waiting = [...this.#unsentRequests.values()];
     this.#sentRequests.clear();
-    this.#waiting.clear();
+    this.#unsentRequests.clear();
     for (const pending of sent) completeRequest(pending, { kind: 'no-answer', why: 'closed' });
     for (const pending of waiting) completeRequest(pending, { kind: 'not-sent' });
   }

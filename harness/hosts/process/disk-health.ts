@@ -19,15 +19,15 @@ export class InjectedDiskError extends Error {
 }
 
 export class DiskHealth {
-  readonly #onHit: (counters: DiskCounters) => void;
+  readonly #onFaultHit: (counters: DiskCounters) => void;
   #fault: DiskFault | null = null;
   #counters: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
   /** Callbacks that wake the batches delayed by a slow disk. */
-  readonly #waiting = new Set<() => void>();
+  readonly #delayWaiters = new Set<() => void>();
 
   /** `onHit` is called whenever something was slowed or refused. */
   constructor(onHit: (counters: DiskCounters) => void) {
-    this.#onHit = onHit;
+    this.#onFaultHit = onHit;
   }
 
   /** Counters since this process started. */
@@ -39,7 +39,7 @@ export class DiskHealth {
   set(trouble: DiskFault | null): void {
     this.#fault = trouble;
     if (trouble?.kind === 'slow') return;
-    for (const wake of this.#waiting) wake();
+    for (const wake of this.#delayWaiters) wake();
   }
 
   /** Resolves when a batch may be done; throws `InjectedDiskError` when it fails. */
@@ -64,18 +64,18 @@ export class DiskHealth {
       slowed: counters.slowed + slowed,
       failed: counters.failed + failed,
     };
-    if (slowed + failed > 0) this.#onHit(this.#counters);
+    if (slowed + failed > 0) this.#onFaultHit(this.#counters);
   }
 
   #waitOutDelay(delay: number): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {
         clearTimeout(timer);
-        this.#waiting.delete(wake);
+        this.#delayWaiters.delete(wake);
         resolve();
       };
       const timer = setTimeout(wake, delay);
-      this.#waiting.add(wake);
+      this.#delayWaiters.add(wake);
     });
   }
 }

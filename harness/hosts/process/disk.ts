@@ -12,7 +12,7 @@ export class FileDisk implements Disk {
   readonly #directory: string;
   readonly #endOfTurn: EndOfTurn;
   readonly #health: DiskHealth;
-  readonly #complete: (completion: DiskCompletion) => void;
+  readonly #onCompletion: (completion: DiskCompletion) => void;
   readonly #files = new Map<string, StoredFile>();
   #lastToken: DiskToken = 0;
 
@@ -26,7 +26,7 @@ export class FileDisk implements Disk {
     this.#directory = directory;
     this.#endOfTurn = turn;
     this.#health = health;
-    this.#complete = complete;
+    this.#onCompletion = complete;
     mkdirSync(directory, { recursive: true });
     for (const name of readdirSync(directory)) {
       const path = `${directory}/${name}`;
@@ -78,7 +78,7 @@ export class FileDisk implements Disk {
   }
 
   #createStoredFile(name: string, size: number | undefined): StoredFile {
-    return new StoredFile(this.#directory, name, size, this.#health, this.#complete);
+    return new StoredFile(this.#directory, name, size, this.#health, this.#onCompletion);
   }
 
   readonly #processFiles = () => {

@@ -57,7 +57,7 @@ export class NodeRuntime implements Env {
   readonly #options: RuntimeOptions;
   readonly #links = new Map<NodeId, PeerLink>();
   readonly #timers = new Map<TimerId, () => void>();
-  readonly #draw: () => number;
+  readonly #nextRandom: () => number;
   #lastTimer: TimerId = 0;
   #node: Node | undefined;
   #ended = false;
@@ -67,7 +67,7 @@ export class NodeRuntime implements Env {
     this.#options = options;
     this.id = config.id;
     this.peers = config.nodes.filter((node) => node !== config.id).sort();
-    this.#draw = uniformRandom(subSeed(config.seed, `node/${config.id}/${config.incarnation}`));
+    this.#nextRandom = uniformRandom(subSeed(config.seed, `node/${config.id}/${config.incarnation}`));
     this.marks = new Marks(options.onReached);
     this.health = new DiskHealth(options.onDiskHit);
     this.disk = new FileDisk(`${config.directory}/data`, turn, this.health, (completion) => {
@@ -143,7 +143,7 @@ export class NodeRuntime implements Env {
   }
 
   random(_label: string): number {
-    return this.#draw();
+    return this.#nextRandom();
   }
 
   log(event: string, data?: { readonly [key: string]: Json }): void {

@@ -38,9 +38,9 @@ interface PendingRequest {
 
 export class NodeServer {
   readonly #options: ServerOptions;
-  readonly #server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
+  readonly #server = createServer({ noDelay: true }, (socket) => this.#acceptConnection(socket));
   readonly #connections = new Set<Connection>();
-  readonly #waiting = new Map<RequestId, PendingRequest>();
+  readonly #pendingRequests = new Map<RequestId, PendingRequest>();
   #lastRequest: RequestId = 0;
   #closed = false;
 
@@ -60,9 +60,9 @@ export class NodeServer {
   }
 
   reply(request: RequestId, response: Message): void {
-    const waiting = this.#waiting.get(request);
+    const waiting = this.#pendingRequests.get(request);
     // Drop the reply if the request was already answered or its connection has closed.
-    if (!this.#waiting.delete(request) || waiting === undefined) return;
+    if (!this.#pendingRequests.delete(request) || waiting === undefined) return;
     waiting.connection.send(wire.replyFrame(waiting.id, response));
   }
 
@@ -85,7 +85,7 @@ export class NodeServer {
     });
   }
 
-  #accept(socket: Socket): void {
+  #acceptConnection(socket: Socket): void {
     const { log, turn } = this.#options;
     const reader = new wire.FrameReader();
     const connection = new Connection(socket, turn);
@@ -107,8 +107,8 @@ export class NodeServer {
     socket.on('close', () => {
       this.#connections.delete(connection);
       if (connection.from !== CLIENTS) return;
-      for (const [request, waiting] of this.#waiting) {
-        if (waiting.connection === connection) this.#waiting.delete(request);
+      for (const [request, waiting] of this.#pendingRequests) {
+        if (waiting.connection === connection) this.#pendingRequests.delete(request);
       }
     });
   }
@@ -134,10 +134,10 @@ export class NodeServer {
 
   #handleRequest(connection: Connection, id: number, body: Message): void {
     const request = ++this.#lastRequest;
-    this.#waiting.set(request, { connection, id });
-    if (this.#waiting.size > MAX_REQUESTS) {
-      const oldest = this.#waiting.keys().next();
-      if (!oldest.done) this.#waiting.delete(oldest.value);
+    this.#pendingRequests.set(request, { connection, id });
+    if (this.#pendingRequests.size > MAX_REQUESTS) {
+      const oldest = this.#pendingRequests.keys().next();
+      if (!oldest.done) this.#pendingRequests.delete(oldest.value);
     }
     this.#options.onRequest(request, body);
   }

@@ -35,7 +35,7 @@ export class StoredFile {
   readonly #path: string;
   readonly #temporary: string;
   readonly #health: DiskHealth;
-  readonly #complete: (completion: DiskCompletion) => void;
+  readonly #onCompletion: (completion: DiskCompletion) => void;
   /** Steps not yet started. */
   #queue: FileStep[] = [];
   /** Steps in progress. */
@@ -46,11 +46,11 @@ export class StoredFile {
   #handle: number | undefined;
   /** Whether the directory entry is durable, as well as the content. */
   #isNameDurable: boolean;
-  #heldBack = 0;
-  #writeBack: NodeJS.Timeout | undefined;
+  #bufferedBytes = 0;
+  #writeBackTimer: NodeJS.Timeout | undefined;
   /** Number of steps at the head of the queue that are ready to run. */
   #readySteps = 0;
-  #isWorking = false;
+  #isRunningSteps = false;
   /** Error of a failed write or sync. The durable content is then unknown until a replace or remove. */
   #writeError: string | undefined;
 
@@ -66,7 +66,7 @@ export class StoredFile {
     this.#path = `${directory}/${name}`;
     this.#temporary = temporaryPath(directory, name);
     this.#health = health;
-    this.#complete = complete;
+    this.#onCompletion = complete;
     this.#size = size;
     this.#exists = size !== undefined;
     this.#isNameDurable = size !== undefined;
@@ -79,12 +79,12 @@ export class StoredFile {
 
   /** True if the file does not exist and has no pending steps, so that this object can be discarded. */
   get isDisposable(): boolean {
-    return !this.#exists && !this.#isWorking && this.#queue.length === 0;
+    return !this.#exists && !this.#isRunningSteps && this.#queue.length === 0;
   }
 
   append(bytes: Uint8Array): void {
     this.#exists = true;
-    this.#heldBack += bytes.length;
+    this.#bufferedBytes += bytes.length;
     this.#enqueueBuffered({ kind: 'append', bytes });
   }
 
@@ -139,20 +139,20 @@ export class StoredFile {
 
   /** Starts the steps that are due. Call at the end of a turn, so that one batch covers the whole turn. */
   startDueSteps(): void {
-    if (this.#readySteps === 0 || this.#isWorking) return;
-    this.#isWorking = true;
+    if (this.#readySteps === 0 || this.#isRunningSteps) return;
+    this.#isRunningSteps = true;
     void this.#runReadySteps();
   }
 
   #enqueueBuffered(step: FileStep): void {
     this.#queue.push(step);
-    if (this.#heldBack > MAX_BUFFERED_BYTES) this.#readySteps = this.#queue.length;
+    if (this.#bufferedBytes > MAX_BUFFERED_BYTES) this.#readySteps = this.#queue.length;
     this.#writeLater();
   }
 
   #writeLater(): void {
-    this.#writeBack ??= setTimeout(() => {
-      this.#writeBack = undefined;
+    this.#writeBackTimer ??= setTimeout(() => {
+      this.#writeBackTimer = undefined;
       this.#readySteps = this.#queue.length;
       this.startDueSteps();
     }, WRITE_BACK_DELAY_MS).unref();
@@ -164,14 +164,14 @@ export class StoredFile {
 
   async #runReadySteps(): Promise<void> {
     while (this.#readySteps > 0) {
-      this.#heldBack = 0;
-      clearTimeout(this.#writeBack);
-      this.#writeBack = undefined;
+      this.#bufferedBytes = 0;
+      clearTimeout(this.#writeBackTimer);
+      this.#writeBackTimer = undefined;
       const batch = this.#queue.splice(0, batchLength(this.#queue));
       this.#readySteps = Math.max(0, this.#readySteps - batch.length);
       await this.#runBatch(batch);
     }
-    this.#isWorking = false;
+    this.#isRunningSteps = false;
   }
 
   async #runBatch(batch: readonly FileStep[]): Promise<void> {
@@ -194,7 +194,7 @@ export class StoredFile {
     }
     for (const step of ended) {
       if (step.kind !== 'sync' && step.kind !== 'replace') continue;
-      this.#complete(error === undefined ? { token: step.token } : { token: step.token, error });
+      this.#onCompletion(error === undefined ? { token: step.token } : { token: step.token, error });
     }
   }
 
@@ -208,13 +208,13 @@ export class StoredFile {
     this.#health.refused(countSyncs(late));
     const undone = [...batch, ...late].filter(({ kind }) => kind !== 'sync' && kind !== 'replace');
     this.#queue.unshift(...undone);
-    this.#exists = this.#existsAfter();
+    this.#exists = this.#existsAfterQueue();
     if (undone.length > 0) this.#writeLater();
     return late;
   }
 
   /** Returns whether the file exists after all queued steps. A failed replace does not create it. */
-  #existsAfter(): boolean {
+  #existsAfterQueue(): boolean {
     return this.#queue.reduce(
       (exists, { kind }) => (kind === 'remove' ? false : exists || kind === 'append' || kind === 'replace'),
       this.#size !== undefined,

@@ -63,14 +63,14 @@ export class ProgramClock {
   /** Patches new processes, one scan at a time. A call made during a scan waits for another scan after it. */
   async #patchNewProcesses(): Promise<void> {
     await this.#pendingScan;
-    this.#pendingScan ??= this.#runExclusively(() => this.#coverAll()).finally(
+    this.#pendingScan ??= this.#runExclusively(() => this.#patchAllProcesses()).finally(
       () => (this.#pendingScan = undefined),
     );
     await this.#pendingScan;
   }
 
   /** Repeats until no new process is found, because processes can fork during a scan. */
-  async #coverAll(): Promise<void> {
+  async #patchAllProcesses(): Promise<void> {
     for (;;) {
       const pids = this.#processes();
       for (const [pid, clock] of this.#clocks) {

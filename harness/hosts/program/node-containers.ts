@@ -25,7 +25,7 @@ export class NodeContainers {
   /** The kinds of node that a power loss has hit. */
   readonly #examinedKinds = new Set<string | undefined>();
   /** The copies of bind mounts in the run folder. */
-  readonly #copies: BindCopy[] = [];
+  readonly #bindCopies: BindCopy[] = [];
   #containers: Containers | undefined;
 
   constructor(options: NodeContainersOptions) {
@@ -66,7 +66,7 @@ export class NodeContainers {
       onCopy: ({ source, copy }) => {
         // The disk that may be mounted over the data folder is gone when the run ends.
         const { id, about } = nodes.find((node) => isBelow(copy, node.about.data))!;
-        this.#copies.push({ source, copy: resolve(directory, id, 'data', relative(about.data, copy)) });
+        this.#bindCopies.push({ source, copy: resolve(directory, id, 'data', relative(about.data, copy)) });
       },
     });
     await containers.create();
@@ -78,7 +78,7 @@ export class NodeContainers {
 
   /** Call after all nodes and disks have stopped. */
   removeUserFiles(): void {
-    for (const copy of this.#copies.splice(0)) {
+    for (const copy of this.#bindCopies.splice(0)) {
       try {
         removeOriginals(copy);
       } catch (error) {

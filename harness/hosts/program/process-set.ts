@@ -64,7 +64,7 @@ export class ProcessSet {
   start(name: string): void {
     if (this.#ending !== undefined) return;
     const { place, spawn } = this.#options;
-    const own: NodeSandbox = { ...place, ...(place.part?.(name) ?? this.#localPart()) };
+    const own: NodeSandbox = { ...place, ...(place.part?.(name) ?? this.#localSandbox()) };
     const process = spawn(name, own, (reason) => {
       this.#members.delete(name);
       if (reason !== undefined) void this.#finish(`process ${name}: ${reason}`);
@@ -120,7 +120,7 @@ export class ProcessSet {
   }
 
   /** Returns what confines signals to one new process and its descendants. */
-  #localPart(): Pick<NodeSandbox, 'processes' | 'env' | 'began'> {
+  #localSandbox(): Pick<NodeSandbox, 'processes' | 'env' | 'began'> {
     const { place } = this.#options;
     const mark = `${process.pid}-${process.hrtime.bigint()}-${++marks().count}`;
     const descendants = new ProcessTree(`${PROCESS_MARK}=${mark}`);

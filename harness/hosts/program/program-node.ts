@@ -82,7 +82,7 @@ export class ProgramNode {
     this.#sdkOutput = options.sdkOutput;
     this.#lifecycle = new NodeLifecycle(this.id, {
       onEnd: (end) => this.#onEnded(end),
-      endState: () => this.#endedBy(),
+      endState: () => this.#stateAfterExit(),
     });
     this.clockAndDisk = new ClockAndDisk({
       disk: options.disk,
@@ -162,7 +162,7 @@ export class ProgramNode {
           ended(
             reason === undefined
               ? undefined
-              : { state: this.#endedBy(), reason: this.#withHint(redact?.(reason) ?? reason) },
+              : { state: this.#stateAfterExit(), reason: this.#withHint(redact?.(reason) ?? reason) },
           );
         const { place } = this.#options;
         const { processes } = program;
@@ -391,7 +391,7 @@ export class ProgramNode {
   }
 
   /** Returns the state of a program that ended on its own: 'halted' if a disk fault justifies the exit. */
-  #endedBy(): 'halted' | 'exited' {
+  #stateAfterExit(): 'halted' | 'exited' {
     return this.clockAndDisk.mayHalt ? 'halted' : 'exited';
   }
 }

@@ -23,12 +23,12 @@ const NOT_RUNNING_STATES = new Set(['T', 't', 'D', 'Z', 'X']);
 
 export class ProcessClock {
   readonly #pid: number;
-  readonly #memory: number;
+  readonly #memoryFd: number;
   readonly #baseAddress: number;
 
   private constructor(pid: number, memory: number, base: number) {
     this.#pid = pid;
-    this.#memory = memory;
+    this.#memoryFd = memory;
     this.#baseAddress = base;
   }
 
@@ -73,7 +73,7 @@ export class ProcessClock {
   }
 
   close(): void {
-    closeSync(this.#memory);
+    closeSync(this.#memoryFd);
   }
 
   async #installCode(size: number): Promise<void> {
@@ -137,14 +137,16 @@ export class ProcessClock {
   #read(at: number, length: number): Buffer | undefined {
     const bytes = Buffer.alloc(length);
     try {
-      return readSync(this.#memory, bytes, 0, length, this.#baseAddress + at) === length ? bytes : undefined;
+      return readSync(this.#memoryFd, bytes, 0, length, this.#baseAddress + at) === length
+        ? bytes
+        : undefined;
     } catch {
       return undefined; // the process has called exec
     }
   }
 
   #write(at: number, bytes: Buffer): void {
-    writeSync(this.#memory, bytes, 0, bytes.length, this.#baseAddress + at);
+    writeSync(this.#memoryFd, bytes, 0, bytes.length, this.#baseAddress + at);
   }
 }
 

@@ -53,7 +53,7 @@ export class Proxies implements Backend {
       node,
       { proxy: this.#proxyAddress(node), behind: this.#listenAddress(node) },
     ]);
-    const marks = nodes.map((node) => [node, `${NODE_MARK}=${this.#markOf(node)}`]);
+    const marks = nodes.map((node) => [node, `${NODE_MARK}=${this.#environmentMarkOf(node)}`]);
     this.#proxy = new LinkProxy(
       {
         nodes,
@@ -86,7 +86,7 @@ export class Proxies implements Backend {
   }
 
   place(node: NodeId): NodeSandbox {
-    const mark = this.#markOf(node);
+    const mark = this.#environmentMarkOf(node);
     const tree = new ProcessTree(`${NODE_MARK}=${mark}`);
     const mains: number[] = [];
     return {
@@ -136,7 +136,7 @@ export class Proxies implements Backend {
     await this.#supervisor?.stop();
   }
 
-  #markOf(node: NodeId): string {
+  #environmentMarkOf(node: NodeId): string {
     return `${this.#run}/${node}`;
   }
 

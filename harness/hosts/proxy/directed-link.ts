@@ -35,7 +35,7 @@ export class DirectedLink {
   /** Delivery time of the last message. Later messages are never due earlier. */
   #lastDue = 0;
   readonly #keptMessages: KeptMessages | undefined;
-  readonly #number: number;
+  readonly #linkId: number;
 
   /** `kept` records the messages that the link carries. */
   constructor(from: Endpoint, to: Endpoint, random: () => number, kept?: KeptMessages) {
@@ -43,12 +43,12 @@ export class DirectedLink {
     this.to = to;
     this.#random = random;
     this.#keptMessages = kept;
-    this.#number = kept?.add(this) ?? 0;
+    this.#linkId = kept?.add(this) ?? 0;
   }
 
   /** Records whether complete frames that entered the link at the time `sent` were delivered, cut or lost. */
   recordFate(fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
-    this.#keptMessages?.record(this.#number, fate, sent, at, frames);
+    this.#keptMessages?.record(this.#linkId, fate, sent, at, frames);
   }
 
   /** Returns the delivery time of a message sent now. */

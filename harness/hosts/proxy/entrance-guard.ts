@@ -18,7 +18,7 @@ const MAX_UNIDENTIFIED_CONNECTIONS = 64;
 export class EntranceGuard {
   readonly #secret: string;
   readonly #onForeignConnection: () => void;
-  readonly #silent = new Set<Socket>();
+  readonly #unidentifiedSockets = new Set<Socket>();
 
   constructor(secret: string, onForeignConnection: () => void) {
     this.#secret = secret;
@@ -29,7 +29,7 @@ export class EntranceGuard {
   admit(socket: Socket, enter: () => void): void {
     let read = Buffer.alloc(0);
     const done = (): void => {
-      this.#silent.delete(socket);
+      this.#unidentifiedSockets.delete(socket);
       socket.off('data', take).off('end', leave).off('error', ignoreError).off('close', done);
     };
     const leave = (): void => void socket.destroy();
@@ -49,9 +49,9 @@ export class EntranceGuard {
       this.#onForeignConnection();
     };
     socket.on('data', take).on('end', leave).on('error', ignoreError).on('close', done);
-    this.#silent.add(socket);
-    const [oldest] = this.#silent;
-    if (this.#silent.size > MAX_UNIDENTIFIED_CONNECTIONS) oldest?.destroy();
+    this.#unidentifiedSockets.add(socket);
+    const [oldest] = this.#unidentifiedSockets;
+    if (this.#unidentifiedSockets.size > MAX_UNIDENTIFIED_CONNECTIONS) oldest?.destroy();
   }
 
   /** Returns whether the first frame is a hello with the secret, or undefined if that frame is incomplete. */

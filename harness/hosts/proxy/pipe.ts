@@ -49,7 +49,7 @@ export class Pipe {
   #isSinkFull = false;
   #sawHandshake = false;
   #sawEnd = false;
-  #carried: boolean;
+  #hasUsedLink: boolean;
   #isDone = false;
 
   /** `carries` is true for the connecting direction, which uses its link even before any data is sent. */
@@ -60,7 +60,7 @@ export class Pipe {
   ) {
     this.#link = link;
     this.#assembler = new FrameAssembler(isRaw);
-    this.#carried = carries;
+    this.#hasUsedLink = carries;
     this.#resetConnection = resetConnection;
     link.pipes.add(this);
   }
@@ -108,7 +108,7 @@ export class Pipe {
   }
 
   modeChanged(): void {
-    if (this.#link.mode === 'reset' && this.#carried) {
+    if (this.#link.mode === 'reset' && this.#hasUsedLink) {
       this.#resetConnection();
       return;
     }
@@ -124,7 +124,7 @@ export class Pipe {
   #onData(chunk: Buffer): void {
     if (this.#isDone) return;
     this.#link.offered += chunk.length;
-    this.#carried = true;
+    this.#hasUsedLink = true;
     const pieces = this.#assembler.pieces(chunk);
     if (pieces.length > 0) this.#forwardOrQueue(pieces);
     if (this.#assembler.malformed) this.#forwardOrQueue([this.#assembler.takeRemainder()]);

@@ -74,7 +74,7 @@ export class Switchboard {
   async listen(): Promise<readonly Entrance[]> {
     if (this.#proxyAddresses !== undefined) {
       const { ports } = this.#proxyAddresses;
-      await Promise.all(this.#nodes.flatMap((node) => ports.map((port) => this.#openDoor(node, port))));
+      await Promise.all(this.#nodes.flatMap((node) => ports.map((port) => this.#listenForNode(node, port))));
       return [];
     }
     const links = [...this.#links.values()].flatMap((row) => [...row.values()]);
@@ -138,7 +138,7 @@ export class Switchboard {
   }
 
   /** Opens the proxy listener that all peers and clients use for one port of a node. */
-  async #openDoor(node: NodeId, port: number): Promise<void> {
+  async #listenForNode(node: NodeId, port: number): Promise<void> {
     const { hosts, watch } = this.#proxyAddresses!;
     const { proxy, behind } = hosts[node]!;
     const free = (from: Endpoint, to: Endpoint): DirectedLink => new DirectedLink(from, to, () => 0);

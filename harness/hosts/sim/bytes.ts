@@ -7,7 +7,7 @@ export class Bytes {
   #buffer: Uint8Array;
   #length: number;
   /** False while the buffer is the caller's initial array, which must never be modified. */
-  #isOwn = false;
+  #ownsBuffer = false;
 
   constructor(initial: Uint8Array = new Uint8Array(0)) {
     this.#buffer = initial;
@@ -20,11 +20,11 @@ export class Bytes {
 
   append(bytes: Uint8Array): void {
     const length = this.#length + bytes.length;
-    if (length > this.#buffer.length || !this.#isOwn) {
+    if (length > this.#buffer.length || !this.#ownsBuffer) {
       const larger = allocateBytes(Math.max(INITIAL_CAPACITY, 2 * this.#buffer.length, length));
       larger.set(this.#buffer.subarray(0, this.#length));
       this.#buffer = larger;
-      this.#isOwn = true;
+      this.#ownsBuffer = true;
     }
     this.#buffer.set(bytes, this.#length);
     this.#length = length;
@@ -36,7 +36,7 @@ export class Bytes {
 
   flip(offset: number, bit: number): void {
     this.#buffer = this.copy();
-    this.#isOwn = true;
+    this.#ownsBuffer = true;
     this.#buffer[offset] = this.#buffer[offset]! ^ (1 << bit);
   }
 

@@ -195,7 +195,7 @@ export class Network {
     link.underWay++;
     const time = this.#queue.now + this.#drawLatency(link, outOfOrder);
     if (!outOfOrder) link.last = Math.max(link.last, time);
-    parcel.happen = this.#arrive as NonNullable<SimEvent['happen']>;
+    parcel.happen = this.#onArrival as NonNullable<SimEvent['happen']>;
     this.#queue.put(outOfOrder ? time : link.last, parcel);
   }
 
@@ -228,7 +228,7 @@ export class Network {
   }
 
   /** Shared by all messages, to avoid a closure for each. */
-  readonly #arrive = (link: LinkState, parcel: MessageInFlight): void => {
+  readonly #onArrival = (link: LinkState, parcel: MessageInFlight): void => {
     link.underWay--;
     if (this.gate === undefined) this.admit(link, parcel);
     else this.gate(link, parcel);

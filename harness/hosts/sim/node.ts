@@ -68,7 +68,7 @@ export class SimNode {
   #timers = new Map<TimerId, Timer>();
   #lastTimer = 0;
   /** Events queued while paused, to run on resume. */
-  #waiting: (() => void)[] = [];
+  #deferredEvents: (() => void)[] = [];
   /** Disk requests of the running handler that failed. */
   #failures: DiskCompletion[] = [];
   #isDeliveringFailure = false;
@@ -83,13 +83,14 @@ export class SimNode {
     this.disk = new SimDisk({
       now: () => queue.now,
       duration: fsync,
-      schedule: (time, finish) => void queue.at(time, label, this.#finish, finish, this.#generation),
+      schedule: (time, finish) =>
+        void queue.at(time, label, this.#finishDiskOperation, finish, this.#generation),
       complete: (completion) => this.toNode(callOnDisk, completion),
       fail: (completion) => this.#failures.push(completion),
     });
   }
 
-  readonly #finish = (finish: () => void, life: number): void => {
+  readonly #finishDiskOperation = (finish: () => void, life: number): void => {
     if (this.#generation === life) finish();
   };
 
@@ -133,8 +134,8 @@ export class SimNode {
   resume(): void {
     if (this.#state !== 'paused') throw new Error(`${this.id} is ${this.#state}: nothing to resume`);
     this.#state = 'up';
-    const waiting = this.#waiting;
-    this.#waiting = [];
+    const waiting = this.#deferredEvents;
+    this.#deferredEvents = [];
     for (const happen of waiting) happen();
   }
 
@@ -156,7 +157,8 @@ export class SimNode {
 
   /** Separate from `toNode`, because capturing parameters in a closure would allocate on every call. */
   #deferCall<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void {
-    if (this.#waiting.length < MAX_QUEUED_EVENTS) this.#waiting.push(() => this.toNode(handler, given, more));
+    if (this.#deferredEvents.length < MAX_QUEUED_EVENTS)
+      this.#deferredEvents.push(() => this.toNode(handler, given, more));
   }
 
   status(): NodeStatus | undefined {
@@ -242,7 +244,7 @@ export class SimNode {
     this.#node = undefined;
     this.#state = state;
     this.#generation++;
-    this.#waiting = [];
+    this.#deferredEvents = [];
     this.#failures = [];
     for (const { event } of this.#timers.values()) if (event !== undefined) this.#queue.cancel(event);
     this.#timers.clear();

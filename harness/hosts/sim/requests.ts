@@ -48,7 +48,7 @@ export class Requests {
   readonly #nodes: readonly NodeId[];
   readonly #connections: ReadonlyMap<NodeId, NodeConnection>;
   /** Pending requests, indexed by request id minus `#firstRequestId`. */
-  #open: (PendingRequest | undefined)[] = [];
+  #openRequests: (PendingRequest | undefined)[] = [];
   #firstRequestId: RequestId = 1;
   /** All requests before this index have finished. */
   #finishedCount = 0;
@@ -101,21 +101,21 @@ export class Requests {
       time: NaN,
       next: undefined,
       previous: undefined,
-      request: this.#firstRequestId + this.#open.length,
+      request: this.#firstRequestId + this.#openRequests.length,
       seat,
       life: seat.node.generation,
       client,
       done,
     };
     open.given = open;
-    this.#open.push(open);
+    this.#openRequests.push(open);
     this.#queue.put(this.#queue.now + timeout, open);
     this.#network.send(seat.there, serialise(body), true, deliverRequest, open, client);
   }
 
   reply(from: NodeId, request: RequestId, response: Message): void {
     const seat = this.#connectionTo(from);
-    const asked = this.#open[request - this.#firstRequestId];
+    const asked = this.#openRequests[request - this.#firstRequestId];
     const open = asked?.seat === seat ? asked : undefined;
     this.#network.send(seat.back, serialise(response), false, this.#onAnswer, open, open?.client);
   }
@@ -123,25 +123,25 @@ export class Requests {
   /** Closes a node's connections. Waiting clients are notified over the return link, subject to its cuts. */
   disconnect(id: NodeId): void {
     const seat = this.#connectionTo(id);
-    for (const open of this.#openAt(seat))
-      this.#network.send(seat.back, CLOSE_MESSAGE, true, this.#closed, open);
+    for (const open of this.#openRequestsOn(seat))
+      this.#network.send(seat.back, CLOSE_MESSAGE, true, this.#onConnectionClosed, open);
   }
 
   /** Resets the connections between the clients and a node, as a middlebox would. */
   reset(id: NodeId): void {
-    for (const open of this.#openAt(this.#connectionTo(id))) {
-      this.#queue.after(1, `${id} reset`, () => this.#closed(null, open));
+    for (const open of this.#openRequestsOn(this.#connectionTo(id))) {
+      this.#queue.after(1, `${id} reset`, () => this.#onConnectionClosed(null, open));
     }
   }
 
-  #openAt(seat: NodeConnection): readonly PendingRequest[] {
-    return this.#open.filter((open) => open?.seat === seat) as PendingRequest[];
+  #openRequestsOn(seat: NodeConnection): readonly PendingRequest[] {
+    return this.#openRequests.filter((open) => open?.seat === seat) as PendingRequest[];
   }
 
   // These callbacks are shared by all requests, to avoid allocating closures for each.
   readonly #onTimeout = (open: PendingRequest): void =>
     this.#completeRequest(open, { kind: 'no-answer', why: 'timeout' });
-  readonly #closed = (_: Message, open: PendingRequest): void =>
+  readonly #onConnectionClosed = (_: Message, open: PendingRequest): void =>
     this.#completeRequest(open, { kind: 'no-answer', why: 'closed' });
   readonly #onAnswer = (body: Message, open: PendingRequest | undefined): void => {
     if (open !== undefined) this.#completeRequest(open, { kind: 'reply', body });
@@ -149,13 +149,16 @@ export class Requests {
 
   #completeRequest(open: PendingRequest, answer: Answer): void {
     const place = open.request - this.#firstRequestId;
-    if (this.#open[place] !== open) return;
-    this.#open[place] = undefined;
+    if (this.#openRequests[place] !== open) return;
+    this.#openRequests[place] = undefined;
     this.#queue.cancel(open);
-    while (this.#finishedCount < this.#open.length && this.#open[this.#finishedCount] === undefined)
+    while (
+      this.#finishedCount < this.#openRequests.length &&
+      this.#openRequests[this.#finishedCount] === undefined
+    )
       this.#finishedCount++;
     if (this.#finishedCount > COMPACT_AFTER) {
-      this.#open = this.#open.slice(this.#finishedCount);
+      this.#openRequests = this.#openRequests.slice(this.#finishedCount);
       this.#firstRequestId += this.#finishedCount;
       this.#finishedCount = 0;
     }

@@ -24,7 +24,7 @@ export class Delays {
   /** The receiver at index N has the class N + 1. */
   readonly #receivers: readonly Endpoint[];
   readonly #filteredPorts = new Set<number>();
-  #updates: Promise<unknown> = Promise.resolve();
+  #updateQueue: Promise<unknown> = Promise.resolve();
 
   constructor(options: DelaysOptions) {
     this.#options = options;
@@ -69,8 +69,8 @@ export class Delays {
 
   /** Applies the current delays. */
   update(): Promise<void> {
-    const update = this.#updates.then(() => this.#apply());
-    this.#updates = update.catch(() => undefined);
+    const update = this.#updateQueue.then(() => this.#apply());
+    this.#updateQueue = update.catch(() => undefined);
     return update;
   }
 

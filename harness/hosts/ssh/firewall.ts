@@ -29,7 +29,7 @@ export class Firewall {
   readonly #table: string;
   /** The links that this machine cuts. The link at index N has the chain `linkN`. */
   readonly #links: readonly Link[];
-  #updates: Promise<unknown> = Promise.resolve();
+  #updateQueue: Promise<unknown> = Promise.resolve();
   #renewal: NodeJS.Timeout | undefined;
 
   constructor(options: FirewallOptions) {
@@ -60,8 +60,8 @@ export class Firewall {
 
   /** Applies the current cuts, and keeps renewing them. */
   update(): Promise<void> {
-    const update = this.#updates.then(() => this.#apply());
-    this.#updates = update.catch(() => undefined);
+    const update = this.#updateQueue.then(() => this.#apply());
+    this.#updateQueue = update.catch(() => undefined);
     return update;
   }
 

@@ -20,7 +20,7 @@ export class Clients {
   readonly #time: ClientTime;
   readonly #timeouts = new Set<() => void>();
   readonly #branching: Branching | undefined;
-  #names = 0;
+  #nameCounter = 0;
 
   constructor(nodes: readonly NodeId[], network: Network, time = REAL_TIME, branching?: Branching) {
     this.#branching = branching;
@@ -60,7 +60,7 @@ export class Clients {
     let name: string | undefined;
     let last = 0;
     const join = (): string => {
-      const joined = known ?? `c${++this.#names}`;
+      const joined = known ?? `c${++this.#nameCounter}`;
       this.#network.attach(joined, ({ body }) => {
         // Ignore a response that arrives after its request timed out.
         waiting.get(body['in_reply_to'])?.({ kind: 'reply', body });

@@ -28,7 +28,7 @@ interface PendingCall {
 
 export class LabRpc {
   /** The calls that a server has received and not yet answered. */
-  readonly #open = new Map<string, PendingCall>();
+  readonly #pendingCalls = new Map<string, PendingCall>();
   readonly #statuses = new Map<NodeId, ProgramStatus>();
   readonly #random: () => number;
   readonly #notify: (message: Message, delay: number) => void;
@@ -49,8 +49,8 @@ export class LabRpc {
     if (/^c\d+$/.test(call.caller) || call.id === null) return;
     if (fate !== 'ok')
       this.#fail(call, fate === 'lost' ? MAX_FAILURE_DELAY_MS.lost : MAX_FAILURE_DELAY_MS.unreachable);
-    else if (isReply) this.#open.delete(keyOf(call));
-    else this.#open.set(keyOf(call), call);
+    else if (isReply) this.#pendingCalls.delete(keyOf(call));
+    else this.#pendingCalls.set(keyOf(call), call);
   }
 
   onCut(links: readonly Link[]): void {
@@ -74,12 +74,12 @@ export class LabRpc {
   }
 
   #failAll(isAffected: (call: PendingCall) => boolean): void {
-    for (const call of this.#open.values())
+    for (const call of this.#pendingCalls.values())
       if (isAffected(call)) this.#fail(call, MAX_FAILURE_DELAY_MS.unreachable);
   }
 
   #fail(call: PendingCall, longestDelay: number): void {
-    this.#open.delete(keyOf(call));
+    this.#pendingCalls.delete(keyOf(call));
     const body = { type: 'error', in_reply_to: call.id };
     this.#notify({ src: call.server, dest: call.caller, body }, this.#random() * longestDelay);
   }

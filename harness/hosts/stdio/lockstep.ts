@@ -38,12 +38,12 @@ export class Lockstep {
   readonly queue = new EventQueue();
   readonly timeline = new VirtualTimeline(this.queue);
   /** Returns virtual time as ms since 1970. */
-  readonly wallTime = (): number => this.#started + this.queue.now;
-  readonly #started = Date.now();
+  readonly wallTime = (): number => this.#startTime + this.queue.now;
+  readonly #startTime = Date.now();
   readonly #pendingWork = new Set<Promise<unknown>>();
   readonly #wokenWorkers = new Set<Worker>();
   #receivedMessages: ReceivedMessage[] = [];
-  #onHeard = (): void => undefined;
+  #wakeMessageWaiter = (): void => undefined;
   /** Real and virtual time at which pacing began, in ms. */
   #pacingStart: { readonly real: number; readonly virtual: number } | undefined;
   #routeMessage: (heard: ReceivedMessage) => void = () => undefined;
@@ -60,7 +60,7 @@ export class Lockstep {
 
   receive(from: string, message: Message, line: string): void {
     this.#receivedMessages.push({ from, message, line });
-    this.#onHeard();
+    this.#wakeMessageWaiter();
   }
 
   /** Suspends events until `work`, which takes real time, has settled. */
@@ -136,9 +136,9 @@ export class Lockstep {
   /** Waits for `ahead` ms, or until a node sends a message. */
   async #waitForMessage(ahead: number): Promise<void> {
     const waiting = new AbortController();
-    this.#onHeard = () => waiting.abort();
+    this.#wakeMessageWaiter = () => waiting.abort();
     await sleep(ahead, undefined, { signal: waiting.signal }).catch(() => undefined);
-    this.#onHeard = () => undefined;
+    this.#wakeMessageWaiter = () => undefined;
   }
 }
 

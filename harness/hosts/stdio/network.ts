@@ -60,7 +60,7 @@ export class Network {
   readonly #nodes: ReadonlySet<string>;
   readonly #inboxes = new Map<string, DeliverMessage>();
   readonly #links = new Map<Endpoint, Map<Endpoint, Link>>();
-  readonly #types = new Map<string, number>();
+  readonly #countsByType = new Map<string, number>();
   readonly #inFlight = new EventQueue();
   #settings: NetworkSettings;
   #timer: NodeJS.Timeout | undefined;
@@ -92,7 +92,7 @@ export class Network {
       (src !== CLERKS_PROCESS && this.#isClient(src)) || (dest !== CLERKS_PROCESS && this.#isClient(dest));
     if (!isNear) {
       const type = typeof body['type'] === 'string' ? body['type'] : '';
-      this.#types.set(type, (this.#types.get(type) ?? 0) + 1);
+      this.#countsByType.set(type, (this.#countsByType.get(type) ?? 0) + 1);
     }
     this.#options.onSend?.(line);
     const link = this.#linkBetween(src, dest);
@@ -150,8 +150,8 @@ export class Network {
   }
 
   get traffic(): MessageCounts {
-    const types = Object.fromEntries(this.#types);
-    return { messages: [...this.#types.values()].reduce((sum, count) => sum + count, 0), types };
+    const types = Object.fromEntries(this.#countsByType);
+    return { messages: [...this.#countsByType.values()].reduce((sum, count) => sum + count, 0), types };
   }
 
   close(): void {

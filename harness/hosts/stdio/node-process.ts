@@ -51,7 +51,7 @@ export class NodeProcess {
   readonly #flush = (): void => this.#write();
   /** The ids of the process and its descendants, listed once it has started. */
   #processTree: readonly number[] | undefined;
-  #waiting: string[] = [];
+  #pendingLines: string[] = [];
   #partialLine = '';
   #wasKilled = false;
 
@@ -108,8 +108,8 @@ export class NodeProcess {
   /** Queues a line for stdin until the end of this event-loop turn. Returns false if the buffer is full. */
   writeLine(line: string): boolean {
     if (this.#child.stdin.writableLength > MAX_PENDING_CHARS) return false;
-    if (this.#waiting.length === 0) this.#endOfTurn.add(this.#flush);
-    this.#waiting.push(line);
+    if (this.#pendingLines.length === 0) this.#endOfTurn.add(this.#flush);
+    this.#pendingLines.push(line);
     return true;
   }
 
@@ -145,8 +145,8 @@ export class NodeProcess {
   }
 
   #write(): void {
-    const lines = this.#waiting;
-    this.#waiting = [];
+    const lines = this.#pendingLines;
+    this.#pendingLines = [];
     if (this.#child.stdin.writable) this.#child.stdin.write(`${lines.join('\n')}\n`);
   }
 

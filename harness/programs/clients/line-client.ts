@@ -10,14 +10,14 @@ export class LineAdapter implements Adapter {
   readonly routing = 'leader-writes';
   readonly #env: ProgramEnv;
   readonly #pool: LinePool;
-  readonly #number: number;
+  readonly #clientId: number;
   #pooledProgram: PooledProgram | undefined;
 
   /** `number` identifies this client if several clients share one process. */
   constructor(env: ProgramEnv, pool: LinePool, number: number) {
     this.#env = env;
     this.#pool = pool;
-    this.#number = number;
+    this.#clientId = number;
     this.#pooledProgram = pool.take(env);
   }
 
@@ -39,7 +39,7 @@ export class LineAdapter implements Adapter {
     const { node } = attempt;
     const address = env.reach(node!, 0).host;
     const timeout = Math.max(1, Math.round(attempt.timeLeft));
-    const request = { client: this.#number, f, node, address, key, value, object, final, timeout };
+    const request = { client: this.#clientId, f, node, address, key, value, object, final, timeout };
     const { answer, forget } = pooled.program.request(request);
     let isWaiting = true;
     attempt.onAbort(() => {

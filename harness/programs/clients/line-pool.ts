@@ -32,13 +32,13 @@ export interface PooledProgram {
 
 export class LinePool {
   readonly #options: LineOptions;
-  readonly #idle: PooledProgram[] = [];
+  readonly #idlePrograms: PooledProgram[] = [];
   #sharedProgram: PooledProgram | undefined;
   #firstStart: number | undefined;
   #hasStarted = false;
   #hasAnswered = false;
   /** The client program in which an operation most recently timed out. */
-  #silent: LineProgram | undefined;
+  #lastTimedOutProgram: LineProgram | undefined;
   /** The start time of the current series of timeouts during which the client program was stalled. */
   #stalledSince: number | undefined;
 
@@ -48,7 +48,7 @@ export class LinePool {
 
   take(env: ProgramEnv): PooledProgram {
     const { isShared } = this.#options;
-    const existing = isShared ? this.#sharedProgram : this.#idle.pop();
+    const existing = isShared ? this.#sharedProgram : this.#idlePrograms.pop();
     if (existing !== undefined && !existing.program.hasEnded) return existing;
     const started = this.#start(env);
     if (isShared) this.#sharedProgram = started;
@@ -56,12 +56,12 @@ export class LinePool {
   }
 
   release(pooled: PooledProgram): void {
-    if (!this.#options.isShared) this.#idle.push(pooled);
+    if (!this.#options.isShared) this.#idlePrograms.push(pooled);
   }
 
   /** Called if an operation timed out. The process may be stuck, so it is replaced unless it is shared. */
   timedOut(env: ProgramEnv, { program }: PooledProgram): void {
-    this.#silent = program;
+    this.#lastTimedOutProgram = program;
     const stall = this.#hasAnswered ? undefined : program.stallEvidence('an operation');
     this.#stalledSince = stall === undefined ? undefined : (this.#stalledSince ?? env.now());
     if (env.now() - (this.#stalledSince ?? Infinity) >= STALL_LIMIT)
@@ -81,8 +81,11 @@ export class LinePool {
   /** Called for each final read, so that a run does not wait for a client program that has never responded. */
   checkAlive(env: ProgramEnv, { program }: PooledProgram): void {
     if (this.#hasAnswered) return;
-    if (this.#silent !== undefined) {
-      this.#abort(env, this.#silent.explain(`answered no operation within its timeout; ${FLUSH_HINT}`));
+    if (this.#lastTimedOutProgram !== undefined) {
+      this.#abort(
+        env,
+        this.#lastTimedOutProgram.explain(`answered no operation within its timeout; ${FLUSH_HINT}`),
+      );
     } else if (!this.#hasStarted && env.now() - this.#firstStart! > FINAL_START_TIMEOUT) {
       this.#abort(env, program.explain(`did not answer \`init\`; ${FLUSH_HINT}`));
     }
@@ -91,7 +94,7 @@ export class LinePool {
   /** Ends the processes that no client is using. */
   close(): void {
     this.#sharedProgram?.program.close();
-    for (const { program } of this.#idle) program.close();
+    for (const { program } of this.#idlePrograms) program.close();
   }
 
   #start(env: ProgramEnv): PooledProgram {

@@ -35,12 +35,12 @@ export class LineProgram {
   readonly #onProtocolError: (problem: string) => void;
   /** Whether the program leads a process group, which also holds what a wrapper such as `sh -c` has started. */
   readonly #hasGroup: boolean;
-  readonly #waiting = new Map<number, PendingRequest>();
+  readonly #pendingRequests = new Map<number, PendingRequest>();
   #lastId = 0;
   #exitDescription: string | undefined;
   #partialLine = '';
-  #tail = '';
-  #sinceAnswer = 0;
+  #outputTail = '';
+  #outputSinceAnswer = 0;
   #hasAnswered = false;
   #malformedAnswer: string | undefined;
 
@@ -75,7 +75,10 @@ export class LineProgram {
 
   /** Returns `what`, followed by the line of output that looks like the cause, or else by the last lines. */
   explain(what: string): string {
-    return describeFailure(what, `${this.#tail}\n${this.#partialLine.slice(0, TAIL_LENGTH)}`.split('\n'));
+    return describeFailure(
+      what,
+      `${this.#outputTail}\n${this.#partialLine.slice(0, TAIL_LENGTH)}`.split('\n'),
+    );
   }
 
   /** Returns the evidence that the pending `request` will never be answered; undefined if the program may only be slow. */
@@ -89,7 +92,7 @@ export class LineProgram {
     if (isBlockedOnStdin(this.#child.pid))
       return this.explain(`read ${request} and waits for more input without having answered`);
     // A program that keeps the pipe full spends most of its time asleep, but is not idle.
-    if (this.#sinceAnswer >= PIPE_SIZE || !isIdleAndUnconnected(this.#child.pid)) return undefined;
+    if (this.#outputSinceAnswer >= PIPE_SIZE || !isIdleAndUnconnected(this.#child.pid)) return undefined;
     return this.explain(`has not answered ${request}, and is idle with no connection to any node`);
   }
 
@@ -98,10 +101,10 @@ export class LineProgram {
     const id = ++this.#lastId;
     const answer = new Promise<Completion>((resolve, reject) => {
       if (this.#exitDescription !== undefined) return reject(new Error(this.#exitDescription));
-      this.#waiting.set(id, { resolve, reject });
+      this.#pendingRequests.set(id, { resolve, reject });
       this.#child.stdin.write(`${JSON.stringify({ id, ...request })}\n`);
     });
-    return { answer, forget: () => void this.#waiting.delete(id) };
+    return { answer, forget: () => void this.#pendingRequests.delete(id) };
   }
 
   close(): void {
@@ -114,8 +117,8 @@ export class LineProgram {
   }
 
   #countOutput(chunk: string): boolean {
-    this.#sinceAnswer += chunk.length;
-    if (this.#sinceAnswer <= MAX_OUTPUT_MB * 2 ** 20) return true;
+    this.#outputSinceAnswer += chunk.length;
+    if (this.#outputSinceAnswer <= MAX_OUTPUT_MB * 2 ** 20) return true;
     this.#onProtocolError(this.explain(`printed more than ${MAX_OUTPUT_MB} MB without an answer`));
     this.close();
     return false;
@@ -141,17 +144,17 @@ export class LineProgram {
     const member = (name: string): Json | undefined => memberAt(json ?? null, [name]);
     const [id, type, value, error, node] = ['id', 'type', 'value', 'error', 'node'].map(member);
     if (id === undefined || type === undefined) return false;
-    const waiting = this.#waiting.get(Number(id));
+    const waiting = this.#pendingRequests.get(Number(id));
     // A line with an unknown id is a late answer, unless `init` is still unanswered.
     if (waiting === undefined && !this.#hasAnswered) return false;
-    this.#sinceAnswer = 0;
+    this.#outputSinceAnswer = 0;
     this.#hasAnswered = true;
     if (waiting === undefined) return true;
     if (type !== 'ok' && type !== 'fail' && type !== 'info') {
       this.#onProtocolError(`answered ${shortLine(line)}; "type" must be "ok", "fail" or "info"`);
       return true;
     }
-    this.#waiting.delete(Number(id));
+    this.#pendingRequests.delete(Number(id));
     waiting.resolve({
       type,
       ...(value !== undefined && { value }),
@@ -164,13 +167,13 @@ export class LineProgram {
 
   /** Copies the program's output to this process's stderr, which goes to clients.log. */
   #log(text: string): void {
-    this.#tail = (this.#tail + text).slice(-TAIL_LENGTH);
+    this.#outputTail = (this.#outputTail + text).slice(-TAIL_LENGTH);
     process.stderr.write(text);
   }
 
   #onExit(how: string): void {
     this.#exitDescription ??= this.explain(how);
-    for (const { reject } of this.#waiting.values()) reject(new Error(this.#exitDescription));
-    this.#waiting.clear();
+    for (const { reject } of this.#pendingRequests.values()) reject(new Error(this.#exitDescription));
+    this.#pendingRequests.clear();
   }
 }

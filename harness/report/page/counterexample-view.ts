@@ -27,8 +27,8 @@ export class CounterexampleView {
   readonly #faults: readonly FaultWindow[];
   readonly #onSelect: OnSelect;
   readonly #frame = byId('timeline');
-  readonly #toScale = byId<HTMLInputElement>('to-scale');
-  readonly #orders = byId<HTMLSelectElement>('orders');
+  readonly #toScaleCheckbox = byId<HTMLInputElement>('to-scale');
+  readonly #orderSelect = byId<HTMLSelectElement>('orders');
   /** The distinct times of the invocations and completions, in order. */
   readonly #times: readonly number[];
   #zoom = 1;
@@ -56,8 +56,8 @@ export class CounterexampleView {
     byId('later').addEventListener('click', actions.ArrowRight);
     byId('zoom-in').addEventListener('click', actions['+']);
     byId('zoom-out').addEventListener('click', actions['-']);
-    this.#toScale.addEventListener('change', () => this.#draw());
-    this.#orders.addEventListener('change', () => this.#goTo(Infinity));
+    this.#toScaleCheckbox.addEventListener('change', () => this.#draw());
+    this.#orderSelect.addEventListener('change', () => this.#goTo(Infinity));
     const onWheel = (event: WheelEvent): void => {
       if (!event.ctrlKey) return;
       event.preventDefault();
@@ -69,7 +69,7 @@ export class CounterexampleView {
   }
 
   get #steps(): readonly OrderStep[] {
-    return this.#counterexample.orders[Number(this.#orders.value)]?.steps ?? [];
+    return this.#counterexample.orders[Number(this.#orderSelect.value)]?.steps ?? [];
   }
 
   #goTo(step: number): void {
@@ -87,7 +87,7 @@ export class CounterexampleView {
     const times = this.#times;
     const [from, until] = [times[0]!, times.at(-1)!];
     const fraction = (ms: number): number => {
-      if (this.#toScale.checked || from === until) return (ms - from) / Math.max(1e-6, until - from);
+      if (this.#toScaleCheckbox.checked || from === until) return (ms - from) / Math.max(1e-6, until - from);
       const next = Math.max(
         1,
         times.findIndex((time) => time >= ms),
@@ -99,7 +99,7 @@ export class CounterexampleView {
 
   #axisTicks({ from, until, x }: TimeAxis, width: number): readonly AxisTick[] {
     const shown: AxisTick[] = [];
-    for (const time of this.#toScale.checked ? ticks(from, until, width / TICK_WIDTH) : this.#times)
+    for (const time of this.#toScaleCheckbox.checked ? ticks(from, until, width / TICK_WIDTH) : this.#times)
       if (x(time) >= (shown.at(-1)?.x ?? -Infinity) + 0.8 * TICK_WIDTH)
         shown.push({ x: x(time), text: tickSeconds(Number(time.toFixed(3))) });
     return shown;

@@ -32,7 +32,7 @@ export class LogView {
   readonly #faults: readonly Row[];
   readonly #panel = byId('logs');
   readonly #frame = byId('log-lines');
-  readonly #boxes = queryAll<HTMLInputElement>('input[data-node]');
+  readonly #nodeCheckboxes = queryAll<HTMLInputElement>('input[data-node]');
   #selection: Selection | undefined;
 
   constructor(logs: NodeLogs, faults: readonly FaultWindow[], initial: Selection | undefined) {
@@ -44,7 +44,7 @@ export class LogView {
         : [{ time: fault.until, kind: 'fault' as const, text: `▲ ${faultText(fault)} over` }]),
     ]);
     this.#selection = initial;
-    for (const box of this.#boxes) box.addEventListener('change', () => this.#draw());
+    for (const box of this.#nodeCheckboxes) box.addEventListener('change', () => this.#draw());
     byId('logs-close').addEventListener('click', () => this.#setPinned(false));
     addEventListener('keydown', ({ key }) => key === 'Escape' && this.#setPinned(false));
     // A pinned panel is always in view, so a link to it would not scroll.
@@ -65,7 +65,8 @@ export class LogView {
 
   #visibleRows(): readonly Row[] {
     const { lines, gaps } = this.#logs;
-    const isShown = ({ node }: { readonly node: number }): boolean => this.#boxes[node]?.checked ?? true;
+    const isShown = ({ node }: { readonly node: number }): boolean =>
+      this.#nodeCheckboxes[node]?.checked ?? true;
     const selection = this.#selection;
     const boundary = (time: number | null | undefined, verb: string): Row[] =>
       time == null ? [] : [{ time, kind: 'boundary', text: `${selection!.name} ${verb}` }];

@@ -23,7 +23,7 @@ export class CounterexamplePane implements Pane {
   #counterexamples: readonly Counterexample[] | undefined;
   #problem: string | undefined;
   #currentIndex = 0;
-  #order = 0;
+  #orderIndex = 0;
   #step = 0;
   /** The scroll offset, which applies first to the process rows and then to the remaining operations. */
   #scrollOffset = 0;
@@ -77,11 +77,11 @@ export class CounterexamplePane implements Pane {
         this.#scrollOffset++;
         return true;
       case 'o':
-        this.#order = (this.#order + 1) % Math.max(1, shown.orders.length);
+        this.#orderIndex = (this.#orderIndex + 1) % Math.max(1, shown.orders.length);
         return this.#goToStep(this.#steps.length - 1);
       case 'n':
         this.#currentIndex = (this.#currentIndex + 1) % this.#counterexamples!.length;
-        this.#order = 0;
+        this.#orderIndex = 0;
         this.#scrollOffset = 0;
         return this.#goToStep(this.#steps.length - 1);
       case 'v':
@@ -126,7 +126,7 @@ export class CounterexamplePane implements Pane {
   }
 
   get #steps(): LinearizationOrder['steps'] {
-    return this.#current?.orders[this.#order]?.steps ?? [];
+    return this.#current?.orders[this.#orderIndex]?.steps ?? [];
   }
 
   #goToStep(step: number): true {
@@ -154,7 +154,7 @@ export class CounterexamplePane implements Pane {
 
   #draw(shown: Counterexample, { columns, rows }: Size): readonly Line[] {
     const { orders, blocked } = shown;
-    const order = orders[this.#order];
+    const order = orders[this.#orderIndex];
     const step = order?.steps[this.#step];
     const progress =
       order === undefined ? { standing: new Map(), current: undefined } : progressOf(order, this.#step);
@@ -168,7 +168,7 @@ export class CounterexamplePane implements Pane {
         ? 0
         : Math.max(0, Math.min(layout.width - visible, focus.left - (visible >> 2)));
     const range = rangeOf(shown);
-    const head = headerLines(shown, orders, this.#order, columns);
+    const head = headerLines(shown, orders, this.#orderIndex, columns);
     const faults = faultRows(layout, this.#run.windows, from, columns, range, 3);
     const below = [
       [],

@@ -7,10 +7,10 @@ import { windowsAt, type FaultWindow } from './windows.ts';
 
 /** Rows must be passed in order, because a completion without a key inherits the key of its invocation. */
 export class Matcher {
-  readonly #tests: readonly ((op: Op) => boolean)[];
+  readonly #predicates: readonly ((op: Op) => boolean)[];
   readonly #texts: readonly string[];
   /** The key of each process's latest invocation. */
-  readonly #keys = new Map<ProcessId, string>();
+  readonly #keysByProcess = new Map<ProcessId, string>();
   readonly #needsKeys: boolean;
 
   /** `windows` must contain all faults of the run. */
@@ -22,7 +22,7 @@ export class Matcher {
       until: Math.min(Infinity, ...spans.map(({ until }) => until)),
     };
     this.#needsKeys = filter.some(({ field }) => field === 'key');
-    this.#tests = filter.map((term) => {
+    this.#predicates = filter.map((term) => {
       const test = this.#predicateOf(term, windows);
       return term.isNot ? (op: Op): boolean => !test(op) : test;
     });
@@ -39,18 +39,18 @@ export class Matcher {
     if (row.kind === 'broken') {
       const text = row.text.toLowerCase();
       return (
-        this.#tests.length === 0 ||
+        this.#predicates.length === 0 ||
         (this.#texts.length > 0 &&
           this.#texts.every((any) => any.split('\0').some((one) => text.includes(one.toLowerCase()))))
       );
     }
     const { op } = row;
     if (this.#needsKeys) this.#recordKey(op);
-    return this.#tests.every((test) => test(op));
+    return this.#predicates.every((test) => test(op));
   }
 
   #recordKey({ process, type, key }: Op): void {
-    if (type === 'invoke' && key !== undefined) this.#keys.set(process, key);
+    if (type === 'invoke' && key !== undefined) this.#keysByProcess.set(process, key);
   }
 
   #predicateOf({ field, test }: FilterTerm, windows: readonly FaultWindow[]): (op: Op) => boolean {
@@ -80,7 +80,7 @@ export class Matcher {
       case 'process':
         return String(op.process);
       case 'key':
-        return op.key ?? this.#keys.get(op.process);
+        return op.key ?? this.#keysByProcess.get(op.process);
       case 'f':
         return op.f;
       case 'type':

@@ -27,7 +27,7 @@ export class OpsPane implements Pane {
   #search: Search | undefined;
   /** A position to jump to once enough of the history has loaded. */
   #jumpTarget: JumpTarget | undefined;
-  #violation = -1;
+  #violationIndex = -1;
 
   constructor(run: Run, host: PaneHost, filter = '') {
     this.#run = run;
@@ -54,12 +54,12 @@ export class OpsPane implements Pane {
   /** Called when more of the history has loaded. */
   onHistoryGrown(): void {
     if (this.#terms.length > 0 && this.#search === undefined) this.#startSearch();
-    this.#reachGoal();
+    this.#goToJumpTarget();
   }
 
   goTo(goal: JumpTarget): void {
     this.#jumpTarget = goal;
-    this.#reachGoal();
+    this.#goToJumpTarget();
   }
 
   frame({ columns, rows }: Size): readonly Line[] {
@@ -148,7 +148,7 @@ export class OpsPane implements Pane {
     this.#search = search;
     void search.run(history, new Matcher(this.#terms, windows), () => {
       if (this.#search !== search) return;
-      this.#reachGoal();
+      this.#goToJumpTarget();
       this.#host.changed();
     });
   }
@@ -230,17 +230,17 @@ export class OpsPane implements Pane {
       );
       return;
     }
-    this.#violation = (this.#violation + 1) % violations.length;
-    const index = violations[this.#violation]!;
+    this.#violationIndex = (this.#violationIndex + 1) % violations.length;
+    const index = violations[this.#violationIndex]!;
     if (this.#terms.length > 0) this.filterBy('');
     this.goTo({ kind: 'op', index });
     this.#host.showMessage(
-      `✗ op ${index}${violations.length > 1 ? `, ${this.#violation + 1} of ${violations.length}` : ''}: ${this.#run.involved.has(index) ? 'no valid order allows it' : 'a check names it, see the summary'}`,
+      `✗ op ${index}${violations.length > 1 ? `, ${this.#violationIndex + 1} of ${violations.length}` : ''}: ${this.#run.involved.has(index) ? 'no valid order allows it' : 'a check names it, see the summary'}`,
       'bad',
     );
   }
 
-  #reachGoal(): void {
+  #goToJumpTarget(): void {
     const goal = this.#jumpTarget;
     if (goal === undefined) return;
     const { history } = this.#run;

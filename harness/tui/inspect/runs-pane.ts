@@ -21,7 +21,7 @@ export interface RunsActions {
 
 export class RunsPane implements Pane {
   readonly #root: string;
-  readonly #places: readonly RunPlace[];
+  readonly #runLocations: readonly RunPlace[];
   readonly #states: (RunState | undefined)[] = [];
   readonly #actions: RunsActions;
   readonly #host: PaneHost;
@@ -33,7 +33,7 @@ export class RunsPane implements Pane {
   /** `places` are the runs under `root`. The latest run is selected initially. */
   constructor(root: string, places: readonly RunPlace[], host: PaneHost, actions: RunsActions) {
     this.#root = root;
-    this.#places = places;
+    this.#runLocations = places;
     this.#host = host;
     this.#actions = actions;
     this.#cursor.moveTo(
@@ -47,12 +47,12 @@ export class RunsPane implements Pane {
   }
 
   frame({ columns, rows }: Size): readonly Line[] {
-    const length = this.#places.length;
+    const length = this.#runLocations.length;
     const name = relative(process.cwd(), this.#root) || '.';
     const title: Line = [
       span(` ${plural(length, 'run')} in `),
       span(name, 'bold'),
-      span(this.#places.some(({ isLatest }) => isLatest) ? '   * is the latest' : '', 'dim'),
+      span(this.#runLocations.some(({ isLatest }) => isLatest) ? '   * is the latest' : '', 'dim'),
     ];
     if (length === 0) {
       const hint = typeable(
@@ -74,13 +74,15 @@ export class RunsPane implements Pane {
     return [
       title,
       head,
-      ...this.#places.slice(top, top + height).map((place, at) => this.#runLine(place, top + at, widths)),
+      ...this.#runLocations
+        .slice(top, top + height)
+        .map((place, at) => this.#runLine(place, top + at, widths)),
     ];
   }
 
   key(name: KeyName): boolean {
-    if (this.#cursor.key(name, this.#places.length)) return true;
-    const place = this.#places[this.#cursor.at];
+    if (this.#cursor.key(name, this.#runLocations.length)) return true;
+    const place = this.#runLocations[this.#cursor.at];
     if (place === undefined) return false;
     switch (name) {
       case 'return':
@@ -95,7 +97,7 @@ export class RunsPane implements Pane {
   }
 
   hints(): readonly KeyHint[] {
-    if (this.#places.length === 0) return [];
+    if (this.#runLocations.length === 0) return [];
     return [
       { key: 'Enter', does: 'open' },
       { key: '↑↓', does: 'choose' },
@@ -154,7 +156,7 @@ export class RunsPane implements Pane {
   /** Loads all verdicts, yielding to keyboard input. Visible rows are loaded on demand when drawn. */
   async #read(): Promise<void> {
     let until = performance.now() + SLICE_MS;
-    for (const [at, place] of this.#places.entries()) {
+    for (const [at, place] of this.#runLocations.entries()) {
       if (this.#isClosed) return;
       this.#states[at] ??= stateOf(place);
       if (performance.now() < until) continue;

@@ -68,7 +68,7 @@ export class Terminal {
   readonly #changeListeners = new Set<() => void>();
   #rawOutput = '';
   /** The number of output chunks that the emulator has not processed yet. */
-  #waiting = 0;
+  #pendingChunkCount = 0;
   /** The output length at the last resize. Frames before that point have the old size. */
   #stale = 0;
   #hasExited = false;
@@ -90,9 +90,9 @@ export class Terminal {
     const receive = (bytes: string | Buffer): void => {
       const data = decoder.write(bytes);
       this.#rawOutput += data;
-      this.#waiting++;
+      this.#pendingChunkCount++;
       this.#screen.write(data, () => {
-        this.#waiting--;
+        this.#pendingChunkCount--;
         for (const heard of [...this.#changeListeners]) heard();
       });
     };
@@ -211,7 +211,7 @@ export class Terminal {
           : what.test(screen);
     return this.until(
       (screen) =>
-        this.#waiting === 0 &&
+        this.#pendingChunkCount === 0 &&
         this.#rawOutput.length > this.#stale &&
         this.#rawOutput.endsWith(END_FRAME) &&
         shows(screen),

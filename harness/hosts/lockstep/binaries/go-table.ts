@@ -41,9 +41,9 @@ export class GoTable {
   readonly #file: ElfFile;
   readonly #bytes: Buffer;
   readonly #format: number;
-  readonly #module: Buffer | undefined;
+  readonly #moduleData: Buffer | undefined;
   /** The positions of the table's parts. */
-  readonly #parts: Readonly<Record<'names' | 'units' | 'files' | 'values' | 'functions', number>>;
+  readonly #partOffsets: Readonly<Record<'names' | 'units' | 'files' | 'values' | 'functions', number>>;
 
   /** Returns undefined if the file contains no Go code. */
   static of(file: ElfFile): GoTable | undefined {
@@ -65,13 +65,19 @@ export class GoTable {
     const part = (index: number): number =>
       format === FORMAT_BY_RELEASE.go12 ? 0 : readUint64(bytes, (isRelative ? 32 : 24) + index * 8);
     [this.#file, this.#bytes, this.#format] = [file, bytes, format];
-    this.#parts = { names: part(0), units: part(1), files: part(2), values: part(3), functions: part(4) };
-    this.#module = isRelative ? moduleData(file, address, address + part(0)) : undefined;
+    this.#partOffsets = {
+      names: part(0),
+      units: part(1),
+      files: part(2),
+      values: part(3),
+      functions: part(4),
+    };
+    this.#moduleData = isRelative ? moduleData(file, address, address + part(0)) : undefined;
     const list = format === FORMAT_BY_RELEASE.go12 ? 16 : part(4);
     const size = isRelative ? 4 : 8;
     const word = (at: number): number => (isRelative ? bytes.readUInt32LE(at) : readUint64(bytes, at));
     const base = isRelative
-      ? this.#module && readUint64(this.#module, MODULE_OFFSETS.lowestAddress) - word(list)
+      ? this.#moduleData && readUint64(this.#moduleData, MODULE_OFFSETS.lowestAddress) - word(list)
       : 0;
     const functions: GoFunction[] = [];
     for (
@@ -79,8 +85,8 @@ export class GoTable {
       base !== undefined && left > 0;
       at += 2 * size, left--
     ) {
-      const record = this.#parts.functions + word(at + size) + size;
-      const name = stringAt(bytes, this.#parts.names + bytes.readInt32LE(record + FUNC_OFFSETS.name));
+      const record = this.#partOffsets.functions + word(at + size) + size;
+      const name = stringAt(bytes, this.#partOffsets.names + bytes.readInt32LE(record + FUNC_OFFSETS.name));
       functions.push({ name, record, start: base + word(at), end: base + word(at + 2 * size) });
     }
     this.functions = functions;
@@ -101,7 +107,10 @@ export class GoTable {
         tree && this.#valueAt(func, FUNC_OFFSETS.tables + INLINE_INDEX_TABLE * 4, offset) * INLINED_CALL.size;
       if (tree === undefined || call === undefined || call < 0)
         return [...positions, { function: func.name, ...position }];
-      const name = stringAt(this.#bytes, this.#parts.names + tree.readInt32LE(call + INLINED_CALL.name));
+      const name = stringAt(
+        this.#bytes,
+        this.#partOffsets.names + tree.readInt32LE(call + INLINED_CALL.name),
+      );
       positions.push({ function: name, ...position });
       offset = tree.readInt32LE(call + INLINED_CALL.caller);
     }
@@ -134,14 +143,14 @@ export class GoTable {
 
   /** Returns undefined if nothing was inlined, and for binaries before Go 1.20. */
   #inlineTree({ record }: GoFunction): Buffer | undefined {
-    if (this.#format !== FORMAT_BY_RELEASE.go120 || this.#module === undefined) return undefined;
+    if (this.#format !== FORMAT_BY_RELEASE.go120 || this.#moduleData === undefined) return undefined;
     const tables = this.#bytes.readUInt32LE(record + FUNC_OFFSETS.tableCount);
     if (tables <= INLINE_INDEX_TABLE || this.#bytes[record + FUNC_OFFSETS.dataCount]! <= INLINE_TREE_DATA)
       return undefined;
     const offset = this.#bytes.readUInt32LE(record + FUNC_OFFSETS.tables + (tables + INLINE_TREE_DATA) * 4);
     return offset === NO_OFFSET
       ? undefined
-      : this.#file.bytesAt(readUint64(this.#module, MODULE_OFFSETS.functionData) + offset);
+      : this.#file.bytesAt(readUint64(this.#moduleData, MODULE_OFFSETS.functionData) + offset);
   }
 
   #valueAt(func: GoFunction, table: number, offset: number): number {
@@ -153,7 +162,7 @@ export class GoTable {
   *#readValueTable({ record }: GoFunction, table: number): Generator<readonly [value: number, end: number]> {
     const start = this.#bytes.readUInt32LE(record + table);
     if (start === 0) return;
-    const cursor = new Cursor(this.#bytes, this.#parts.values + start);
+    const cursor = new Cursor(this.#bytes, this.#partOffsets.values + start);
     for (let [value, end] = [-1, 0]; ;) {
       const change = cursor.varint();
       if (change === 0 && end > 0) return;
@@ -169,7 +178,10 @@ export class GoTable {
       return stringAt(bytes, bytes.readUInt32LE(files + index * 4));
     }
     const unit = bytes.readUInt32LE(record + FUNC_OFFSETS.unit);
-    return stringAt(bytes, this.#parts.files + bytes.readUInt32LE(this.#parts.units + (unit + index) * 4));
+    return stringAt(
+      bytes,
+      this.#partOffsets.files + bytes.readUInt32LE(this.#partOffsets.units + (unit + index) * 4),
+    );
   }
 }
 

@@ -10,19 +10,19 @@ const BUFFERED_LINES = 4096;
 
 export class CallLog implements Observer {
   readonly #file: string;
-  readonly #steps: StepLog;
+  readonly #stepLog: StepLog;
   readonly #clock: Clock;
   readonly #lines: string[] = [];
 
   constructor(file: string, steps: StepLog, clock: Clock) {
     this.#file = file;
-    this.#steps = steps;
+    this.#stepLog = steps;
     this.#clock = clock;
     writeFileSync(file, 'step\thash\tns\tgroup\tthread\tcall\n');
   }
 
   onCall(thread: Thread): void {
-    const { steps, hash } = this.#steps;
+    const { steps, hash } = this.#stepLog;
     const args = [0, 1, 2, 3].map((index) => thread.arg(index).toString(16)).join(', ');
     const call = `${syscallName(thread.syscall)}(${args})`;
     const fields = [steps + 1, hash.slice(-8), this.#clock.now, thread.process.group.name, thread.tid, call];

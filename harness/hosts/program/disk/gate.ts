@@ -26,11 +26,11 @@ export class OperationGate {
   readonly #time: DiskTime;
   #cancelLimit: (() => void) | undefined;
   #tracer = new FileTracer();
-  #since: number;
+  #traceStartTime: number;
 
   constructor(time = REAL_TIME) {
     this.#time = time;
-    this.#since = time.now();
+    this.#traceStartTime = time.now();
   }
 
   get trace(): FileTrace {
@@ -43,7 +43,7 @@ export class OperationGate {
 
   restartTrace(): void {
     this.#tracer = new FileTracer();
-    this.#since = this.#time.now();
+    this.#traceStartTime = this.#time.now();
   }
 
   /** Resolves with the operation at which the disk is held, or with null if the watch is released first. */
@@ -79,7 +79,7 @@ export class OperationGate {
 
   /** Reports that an operation is about to start or has succeeded. Calls `proceed` now, or after the hold. */
   pass(when: Moment['when'], operation: FileOperation, proceed: Continuation): void {
-    if (when === 'before') this.#tracer.add(operation, this.#time.now() - this.#since);
+    if (when === 'before') this.#tracer.add(operation, this.#time.now() - this.#traceStartTime);
     const reached = [...this.#watches].filter(([, { matcher }]) => matcher.see(when, operation));
     if (reached.length === 0) return proceed(false);
     for (const [id, { resolve }] of reached) {

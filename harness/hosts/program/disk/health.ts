@@ -10,7 +10,7 @@ export class Health {
   #fault: DiskFault | null = null;
   #counters: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
   /** Callbacks that wake delayed syncs. */
-  readonly #waiting = new Set<(isLost: boolean) => void>();
+  readonly #delayedSyncs = new Set<(isLost: boolean) => void>();
   #hasPower = true;
   readonly #latency: number;
   readonly #time: DiskTime;
@@ -75,12 +75,12 @@ export class Health {
     if (delay === 0) return done();
     const wake = (isLost: boolean): void => {
       cancel();
-      this.#waiting.delete(wake);
+      this.#delayedSyncs.delete(wake);
       if (isLost) fail(new SystemError('EIO'));
       else done();
     };
     const cancel = this.#time.after(delay, () => wake(false));
-    this.#waiting.add(wake);
+    this.#delayedSyncs.add(wake);
   }
 
   #addToCounters({ slowed = 0, failed = 0 }): void {
@@ -93,6 +93,6 @@ export class Health {
   }
 
   #wakeWaiters(isLost: boolean): void {
-    for (const wake of this.#waiting) wake(isLost);
+    for (const wake of this.#delayedSyncs) wake(isLost);
   }
 }

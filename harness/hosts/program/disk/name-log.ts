@@ -65,10 +65,10 @@ export class NameLog {
   readonly #journal: Journal;
   readonly #isEnabled: boolean;
   readonly #inodes: Inodes;
-  readonly #onGone: (inode: Inode) => void;
+  readonly #onInodeUnused: (inode: Inode) => void;
   /** The pending changes, oldest first. */
   #changes: NameChange[] = [];
-  #afterLast = 0;
+  #positionAfterLastChange = 0;
 
   /**
    * Unless the log is enabled, every change is durable at once. `onGone` is called for a file that has no name left and
@@ -78,7 +78,7 @@ export class NameLog {
     this.#inodes = inodes;
     this.#journal = journal;
     this.#isEnabled = isEnabled;
-    this.#onGone = onGone;
+    this.#onInodeUnused = onGone;
   }
 
   /** Whether a power loss may bring back this removed file. */
@@ -117,7 +117,7 @@ export class NameLog {
       },
       release: () => {
         if (file !== undefined && inode.open.delete(file)) closeSync(file);
-        if (inode.isRemoved && !this.mayRestore(inode)) this.#onGone(inode);
+        if (inode.isRemoved && !this.mayRestore(inode)) this.#onInodeUnused(inode);
       },
     };
   }
@@ -176,7 +176,7 @@ export class NameLog {
     const lost = pending.length === 0 ? [] : pending.slice(random.int(pending.length));
     const [first] = lost;
     return {
-      earliest: Math.max(committed, first?.afterPrevious ?? this.#afterLast),
+      earliest: Math.max(committed, first?.afterPrevious ?? this.#positionAfterLastChange),
       // With `folders`, names are not ordered with other changes.
       latest: loses === 'names' ? (first?.position ?? next) : next,
       undo: () =>
@@ -201,8 +201,15 @@ export class NameLog {
   ): void {
     if (!this.#isEnabled) return this.#journal.commit();
     const position = this.#journal.add();
-    this.#changes.push({ position, afterPrevious: this.#afterLast, description, folders, removal, undo });
-    this.#afterLast = position + 1;
+    this.#changes.push({
+      position,
+      afterPrevious: this.#positionAfterLastChange,
+      description,
+      folders,
+      removal,
+      undo,
+    });
+    this.#positionAfterLastChange = position + 1;
     if (this.#changes.length <= MAX_CHANGES) return;
     const oldest = this.#changes.shift()!;
     this.#journal.commit(oldest.position + 1);

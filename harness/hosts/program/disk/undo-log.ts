@@ -90,13 +90,13 @@ export class UndoLog {
 
   /** Call when a sync is requested, and call the result if the sync succeeds. */
   sync(): () => void {
-    const limit = this.#close();
+    const limit = this.#closeEpoch();
     return () => void (this.#epochs = this.#epochs.filter(({ number }) => number >= limit));
   }
 
   /** Like `sync`, for the pages of one range, as `msync` and `O_DSYNC` sync them. */
   syncRange(file: number, range: Range): () => void {
-    const limit = this.#close();
+    const limit = this.#closeEpoch();
     const { size } = fstatSync(file);
     return () => {
       const epoch = mergeEpochs(this.#epochs.filter(({ number }) => number < limit));
@@ -185,7 +185,7 @@ export class UndoLog {
   }
 
   /** Returns the number of the next epoch. */
-  #close(): number {
+  #closeEpoch(): number {
     const last = this.#epochs.at(-1);
     if (last !== undefined) last.isClosed = true;
     return this.#nextEpoch;

@@ -17,17 +17,19 @@ export class LoadedFile {
   /** Lets a probe note which version of a set of sites it has armed here. */
   readonly versions: Map<object, number>;
   /** For each site, one bit for each probe that wants a breakpoint there. */
-  readonly #owners: Uint8Array;
+  readonly #ownersBySite: Uint8Array;
   /** The sites of each owner's last `set`. */
-  readonly #chosen: Map<number, readonly number[]>;
+  readonly #sitesByOwner: Map<number, readonly number[]>;
   /** One bit for each owner that has called `add`. */
   #ownerBits: number;
 
   /** A forked child inherits the breakpoints of its `parent`. */
   constructor(file: Pick<LoadedFile, 'binary' | 'path' | 'source' | 'base'>, parent?: LoadedFile) {
     ({ binary: this.binary, path: this.path, source: this.source, base: this.base } = file);
-    this.#owners = parent ? parent.#owners.slice() : new Uint8Array(file.binary.sites.flags.length);
-    this.#chosen = new Map(parent && parent.#chosen);
+    this.#ownersBySite = parent
+      ? parent.#ownersBySite.slice()
+      : new Uint8Array(file.binary.sites.flags.length);
+    this.#sitesByOwner = new Map(parent && parent.#sitesByOwner);
     this.versions = new Map(parent?.versions);
     this.#ownerBits = parent ? parent.#ownerBits : 0;
   }
@@ -38,7 +40,7 @@ export class LoadedFile {
   }
 
   ownersOf(site: number): number {
-    return this.#owners[site]!;
+    return this.#ownersBySite[site]!;
   }
 
   addressOf(site: number): number {
@@ -47,20 +49,20 @@ export class LoadedFile {
 
   /** Makes `sites` the only breakpoints of `owner` in this file. The file must still be mapped. */
   set(memory: Memory, owner: number, sites: ReadonlySet<number> | ReadonlyMap<number, unknown>): void {
-    const earlier = this.#chosen.get(owner) ?? [];
+    const earlier = this.#sitesByOwner.get(owner) ?? [];
     const changed = earlier.filter((site) => !sites.has(site) && this.#removeOwner(site, owner));
     for (const site of sites.keys()) {
-      if (this.#owners[site] === 0) changed.push(site);
-      this.#owners[site]! |= owner;
+      if (this.#ownersBySite[site] === 0) changed.push(site);
+      this.#ownersBySite[site]! |= owner;
     }
-    this.#chosen.set(owner, [...sites.keys()]);
+    this.#sitesByOwner.set(owner, [...sites.keys()]);
     this.#patchByte(memory, Uint32Array.from(changed).sort());
   }
 
   /** Instead of `set`, for very many breakpoints. `sites` must be in ascending order. */
   add(memory: Memory, owner: number, sites: Uint32Array): void {
     this.#ownerBits |= owner;
-    for (let index = 0; index < sites.length; index++) this.#owners[sites[index]!]! |= owner;
+    for (let index = 0; index < sites.length; index++) this.#ownersBySite[sites[index]!]! |= owner;
     this.#patchByte(memory, sites);
   }
 
@@ -90,8 +92,8 @@ export class LoadedFile {
 
   /** Returns whether `owner` was the site's last owner. */
   #removeOwner(site: number, owner: number): boolean {
-    const owners = this.#owners[site]!;
-    this.#owners[site] = owners & ~owner;
+    const owners = this.#ownersBySite[site]!;
+    this.#ownersBySite[site] = owners & ~owner;
     return owners === owner;
   }
 
@@ -107,8 +109,8 @@ export class LoadedFile {
         const site = sites[index]!;
         const at = addresses[site]! - start;
         if (code[at] === INT3 || code[at] === bytes[site])
-          code[at] = this.#owners[site] === 0 ? bytes[site]! : INT3;
-        else this.#owners[site] = 0;
+          code[at] = this.#ownersBySite[site] === 0 ? bytes[site]! : INT3;
+        else this.#ownersBySite[site] = 0;
       }
       memory.write(this.base + start, code);
     }

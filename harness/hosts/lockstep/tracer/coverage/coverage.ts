@@ -29,7 +29,7 @@ interface SpaceState {
 export class Coverage implements Probe {
   readonly #clock: Clock;
   readonly #options: CoverageOptions;
-  readonly #isForNodes: boolean;
+  readonly #tracesNodes: boolean;
   /** In ns. */
   readonly #startTime: number;
   /** By binary id. */
@@ -40,7 +40,7 @@ export class Coverage implements Probe {
   #hits = 0;
 
   constructor(clock: Clock, options: CoverageOptions, isForNodes: boolean) {
-    [this.#clock, this.#options, this.#isForNodes] = [clock, options, isForNodes];
+    [this.#clock, this.#options, this.#tracesNodes] = [clock, options, isForNodes];
     this.#startTime = (options.from ?? 0) * MILLISECOND;
   }
 
@@ -66,7 +66,7 @@ export class Coverage implements Probe {
   }
 
   onHit({ process }: Thread, { space, file, site }: BreakpointHit): boolean {
-    const node = this.#isForNodes ? process.group.name : undefined;
+    const node = this.#tracesNodes ? process.group.name : undefined;
     if (this.#binaries.get(file.binary.id)!.record(site, this.#clock.now / MILLISECOND, node)) {
       this.#hits++;
       const state = this.#spaces.get(space);

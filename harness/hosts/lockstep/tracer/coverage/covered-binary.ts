@@ -17,8 +17,8 @@ export class CoveredBinary {
   readonly #path: string;
   readonly #map: string | undefined;
   /** 1 for each site that is to be recorded and has not run. */
-  readonly #isWaiting: Uint8Array;
-  readonly #times: number[] = [];
+  readonly #isSitePending: Uint8Array;
+  readonly #hitTimes: number[] = [];
   readonly #enteredFunctions: EnteredFunction[] = [];
 
   constructor({ binary, source }: LoadedFile, path: string, { level, skipped, hasMaps }: CoverageOptions) {
@@ -28,17 +28,17 @@ export class CoveredBinary {
     const { addresses, flags } = binary.sites;
     const wanted = level === 'blocks' ? SITE_FLAGS.block : SITE_FLAGS.firstBlock;
     const known = skipped?.[binary.id] ?? [];
-    this.#isWaiting = new Uint8Array(flags.length);
+    this.#isSitePending = new Uint8Array(flags.length);
     for (let site = 0, next = 0; site < flags.length; site++) {
       if ((flags[site]! & wanted) === 0) continue;
       while (next < known.length && known[next]! < addresses[site]!) next++;
-      if (next === known.length || known[next] !== addresses[site]) this.#isWaiting[site] = 1;
+      if (next === known.length || known[next] !== addresses[site]) this.#isSitePending[site] = 1;
     }
   }
 
   /** Returns the sites that need a breakpoint, in ascending order. */
   waiting(): Uint32Array {
-    const isWaiting = this.#isWaiting;
+    const isWaiting = this.#isSitePending;
     const sites = new Uint32Array(isWaiting.length);
     let count = 0;
     for (let site = 0; site < isWaiting.length; site++) if (isWaiting[site] === 1) sites[count++] = site;
@@ -47,10 +47,10 @@ export class CoveredBinary {
 
   /** Returns false if the site has run before. */
   record(site: number, time: number, node: string | undefined): boolean {
-    if (this.#isWaiting[site] === 0) return false;
-    this.#isWaiting[site] = 0;
+    if (this.#isSitePending[site] === 0) return false;
+    this.#isSitePending[site] = 0;
     this.hits.push(site);
-    this.#times.push(time);
+    this.#hitTimes.push(time);
     const { addresses, flags } = this.#binary.sites;
     if ((flags[site]! & SITE_FLAGS.firstBlock) !== 0) {
       const [functions, address] = [functionsOf.get(this.#binary)!, addresses[site]!];
@@ -67,7 +67,7 @@ export class CoveredBinary {
       id,
       path: this.#path,
       blocks,
-      times: this.#times,
+      times: this.#hitTimes,
       functions: this.#enteredFunctions,
       map: this.#map,
     };

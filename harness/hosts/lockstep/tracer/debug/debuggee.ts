@@ -43,12 +43,12 @@ export class Debuggee implements Tool {
     Thread,
     { readonly last: Stretch; readonly previous: Stretch | undefined }
   >();
-  #order: DebugOrder = { kind: 'finish' };
+  #debugOrder: DebugOrder = { kind: 'finish' };
   #journey: Journey | undefined;
   #traps = NO_EVENTS;
   /** The thread of the current stretch, and the last one that was debugged. */
-  #current: Thread | undefined;
-  #lastDebugged: Thread | undefined;
+  #currentThread: Thread | undefined;
+  #lastDebuggedThread: Thread | undefined;
   #hash = '';
   #isInterrupted = false;
   #isClosed = false;
@@ -59,7 +59,7 @@ export class Debuggee implements Tool {
     this.#channel = new Channel(socket);
     const { target = {} } = (this.#channel.receive() ?? {}) as { readonly target?: Target };
     this.#programs = new Programs(target, world.threads);
-    this.#queries = queriesOf(world, this.#programs, (thread) => this.#previousOf(thread));
+    this.#queries = queriesOf(world, this.#programs, (thread) => this.#previousStretchOf(thread));
     this.#answerQueries();
   }
 
@@ -68,17 +68,17 @@ export class Debuggee implements Tool {
   }
 
   beginStretch(thread: Thread): void {
-    this.#current = undefined;
+    this.#currentThread = undefined;
     if (thread.isDriver) return;
     this.#poll();
-    const [trail, order, journey] = [this.#trail, this.#order, this.#journey];
+    const [trail, order, journey] = [this.#trail, this.#debugOrder, this.#journey];
     trail.beginStretch(this.#world.log.steps + 1);
     this.#programs.note(thread, trail.position);
     const hasReached = order.kind === 'seek' && this.#hasReached(order);
     if (journey?.hasMissed === true || (hasReached && !this.#programs.choose())) return this.#reportMissed();
     this.#stretches.set(thread, { last: trail.stretch, previous: this.#stretches.get(thread)?.last });
     if (!this.#programs.isDebugged(thread)) return;
-    this.#current = this.#lastDebugged = thread;
+    this.#currentThread = this.#lastDebuggedThread = thread;
     const address = this.#stepper.begin(thread);
     journey?.beginStretch(address);
     if (hasReached || journey?.hasArrived === true) this.#stop(thread, 'arrived');
@@ -89,12 +89,12 @@ export class Debuggee implements Tool {
   }
 
   beforeResume(thread: Thread): void {
-    if (thread === this.#current) this.#stepper.beforeResume(thread);
+    if (thread === this.#currentThread) this.#stepper.beforeResume(thread);
   }
 
   resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: OnBusy): number {
     const status =
-      thread === this.#current
+      thread === this.#currentThread
         ? this.#stepper.resume(thread, signal, mayEnd, onBusy)
         : thread.resume(signal, mayEnd, onBusy);
     if (stopEvent(status) === EVENT.exec) this.#programs.afterExec(thread.process);
@@ -105,8 +105,8 @@ export class Debuggee implements Tool {
     if (thread.isDriver || !CRASH_SIGNALS.includes(signal)) return;
     this.#trail.count(SIGNAL_MOVE);
     this.#programs.note(thread, this.#trail.positionOf(SIGNAL_MOVE));
-    if (thread !== this.#current) return;
-    const order = this.#order;
+    if (thread !== this.#currentThread) return;
+    const order = this.#debugOrder;
     this.#journey?.onEvent(thread, [SIGNAL_MOVE], { address: undefined, isInstruction: false, watches: [] });
     const isWanted = order.kind === 'resume' && !order.passed.includes(signal) && this.#mayStop(thread);
     if (isWanted) this.#trail.endMove(SIGNAL_MOVE);
@@ -115,15 +115,15 @@ export class Debuggee implements Tool {
 
   onEnd(end: TracerEnd): void {
     this.#hasEnded = true;
-    this.#current = undefined;
+    this.#currentThread = undefined;
     if (this.#isClosed) return;
-    const order = this.#order;
+    const order = this.#debugOrder;
     if (order.kind === 'go to' && order.position.step !== END.step) return this.#reportMissed();
     // After a deadlock, a timeout or a spin, the threads show the failure.
     if (end.kind !== 'exited' && end.kind !== 'killed' && order.kind !== 'finish') {
       this.#programs.choose();
       const { threads } = this.#programs;
-      const thread = threads.find((each) => each === this.#lastDebugged) ?? threads[0];
+      const thread = threads.find((each) => each === this.#lastDebuggedThread) ?? threads[0];
       if (thread !== undefined) this.#stop(thread, 'end', { end });
     }
     this.#channel.send({ kind: 'ended', end, programs: this.#programs.seen } satisfies DebugReport);
@@ -135,14 +135,14 @@ export class Debuggee implements Tool {
   }
 
   #wantedEvents(thread: Thread): WantedEvents {
-    const order = this.#order;
+    const order = this.#debugOrder;
     if (order.kind !== 'resume') return this.#journey?.wanted ?? NO_EVENTS;
     if (!this.#mayStop(thread)) return NO_EVENTS;
     return order.stepped === thread.tid ? { ...this.#traps, isStepping: true } : this.#traps;
   }
 
   #mayStop({ tid }: Thread): boolean {
-    const only = this.#order.kind === 'resume' ? this.#order.only : undefined;
+    const only = this.#debugOrder.kind === 'resume' ? this.#debugOrder.only : undefined;
     return only === undefined || only === tid || this.#world.threads.find(only) === undefined;
   }
 
@@ -168,9 +168,9 @@ export class Debuggee implements Tool {
     });
   }
 
-  #previousOf(thread: Thread): Stretch | undefined {
+  #previousStretchOf(thread: Thread): Stretch | undefined {
     const { last, previous } = this.#stretches.get(thread) ?? {};
-    return thread === this.#current ? previous : last;
+    return thread === this.#currentThread ? previous : last;
   }
 
   #stop(thread: Thread, reason: StopReport['reason'], details: StopDetails = {}): void {
@@ -195,7 +195,7 @@ export class Debuggee implements Tool {
   }
 
   #reportMissed(): void {
-    const previous = this.#lastDebugged && this.#stretches.get(this.#lastDebugged)?.previous;
+    const previous = this.#lastDebuggedThread && this.#stretches.get(this.#lastDebuggedThread)?.previous;
     this.#channel.send({
       kind: 'missed',
       instructions: this.#journey?.instructions ?? 0,
@@ -212,7 +212,7 @@ export class Debuggee implements Tool {
       if ('query' in request)
         this.#channel.send(Reflect.apply(this.#queries[request.query], undefined, request.args));
       if (!('order' in request)) continue;
-      const order = (this.#order = request.order);
+      const order = (this.#debugOrder = request.order);
       this.#journey = order.kind === 'go to' ? new Journey(order, this.#trail) : undefined;
       if (order.kind === 'resume')
         this.#traps = { ...NO_EVENTS, ...order.traps, breakpoints: new Set(order.traps.breakpoints) };

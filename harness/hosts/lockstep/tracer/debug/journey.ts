@@ -23,7 +23,7 @@ export class Journey {
   #breakpoints = new Set<number>();
   #wantedEvents: WantedEvents | undefined;
   #isLastStretch = false;
-  readonly #repeats = new Map<number, { readonly registers: string; readonly count: number }>();
+  readonly #repeatedHits = new Map<number, { readonly registers: string; readonly count: number }>();
 
   constructor(order: DebugOrder & { readonly kind: 'go to' }, trail: Trail) {
     this.#order = order;
@@ -55,7 +55,7 @@ export class Journey {
     this.#isLastStretch = compareStretches(this.#trail.stretch, this.#order.position) === 0;
     this.#breakpoints = new Set(this.#order.traps?.breakpoints);
     this.#wantedEvents = undefined;
-    this.#repeats.clear();
+    this.#repeatedHits.clear();
     if (!this.hasArrived && this.#breakpoints.has(address))
       this.#recordHit({ position: this.#trail.position });
   }
@@ -71,7 +71,7 @@ export class Journey {
     const isMoveOver = move !== undefined && trail.countOf(move) === move.count;
     const isLast = isMoveOver && this.#moves.length === 1;
     if (isInstruction && this.#moves.length === 1) this.instructions++;
-    const watch = watches.find((each) => this.#isListed(each));
+    const watch = watches.find((each) => this.#isWatchRequested(each));
     // A write at the destination itself lies before it.
     if (watch !== undefined || (!isLast && this.#breakpoints.has(address ?? -1)))
       this.#recordHit({ position: trail.positionOf(events[0]!), watch });
@@ -82,7 +82,7 @@ export class Journey {
     this.#wantedEvents = undefined;
   }
 
-  #isListed({ address, length }: WatchedRange): boolean {
+  #isWatchRequested({ address, length }: WatchedRange): boolean {
     return (
       this.#order.traps?.watches.some((each) => each.address === address && each.length === length) === true
     );
@@ -94,9 +94,9 @@ export class Journey {
 
   /** The scheduler interrupts such a loop only if the thread runs without stops. */
   #leaveIfSpinning(thread: Thread, address: number): void {
-    const [registers, last] = [thread.snapshot(), this.#repeats.get(address)];
+    const [registers, last] = [thread.snapshot(), this.#repeatedHits.get(address)];
     const count = registers === last?.registers ? last.count + 1 : 1;
-    this.#repeats.set(address, { registers, count });
+    this.#repeatedHits.set(address, { registers, count });
     if (count < MAX_REPEATS) return;
     this.#breakpoints.delete(address);
     this.#wantedEvents = undefined;

@@ -44,7 +44,7 @@ const instructionOf = ({ tid }: Thread): number => peekUser(tid, REGISTER.rip);
 export class Stepper {
   readonly #owner: StepperOwner;
   readonly #watchpoints = new Watchpoints();
-  readonly #code = new WeakMap<Process, readonly Mapping[]>();
+  readonly #codeMappings = new WeakMap<Process, readonly Mapping[]>();
   /** The instruction that the thread stands at, if its arrival there has been reported. */
   #reportedAddress: number | undefined;
   /** Whether the thread may still be in a system call, so that a step only returns from it. */
@@ -91,7 +91,7 @@ export class Stepper {
       if (status === undefined) continue;
       this.#isAtProbe = isTrap(status) && thread.hasTrapped();
       if (stopEvent(status) !== EVENT.exec) return status;
-      this.#code.delete(thread.process);
+      this.#codeMappings.delete(thread.process);
       this.#watchpoints.afterExec(thread);
       return status;
     }
@@ -116,7 +116,7 @@ export class Stepper {
   #run(thread: Thread, breakpoints: ReadonlySet<number>, resume: () => number): number | undefined {
     const { memory } = thread;
     const originals = new Map(
-      this.#inCode(thread, breakpoints).map((address) => [address, memory.read(address, 1)]),
+      this.#breakpointsInCode(thread, breakpoints).map((address) => [address, memory.read(address, 1)]),
     );
     const restore = (to: Memory): void => originals.forEach((byte, address) => to.write(address, byte));
     for (const address of originals.keys()) memory.write(address, INT3);
@@ -161,16 +161,16 @@ export class Stepper {
   }
 
   /** A library may not be loaded yet, and its place may hold data. */
-  #inCode({ process, tid }: Thread, breakpoints: ReadonlySet<number>): number[] {
+  #breakpointsInCode({ process, tid }: Thread, breakpoints: ReadonlySet<number>): number[] {
     const within = (code: readonly Mapping[] = []): number[] =>
       [...breakpoints].filter((address) => code.some(({ start, end }) => start <= address && address < end));
-    const known = within(this.#code.get(process));
+    const known = within(this.#codeMappings.get(process));
     if (known.length === breakpoints.size) return known;
-    this.#code.set(
+    this.#codeMappings.set(
       process,
       mappingsOf(tid).filter(({ permissions }) => permissions.endsWith('xp')),
     );
-    return within(this.#code.get(process));
+    return within(this.#codeMappings.get(process));
   }
 }
 

@@ -31,7 +31,7 @@ type DumpReason = Pick<Dump, 'cause' | 'event'> & CoreCause;
 export class Dumps implements Observer {
   readonly #world: World;
   readonly #folder: string;
-  readonly #isForNodes: boolean;
+  readonly #tracesNodes: boolean;
   readonly #dumps: Dump[] = [];
   readonly #servers = new WeakSet<Process>();
   readonly #reportedProcesses = new WeakSet<Process>();
@@ -42,12 +42,12 @@ export class Dumps implements Observer {
   constructor(world: World, folder: string, isForNodes: boolean) {
     this.#world = world;
     this.#folder = folder;
-    this.#isForNodes = isForNodes;
+    this.#tracesNodes = isForNodes;
   }
 
   onCall(thread: Thread): void {
     const { syscall, process } = thread;
-    if (syscall === LISTEN && this.#isForNodes) this.#servers.add(process);
+    if (syscall === LISTEN && this.#tracesNodes) this.#servers.add(process);
     else if (syscall === EXIT_GROUP && thread.int(0) !== 0 && this.#servers.has(process))
       this.#reportedCrash(thread, `exited with code ${thread.int(0) & 0xff}`);
     else if (syscall === WRITE && thread.int(0) === STDERR && !thread.isDriver) {
@@ -95,17 +95,17 @@ export class Dumps implements Observer {
 
   #dumpCrash(thread: Thread, event: string, cause: CoreCause): void {
     const { process } = thread;
-    if (this.#isTested(process) && (process === this.#world.root || this.#crashes++ < MAX_CRASHES))
+    if (this.#isUnderTest(process) && (process === this.#world.root || this.#crashes++ < MAX_CRASHES))
       this.#takeDump(process, { cause: 'crash', event, ...cause }, thread);
   }
 
-  #isTested({ group }: Process): boolean {
+  #isUnderTest({ group }: Process): boolean {
     return !group.isDriver && group.name !== CLIENTS;
   }
 
   /** Takes the first process of each node, then the second, and so on. */
   #takeAll(reason: DumpReason): void {
-    const all = [...this.#world.threads.processes.values()].filter((process) => this.#isTested(process));
+    const all = [...this.#world.threads.processes.values()].filter((process) => this.#isUnderTest(process));
     const own = all.filter(({ memory }) => !isLauncher(executableOf(memory.tid)));
     const processes = own.length > 0 ? own : all;
     const rank = (process: Process): number =>
@@ -132,7 +132,7 @@ export class Dumps implements Observer {
     );
     const [executable, mappings] = [executableOf(memory.tid), mappingsOf(memory.tid)];
     const code = mappings.filter(isCode).map(({ permissions: _, ...rest }) => rest);
-    const node = this.#isForNodes ? group.name : undefined;
+    const node = this.#tracesNodes ? group.name : undefined;
     const name = `${CORES_FOLDER}/${node ?? basename(executable)}`;
     const [core, copies] = [`${name}-${this.#dumps.length + 1}.core`, `${name}-files`];
     mkdirSync(join(this.#folder, CORES_FOLDER), { recursive: true });

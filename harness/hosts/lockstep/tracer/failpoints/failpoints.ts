@@ -29,7 +29,7 @@ export class Failpoints implements Probe {
   /** By the path at which the node sees the file. */
   readonly #functionsByPath = new Map<string, readonly FunctionRange[]>();
   /** The entry sites of a function, by binary id and name. */
-  readonly #entries = new Map<string, readonly number[]>();
+  readonly #entrySites = new Map<string, readonly number[]>();
 
   constructor(breakpoints: Breakpoints) {
     this.#breakpoints = breakpoints;
@@ -59,7 +59,7 @@ export class Failpoints implements Probe {
         for (const func of functions) names.add(func.name!);
         return functionsMatching(functions, name).length > 0;
       });
-      if (files.some((file) => this.#entriesOf(file, name).length > 0)) return undefined;
+      if (files.some((file) => this.#entrySitesOf(file, name).length > 0)) return undefined;
       isFound ||= files.length > 0;
     }
     if (isFound)
@@ -76,12 +76,12 @@ export class Failpoints implements Probe {
     const isWanted = (path: string): boolean =>
       names.some((name) => functionsMatching(this.#functionsOf(process, path), name).length > 0);
     for (const file of space.scan(isWanted))
-      file.set(memory, owner, new Set(names.flatMap((name) => this.#entriesOf(file, name))));
+      file.set(memory, owner, new Set(names.flatMap((name) => this.#entrySitesOf(file, name))));
   }
 
   onHit(thread: Thread, { file, site }: BreakpointHit): boolean {
     const watches = this.#watchesOf(thread.process.group).filter(({ name }) =>
-      this.#entriesOf(file, name).includes(site),
+      this.#entrySitesOf(file, name).includes(site),
     );
     for (const watch of watches) {
       if (--watch.left > 0) continue;
@@ -106,12 +106,12 @@ export class Failpoints implements Probe {
     return functions;
   }
 
-  #entriesOf({ binary, source }: LoadedFile, name: string): readonly number[] {
+  #entrySitesOf({ binary, source }: LoadedFile, name: string): readonly number[] {
     const key = `${binary.id} ${name}`;
-    let entries = this.#entries.get(key);
+    let entries = this.#entrySites.get(key);
     if (entries === undefined) {
       entries = functionsMatching(readFunctions(source), name).flatMap((func) => binary.entryOf(func) ?? []);
-      this.#entries.set(key, entries);
+      this.#entrySites.set(key, entries);
     }
     return entries;
   }

@@ -40,10 +40,10 @@ export class DrawnHolds implements HoldSource {
   readonly #sparedThreads = new WeakMap<Thread, boolean>();
   readonly #random: Random;
   /** The times of the run's branches, in ns. */
-  readonly #branches: readonly number[];
+  readonly #branchTimes: readonly number[];
 
   constructor(policy: HoldPolicy, scope: Scope, random: Random, branching?: Branching) {
-    this.#branches = branching?.branches.map(({ at }) => Math.ceil(at * MILLISECOND)) ?? [];
+    this.#branchTimes = branching?.branches.map(({ at }) => Math.ceil(at * MILLISECOND)) ?? [];
     [this.#policy, this.#scope, this.#random] = [policy, scope, random];
     this.description = policyText(policy);
     this.pause = policy.pause;
@@ -65,7 +65,7 @@ export class DrawnHolds implements HoldSource {
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
     const sites = withinReach(this.#policy, this.#scope.candidates(file, this.#policy), file.binary.isGo);
     if (this.#policy.name === 'frequent') return new FrequentSites(sites, this.#policy, this.#random, now);
-    return new DrawnSites(sites, this.#policy, this.#random, now, this.#branches);
+    return new DrawnSites(sites, this.#policy, this.#random, now, this.#branchTimes);
   }
 
   delay(at: 'start' | 'exit', executable: LoadedFile): number | undefined {
@@ -89,9 +89,9 @@ class DrawnSites implements ArmedSites {
   readonly #candidates: Uint32Array;
   readonly #policy: HoldPolicy;
   readonly #random: Random;
-  readonly #branches: readonly number[];
-  #from = 0;
-  #passes = 0;
+  readonly #branchTimes: readonly number[];
+  #intervalStart = 0;
+  #passCount = 0;
   /** The time of the last draw, that of the first branch after it, and the group's steps before it. */
   #lastDraw = { at: -Infinity, branch: Infinity, steps: 0 };
 
@@ -102,7 +102,7 @@ class DrawnSites implements ArmedSites {
     now: number,
     branches: readonly number[],
   ) {
-    this.#branches = branches;
+    this.#branchTimes = branches;
     [this.#candidates, this.#policy, this.#random] = [candidates, policy, random];
     this.nextChange = candidates.length === 0 ? Infinity : now - (now % MILLISECOND);
   }
@@ -113,14 +113,14 @@ class DrawnSites implements ArmedSites {
       Math.ceil(Math.max(this.#policy.period, now * LEAST_SHARE_OF_RUN) / MILLISECOND) * MILLISECOND;
     const due = this.nextChange;
     // Sites that were drawn before a branch are drawn again at it.
-    const branch = this.#branches.find((at) => at > now) ?? Infinity;
+    const branch = this.#branchTimes.find((at) => at > now) ?? Infinity;
     this.nextChange = Math.min(branch, now - (now % MILLISECOND) + period);
     const idleTime = period * IDLE_PERIODS * Math.ceil(processes / FEW_PROCESSES);
-    const cost = this.#policy.awaitsWork ? this.#passes + this.sites.size / SITES_PER_STEP : 0;
-    const isIdle = this.#passes === 0 || steps - this.#lastDraw.steps < cost;
+    const cost = this.#policy.awaitsWork ? this.#passCount + this.sites.size / SITES_PER_STEP : 0;
+    const isIdle = this.#passCount === 0 || steps - this.#lastDraw.steps < cost;
     if (isIdle && now < Math.min(this.#lastDraw.branch, this.#lastDraw.at + idleTime)) return;
     // No thread has run in this file since `due`, so counting from then gives the same passes.
-    [this.#from, this.#passes, this.#lastDraw] = [due, 0, { at: now, branch, steps }];
+    [this.#intervalStart, this.#passCount, this.#lastDraw] = [due, 0, { at: now, branch, steps }];
     this.version++;
     this.sites.clear();
     this.#draw();
@@ -135,11 +135,11 @@ class DrawnSites implements ArmedSites {
     if (pass >= armed.first && (policy.firing !== 'half' || random.int(2) === 0)) {
       const duration = armed.duration ?? drawDuration(policy, random);
       if (policy.hasSiteDurations) armed.duration = duration;
-      const isHeld = hold({ from: this.#from, pass, duration });
+      const isHeld = hold({ from: this.#intervalStart, pass, duration });
       isSpent ||= isHeld && policy.firing !== 'half' && policy.firing !== 'every';
     }
     if (isSpent) this.sites.delete(site);
-    if (++this.#passes === MAX_PASSES) this.sites.clear();
+    if (++this.#passCount === MAX_PASSES) this.sites.clear();
   }
 
   #draw(): void {

@@ -19,12 +19,12 @@ export class FrequentSites implements ArmedSites {
   readonly #candidates: Uint32Array;
   readonly #policy: HoldPolicy;
   readonly #random: Random;
-  #count = 1;
-  #from = 0;
-  #passes = 0;
+  #siteCount = 1;
+  #intervalStart = 0;
+  #passCount = 0;
   #idleUntil = 0;
   /** The node's steps before the last draw. */
-  #steps = -Infinity;
+  #stepsAtLastDraw = -Infinity;
   /** How many draws in a row no thread has passed. */
   #missedDraws = 0;
 
@@ -38,23 +38,23 @@ export class FrequentSites implements ArmedSites {
     const due = this.nextChange;
     this.nextChange = now - (now % MILLISECOND) + this.#policy.period;
     // Every process must be patched, which should cost less than the node's own work since the last draw.
-    if (steps - this.#steps < (this.#count * processes) / SITES_PER_STEP) return;
-    if (this.#passes === 0 && now < this.#idleUntil) return;
-    if (this.#passes === 0) this.#count = Math.min(MAX_SITES, this.#count * 2);
-    else if (this.#passes > MAX_PASSES) this.#count = Math.ceil(this.#count / 2);
-    this.#missedDraws = this.#passes === 0 ? this.#missedDraws + 1 : 0;
+    if (steps - this.#stepsAtLastDraw < (this.#siteCount * processes) / SITES_PER_STEP) return;
+    if (this.#passCount === 0 && now < this.#idleUntil) return;
+    if (this.#passCount === 0) this.#siteCount = Math.min(MAX_SITES, this.#siteCount * 2);
+    else if (this.#passCount > MAX_PASSES) this.#siteCount = Math.ceil(this.#siteCount / 2);
+    this.#missedDraws = this.#passCount === 0 ? this.#missedDraws + 1 : 0;
     const isIdle = this.#missedDraws > MAX_MISSED;
-    [this.#from, this.#passes, this.#idleUntil] = [due, 0, isIdle ? now + IDLE_PERIOD : 0];
-    this.#steps = steps;
+    [this.#intervalStart, this.#passCount, this.#idleUntil] = [due, 0, isIdle ? now + IDLE_PERIOD : 0];
+    this.#stepsAtLastDraw = steps;
     this.version++;
     this.sites.clear();
-    for (let left = this.#count; left > 0; left--)
+    for (let left = this.#siteCount; left > 0; left--)
       this.sites.add(this.#candidates[this.#random.int(this.#candidates.length)]!);
   }
 
   pass(site: number, hold: (request: HoldRequest) => boolean): void {
     if (!this.sites.delete(site)) return;
-    this.#passes++;
-    hold({ from: this.#from, pass: 1, duration: drawDuration(this.#policy, this.#random) });
+    this.#passCount++;
+    hold({ from: this.#intervalStart, pass: 1, duration: drawDuration(this.#policy, this.#random) });
   }
 }

@@ -39,9 +39,9 @@ interface ActiveHold {
 export class HeldThreads {
   readonly #clock: Clock;
   readonly #cpus: number;
-  readonly #time = new HeldTime();
+  readonly #heldTime = new HeldTime();
   readonly #timeouts = new ObservedTimeouts();
-  #active: ActiveHold[] = [];
+  #activeHolds: ActiveHold[] = [];
 
   constructor(clock: Clock, cpus: number) {
     this.#clock = clock;
@@ -51,7 +51,7 @@ export class HeldThreads {
   /** The time at which the next held thread continues, or Infinity. */
   get nextEnd(): number {
     const { now } = this.#clock;
-    return this.#active.reduce(
+    return this.#activeHolds.reduce(
       (next, { held: { end } }) => (end > now ? Math.min(next, end) : next),
       Infinity,
     );
@@ -76,8 +76,8 @@ export class HeldThreads {
     const wait = { until: end, ignoresSignals: true };
     const held = { ...nameOf(thread), hold, file, start: now, end, meanwhile: [] };
     thread.park(wait, end);
-    this.#active.push({ thread, wait, held, allowance });
-    for (const time of [this.#time, allowance?.time]) time?.setEnd(now, Math.max(time.until, end));
+    this.#activeHolds.push({ thread, wait, held, allowance });
+    for (const time of [this.#heldTime, allowance?.time]) time?.setEnd(now, Math.max(time.until, end));
     if (allowance !== undefined) allowance.holds++;
     return held;
   }
@@ -88,30 +88,32 @@ export class HeldThreads {
     const wait = thread.wait?.ignoresSignals === true ? undefined : thread.wait;
     const until = wait?.until;
     if (wait !== undefined) thread.heldSinceClockRead = undefined;
-    if (until !== undefined) this.#timeouts.add(now, until, this.#time.before(now));
-    if (this.#active.length === 0) return;
-    for (const { thread: other, wait, held } of this.#active) {
+    if (until !== undefined) this.#timeouts.add(now, until, this.#heldTime.before(now));
+    if (this.#activeHolds.length === 0) return;
+    for (const { thread: other, wait, held } of this.#activeHolds) {
       if (other === thread || other.wait !== wait) continue;
       const name = nameOf(thread);
       const isListed = held.meanwhile.some((each) => each.pid === name.pid && each.thread === name.thread);
       if (!isListed && held.meanwhile.length < MAX_CONCURRENT_THREADS) held.meanwhile.push(name);
       if (other.hasEnded) held.end = Math.min(held.end, now);
     }
-    this.#active = this.#active.filter(({ thread: other, wait }) => other.wait === wait && !other.hasEnded);
+    this.#activeHolds = this.#activeHolds.filter(
+      ({ thread: other, wait }) => other.wait === wait && !other.hasEnded,
+    );
     if (until !== undefined) this.#shortenHolds(this.#latestEnd());
   }
 
   #latestEnd(): number {
     const { now } = this.#clock;
-    return now + Math.max(0, this.#timeouts.limit(now) - this.#time.before(now));
+    return now + Math.max(0, this.#timeouts.limit(now) - this.#heldTime.before(now));
   }
 
   #shortenHolds(end: number): void {
-    for (const { thread, wait, held, allowance } of this.#active) {
+    for (const { thread, wait, held, allowance } of this.#activeHolds) {
       if (held.end <= end) continue;
       held.end = end;
       thread.park(wait, end);
-      for (const time of [this.#time, allowance?.time]) time?.setEnd(this.#clock.now, end);
+      for (const time of [this.#heldTime, allowance?.time]) time?.setEnd(this.#clock.now, end);
     }
   }
 }

@@ -37,22 +37,22 @@ export class HeldTime {
 /** The timeouts that the threads of one group have started. */
 export class ObservedTimeouts {
   /** Until each deadline, the group's held time may not exceed `limit`. */
-  #running: { readonly deadline: number; readonly limit: number }[] = [];
+  #runningTimeouts: { readonly deadline: number; readonly limit: number }[] = [];
 
   /** Records a timed wait. It counts until its deadline even if it ends early, because the program may wait again. */
   add(now: number, deadline: number, heldTime: number): void {
     if (deadline - now < SHORTEST_TIMEOUT || deadline === Infinity) return;
     const limit = heldTime + Math.floor((deadline - now) * SHARE_OF_TIMEOUT);
-    if (this.#running.some((other) => other.deadline >= deadline && other.limit <= limit)) return;
-    this.#running = this.#running.filter(
+    if (this.#runningTimeouts.some((other) => other.deadline >= deadline && other.limit <= limit)) return;
+    this.#runningTimeouts = this.#runningTimeouts.filter(
       (other) => other.deadline > now && (other.deadline > deadline || other.limit < limit),
     );
-    this.#running.push({ deadline, limit });
+    this.#runningTimeouts.push({ deadline, limit });
   }
 
   /** Returns the held time that the group may reach. */
   limit(now: number): number {
-    return this.#running.reduce(
+    return this.#runningTimeouts.reduce(
       (least, each) => (each.deadline > now ? Math.min(least, each.limit) : least),
       Infinity,
     );

@@ -67,30 +67,30 @@ interface SpaceState {
 
 export class Holds implements Probe, Observer {
   readonly #world: HoldsWorld;
-  readonly #isForNodes: boolean;
-  readonly #isDry: boolean;
+  readonly #tracesNodes: boolean;
+  readonly #isDryRun: boolean;
   readonly #scope: Scope;
   readonly #source: HoldSource | undefined;
   readonly #log: HoldLog;
   readonly #groups = new Map<Group, GroupState>();
-  readonly #spaces = new WeakMap<AddressSpace, SpaceState>();
+  readonly #addressSpaces = new WeakMap<AddressSpace, SpaceState>();
   /** By `AddressSpace.program`. Nodes have none, because the pause after each hold limits them. */
   readonly #allowances = new WeakMap<object, HoldAllowance>();
   readonly #compilers = new Set<string>();
   readonly #exitingThreads = new WeakSet<Thread>();
   #lastAllowance: HoldAllowance | undefined;
-  readonly #loops: BusyLoops | undefined;
+  readonly #busyLoops: BusyLoops | undefined;
   #hasBreakpoints = false;
-  #dryPasses = 0;
+  #dryRunPasses = 0;
 
   constructor(
     world: HoldsWorld,
     { list, only, isDry = false, locates = false, slowsLoops = false }: HoldOptions,
     isForNodes: boolean,
   ) {
-    [this.#world, this.#isForNodes, this.#isDry] = [world, isForNodes, isDry];
+    [this.#world, this.#tracesNodes, this.#isDryRun] = [world, isForNodes, isDry];
     const scope = (this.#scope = new Scope(only));
-    this.#loops = slowsLoops ? new BusyLoops() : undefined;
+    this.#busyLoops = slowsLoops ? new BusyLoops() : undefined;
     this.#log = new HoldLog(locates);
     const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes) : undefined;
     if (policy !== undefined)
@@ -131,7 +131,7 @@ export class Holds implements Probe, Observer {
 
   onHit(thread: Thread, { space, file, site }: BreakpointHit): boolean {
     // In a dry run the breakpoints stay, so that a program that can notice them does so, whatever the timing.
-    if (this.#isDry) return ++this.#dryPasses < MAX_DRY_PASSES;
+    if (this.#isDryRun) return ++this.#dryRunPasses < MAX_DRY_PASSES;
     if (this.#allowanceOf(space)?.isSpent(this.#world.clock.now) === true) return false;
     const armed = this.#groupOf(thread.process.group).armed.get(file.binary.id);
     if (!this.#isConcurrent(thread, space)) {
@@ -178,7 +178,7 @@ export class Holds implements Probe, Observer {
   endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined {
     const end = this.#groups.get(thread.process.group)?.threads.nextEnd ?? Infinity;
     if (end === Infinity)
-      return isSpinning ? undefined : this.#loops?.sleepOf(thread.process, this.#world.clock.now);
+      return isSpinning ? undefined : this.#busyLoops?.sleepOf(thread.process, this.#world.clock.now);
     if (isSpinning && this.#lastAllowance !== undefined) this.#lastAllowance.holds += HOLDS_PER_SPIN;
     return end;
   }
@@ -190,7 +190,7 @@ export class Holds implements Probe, Observer {
     writeFileSync(join(folder, HOLDS_FILE), `${JSON.stringify(record)}\n`);
     const unmatched = this.#source?.isFixed === false ? this.#scope.unmatched : undefined;
     const compilers = [...this.#compilers];
-    const hasSlowedLoops = this.#loops?.hasSlowed === true;
+    const hasSlowedLoops = this.#busyLoops?.hasSlowed === true;
     return { count: held.length, hasBreakpoints: this.#hasBreakpoints, hasSlowedLoops, unmatched, compilers };
   }
 
@@ -206,11 +206,11 @@ export class Holds implements Probe, Observer {
     const { isFixed, pause } = this.#source!;
     const { group } = thread.process;
     const state = this.#groupOf(group);
-    if (this.#isDry || thread.wait !== undefined || now < state.pausedUntil) return false;
+    if (this.#isDryRun || thread.wait !== undefined || now < state.pausedUntil) return false;
     if (typeof at === 'number' && this.#source!.spares?.(thread, file) === true) return false;
     if (!isFixed && !this.#canAnotherRun(thread, now + request.duration)) return false;
     const hold: Hold = {
-      ...(this.#isForNodes && { node: group.name }),
+      ...(this.#tracesNodes && { node: group.name }),
       binary: file.binary.id,
       at,
       from: request.from / MILLISECOND,
@@ -242,17 +242,17 @@ export class Holds implements Probe, Observer {
   }
 
   #stateOf(space: AddressSpace, { process }: Thread): SpaceState {
-    let state = this.#spaces.get(space);
+    let state = this.#addressSpaces.get(space);
     if (state === undefined) {
       const isIncluded = process.group.name !== CLIENTS && this.#scope.includesProgram(space.executable);
       if (isCompiler(space.executable)) this.#compilers.add(basename(space.executable));
-      this.#spaces.set(space, (state = { isIncluded, version: -1, until: 0, files: [] }));
+      this.#addressSpaces.set(space, (state = { isIncluded, version: -1, until: 0, files: [] }));
     }
     return state;
   }
 
   #allowanceOf({ program }: AddressSpace): HoldAllowance | undefined {
-    if (!this.#isForNodes && !this.#allowances.has(program))
+    if (!this.#tracesNodes && !this.#allowances.has(program))
       this.#allowances.set(program, new HoldAllowance());
     return this.#allowances.get(program);
   }

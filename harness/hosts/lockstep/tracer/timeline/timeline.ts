@@ -44,7 +44,7 @@ export class Timeline implements Tool {
   readonly #world: World;
   readonly #folder: string;
   readonly #options: TimelineOptions;
-  readonly #isForNodes: boolean;
+  readonly #tracesNodes: boolean;
   readonly #calls = new Map<Thread, PendingCall>();
   readonly #lines: string[] = [];
   readonly #syscallInfo = Buffer.alloc(SYSCALL_INFO_LAYOUT.size);
@@ -57,7 +57,7 @@ export class Timeline implements Tool {
     this.#world = world;
     this.#folder = folder;
     this.#options = options;
-    this.#isForNodes = isForNodes;
+    this.#tracesNodes = isForNodes;
     writeFileSync(join(folder, TIMELINE_FILE), '');
   }
 
@@ -67,7 +67,7 @@ export class Timeline implements Tool {
     if (thread.isDriver) return this.#endKilledCalls();
     const program = readFileSync(`/proc/${process.pid}/comm`, 'utf8').trim();
     this.#currentCaller = {
-      node: this.#isForNodes ? process.group.name : undefined,
+      node: this.#tracesNodes ? process.group.name : undefined,
       program,
       pid: process.pid,
       tid,
@@ -81,7 +81,7 @@ export class Timeline implements Tool {
   }
 
   resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: OnBusy): number {
-    if (!this.#isListed(thread)) return thread.resume(signal, mayEnd, onBusy);
+    if (!this.#isThreadIncluded(thread)) return thread.resume(signal, mayEnd, onBusy);
     for (let pending = signal; ; pending = 0) {
       const status = thread.resume(
         pending,
@@ -91,13 +91,14 @@ export class Timeline implements Tool {
       );
       if (!isStop(status)) return status;
       if (stopEvent(status) === EVENT.exec) this.#recordReturn(thread, 0, 0);
-      if (stopEvent(status) === EVENT.seccomp || stopSignal(status) === SYSCALL_STOP) this.#atCall(thread);
+      if (stopEvent(status) === EVENT.seccomp || stopSignal(status) === SYSCALL_STOP)
+        this.#onSyscallStop(thread);
       if (stopSignal(status) !== SYSCALL_STOP) return status;
     }
   }
 
   onSignal(thread: Thread, signal: number): void {
-    if (this.#isListed(thread))
+    if (this.#isThreadIncluded(thread))
       this.#add(this.#currentCaller!, { kind: 'signal', signal: signalName(signal) });
   }
 
@@ -116,11 +117,11 @@ export class Timeline implements Tool {
     for (const thread of this.#calls.keys()) if (thread.hasEnded) this.#recordReturn(thread, 0, null);
   }
 
-  #isListed({ process: { group } }: Thread): boolean {
+  #isThreadIncluded({ process: { group } }: Thread): boolean {
     return this.#options.hasCalls && !group.isDriver && this.#options.nodes?.includes(group.name) !== false;
   }
 
-  #atCall(thread: Thread): void {
+  #onSyscallStop(thread: Thread): void {
     const info = this.#syscallInfo;
     sys.ptraceData(GET_SYSCALL_INFO, thread.tid, SYSCALL_INFO_LAYOUT.size, info);
     const [instruction, number] = [
@@ -166,7 +167,7 @@ export class Timeline implements Tool {
   }
 
   #noteOutput(): void {
-    const size = this.#isForNodes ? 0 : statSync(join(this.#folder, OUTPUT_FILE)).size;
+    const size = this.#tracesNodes ? 0 : statSync(join(this.#folder, OUTPUT_FILE)).size;
     if (size > this.#outputSize && this.#currentCaller !== undefined)
       this.#add(this.#currentCaller, { kind: 'output', size });
     this.#outputSize = size;

@@ -43,8 +43,8 @@ export class Clock {
   readonly file: string;
   readonly #page: Buffer;
   readonly #address: number;
-  #shownSkew = NaN;
-  #shownBoot = NaN;
+  #publishedSkew = NaN;
+  #publishedBoot = NaN;
   #scale = 1;
 
   constructor(file: string) {
@@ -76,12 +76,12 @@ export class Clock {
       owner.isDriver ? CLOCK_READ_BUDGET.driver : CLOCK_READ_BUDGET.program,
     );
     const boot = bootOf(owner);
-    if (boot !== this.#shownBoot)
+    if (boot !== this.#publishedBoot)
       for (const id of UPTIME_CLOCKS) writeLong(this.#page, DATA_OFFSETS.offsets + id * 8, -boot);
-    this.#shownBoot = boot;
+    this.#publishedBoot = boot;
     const skew = this.skewOf(owner);
-    if (skew === this.#shownSkew) return;
-    this.#shownSkew = skew;
+    if (skew === this.#publishedSkew) return;
+    this.#publishedSkew = skew;
     const offset = BigInt(EPOCH) * BigInt(SECOND) + BigInt(skew);
     for (const id of WALL_CLOCKS) this.#page.writeBigInt64LE(offset, DATA_OFFSETS.offsets + id * 8);
   }

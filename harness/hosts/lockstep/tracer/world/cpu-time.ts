@@ -13,8 +13,8 @@ const [PER_THREAD, DEVICE_CLOCK] = [4, 3];
 export class CpuTime {
   readonly #clock: Clock;
   readonly #threads: Threads;
-  #running: Thread | undefined;
-  #since = 0;
+  #runningThread: Thread | undefined;
+  #runningSince = 0;
 
   constructor(clock: Clock, threads: Threads) {
     this.#clock = clock;
@@ -22,16 +22,16 @@ export class CpuTime {
   }
 
   begin(thread: Thread): void {
-    this.#running = thread;
-    this.#since = this.#clock.now;
+    this.#runningThread = thread;
+    this.#runningSince = this.#clock.now;
     const scale = untilTimer(thread) < Infinity ? TIMER_SCALE : 1;
     this.#clock.beginStep(thread.process.cpu.time, thread.cpu.time, scale);
   }
 
   end(): void {
-    const thread = this.#running!;
-    const spent = this.#clock.now - this.#since;
-    this.#running = undefined;
+    const thread = this.#runningThread!;
+    const spent = this.#clock.now - this.#runningSince;
+    this.#runningThread = undefined;
     thread.cpu.time += spent;
     thread.process.cpu.time += spent;
     if (thread.hasEnded) return;
@@ -42,13 +42,13 @@ export class CpuTime {
   /** Call when the running thread is found in a loop that changes nothing. The loop lasts until its next CPU timer. */
   spun(thread: Thread): void {
     const left = untilTimer(thread);
-    this.#since -= left < Infinity ? left : MILLISECOND;
+    this.#runningSince -= left < Infinity ? left : MILLISECOND;
   }
 
   /** Returns the CPU time of a process or thread in ns, including the current step. */
   of(usage: CpuUsage): number {
-    const isRunning = usage === this.#running?.cpu || usage === this.#running?.process.cpu;
-    return usage.time + (isRunning ? this.#clock.now - this.#since : 0);
+    const isRunning = usage === this.#runningThread?.cpu || usage === this.#runningThread?.process.cpu;
+    return usage.time + (isRunning ? this.#clock.now - this.#runningSince : 0);
   }
 
   /** Returns the CPU clock that `id` names for `thread`. Throws `CallError` if there is none. */

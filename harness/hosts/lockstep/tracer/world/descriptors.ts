@@ -44,7 +44,7 @@ export class Descriptor {
   onClose: (() => void) | undefined;
   /** Whether the process has closed the original. A call that waits for the file keeps it open, as on Linux. */
   isDetached = false;
-  #users = 1;
+  #referenceCount = 1;
   #path: string | undefined;
 
   constructor(fd: number) {
@@ -125,11 +125,11 @@ export class Descriptor {
 
   /** Keeps the copy open until `close` has been called once more. */
   retain(): void {
-    this.#users++;
+    this.#referenceCount++;
   }
 
   close(): void {
-    if (--this.#users > 0) return;
+    if (--this.#referenceCount > 0) return;
     sys.close(this.fd);
     this.fd = -1;
     this.onClose?.();

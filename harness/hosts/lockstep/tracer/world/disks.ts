@@ -24,7 +24,7 @@ export class Disks {
   readonly #timers: Timers;
   readonly #threads: Threads;
   readonly #disks = new Map<string, TracedDisk>();
-  readonly #open = new WeakMap<Descriptor, OpenFile | null>();
+  readonly #openFiles = new WeakMap<Descriptor, OpenFile | null>();
 
   constructor(clock: Clock, timers: Timers, threads: Threads) {
     this.#clock = clock;
@@ -71,23 +71,23 @@ export class Disks {
   opened(descriptor: Descriptor): OpenFile | undefined {
     if (this.#disks.size === 0 || (descriptor.kind !== 'file' && descriptor.kind !== 'folder'))
       return undefined;
-    const known = this.#open.get(descriptor);
+    const known = this.#openFiles.get(descriptor);
     if (known !== undefined) return known ?? undefined;
     const file = this.#openDescriptor(descriptor);
-    this.#open.set(descriptor, file ?? null);
+    this.#openFiles.set(descriptor, file ?? null);
     descriptor.onClose = () => file?.disk.close(file);
     return file;
   }
 
   /** Returns undefined unless a power loss can affect the file. Close the result after use. */
   openInode(device: number, inode: bigint): OpenFile | undefined {
-    return this.#onDevice(device)?.openInode(inode);
+    return this.#diskOfDevice(device)?.openInode(inode);
   }
 
   /** A descriptor's path is only the name by which the file was opened, and that name may be gone. */
   #openDescriptor(descriptor: Descriptor): OpenFile | undefined {
     const stat = fstatSync(descriptor.fd);
-    const disk = this.#onDevice(stat.dev);
+    const disk = this.#diskOfDevice(stat.dev);
     if (disk === undefined) return undefined;
     const { path } = descriptor;
     const place = this.at(path);
@@ -97,7 +97,7 @@ export class Disks {
     return disk.openInode(BigInt(stat.ino)) ?? (mayHaveName ? disk.openUnnamed(descriptor.fd) : undefined);
   }
 
-  #onDevice(device: number): TracedDisk | undefined {
+  #diskOfDevice(device: number): TracedDisk | undefined {
     return [...this.#disks.values()].find((disk) => disk.device === device);
   }
 }

@@ -48,17 +48,17 @@ type TimeSetting = 'now' | 'omitted' | 'given';
 
 export class FileStatus {
   readonly #clock: Clock;
-  readonly #started: number;
-  #reached = 0;
+  readonly #realStartTime: number;
+  #latestRealTime = 0;
   /** By inode. */
   readonly #times = new Map<string, FileTimes>();
   readonly #devices = new Map<number, number>();
   readonly #endpoints = new Map<string, number>();
-  readonly #ownIds = [process.getuid!(), process.getgid!()];
+  readonly #ownUidAndGid = [process.getuid!(), process.getgid!()];
 
   /** Files that changed before the real time `startedAt` keep their real times. */
   constructor(clock: Clock, startedAt: number) {
-    this.#started = startedAt - CLOCK_LAG;
+    this.#realStartTime = startedAt - CLOCK_LAG;
     this.#clock = clock;
   }
 
@@ -108,7 +108,7 @@ export class FileStatus {
       writeLong(stat, STAT.inode, numberByAppearance(this.#endpoints, inode));
     // Most files of others belong to root, and programs such as `ssh` check that.
     for (const [index, field] of [STAT.user, STAT.group].entries())
-      if (stat.readUInt32LE(field) === OVERFLOW_ID && ![0, OVERFLOW_ID].includes(this.#ownIds[index]!))
+      if (stat.readUInt32LE(field) === OVERFLOW_ID && ![0, OVERFLOW_ID].includes(this.#ownUidAndGid[index]!))
         stat.writeUInt32LE(0, field);
     // A file that has changed without the tracer noticing counts as changed when it is first examined.
     if (this.#isRecent(stat, STAT.modified))
@@ -166,8 +166,8 @@ export class FileStatus {
   #isRecent(stat: Buffer, field: number): boolean {
     const ms = readLong(stat, field) * 1000 + readLong(stat, field + 8) / 1e6;
     // Reading the real clock is slow for the tracer (`traps.ts`).
-    if (ms > this.#reached) this.#reached = Date.now() + CLOCK_LAG;
-    return ms >= this.#started && ms <= this.#reached;
+    if (ms > this.#latestRealTime) this.#latestRealTime = Date.now() + CLOCK_LAG;
+    return ms >= this.#realStartTime && ms <= this.#latestRealTime;
   }
 }
 

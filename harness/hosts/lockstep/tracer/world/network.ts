@@ -39,9 +39,9 @@ export class Network {
   /** By the socket's inode. */
   readonly #outboxes = new Map<string, Outbox>();
   /** Connection attempts that wait for a link to heal. */
-  #attempts: Attempt[] = [];
-  #blackhole = '';
-  #harness = '';
+  #pendingConnects: Attempt[] = [];
+  #blackholeAddress = '';
+  #harnessAddress = '';
   #ports = 0;
 
   constructor(clock: Clock, timers: Timers, random: Random) {
@@ -52,8 +52,8 @@ export class Network {
 
   configure({ endpoints, blackhole, harness }: NetworkLayout): void {
     this.links.endpoints = endpoints;
-    this.#blackhole = blackhole;
-    this.#harness = harness;
+    this.#blackholeAddress = blackhole;
+    this.#harnessAddress = harness;
   }
 
   cut(links: readonly Link[], mode: CutMode): void {
@@ -98,9 +98,10 @@ export class Network {
    */
   isOutside(address: Buffer): boolean {
     const host = hostOf(address);
-    if (this.#blackhole === '' || host === '' || Object.hasOwn(this.links.endpoints, host)) return false;
+    if (this.#blackholeAddress === '' || host === '' || Object.hasOwn(this.links.endpoints, host))
+      return false;
     const first = parseInt(host);
-    return first !== 0 && first !== LOOPBACK && first < MULTICAST && host !== this.#harness;
+    return first !== 0 && first !== LOOPBACK && first < MULTICAST && host !== this.#harnessAddress;
   }
 
   /** Returns the cut mode of `link` or of its reverse link, if either is cut. A TCP handshake needs both. */
@@ -118,9 +119,9 @@ export class Network {
 
   /** Leaves a non-blocking socket connecting until the link heals. Returns the result of `connect`. */
   connectLater(socket: Descriptor, address: Buffer, link: LinkState): number {
-    const result = sys.connect(socket.fd, withHost(address, this.#blackhole), address.length);
-    this.#attempts = this.#attempts.filter((attempt) => attempt.socket.fd >= 0);
-    if (result === -errno.EINPROGRESS) this.#attempts.push({ socket, address, link });
+    const result = sys.connect(socket.fd, withHost(address, this.#blackholeAddress), address.length);
+    this.#pendingConnects = this.#pendingConnects.filter((attempt) => attempt.socket.fd >= 0);
+    if (result === -errno.EINPROGRESS) this.#pendingConnects.push({ socket, address, link });
     return result;
   }
 
@@ -219,7 +220,7 @@ export class Network {
 
   #onLinksChanged(): void {
     for (const outbox of [...this.#outboxes.values()]) outbox.flush();
-    this.#attempts = this.#attempts.filter(({ socket, address, link }) => {
+    this.#pendingConnects = this.#pendingConnects.filter(({ socket, address, link }) => {
       if (socket.fd < 0) return false;
       if (this.obstacle(link) !== undefined) return true;
       disconnect(socket);

@@ -19,7 +19,7 @@ export class Outbox {
   readonly #timers: Timers;
   readonly #onEmpty: () => void;
   readonly #items: OutboxItem[] = [];
-  #cancel: (() => void) | undefined;
+  #cancelTimer: (() => void) | undefined;
 
   /** Keeps its own copy of `socket`, so that the data still arrives if the sender closes it or crashes. */
   constructor(socket: Descriptor, link: LinkState, clock: Clock, timers: Timers, onEmpty: () => void) {
@@ -47,7 +47,7 @@ export class Outbox {
       }
       delivered++;
     }
-    this.#cancel?.();
+    this.#cancelTimer?.();
     this.#socket.close();
     this.#onEmpty();
   }
@@ -65,7 +65,7 @@ export class Outbox {
   }
 
   #flushAt(at: number): void {
-    this.#cancel?.();
-    this.#cancel = this.#timers.set(at, () => this.flush());
+    this.#cancelTimer?.();
+    this.#cancelTimer = this.#timers.set(at, () => this.flush());
   }
 }

@@ -48,13 +48,13 @@ interface Refusal {
 export class Refusals {
   /** Why the run cannot continue, once a refusal has ended the command or a process that the driver started. */
   fatal: string | undefined;
-  readonly #latest = new Map<Process, Refusal>();
+  readonly #latestByProcess = new Map<Process, Refusal>();
 
   /** Returns the result of the thread's current call, which fails with `error`. */
   refuse(thread: Thread, error: number): number {
     if (thread.isDriver) return -error;
     const call = syscallName(thread.syscall);
-    this.#latest.set(thread.process, {
+    this.#latestByProcess.set(thread.process, {
       description: `${describeThread(thread)} ${REFUSED_CALL} ${call}`,
       pattern: new RegExp(`${ERROR_TEXTS[error]}|${call.replace(/_setup$/, '')}`, 'i'),
       isNamed: false,
@@ -65,7 +65,7 @@ export class Refusals {
   }
 
   beforeStep(thread: Thread): void {
-    const refusal = this.#latest.get(thread.process);
+    const refusal = this.#latestByProcess.get(thread.process);
     if (refusal === undefined || refusal.stepsLeft === 0) return;
     const { syscall } = thread;
     const isEnding =
@@ -79,7 +79,7 @@ export class Refusals {
 
   /** Call with the bytes that a process writes to a file, a pipe or a local socket. */
   wrote(process: Process, bytes: Buffer): void {
-    const refusal = this.#latest.get(process);
+    const refusal = this.#latestByProcess.get(process);
     if (
       refusal === undefined ||
       bytes.length > MAX_MESSAGE_BYTES ||
@@ -92,13 +92,13 @@ export class Refusals {
 
   /** `parent` is undefined for an orphan. */
   processEnded(process: Process, status: number, parent: Process | 'root' | undefined): void {
-    const refusal = this.#latest.get(process);
-    this.#latest.delete(process);
+    const refusal = this.#latestByProcess.get(process);
+    this.#latestByProcess.delete(process);
     const hasFailed = (status & 0x7f) === 0 ? status !== 0 : CRASH_SIGNALS.includes(status & 0x7f);
     if (refusal === undefined || refusal.stepsLeft === 0 || !hasFailed || parent === undefined) return;
     if (parent === 'root' || parent.group.isDriver) this.fatal ??= refusal.description;
     else
-      this.#latest.set(parent, {
+      this.#latestByProcess.set(parent, {
         ...refusal,
         isInherited: true,
         stepsLeft: refusal.isNamed ? BLAME_WINDOW_STEPS.named : BLAME_WINDOW_STEPS.silent,

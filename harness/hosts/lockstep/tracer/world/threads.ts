@@ -20,7 +20,7 @@ export class Threads {
   readonly groups = new Map<string, Group>();
   readonly #stops: Stops;
   readonly #queue: ThreadQueue;
-  readonly #bytesOf: (process: number) => Random;
+  readonly #randomStreamOf: (process: number) => Random;
   readonly #listener: ThreadsListener;
   #createdCount = 0;
   #threadCount = 0;
@@ -34,7 +34,7 @@ export class Threads {
   ) {
     this.#stops = stops;
     this.#queue = queue;
-    this.#bytesOf = bytesOf;
+    this.#randomStreamOf = bytesOf;
     this.#listener = listener;
   }
 
@@ -55,7 +55,7 @@ export class Threads {
   }
 
   addProcess(pid: number, group: Group, parent?: Process): Thread {
-    const process = new Process(pid, group, this.#bytesOf(this.#createdCount++), parent);
+    const process = new Process(pid, group, this.#randomStreamOf(this.#createdCount++), parent);
     this.processes.set(pid, process);
     return this.#add(pid, process);
   }
