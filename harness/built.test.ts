@@ -17,12 +17,12 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 const HOUR = 3600;
-const at = (hour: number, path: string): void => {
+const touchAtHour = (hour: number, path: string): void => {
   writeFileSync(join(folder, path), '');
   utimesSync(join(folder, path), hour * HOUR, hour * HOUR);
 };
 
-async function started(name: string): Promise<string> {
+async function loadBuiltModule(name: string): Promise<string> {
   const { builtModule } = (await import(
     /* @vite-ignore */ pathToFileURL(join(folder, 'dist/harness/built.js')).href
   )) as typeof Built;
@@ -31,12 +31,12 @@ async function started(name: string): Promise<string> {
 }
 
 test('a built module resolves to the bundle if that is newer than the compiler output', async () => {
-  expect(await started('start')).toBe('dist/harness/cli/start.js');
-  at(2, 'dist/bundled/start.js');
-  expect(await started('start')).toBe('dist/bundled/start.js');
-  at(1, 'dist/.tsbuildinfo');
-  expect(await started('start')).toBe('dist/bundled/start.js');
-  expect(await started('other')).toBe('dist/harness/cli/other.js');
-  at(3, 'dist/.tsbuildinfo');
-  expect(await started('start')).toBe('dist/harness/cli/start.js');
+  expect(await loadBuiltModule('start')).toBe('dist/harness/cli/start.js');
+  touchAtHour(2, 'dist/bundled/start.js');
+  expect(await loadBuiltModule('start')).toBe('dist/bundled/start.js');
+  touchAtHour(1, 'dist/.tsbuildinfo');
+  expect(await loadBuiltModule('start')).toBe('dist/bundled/start.js');
+  expect(await loadBuiltModule('other')).toBe('dist/harness/cli/other.js');
+  touchAtHour(3, 'dist/.tsbuildinfo');
+  expect(await loadBuiltModule('start')).toBe('dist/harness/cli/start.js');
 });

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { builtModule } from './built.ts';
 import { connect, type Api } from './rpc.ts';
 
-function pair<Server extends Api>(server: Server) {
+function connectPeers<Server extends Api>(server: Server) {
   const { port1, port2 } = new MessageChannel();
   onTestFinished(() => port1.close());
   connect(port2, server);
@@ -14,7 +14,7 @@ function pair<Server extends Api>(server: Server) {
 
 test('RPC calls and events are handled in the order in which they were sent', async () => {
   const seen: number[] = [];
-  const peer = pair({
+  const peer = connectPeers({
     calls: { add: (value: number) => seen.push(value) },
     events: { note: (value: number) => void seen.push(value) },
   });
@@ -28,7 +28,7 @@ test("a call rejects with the handler's message, name and system error code", as
   const fail = (): void => {
     throw new RangeError('no room', { cause: Object.assign(new Error('write'), { code: 'ENOSPC' }) });
   };
-  await expect(pair({ calls: { fail } }).call('fail')).rejects.toMatchObject({
+  await expect(connectPeers({ calls: { fail } }).call('fail')).rejects.toMatchObject({
     name: 'RangeError',
     message: 'no room',
     code: 'ENOSPC',
@@ -36,7 +36,10 @@ test("a call rejects with the handler's message, name and system error code", as
 });
 
 test('closing rejects pending and later calls with the reason, and drops events', async () => {
-  const peer = pair({ calls: { hang: () => new Promise<void>(() => {}) }, events: { note: () => {} } });
+  const peer = connectPeers({
+    calls: { hang: () => new Promise<void>(() => {}) },
+    events: { note: () => {} },
+  });
   const pending = peer.call('hang');
   peer.close(new Error('the process ended'));
   await expect(pending).rejects.toThrow('the process ended');

@@ -27,7 +27,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Returns a history in which one process writes 1, and another process then reads the value `read`. */
-function wroteThenRead(read: number | null): readonly GivenOp[] {
+function writeThenReadHistory(read: number | null): readonly GivenOp[] {
   return [
     { process: 1, type: 'invoke', f: 'write', value: 1 },
     { process: 1, type: 'ok', f: 'write', value: 1 },
@@ -40,13 +40,13 @@ const keepIn = false;
 
 describe('a history in a test', () => {
   test('assertLinearizable passes for a linearizable history', async () => {
-    await assertLinearizable(wroteThenRead(1), 'register', { keepIn });
-    await assertLinearizable(wroteThenRead(1), register(), { keepIn });
+    await assertLinearizable(writeThenReadHistory(1), 'register', { keepIn });
+    await assertLinearizable(writeThenReadHistory(1), register(), { keepIn });
   });
 
   test('a violation throws with the explanation, the counterexample and a command that reproduces it', async () => {
     const options = { keepIn: join(folder, 'results') };
-    const { verdict, message } = await judgeHistory(wroteThenRead(null), 'register', options);
+    const { verdict, message } = await judgeHistory(writeThenReadHistory(null), 'register', options);
     expect(verdict).toBe('invalid');
     const [, file] = /to reproduce: {2}faultline check (\S+) --model register/.exec(message) ?? [];
     expect(readFileSync(file!, 'utf8').split('\n')).toHaveLength(5);
@@ -68,7 +68,7 @@ describe('a history in a test', () => {
 
       to reproduce:  faultline check FILE --model register --checker linearizable"
     `);
-    await expect(assertLinearizable(wroteThenRead(null), 'register', options)).rejects.toMatchObject({
+    await expect(assertLinearizable(writeThenReadHistory(null), 'register', options)).rejects.toMatchObject({
       name: 'Failed',
       code: 'ERR_ASSERTION',
       verdict: 'invalid',
@@ -98,9 +98,13 @@ describe('a history in a test', () => {
 
   test('a custom model is used, even if it has the name of a built-in one', async () => {
     const anything: Model = { name: 'register', init: () => null, step: (state) => state };
-    expect(await judgeHistory(wroteThenRead(null), anything, { keepIn })).toMatchObject({ verdict: 'valid' });
+    expect(await judgeHistory(writeThenReadHistory(null), anything, { keepIn })).toMatchObject({
+      verdict: 'valid',
+    });
     const nothing: Model = { name: 'register', init: () => null, step: () => ILLEGAL };
-    expect(await judgeHistory(wroteThenRead(1), nothing, { keepIn })).toMatchObject({ verdict: 'invalid' });
+    expect(await judgeHistory(writeThenReadHistory(1), nothing, { keepIn })).toMatchObject({
+      verdict: 'invalid',
+    });
   });
 
   test.each([
@@ -110,9 +114,13 @@ describe('a history in a test', () => {
       'register',
       'op 0: expected a function of the model register',
     ],
-    [wroteThenRead(1), 'regster', 'there is no model regster: expected one of'],
-    [wroteThenRead(1), undefined, 'expected a model'],
-    [wroteThenRead(1).map((op) => ({ ...op, index: 3 })), 'register', 'op 1: index: expected more than 3'],
+    [writeThenReadHistory(1), 'regster', 'there is no model regster: expected one of'],
+    [writeThenReadHistory(1), undefined, 'expected a model'],
+    [
+      writeThenReadHistory(1).map((op) => ({ ...op, index: 3 })),
+      'register',
+      'op 1: index: expected more than 3',
+    ],
     ['nowhere.jsonl', 'register', 'no history at nowhere.jsonl'],
   ])(
     'a malformed history throws an error instead of giving a verdict: %#',
@@ -174,7 +182,7 @@ describe('in a user project', () => {
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     writeFileSync(
       join(folder, 'history.ts'),
-      `export const stale = ${JSON.stringify(wroteThenRead(null))} as const;\nexport const right = ${JSON.stringify(wroteThenRead(1))} as const;\n`,
+      `export const stale = ${JSON.stringify(writeThenReadHistory(null))} as const;\nexport const right = ${JSON.stringify(writeThenReadHistory(1))} as const;\n`,
     );
   });
 
@@ -227,8 +235,8 @@ test('plan', async () => {
       join(folder, 'register.test.js'),
       `import { test } from 'node:test';
 import { assertLinearizable, runPlan } from 'faultline';
-const right = ${JSON.stringify(wroteThenRead(1))};
-const stale = ${JSON.stringify(wroteThenRead(null))};
+const right = ${JSON.stringify(writeThenReadHistory(1))};
+const stale = ${JSON.stringify(writeThenReadHistory(null))};
 test('right', () => assertLinearizable(right, 'register'));
 test('stale', () => assertLinearizable(stale, 'register'));
 test('plan', () => runPlan({ system: { name: 'raft-kv' }, host: 'sim', workload: { name: 'kv' }, time: '1s', seed: 1 }));

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { GivenOp } from './index.ts';
 import './vitest.ts';
 
-const skew: readonly GivenOp[] = [
+const writeSkewHistory: readonly GivenOp[] = [
   {
     process: 0,
     type: 'invoke',
@@ -42,9 +42,9 @@ const skew: readonly GivenOp[] = [
 ];
 
 test('a history with write skew satisfies only snapshot isolation, and the failed matcher gives the reason', async () => {
-  await expect(skew).toSatisfyLevel('snapshot-isolation');
-  await expect(skew).not.toBeSerializable();
-  await expect(expect(skew).toBeSerializable()).rejects.toThrow(
+  await expect(writeSkewHistory).toSatisfyLevel('snapshot-isolation');
+  await expect(writeSkewHistory).not.toBeSerializable();
+  await expect(expect(writeSkewHistory).toBeSerializable()).rejects.toThrow(
     'T1 read x without 1, which T2 appended, so T1 came before T2.',
   );
 });

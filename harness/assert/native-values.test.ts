@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { GivenOp } from './given-history.ts';
 import { judgeHistory } from './linearizable.ts';
 
-const history = (written: unknown, read: unknown, f = 'write'): readonly GivenOp[] => [
+const writeThenReadHistory = (written: unknown, read: unknown, f = 'write'): readonly GivenOp[] => [
   { process: 0, type: 'invoke', f, value: written },
   { process: 0, type: 'ok', f },
   { process: 1, type: 'invoke', f: 'read' },
@@ -18,15 +18,19 @@ test.each<[string, unknown, unknown, unknown]>([
   ['Date', new Date(5), new Date(5), new Date(6)],
   ['bigint', 2n ** 64n, 2n ** 64n, 2n ** 64n + 1n],
 ])('a recorded %s is compared by its content', async (_, written, same, other) => {
-  expect((await judgeHistory(history(written, same), 'register', OPTIONS)).verdict).toBe('valid');
-  const { verdict, message } = await judgeHistory(history(written, other), 'register', OPTIONS);
+  expect((await judgeHistory(writeThenReadHistory(written, same), 'register', OPTIONS)).verdict).toBe(
+    'valid',
+  );
+  const { verdict, message } = await judgeHistory(writeThenReadHistory(written, other), 'register', OPTIONS);
   expect(verdict).toBe('invalid');
   expect(message).not.toContain('"#');
 });
 
 test('a set may be read as a Set, and a counter as a bigint', async () => {
-  expect((await judgeHistory(history(1, new Set([1]), 'add'), 'set', OPTIONS)).verdict).toBe('valid');
-  expect((await judgeHistory(history(2n, 2n, 'add'), 'counter', OPTIONS)).verdict).toBe('valid');
+  expect((await judgeHistory(writeThenReadHistory(1, new Set([1]), 'add'), 'set', OPTIONS)).verdict).toBe(
+    'valid',
+  );
+  expect((await judgeHistory(writeThenReadHistory(2n, 2n, 'add'), 'counter', OPTIONS)).verdict).toBe('valid');
 });
 
 test('a custom model receives values with their recorded JavaScript types', async () => {
@@ -37,12 +41,12 @@ test('a custom model receives values with their recorded JavaScript types', asyn
       f === 'add' ? state + value! : (output?.value?.has(state) ?? true) ? state : ILLEGAL,
   };
   const verdictOf = async (read: bigint): Promise<string> =>
-    (await judgeHistory(history(2n, new Set([read]), 'add'), sum as Model, OPTIONS)).verdict;
+    (await judgeHistory(writeThenReadHistory(2n, new Set([read]), 'add'), sum as Model, OPTIONS)).verdict;
   expect([await verdictOf(2n), await verdictOf(3n)]).toEqual(['valid', 'invalid']);
 });
 
 test('a value of an unsupported type is rejected, and the error names it', async () => {
-  await expect(judgeHistory(history(/a/, 1), 'register', OPTIONS)).rejects.toThrow(
+  await expect(judgeHistory(writeThenReadHistory(/a/, 1), 'register', OPTIONS)).rejects.toThrow(
     /op 0: value: .*found \/a\//,
   );
 });

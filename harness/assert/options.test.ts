@@ -7,11 +7,11 @@ import { ILLEGAL, judgeHistory, runPlan, type GivenOp, type Model } from './inde
 import { judgeTransactions } from './isolated.ts';
 
 const PLAN = { system: { name: 'raft-kv' }, host: 'sim', workload: { name: 'kv' }, time: '1s', seed: 1 };
-const done = (f: string, argument?: unknown, result?: unknown): readonly GivenOp[] => [
+const completedOperation = (f: string, argument?: unknown, result?: unknown): readonly GivenOp[] => [
   { process: 0, type: 'invoke', f, value: argument },
   { process: 0, type: 'ok', f, value: result },
 ];
-const HISTORY = [...done('write', 1), ...done('read', null, 1)];
+const HISTORY = [...completedOperation('write', 1), ...completedOperation('read', null, 1)];
 
 test.each([
   [{ repeat: 3 }, /unknown option `repeat`; expected one of .*seed/],
@@ -69,13 +69,13 @@ test.each(['docs/reference/history.md', 'checkers/porcupine/MODELS.md'])(
     const [, source] = /const thermostat = (\{\n[^]*?\n\});/.exec(text)!;
     const model = (new Function('ILLEGAL', `return ${source}`) as (illegal: symbol) => Model)(ILLEGAL);
     const verdictOf = async (...ops: readonly GivenOp[]) =>
-      (await judgeHistory([...done('turn', 2), ...ops], model, { keepIn: false })).verdict;
+      (await judgeHistory([...completedOperation('turn', 2), ...ops], model, { keepIn: false })).verdict;
     const lost: GivenOp[] = [
       { process: 1, type: 'invoke', f: 'turn', value: -1 },
       { process: 1, type: 'info', f: 'turn' },
     ];
-    expect(await verdictOf(...done('look', null, 22))).toBe('valid');
-    expect(await verdictOf(...lost, ...done('look', null, 21))).toBe('valid');
-    expect(await verdictOf(...done('look', null, 20))).toBe('invalid');
+    expect(await verdictOf(...completedOperation('look', null, 22))).toBe('valid');
+    expect(await verdictOf(...lost, ...completedOperation('look', null, 21))).toBe('valid');
+    expect(await verdictOf(...completedOperation('look', null, 20))).toBe('invalid');
   },
 );

@@ -3,7 +3,7 @@ import { stream } from '../../nemesis/random.ts';
 import type { TraitSample } from '../explore/traits/trait-report.ts';
 import { compare } from './comparison.ts';
 
-const significant = (failing: TraitSample, passing: TraitSample): readonly string[] =>
+const significantTraits = (failing: TraitSample, passing: TraitSample): readonly string[] =>
   compare(failing, passing)
     .differences.filter(({ isSignificant }) => isSignificant)
     .map(({ trait }) => trait);
@@ -23,11 +23,11 @@ test('a trait of all 12 failing seeds and a third of 90 passing seeds is signifi
 test('a trait that splits 12 seeds exactly is significant, however many rare traits there are', () => {
   const rare = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`mark: ${index}`, 1]));
   const failing = { seeds: 6, with: { ...rare, 'setting: fsync off': 6 } };
-  expect(significant(failing, { seeds: 6, with: rare })).toEqual(['setting: fsync off']);
+  expect(significantTraits(failing, { seeds: 6, with: rare })).toEqual(['setting: fsync off']);
 });
 
 test('a trait of the only failing seed and of none of 20 passing seeds is not significant', () => {
-  expect(significant({ seeds: 1, with: { 'fault: crash': 1 } }, { seeds: 20, with: {} })).toEqual([]);
+  expect(significantTraits({ seeds: 1, with: { 'fault: crash': 1 } }, { seeds: 20, with: {} })).toEqual([]);
 });
 
 test('an overlap is not significant if one of its faults explains the difference', () => {
@@ -35,8 +35,8 @@ test('an overlap is not significant if one of its faults explains the difference
     seeds,
     with: { 'fault: crash': crash, 'fault: pause': pause, 'overlap: crash with pause': both },
   });
-  expect(significant(sample(100, 100, 50, 50), sample(1000, 200, 500, 100))).toEqual(['fault: crash']);
-  expect(significant(sample(100, 100, 100, 100), sample(1000, 500, 500, 100))).toContain(
+  expect(significantTraits(sample(100, 100, 50, 50), sample(1000, 200, 500, 100))).toEqual(['fault: crash']);
+  expect(significantTraits(sample(100, 100, 100, 100), sample(1000, 500, 500, 100))).toContain(
     'overlap: crash with pause',
   );
 });
@@ -51,7 +51,7 @@ test('if 60 traits are unrelated to the failure, at most 1% of campaigns show a 
       with: Object.fromEntries(Array.from({ length: 60 }, (_, n) => [`mark: ${n}`, drawn(5 + n)])),
     };
   };
-  const campaigns = Array.from({ length: 300 }, () => significant(sample(8), sample(40)));
+  const campaigns = Array.from({ length: 300 }, () => significantTraits(sample(8), sample(40)));
   // At a rate of 1%, more than 8 in 300 has a probability of 0.4%.
   expect(campaigns.filter(({ length }) => length > 0).length).toBeLessThanOrEqual(8);
 });

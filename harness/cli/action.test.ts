@@ -24,8 +24,8 @@ interface Workflow {
 }
 
 const action = parse(readFileSync(join(root, 'action.yml'), 'utf8')) as Action;
-const page = readFileSync(join(root, 'docs/guides/ci.md'), 'utf8');
-const workflow = [...page.matchAll(/```yaml\n(.*?)```/gs)]
+const ciGuide = readFileSync(join(root, 'docs/guides/ci.md'), 'utf8');
+const workflow = [...ciGuide.matchAll(/```yaml\n(.*?)```/gs)]
   .map(([, text]) => parse(text!) as Workflow)
   .find(({ jobs }) => jobs?.['shards'] !== undefined)!;
 
@@ -38,7 +38,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Runs the step of a job that uses the action, in its own checkout. */
-async function job(
+async function runJob(
   name: string,
   shard: number,
   more: { readonly [input: string]: string } = {},
@@ -73,18 +73,18 @@ test(
   { tags: ['deep'] },
   async () => {
     for (const shard of [1, 2, 3, 4]) {
-      const run = await job('shards', shard, { seeds: '8' });
+      const run = await runJob('shards', shard, { seeds: '8' });
       expect(run.exitCode, run.stderr).toBeLessThanOrEqual(2); // exit code 2 is possible: both seeds of a shard may be inconclusive
       cpSync(join(folder, 'results/shards'), join(folder, `shards/shard-${shard}/shards`), {
         recursive: true,
       });
       rmSync(join(folder, 'results'), { recursive: true });
     }
-    const whole = await job('verdict', 0);
+    const whole = await runJob('verdict', 0);
     expect(whole.stdout, whole.stderr).toMatch(/4 of 4 shards\n8 seeds/);
     expect(whole.exitCode).toBe(0);
     rmSync(join(folder, 'shards/shard-3'), { recursive: true });
-    const lacking = await job('verdict', 0);
+    const lacking = await runJob('verdict', 0);
     expect([lacking.exitCode, lacking.stdout]).toEqual([
       2,
       expect.stringMatching(/::error.*shard 3\/4 is missing/),
@@ -104,9 +104,9 @@ test(
     };
     const options = '--no-shrink --no-steer --set expect=valid';
     const known = 'known findings.yaml';
-    const first = await job('shards', 0, { ...nightly, known, options: `${options} --update-known` });
+    const first = await runJob('shards', 0, { ...nightly, known, options: `${options} --update-known` });
     expect([first.exitCode, first.stdout]).toEqual([1, expect.stringMatching(/::error.*linearizable/)]);
-    expect((await job('shards', 0, { ...nightly, known, options })).exitCode).toBe(0);
+    expect((await runJob('shards', 0, { ...nightly, known, options })).exitCode).toBe(0);
     expect(readFileSync(join(folder, 'results/junit.xml'), 'utf8')).toMatch(
       /name="linearizable: [^"]+".*<skipped/,
     );

@@ -19,7 +19,7 @@ import type { Op } from '../../history/op.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 import { faultlineIn, type CommandResult } from './testing/in-process.ts';
 
-const program = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
 
 let folder: string;
 beforeEach(() => {
@@ -29,8 +29,8 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const faultline = (...args: string[]): Promise<CommandResult> => faultlineIn(folder, ...args);
 /** Runs the CLI in a separate process. */
-const start = (...args: string[]) =>
-  execa(process.execPath, [program, ...args], { cwd: folder, reject: false, env: { NO_COLOR: '1' } });
+const startCli = (...args: string[]) =>
+  execa(process.execPath, [cliPath, ...args], { cwd: folder, reject: false, env: { NO_COLOR: '1' } });
 
 const PLAN = `
 name: small
@@ -44,7 +44,7 @@ require: { okOps: 20 }
 `;
 
 /** Listed operations and a crash: the verdict on processes does not depend on the speed of the machine. */
-const LISTED = `
+const SCRIPTED_PLAN = `
 name: small
 system: { name: raft-kv, nodes: 3 }
 workload:
@@ -68,7 +68,7 @@ function plan(text = PLAN, name = 'small.yaml'): string {
 
 describe('run', () => {
   test('a correct system exits with 0, writes a complete run folder, and gets the same verdict when checked again', async () => {
-    const run = await faultline('run', plan(LISTED));
+    const run = await faultline('run', plan(SCRIPTED_PLAN));
     expect(run.stdout, run.stderr).toContain('VALID, as expected');
     expect(run.exitCode).toBe(0);
     const results = join(folder, 'results', 'latest');
@@ -181,7 +181,7 @@ describe('run', () => {
       const run = await execa(
         process.execPath,
         [
-          program,
+          cliPath,
           'run',
           plan(),
           plan(bug, 'bug.yaml'),
@@ -236,7 +236,7 @@ describe('run', () => {
   test('two concurrent runs on one machine do not interfere', { tags: ['deep'] }, async () => {
     // Accept `unknown`: on a busy machine such a short run may be inconclusive, which is not what this test is about.
     const args = ['run', plan(), '--set', 'onUnknown=pass', '--verbose'];
-    for (const run of await Promise.all([start(...args), start(...args)])) {
+    for (const run of await Promise.all([startCli(...args), startCli(...args)])) {
       expect(run.exitCode, run.stdout + run.stderr).toBe(0);
       expect(run.stdout).toContain('✓ linearizable');
       expect(run.stdout).toContain('✓ nodes');
@@ -246,13 +246,13 @@ describe('run', () => {
 
   test('an unwritable results folder gives a clear error and exit code 255', { tags: ['deep'] }, async () => {
     writeFileSync(join(folder, 'taken'), '');
-    const run = await start('run', plan(), '--out', 'taken/results');
+    const run = await startCli('run', plan(), '--out', 'taken/results');
     expect(run.exitCode).toBe(255);
     expect(run.stderr).toMatch(/^faultline: cannot use a file or folder: .*--out for run folders\)$/);
   });
 
   test('Ctrl-C cleans up, checks the partial history and exits with 130', { tags: ['deep'] }, async () => {
-    const child = start('run', plan(), '--time', '10m');
+    const child = startCli('run', plan(), '--time', '10m');
     for await (const line of child) if (line.includes('▼ partition')) child.kill('SIGINT');
     const run = await child;
     expect(run.exitCode).toBe(130);
@@ -404,9 +404,9 @@ describe('check', () => {
 
 describe('other commands', () => {
   test('help and version exit with 0, and a misspelled command suggests the nearest one and exits with 254', async () => {
-    expect((await start('--help')).exitCode).toBe(0);
+    expect((await startCli('--help')).exitCode).toBe(0);
     expect((await faultline('run', '--help')).stdout).toContain('Examples:');
-    const wrong = await start('rnu');
+    const wrong = await startCli('rnu');
     expect(wrong.exitCode).toBe(254);
     expect(wrong.stderr).toContain('Did you mean run?');
   });

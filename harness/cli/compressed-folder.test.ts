@@ -20,15 +20,18 @@ seed: 1
 const root = mkdtempSync(join(tmpdir(), 'compressed-folder-'));
 afterAll(() => rmSync(root, { recursive: true }));
 
-let plain: string;
+let uncompressedFolder: string;
 beforeAll(async () => {
   writeFileSync(join(root, 'plan.yaml'), PLAN);
   expect((await faultlineIn(root, 'run', 'plan.yaml')).exitCode).toBe(1);
-  plain = mkdtempSync(join(root, 'plain-'));
-  cpSync(join(root, 'results/latest'), join(plain, 'run'), { recursive: true, dereference: true });
+  uncompressedFolder = mkdtempSync(join(root, 'plain-'));
+  cpSync(join(root, 'results/latest'), join(uncompressedFolder, 'run'), {
+    recursive: true,
+    dereference: true,
+  });
 });
 
-function inBlocks(history: Buffer): Buffer {
+function compressInBlocks(history: Buffer): Buffer {
   const lines = history.toString().split(/(?<=\n)/);
   const blocks = [];
   while (lines.length > 0) blocks.push(toBlock(Buffer.from(lines.splice(0, 100).join(''))));
@@ -36,14 +39,14 @@ function inBlocks(history: Buffer): Buffer {
 }
 
 describe.each([
-  ['by the run', inBlocks],
+  ['by the run', compressInBlocks],
   ['by gzip', (history: Buffer) => gzipSync(history)],
 ])('a history compressed %s', (_, compress) => {
   let compressed: string;
   beforeAll(() => {
     // Pack and unpack the folder, as happens to a run of a queue worker.
     const source = mkdtempSync(join(root, 'source-'));
-    cpSync(join(plain, 'run'), source, { recursive: true });
+    cpSync(join(uncompressedFolder, 'run'), source, { recursive: true });
     writeFileSync(join(source, 'history.jsonl.gz'), compress(readFileSync(join(source, 'history.jsonl'))));
     rmSync(join(source, 'history.jsonl'));
     compressed = mkdtempSync(join(root, 'compressed-'));
@@ -56,15 +59,18 @@ describe.each([
     [['inspect', 'run', '--process', '1'], 0],
     [['inspect', 'run', '--ops', '--time', '0.5s..0.6s'], 0],
   ])('the command %j prints the same output for a compressed history', async (args, exitCode) => {
-    const [expected, found] = [await faultlineIn(plain, ...args), await faultlineIn(compressed, ...args)];
+    const [expected, found] = [
+      await faultlineIn(uncompressedFolder, ...args),
+      await faultlineIn(compressed, ...args),
+    ];
     expect(found).toMatchObject({ exitCode, stderr: expected.stderr });
     expect(found.stdout.replaceAll('.jsonl.gz', '.jsonl')).toBe(expected.stdout);
   });
 
   test('report writes the same page for a compressed history', async () => {
-    for (const folder of [plain, compressed])
+    for (const folder of [uncompressedFolder, compressed])
       expect((await faultlineIn(folder, 'report', 'run')).exitCode).toBe(0);
-    const [expected, found] = [plain, compressed].map((folder) =>
+    const [expected, found] = [uncompressedFolder, compressed].map((folder) =>
       readFileSync(join(folder, 'run/report.html'), 'utf8'),
     );
     const withoutFiles = (page = ''): string => page.replace(/<section id="files">.*?<\/section>/s, '');
@@ -93,7 +99,7 @@ describe.each([
 
 test('shrink refuses a run that does not fit in memory', async () => {
   const long = mkdtempSync(join(root, 'long-'));
-  cpSync(join(plain, 'run'), long, { recursive: true });
+  cpSync(join(uncompressedFolder, 'run'), long, { recursive: true });
   const verdict = JSON.parse(readFileSync(join(long, 'verdict.json'), 'utf8')) as object;
   writeFileSync(join(long, 'verdict.json'), JSON.stringify({ ...verdict, ops: 1e9 }));
   expect(await faultlineIn(long, 'shrink', '.')).toMatchObject({

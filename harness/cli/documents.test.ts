@@ -13,7 +13,7 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 
 /** The published files outside `dist`, from the `files` of package.json. `npm pack --dry-run` would take ten seconds. */
 const { files } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { files: string[] };
-const packaged = files
+const packagedFiles = files
   .filter((pattern) => !/^!?dist/.test(pattern))
   .flatMap((pattern) => {
     const folder = pattern.split('/*')[0]!;
@@ -23,13 +23,13 @@ const packaged = files
       .filter((path) => pattern === folder || matchesGlob(path, pattern));
   })
   .concat('README.md', 'LICENSE', 'package.json');
-const documents = packaged.filter((path) => path.endsWith('.md'));
+const documents = packagedFiles.filter((path) => path.endsWith('.md'));
 
-async function help(...args: string[]): Promise<string> {
+async function helpTextOf(...args: string[]): Promise<string> {
   return (await faultlineIn(root, ...args, '--help')).stdout;
 }
 
-const commands = [...(await help()).matchAll(/^ {2}([a-z][a-z-]*)(?: .*)?$/gm)]
+const commands = [...(await helpTextOf()).matchAll(/^ {2}([a-z][a-z-]*)(?: .*)?$/gm)]
   .map(([, name]) => name!)
   .filter((name) => !['help', 'faultline'].includes(name));
 
@@ -42,7 +42,7 @@ describe('every command', () => {
   });
 
   test.each(commands)('the help of %s has examples that use the command', async (command) => {
-    const said = await help(command);
+    const said = await helpTextOf(command);
     const [, examples] = /Examples:\n((?: {2}.*\n?)+)/.exec(said) ?? [];
     expect(examples, said).toContain(`faultline ${command}`);
   });
@@ -59,7 +59,7 @@ test.each(documents)('%s: links resolve in the installed package', (file) => {
     if (/^https?:/.test(target!)) continue;
     const [path = '', heading] = target!.split('#');
     const place = path === '' ? file : join(dirname(file), path).replace(/\/$/, '');
-    const isPackaged = packaged.some((other) => other === place || other.startsWith(`${place}/`));
+    const isPackaged = packagedFiles.some((other) => other === place || other.startsWith(`${place}/`));
     expect(isPackaged, `${file}: ${target} is not in the package; name a source file without a link`).toBe(
       true,
     );

@@ -7,10 +7,19 @@ import { lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { smallStore } from './testing/small-store.ts';
 
 const { available } = await lockstepAvailability();
-const MOMENTS = ['explore', 'plan.yaml', '--moments', '--loses', 'nothing', '--no-shrink', '--seed', '1'];
+const EXPLORE_MOMENTS_ARGS = [
+  'explore',
+  'plan.yaml',
+  '--moments',
+  '--loses',
+  'nothing',
+  '--no-shrink',
+  '--seed',
+  '1',
+];
 const PLAN = { time: '1500ms', checks: ['set'] };
 
-function scratch() {
+function createProject() {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-copy-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   return folder;
@@ -18,14 +27,14 @@ function scratch() {
 
 describe.runIf(available)('explore --moments', { tags: ['deep'] }, () => {
   test('explore --moments initializes the cluster once and copies it for each seed, and a finding replays exactly', async () => {
-    const out = scratch();
+    const out = createProject();
     const log = join(out, 'steps');
     const system = {
       setup: ['sh', '-c', `echo setup $(date -u +%Y) >>${log}; echo [] >set`],
       prepare: { command: ['sh', '-c', `echo prepare >>${log}`] },
     };
     const faultline = smallStore({ isCareless: true, plan: PLAN, system });
-    const { stdout, all } = await faultline(...MOMENTS, '--host', 'lockstep', '--out', out);
+    const { stdout, all } = await faultline(...EXPLORE_MOMENTS_ARGS, '--host', 'lockstep', '--out', out);
 
     expect(stdout, all).toContain('lost element');
     expect(readFileSync(log, 'utf8')).toBe('setup 2029\nprepare\n');
@@ -41,7 +50,7 @@ describe.runIf(available)('explore --moments', { tags: ['deep'] }, () => {
       plan: { ...PLAN, workload: { name: 'set', keys: 1, rate: '20/s', ops: { read: 1 } } },
       system: { command: ['sh', '-c', once, process.execPath, server, '{ip}'] },
     });
-    const { stdout, all } = await faultline(...MOMENTS, '--seeds', '1');
+    const { stdout, all } = await faultline(...EXPLORE_MOMENTS_ARGS, '--seeds', '1');
 
     expect(stdout, all).toContain('each run sets up its own cluster');
     expect(stdout).toContain('the first run showed');

@@ -9,9 +9,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 
-const program = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
 /** The unbundled entry point, which loads each module separately so that a test can replace one. */
-const inModules = fileURLToPath(new URL('../../dist/harness/cli/start.js', import.meta.url));
+const unbundledCliPath = fileURLToPath(new URL('../../dist/harness/cli/start.js', import.meta.url));
 
 let folder: string;
 beforeAll(() => {
@@ -32,22 +32,26 @@ seed: 5
 
 /** Runs the program with `preload` evaluated before it. */
 function faultline(preload: string, ...args: string[]): Promise<Result<{ reject: false }>> {
-  return node(['--import', moduleOf(preload), inModules, ...args]);
+  return runNode(['--import', moduleOf(preload), unbundledCliPath, ...args]);
 }
 
-function node(args: readonly string[]): Promise<Result<{ reject: false }>> {
+function runNode(args: readonly string[]): Promise<Result<{ reject: false }>> {
   return execa(process.execPath, args, { cwd: folder, reject: false, env: { NO_COLOR: '1', CI: '1' } });
 }
 
 const moduleOf = (source: string): string => `data:text/javascript,${encodeURIComponent(source)}`;
 
-const THROW = `throw new TypeError('thrown here');`;
+const THROW_STATEMENT = `throw new TypeError('thrown here');`;
 
 /**
  * Returns preload code that throws once the program has printed `stage`, either in the listener that prints it or in a
  * later event.
  */
-const failAt = (stage: string, how: 'in its listener' | 'in an event', failure = THROW): string => `
+const preloadFailingAt = (
+  stage: string,
+  how: 'in its listener' | 'in an event',
+  failure = THROW_STATEMENT,
+): string => `
   const { write } = process.stdout;
   let thrown = false;
   process.stdout.write = function (text, ...rest) {
@@ -64,7 +68,7 @@ describe('an error in a stage of a run', () => {
   const ends = async (stage: string, how: 'in its listener' | 'in an event'): Promise<void> => {
     // On a busy machine, a short run could end before its first fault.
     const time = stage.startsWith('▼') ? ['--time', '10m'] : [];
-    const run = await faultline(failAt(stage, how), 'run', 'small.yaml', '--verbose', ...time);
+    const run = await faultline(preloadFailingAt(stage, how), 'run', 'small.yaml', '--verbose', ...time);
     expect(run.exitCode, run.stdout).toBe(255);
     expect(run.stderr.split('\n')).toHaveLength(1);
     expect(run.stderr).toContain('please report this line: TypeError: thrown here');
@@ -90,9 +94,9 @@ describe('an error in a stage of a run', () => {
       const held = [];
       const hold = () => { for (let i = 0; i < 1e5; i++) held.push({ i, in: [i] }); setImmediate(hold); };
       hold();`;
-    const preload = moduleOf(failAt('final reads', 'in an event', fill));
-    const args = ['--max-old-space-size=100', '--import', preload, program, 'run', 'small.yaml', '--verbose'];
-    const run = await node(args);
+    const preload = moduleOf(preloadFailingAt('final reads', 'in an event', fill));
+    const args = ['--max-old-space-size=100', '--import', preload, cliPath, 'run', 'small.yaml', '--verbose'];
+    const run = await runNode(args);
     expect(run.exitCode, run.stdout).toBe(255);
     expect(run.stderr).toMatch(
       /^faultline: out of memory: .*NODE_OPTIONS=.*; to check what was recorded: .*$/,
@@ -126,13 +130,13 @@ describe('an error in a stage of a run', () => {
 });
 
 /** Returns preload code that replaces the CLI module `name` with `source`. */
-const replaced = (name: string, source: string): string =>
-  changed(`/cli/${name}.js`, `() => ${JSON.stringify(source)}`);
+const preloadReplacing = (name: string, source: string): string =>
+  preloadTransforming(`/cli/${name}.js`, `() => ${JSON.stringify(source)}`);
 
 /**
  * Returns preload code that passes the source of the module whose URL ends with `name` through the function `change`.
  */
-function changed(name: string, change: string): string {
+function preloadTransforming(name: string, change: string): string {
   const hook = `export async function load(url, context, next) {
     const loaded = await next(url, context);
     if (!url.endsWith(${JSON.stringify(name)})) return loaded;
@@ -160,7 +164,7 @@ describe('an error in a check', { tags: ['deep'] }, () => {
       'in a checker',
       ops,
       '/run/stats.js',
-      `(source) => source.replace('push(op) {', '$&' + ${JSON.stringify(THROW)})`,
+      `(source) => source.replace('push(op) {', '$&' + ${JSON.stringify(THROW_STATEMENT)})`,
     ],
     [
       "in a checker's thread",
@@ -169,11 +173,11 @@ describe('an error in a check', { tags: ['deep'] }, () => {
       `(source) => source
         .replace('FIRST_TRY_MS = 1000', 'FIRST_TRY_MS = -1000')
         .replace('startThreads(threads', 'brokenThreads(threads') +
-        "\\nfunction brokenThreads() { return { run: async () => { ${THROW} }, destroy() {} }; }"`,
+        "\\nfunction brokenThreads() { return { run: async () => { ${THROW_STATEMENT} }, destroy() {} }; }"`,
     ],
   ])('an error thrown %s is reported without a verdict', async (_, history, module, change) => {
     writeFileSync(join(folder, 'puts.jsonl'), history.map((op) => `${JSON.stringify(op)}\n`).join(''));
-    const check = await faultline(changed(module, change), 'check', 'puts.jsonl');
+    const check = await faultline(preloadTransforming(module, change), 'check', 'puts.jsonl');
     expect(check.exitCode, check.stdout).toBe(255);
     expect(check.stderr).toMatch(
       /^faultline: .*please report this line: .*the check "\w+" failed: .*thrown here.*$/,
@@ -182,14 +186,18 @@ describe('an error in a check', { tags: ['deep'] }, () => {
 });
 
 test('an error while loading a command is printed on one line, with exit code 255', async () => {
-  const list = await faultline(replaced('list/list', 'throw new Error("thrown here")'), 'list', 'bugs');
+  const list = await faultline(
+    preloadReplacing('list/list', 'throw new Error("thrown here")'),
+    'list',
+    'bugs',
+  );
   expect(list.exitCode).toBe(255);
   expect(list.stderr.split('\n')).toHaveLength(1);
   expect(list.stderr).toContain('thrown here');
 });
 
 test('a deleted working directory is reported, with exit code 255', { tags: ['deep'] }, async () => {
-  const gone = ['-c', 'mkdir gone; cd gone; rmdir ../gone; exec "$@"', 'sh', process.execPath, program];
+  const gone = ['-c', 'mkdir gone; cd gone; rmdir ../gone; exec "$@"', 'sh', process.execPath, cliPath];
   const run = await execa('sh', [...gone, 'run', join(folder, 'small.yaml')], { cwd: folder, reject: false });
   expect(run.exitCode).toBe(255);
   expect(run.stderr).toMatch(/^faultline: the working directory no longer exists; .*$/);
@@ -197,7 +205,7 @@ test('a deleted working directory is reported, with exit code 255', { tags: ['de
 
 test('a command that never finishes is reported, with exit code 255', async () => {
   const list = await faultline(
-    replaced('program', 'export const main = () => new Promise(() => {})'),
+    preloadReplacing('program', 'export const main = () => new Promise(() => {})'),
     'list',
   );
   expect(list.exitCode).toBe(255);
@@ -208,7 +216,7 @@ test.runIf(process.platform === 'linux')(
   'a write error on stdout is reported, with exit code 255',
   { tags: ['deep'] },
   async () => {
-    const full = ['-c', 'exec "$@" >/dev/full', 'sh', process.execPath, program, 'list', 'bugs'];
+    const full = ['-c', 'exec "$@" >/dev/full', 'sh', process.execPath, cliPath, 'list', 'bugs'];
     const list = await execa('sh', full, { reject: false });
     expect(list.exitCode).toBe(255);
     expect(list.stderr).toMatch(/^faultline: cannot write the output: ENOSPC.*try again$/);
@@ -223,7 +231,7 @@ test.runIf(process.platform === 'linux').each([25, 40])(
       `ulimit -n ${handles}; exec "$@"`,
       'sh',
       process.execPath,
-      program,
+      cliPath,
       'run',
       'small.yaml',
     ];

@@ -12,7 +12,7 @@ const CLI = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.
 const { works } = await trySandbox();
 
 /** `store NAME IP PORT` logs its start and then answers every request with 404. */
-const store = (version: string): string => `#!/bin/sh
+const storeScript = (version: string): string => `#!/bin/sh
 [ "$1" = version ] && echo ${version} && exit
 echo "$1 ${version}" >> "$EVENTS"
 [ -z "$2" ] || exec python3 -m http.server --bind "$2" "$3"
@@ -48,7 +48,7 @@ test.runIf(works).for(['netns', 'proxies'])(
     onTestFinished(() => rmSync(folder, { recursive: true }));
     for (const major of [1, 2]) {
       mkdirSync(join(folder, `v${major}`));
-      writeFileSync(join(folder, `v${major}/store`), store(`${major}.0`), { mode: 0o755 });
+      writeFileSync(join(folder, `v${major}/store`), storeScript(`${major}.0`), { mode: 0o755 });
     }
     writeFileSync(join(folder, 'plan.yaml'), PLAN);
     const { stdout, all } = await execa(

@@ -7,17 +7,17 @@ import { lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { smallStore } from './testing/small-store.ts';
 
 const { available } = await lockstepAvailability();
-const RUN = ['run', 'plan.yaml', '--host', 'lockstep', '--seed', '1'];
-const ONCE = { for: '100ms', every: '1h' };
+const RUN_ARGS = ['run', 'plan.yaml', '--host', 'lockstep', '--seed', '1'];
+const SINGLE_FAULT_TIMING = { for: '100ms', every: '1h' };
 
 describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
   test('lockstep finds a bug that needs a crash between two system calls, and replays the run exactly', async () => {
     const nemesis = [
       { fault: 'pause', for: '200ms', every: '1h', after: '10ms' },
-      { fault: 'crash', on: { after: 'remove', file: 'set', nth: 9 }, ...ONCE },
+      { fault: 'crash', on: { after: 'remove', file: 'set', nth: 9 }, ...SINGLE_FAULT_TIMING },
     ];
     const faultline = smallStore({ isCareless: true, plan: { nemesis, time: '1500ms' } });
-    const { stdout, all } = await faultline(...RUN);
+    const { stdout, all } = await faultline(...RUN_ARGS);
 
     expect(stdout, all).toContain('9 acknowledged elements are lost');
     const again = await faultline('replay', '--out', 'a/folder/with/a/longer/path');
@@ -29,7 +29,7 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
     const out = mkdtempSync(join(tmpdir(), 'faultline-out-'));
     onTestFinished(() => rmSync(out, { recursive: true }));
     const faultline = smallStore({ plan: { time: '200ms', require: { okOps: 1 } } });
-    await faultline(...RUN, '--out', out);
+    await faultline(...RUN_ARGS, '--out', out);
     writeFileSync(join(out, 'latest/lockstep.json'), '');
     const { stdout, all, exitCode } = await faultline('replay', join(out, 'latest'));
     expect(stdout, all).toMatch(/the histories are the same\nOnly the histories were compared/);
@@ -44,7 +44,7 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
       system: { setup: ['ls', input] },
       plan: { time: '1s', require: { okOps: 1 } },
     });
-    const first = await faultline(...RUN);
+    const first = await faultline(...RUN_ARGS);
     expect(first.exitCode, first.all).toBe(0);
     writeFileSync(join(input, 'new'), '');
     const { stdout, all, exitCode } = await faultline('replay');
@@ -59,13 +59,13 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
       system: { setup: ['sh', '-c', check] },
       plan: { time: '500ms', require: { okOps: 1 } },
     });
-    const { all, exitCode } = await faultline(...RUN);
+    const { all, exitCode } = await faultline(...RUN_ARGS);
     expect(exitCode, all).toBe(0);
   });
 
   test('an unsupported system call ends the run as unknown', async () => {
     const faultline = smallStore({ system: { command: ['perl', '-e', 'sleep 1; syscall 139, 3'] } });
-    const { stdout, all, exitCode } = await faultline(...RUN);
+    const { stdout, all, exitCode } = await faultline(...RUN_ARGS);
     expect(stdout.replaceAll(/\s+/g, ' '), all).toMatch(
       /n1 \(perl, thread \d+\) made the system call sysfs; .* --host netns/,
     );

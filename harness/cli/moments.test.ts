@@ -4,11 +4,13 @@ import { worksInSandbox } from '../hosts/sandbox/testing/sandbox.ts';
 import { smallStore } from './testing/small-store.ts';
 
 const canMount = worksInSandbox('[ -c /dev/fuse ]; exec 3<>/dev/fuse');
-const ONCE = { for: '100ms', every: '1h' };
+const SINGLE_FAULT_TIMING = { for: '100ms', every: '1h' };
 
 describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
   test('a crash at a moment lands between two specific system calls, also in a replay', async () => {
-    const nemesis = [{ fault: 'crash', on: { after: 'remove', file: 'set', nth: 2 }, ...ONCE }];
+    const nemesis = [
+      { fault: 'crash', on: { after: 'remove', file: 'set', nth: 2 }, ...SINGLE_FAULT_TIMING },
+    ];
     const faultline = smallStore({ isCareless: true, plan: { nemesis } });
     const { stdout, all } = await faultline('run', 'plan.yaml', '--out', 'out');
     expect(stdout, all).toContain('crash n1 (after remove set on n1)');
@@ -26,7 +28,9 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
   });
 
   test('a power loss reports the file changes that it undid', async () => {
-    const nemesis = [{ fault: 'power-loss', loses: 'folders', on: { after: 'reply', nth: 3 }, ...ONCE }];
+    const nemesis = [
+      { fault: 'power-loss', loses: 'folders', on: { after: 'reply', nth: 3 }, ...SINGLE_FAULT_TIMING },
+    ];
     const { stdout, all } = await smallStore({ plan: { nemesis, seed: 1 } })('run', 'plan.yaml');
     expect(stdout.replaceAll(/\s+/g, ' '), all).toMatch(
       /undid what was not synced: .*rename set\.tmp to set/,
@@ -35,9 +39,9 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
 
   test('other faults can start on a node that is stopped at a moment, and a moment that is never reached is reported', async () => {
     const nemesis = [
-      { fault: 'pause', on: { before: 'sync' }, ...ONCE },
-      { fault: 'clock', mode: 'bump', offset: '5s', on: { before: 'write', nth: 4 }, ...ONCE },
-      { fault: 'crash', on: { before: 'remove' }, ...ONCE },
+      { fault: 'pause', on: { before: 'sync' }, ...SINGLE_FAULT_TIMING },
+      { fault: 'clock', mode: 'bump', offset: '5s', on: { before: 'write', nth: 4 }, ...SINGLE_FAULT_TIMING },
+      { fault: 'crash', on: { before: 'remove' }, ...SINGLE_FAULT_TIMING },
     ];
     const { stdout, all, exitCode } = await smallStore({ plan: { nemesis } })('run', 'plan.yaml');
     const text = stdout.replaceAll(/\s+/g, ' ');

@@ -5,15 +5,19 @@ import { expect, test } from 'vitest';
 import { optionReference, OPTIONS_HEADING } from './option-reference.ts';
 import { commandStubs } from './program.ts';
 
-const file = fileURLToPath(new URL('../../docs/reference/commands.md', import.meta.url));
-const style = JSON.parse(
+const referencePath = fileURLToPath(new URL('../../docs/reference/commands.md', import.meta.url));
+const formatConfig = JSON.parse(
   readFileSync(new URL('../../.oxfmtrc.json', import.meta.url), 'utf8'),
 ) as FormatConfig;
 
 /** After changing an option, regenerate the section with `npx vitest run harness/cli/option-reference.test.ts -u`. */
 test('docs/reference/commands.md lists every option of every command', async () => {
-  const [prose] = readFileSync(file, 'utf8').split(`\n${OPTIONS_HEADING}\n`);
-  const { code, errors } = await format(file, `${prose}\n${optionReference(await commandStubs())}\n`, style);
+  const [prose] = readFileSync(referencePath, 'utf8').split(`\n${OPTIONS_HEADING}\n`);
+  const { code, errors } = await format(
+    referencePath,
+    `${prose}\n${optionReference(await commandStubs())}\n`,
+    formatConfig,
+  );
   expect(errors).toEqual([]);
-  await expect(code).toMatchFileSnapshot(file);
+  await expect(code).toMatchFileSnapshot(referencePath);
 });

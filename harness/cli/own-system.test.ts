@@ -7,12 +7,12 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { faultlineIn } from './testing/in-process.ts';
 
-const dist = (path: string): URL => new URL(`../../dist/${path}`, import.meta.url);
+const distUrlOf = (path: string): URL => new URL(`../../dist/${path}`, import.meta.url);
 
 /** Returns the source of a module that exports `raft-kv` with the given members replaced. */
 const moduleWith = (members: string): string => `
 import { writeFileSync } from 'node:fs';
-import { system as base } from '${dist('systems/raft-kv/index.js').href}';
+import { system as base } from '${distUrlOf('systems/raft-kv/index.js').href}';
 const flag = (more) => ({ about: '', kind: 'flag', default: false, ...more });
 export const system = { ...base, ${members} };
 `;
@@ -24,7 +24,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Writes a module and its plan, and returns the plan's name. */
-function project(name: string, members: string, options = '{}', more = 'time: 2s'): string {
+function writeProject(name: string, members: string, options = '{}', more = 'time: 2s'): string {
   writeFileSync(join(folder, `${name}.mjs`), moduleWith(members));
   const plan = `
 system: { name: ./${name}.mjs, nodes: 1, options: ${options} }
@@ -41,7 +41,7 @@ test.each([
   ['prepare', "async prepare() { throw new Error('my mistake'); }"],
   ['invariant', "invariants: [() => { throw new Error('my mistake'); }]"],
 ])("an error in a custom system's %s is attributed to the user's code", async (name, members) => {
-  const plan = project(name, members);
+  const plan = writeProject(name, members);
   for (const command of [['run'], ['shrink'], ['explore', '--seeds', '1', '--jobs', '1']]) {
     const { stdout, stderr, exitCode } = await faultlineIn(folder, ...command, plan);
     expect(stdout + stderr).toMatch(new RegExp(`my mistake \\(.*${name}.mjs:5\\)`));
@@ -65,7 +65,7 @@ test(
       };
       return node;
     }`;
-    const plan = project('options', members, '{ prepared: true, fixed: true, alive: true, idle: true }');
+    const plan = writeProject('options', members, '{ prepared: true, fixed: true, alive: true, idle: true }');
     const shrunk = await faultlineIn(folder, 'shrink', plan);
     expect(shrunk.exitCode, shrunk.stderr).toBe(0);
     const result = readFileSync(join(folder, 'results/latest/plan.yaml'), 'utf8');
@@ -79,7 +79,7 @@ test(
 
 test('a simulated system that never recovers is a violation, however large `settle` is', async () => {
   const members = `createNode: (env, config) => Object.assign(base.createNode(env, config), { onRequest() {} })`;
-  const run = await faultlineIn(folder, 'run', project('stuck', members, '{}', 'time: 1s\nsettle: 6m'));
+  const run = await faultlineIn(folder, 'run', writeProject('stuck', members, '{}', 'time: 1s\nsettle: 6m'));
   expect(run.stdout, run.stderr).toContain('within 360 s of virtual time');
   expect(run.exitCode).toBe(1);
 });
@@ -112,8 +112,8 @@ describe('SIGTERM ends a simulation that would take hours', { tags: ['deep'] }, 
       };
       return node;
     }`;
-      const args = [command, project(`slow-${command}`, members, '{}', 'time: 1h')];
-      const main = fileURLToPath(dist('harness/cli/main.js'));
+      const args = [command, writeProject(`slow-${command}`, members, '{}', 'time: 1h')];
+      const main = fileURLToPath(distUrlOf('harness/cli/main.js'));
       const harness = execaNode(main, args, {
         cwd: folder,
         reject: false,

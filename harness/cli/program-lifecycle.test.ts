@@ -11,15 +11,15 @@ const CLI = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.
 const { works } = await trySandbox();
 
 /** A server that stores nothing and answers every read with 404. */
-const SERVE = 'exec python3 -m http.server --bind "$1" 8080';
-const CRASH = { fault: 'crash', target: 'n1', for: '100ms', every: '1h' };
+const SERVER_COMMAND = 'exec python3 -m http.server --bind "$1" 8080';
+const CRASH_FAULT = { fault: 'crash', target: 'n1', for: '100ms', every: '1h' };
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-lifecycle-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Runs one node. The script gets the node's address, its data folder and the test's folder as arguments. */
-function run(script: string, system: object, rest: object = {}) {
+function runScript(script: string, system: object, rest: object = {}) {
   const client = {
     http: 8080,
     get: { do: 'GET /{key}', ok: { 404: null } },
@@ -58,7 +58,7 @@ function timeOf(f: string, type: string): number {
 // Where a test says "without waiting", the wait would exceed the test's timeout.
 describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
   test.each(['netns', 'proxies'])('SIGTERM during start-up stops a program at once, on %s', async (host) => {
-    const harness = run(
+    const harness = runScript(
       'touch "$3/started"; exec sleep 3600',
       { ready: { port: 8080, within: '1h' } },
       { host },
@@ -71,7 +71,7 @@ describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
 
   test('a program that never serves is reported with the last readiness error', async () => {
     const ready = { command: ['sh', '-c', 'echo still loading >&2; exit 3'], within: '3s' };
-    const { all } = await run('echo warming up; exec sleep 3600', { ready });
+    const { all } = await runScript('echo warming up; exec sleep 3600', { ready });
     expect(all).toMatch(/did not serve after 3 s: .*still loading/);
     expect(all).toContain('n1: warming up');
   });
@@ -79,19 +79,19 @@ describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
   test.each([{ port: 8080 }, { log: 'recovered' }])(
     'a restarted program must pass its readiness check again: %o',
     async (ready) => {
-      const script = `[ -e "$2/used" ] && sleep 2; touch "$2/used"; echo recovered; ${SERVE}`;
-      const { all } = await run(script, { ready }, { nemesis: [{ ...CRASH, after: '500ms' }] });
+      const script = `[ -e "$2/used" ] && sleep 2; touch "$2/used"; echo recovered; ${SERVER_COMMAND}`;
+      const { all } = await runScript(script, { ready }, { nemesis: [{ ...CRASH_FAULT, after: '500ms' }] });
       expect(timeOf('crash.stop', 'ok') - timeOf('crash.stop', 'invoke'), all).toBeGreaterThanOrEqual(2000);
     },
   );
 
   test('a program that cannot restart on its own data is invalid, without waiting for `settle`', async () => {
     const panic = 'echo "panic: log is corrupt"; for i in $(seq 40); do echo "  frame $i"; done; exit 2';
-    const script = `if [ -e "$2/used" ]; then ${panic}; fi; touch "$2/used"; ${SERVE}`;
-    const { all, exitCode } = await run(
+    const script = `if [ -e "$2/used" ]; then ${panic}; fi; touch "$2/used"; ${SERVER_COMMAND}`;
+    const { all, exitCode } = await runScript(
       script,
       {},
-      { nemesis: [{ ...CRASH, after: '500ms' }], settle: '10m' },
+      { nemesis: [{ ...CRASH_FAULT, after: '500ms' }], settle: '10m' },
     );
     expect(all).toContain('INVALID');
     expect(all).toContain('panic: log is corrupt');
@@ -100,7 +100,10 @@ describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
 
   test('a program has its own IPC namespace and /dev/shm', async () => {
     const file = `/dev/shm/${basename(folder)}`;
-    const { all } = await run(`touch ${file} && readlink /proc/self/ns/ipc >"$3/ipc"; ${SERVE}`, {});
+    const { all } = await runScript(
+      `touch ${file} && readlink /proc/self/ns/ipc >"$3/ipc"; ${SERVER_COMMAND}`,
+      {},
+    );
     const ours = readlinkSync('/proc/self/ns/ipc');
     expect(readFileSync(join(folder, 'ipc'), 'utf8'), all).toMatch(/^ipc:/);
     expect(readFileSync(join(folder, 'ipc'), 'utf8').trim()).not.toBe(ours);
@@ -111,7 +114,7 @@ describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
     const nemesis = [
       { fault: 'pause', target: 'trigger', on: 'read', after: '1500ms', for: '100ms', every: '1h' },
     ];
-    const { all } = await run(SERVE, { marks: { read: 'GET /k' } }, { nemesis, time: '5s' });
+    const { all } = await runScript(SERVER_COMMAND, { marks: { read: 'GET /k' } }, { nemesis, time: '5s' });
     expect(timeOf('pause.start', 'invoke') - timeOf('get', 'invoke'), all).toBeGreaterThanOrEqual(1500);
   });
 });

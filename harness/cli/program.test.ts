@@ -10,18 +10,18 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { trySandbox } from '../hosts/sandbox/support.ts';
 
-const program = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
 const { works } = await trySandbox();
 
 let folder: string;
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-program-'));
-  await execa(process.execPath, [program, 'init', 'mine', '--program'], { cwd: folder });
+  await execa(process.execPath, [cliPath, 'init', 'mine', '--program'], { cwd: folder });
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
 const run = (...args: string[]) =>
-  execa(process.execPath, [program, 'run', ...args], {
+  execa(process.execPath, [cliPath, 'run', ...args], {
     cwd: join(folder, 'mine'),
     reject: false,
     env: { NO_COLOR: '1' },
@@ -42,7 +42,7 @@ describe.skipIf(!works)('a server in Python', () => {
     async (host) => {
       const temporary = join(folder, 'tmp');
       mkdirSync(temporary);
-      const harness = execaNode(program, ['run', 'plan.yaml', '--host', host], {
+      const harness = execaNode(cliPath, ['run', 'plan.yaml', '--host', host], {
         cwd: join(folder, 'mine'),
         env: { TMPDIR: temporary },
         reject: false,
@@ -80,7 +80,7 @@ describe.skipIf(!works)('a server in Python', () => {
       const refused =
         'echo 0 >/proc/sys/user/max_user_namespaces; exec setpriv --bounding-set=-all --inh-caps=-all "$@"';
       const there = (...args: string[]) =>
-        execa('unshare', ['--map-root-user', 'sh', '-c', refused, 'sh', process.execPath, program, ...args], {
+        execa('unshare', ['--map-root-user', 'sh', '-c', refused, 'sh', process.execPath, cliPath, ...args], {
           cwd: join(folder, 'mine'),
           reject: false,
           env: { NO_COLOR: '1' },

@@ -3,7 +3,7 @@ import type { Image } from '../hosts/containers/images.ts';
 import { identitiesOf, launchOfService } from './launches.ts';
 import { projectOf } from './project.ts';
 
-const project = (services: object, rest: object = {}) => projectOf({ name: 'shop', services, ...rest });
+const projectWith = (services: object, rest: object = {}) => projectOf({ name: 'shop', services, ...rest });
 
 const IMAGE: Image = {
   name: 'db',
@@ -19,11 +19,11 @@ const IMAGE: Image = {
     StopSignal: '2',
   },
 };
-const launch = (service: object, rest?: object) =>
-  launchOfService(project({ db: service }, rest).services[0]!, IMAGE, { cache: ['cache-1', 'cache-2'] });
+const launchOf = (service: object, rest?: object) =>
+  launchOfService(projectWith({ db: service }, rest).services[0]!, IMAGE, { cache: ['cache-1', 'cache-2'] });
 
 test('each ignored compose key is listed once, and services without replicas are omitted', () => {
-  const { notes, services } = project({
+  const { notes, services } = projectWith({
     a: { ports: [{ target: 80 }], restart: 'always', networks: { front: null }, labels: { a: 'b' } },
     b: { ports: [{ target: 81 }], restart: 'no', networks: { back: null }, privileged: false },
     c: { deploy: { replicas: 2, resources: { limits: { memory: '1' } }, placement: {} } },
@@ -55,7 +55,7 @@ test.each([
   [{ secrets: [{ source: 'key' }] }, '`secrets: key` (/missing/key does not exist)'],
 ])('the compose setting %j is rejected by name', (service, words) => {
   const rest = { secrets: { key: { file: '/missing/key' } } };
-  expect(() => project({ db: service }, rest)).toThrow(`service db: ${words}`);
+  expect(() => projectWith({ db: service }, rest)).toThrow(`service db: ${words}`);
 });
 
 test.each([
@@ -66,8 +66,8 @@ test.each([
   [{ volumes: [{ type: 'volume', source: 'old', target: '/s' }] }, 'replaced by new ones: old'],
 ])('the compose setting %j has no effect on a test, and is accepted with a note', (service, words) => {
   const rest = { volumes: { old: { external: true } } };
-  expect(project({ db: service }, rest).notes.join()).toContain(words);
-  expect(launch(service, rest).container.sysctls).toEqual({});
+  expect(projectWith({ db: service }, rest).notes.join()).toContain(words);
+  expect(launchOf(service, rest).container.sysctls).toEqual({});
 });
 
 test('a service is run to completion first only if another service depends on its completion', () => {
@@ -75,7 +75,7 @@ test('a service is run to completion first only if another service depends on it
     init: { condition: 'service_completed_successfully' },
     db: { condition: 'service_healthy' },
   };
-  const { services } = project({ init: {}, db: {}, api: { depends_on } });
+  const { services } = projectWith({ init: {}, db: {}, api: { depends_on } });
   expect(services.filter(({ isAwaited }) => isAwaited).map(({ name }) => name)).toEqual(['init']);
 });
 
@@ -86,17 +86,17 @@ test.each([
   [{ entrypoint: ['/other'] }, ['/other']],
   [{ entrypoint: [], command: ['check'] }, ['check']],
 ])('a service with %j runs the command %j', (service, argv) => {
-  const { entrypoint, command } = launch(service);
+  const { entrypoint, command } = launchOf(service);
   expect([...entrypoint, ...command]).toEqual(argv);
 });
 
 test("a service's settings override the image's", () => {
-  expect(launch({})).toMatchObject({
+  expect(launchOf({})).toMatchObject({
     container: { user: 'db', workingDir: '/' },
     health: { argv: ['/bin/sh', '-c', 'ping'], timeout: 2000 },
     stop: 'SIGINT',
   });
-  const { container, health, stop } = launch({
+  const { container, health, stop } = launchOf({
     environment: { 'cluster.name': 'a', DEBUG: null },
     volumes: [{ type: 'volume', source: 'store', target: '/data' }],
     healthcheck: { test: ['CMD', 'check'], timeout: '1m30s' },
@@ -116,13 +116,13 @@ test("a service's settings override the image's", () => {
     'memo cache-2',
   ]);
   expect([health, stop]).toEqual([{ argv: ['check'], timeout: 90_000 }, 'SIGUSR1']);
-  expect(launch({ healthcheck: { disable: true } }).health).toBeUndefined();
-  expect(launch({ healthcheck: { test: ['NONE'] } }).health).toBeUndefined();
+  expect(launchOf({ healthcheck: { disable: true } }).health).toBeUndefined();
+  expect(launchOf({ healthcheck: { test: ['NONE'] } }).health).toBeUndefined();
 });
 
 test('a node has the names that Docker resolves, and a fixed address cannot be shared', () => {
   const networks = { back: { aliases: ['store'], ipv4_address: '172.20.0.5' } };
-  const shop = project({ 'db.main': { networks } }, { networks: { back: { name: 'shop_back' } } });
+  const shop = projectWith({ 'db.main': { networks } }, { networks: { back: { name: 'shop_back' } } });
   const service = shop.services[0]!;
   expect(service.kind).toBe('db-main');
   const aliases = ['db.main', 'shop-db.main-1', 'store', 'db.main.shop_back', 'shop-db.main-1.shop_back'];

@@ -16,7 +16,7 @@ import { COMMON_SEEDS, ReachedCode } from './reached-code.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('cc');
 
-async function covered(
+async function runWithCoverage(
   cwd: string,
   argv: readonly string[],
   coverage: CoverageOptions,
@@ -26,7 +26,7 @@ async function covered(
 
 async function reportOf(cwd: string, argv: readonly string[], folder = 'report'): Promise<CodeReport> {
   const reached = new ReachedCode();
-  reached.add(await covered(cwd, argv, reached.nextOptions()));
+  reached.add(await runWithCoverage(cwd, argv, reached.nextOptions()));
   return saveCode(reached, () => join(cwd, folder))!;
 }
 
@@ -54,7 +54,10 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
   test('coverage lists the functions of all processes with the time of their first entry, except those of the shell', async () => {
     const cwd = await buildFixtures('cc -O2 -o paths paths.c');
     const entered = async (from?: number): Promise<unknown> => {
-      const run = await covered(cwd, ['sh', '-c', './paths fork sleep sleep'], { level: 'functions', from });
+      const run = await runWithCoverage(cwd, ['sh', '-c', './paths fork sleep sleep'], {
+        level: 'functions',
+        from,
+      });
       const functions = run.flatMap((binary) => binary.functions).filter(({ isOwn }) => isOwn);
       return functions.flatMap(({ name, time }) =>
         name === undefined ? [] : `${name} ${Math.round(time / 1000)}`,
@@ -69,7 +72,7 @@ describe.runIf(canRun)('coverage', { tags: ['deep'] }, () => {
     const reached = new ReachedCode();
     const gains: (readonly [recorded: number, gained: number])[] = [];
     for (const argument of ['help', 'help', 'index']) {
-      const run = await covered(cwd, ['./paths', argument], reached.nextOptions());
+      const run = await runWithCoverage(cwd, ['./paths', argument], reached.nextOptions());
       gains.push([run[0]!.blocks.length - run[0]!.functions.length, reached.add(run)]);
     }
     const [, repeated, [recorded, gained] = [0, 0]] = gains;

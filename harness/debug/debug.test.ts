@@ -8,9 +8,9 @@ import { ElfFile } from '../hosts/lockstep/binaries/elf.ts';
 import { readHolds } from '../hosts/lockstep/holds/hold.ts';
 import { canDebug, canRun, printed, Project } from './testing/project.ts';
 
-const LEDGER = 'cc -g -O0 -pthread -o ledger ledger.c';
-const C_SERVER = 'cc -g -O0 -o server server.c';
-const RUN = 'results/latest';
+const BUILD_LEDGER = 'cc -g -O0 -pthread -o ledger ledger.c';
+const BUILD_C_SERVER = 'cc -g -O0 -o server server.c';
+const RUN_FOLDER = 'results/latest';
 
 function expectRecordedHash({ all, exitCode }: { all: string; exitCode?: number }, hash: string): void {
   expect(all).toContain(`the same bytes as the recording (hash ${hash})`);
@@ -30,7 +30,7 @@ function processesWith(value: string): string[] {
 
 describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
   test('debugging a seed of exec stops at breakpoints, steps forward and backward, and ends with the recorded hash', async () => {
-    const project = await Project.create(LEDGER);
+    const project = await Project.create(BUILD_LEDGER);
     const { seed, all } = await project.exec('--', './ledger');
     expect(all).toContain(`debug ${seed}`);
     const result = await project.debug(
@@ -60,7 +60,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
   });
 
   test('the debugger stops a thread that is held at a breakpoint only once, when the hold ends', async () => {
-    const project = await Project.create(LEDGER);
+    const project = await Project.create(BUILD_LEDGER);
     const symbols = (await execa('nm', ['ledger'], { cwd: project.folder })).stdout;
     const at = parseInt(/^(\w+) t book$/m.exec(symbols)![1]!, 16);
     const binary = ElfFile.read(
@@ -105,7 +105,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
   });
 
   test('debugging a forking C server stops at the failing operation, and runs backward to the lost writes', async () => {
-    const project = await Project.create(C_SERVER);
+    const project = await Project.create(BUILD_C_SERVER);
     const output = await project.run('forget');
     const op = /no valid order allows .* \(op (\d+)\)/.exec(output)![1]!;
     expect(output).toMatch(/^to debug: .* debug results\/plan\//m);
@@ -121,7 +121,7 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
     expect(result.all).toContain(`replaying to the start of op ${op} (read k1)`);
     expect(printed(result.all), result.all).toEqual(['3', '4']);
     expect(result.all).toMatch(/Yes.*libc\.so\.6/);
-    expectRecordedHash(result, project.hashOf(RUN));
+    expectRecordedHash(result, project.hashOf(RUN_FOLDER));
 
     for (const [args, message] of [
       [['--node', 'n2'], 'the run has no node n2; its nodes are n1'],
@@ -151,15 +151,15 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
         'delete',
         'continue',
       ];
-      const result = await project.debug([RUN, '--node', 'n1', '--at', '10ms'], commands);
+      const result = await project.debug([RUN_FOLDER, '--node', 'n1', '--at', '10ms'], commands);
       expect(printed(result.all), result.all).toEqual(['2', '1']);
       expect(result.all).toMatch(/^#1 .* in main\.serve /m);
-      expectRecordedHash(result, project.hashOf(RUN));
+      expectRecordedHash(result, project.hashOf(RUN_FOLDER));
     },
   );
 
   test("an editor's gdb attaches through a private socket, and reads the program through it", async () => {
-    const project = await Project.create(LEDGER);
+    const project = await Project.create(BUILD_LEDGER);
     const { seed } = await project.exec('--', './ledger');
     const socket = join(project.folder, 'debug.sock');
     const session = project.faultline('debug', seed, '--step', '3', '--listen', 'debug.sock');
@@ -180,19 +180,19 @@ describe.runIf(canDebug)('debug', { tags: ['deep'] }, () => {
   });
 
   test('a replay of a rebuilt program is reported as diverged', async () => {
-    const project = await Project.create(LEDGER);
+    const project = await Project.create(BUILD_LEDGER);
     const { seed } = await project.exec('--', './ledger');
-    await execa('sh', ['-c', `sed -i s/100000/200000/ ledger.c && ${LEDGER}`], { cwd: project.folder });
+    await execa('sh', ['-c', `sed -i s/100000/200000/ ledger.c && ${BUILD_LEDGER}`], { cwd: project.folder });
     const { all, exitCode } = await project.debug([seed, '--at', 'end'], []);
     expect(all).toMatch(/has already diverged[^]*not exact/);
     expect(exitCode).toBe(2);
   });
 
   test('SIGKILL at a breakpoint leaves no process and no file', async () => {
-    const project = await Project.create(C_SERVER);
+    const project = await Project.create(BUILD_C_SERVER);
     await project.run('forget');
     const session = project.debug(
-      [RUN, '--at', 'start'],
+      [RUN_FOLDER, '--at', 'start'],
       ['break put', 'continue', 'shell touch stopped', 'python import signal; signal.pause()'],
     );
     await expect.poll(() => existsSync(join(project.folder, 'stopped'))).toBe(true);

@@ -8,10 +8,10 @@ import { unwindDumps } from '../hosts/lockstep/stacks/unwind.ts';
 import { trace } from '../hosts/lockstep/testing/trace.ts';
 import { canDebug, canRun, printed, Project } from './testing/project.ts';
 
-const FAILURES = 'cc -g -O0 -pthread -o failures failures.c';
+const BUILD_FAILURES = 'cc -g -O0 -pthread -o failures failures.c';
 
 /** Runs the command that the output gives for the core file. */
-async function inCore({ folder }: Project, output: string, command: string): Promise<string> {
+async function runOnCoreFile({ folder }: Project, output: string, command: string): Promise<string> {
   const gdb = /core file: (gdb .*)/.exec(output)![1]!;
   return (
     await execa('sh', ['-c', `${gdb} -nx -batch -ex '${command}'`], {
@@ -38,7 +38,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
   ])(
     'a command that fails with "%s" is reported with the stacks of the threads involved, under the same signature',
     async (mode, stacks, signature) => {
-      const project = await Project.create(FAILURES);
+      const project = await Project.create(BUILD_FAILURES);
       const { all } = await project.exec('--timeout', '5s', '--limit', '300ms', '--', './failures', mode);
       expect(all).toMatch(stacks);
       expect(/signature: '(.*)'/.exec(all)?.[1]).toBe(signature);
@@ -46,7 +46,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
   );
 
   test('the core file of a program in the private /tmp opens after the run, and has no secret', async () => {
-    const project = await Project.create(FAILURES);
+    const project = await Project.create(BUILD_FAILURES);
     project.env = { API_TOKEN: 'correct-horse-battery' };
     const { all, seed } = await project.exec(
       '--',
@@ -54,15 +54,17 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
       '-c',
       'cp failures /tmp/copy-of-failures && /tmp/copy-of-failures crash; exit 1',
     );
-    expect(printed(await inCore(project, all, 'print value'))).toEqual(['42']);
-    expect(printed(await inCore(project, all, 'print copied_secret'))[0]).toMatch(/'\*' <repeats 21 times>/);
+    expect(printed(await runOnCoreFile(project, all, 'print value'))).toEqual(['42']);
+    expect(printed(await runOnCoreFile(project, all, 'print copied_secret'))[0]).toMatch(
+      /'\*' <repeats 21 times>/,
+    );
     expect(
       readFileSync(join(project.folder, seed, 'cores/copy-of-failures-1.core')).includes('correct-horse'),
     ).toBe(false);
   });
 
   test("a core dump leaves the run's hash unchanged, and is unwound by elfutils or reported with the missing package", async () => {
-    const { folder: cwd } = await Project.create(FAILURES);
+    const { folder: cwd } = await Project.create(BUILD_FAILURES);
     const argv = ['sh', '-c', './failures crash; date'];
     const { hash, folder } = await trace(argv, { cwd, tools: { dumps: true } });
     expect(hash).toBe((await trace(argv, { cwd })).hash);
@@ -85,7 +87,7 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
   });
 
   test('a campaign with many crashes keeps only ten core files', async () => {
-    const project = await Project.create(FAILURES);
+    const project = await Project.create(BUILD_FAILURES);
     const { seed } = await project.exec(
       '--seeds',
       '15',

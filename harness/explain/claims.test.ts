@@ -11,18 +11,20 @@ import { draws } from '../../testing/same-draws.ts';
 import { FAULT_CLAIMS, withFaults } from './claims/faults.ts';
 import { recordsOf, unverifiedSentences, type Record } from './claims/records.ts';
 
-const PUTS = ['write', 'put', 'append', 'add', 'enqueue', 'push'];
+const WRITE_FUNCTIONS = ['write', 'put', 'append', 'add', 'enqueue', 'push'];
 
 /** Returns the operations that try to write the value `text`. */
-function putting(text: string, records: readonly Record[]): readonly Record[] {
+function writersOf(text: string, records: readonly Record[]): readonly Record[] {
   const value = text === 'nothing' ? 'null' : text;
   return records.filter(({ f, value: argument }) => {
     if (f === 'cas') return JSON.stringify((argument as readonly Json[])[1]) === value;
-    return PUTS.includes(f) ? JSON.stringify(argument) === value : f === 'delete' && value === 'null';
+    return WRITE_FUNCTIONS.includes(f)
+      ? JSON.stringify(argument) === value
+      : f === 'delete' && value === 'null';
   });
 }
 
-type Holds = (
+type ClaimPredicate = (
   found: readonly string[],
   records: readonly Record[],
   last: Record,
@@ -30,15 +32,15 @@ type Holds = (
   ops: readonly Op[],
 ) => boolean;
 
-const mayCount = ({ type }: Record): boolean => type !== 'fail';
-const CHANGES = ['put', 'append', 'delete', 'cas'];
-const RESETS = ['put', 'delete', 'cas'];
+const mayHaveEffect = ({ type }: Record): boolean => type !== 'fail';
+const MUTATING_FUNCTIONS = ['put', 'append', 'delete', 'cas'];
+const OVERWRITING_FUNCTIONS = ['put', 'delete', 'cas'];
 
 /**
  * Returns whether no other operation with one of these functions could have taken effect between the start of `since`
  * and the end of `last`.
  */
-function noChangeBut(
+function isOnlyChange(
   change: number,
   since: number,
   records: readonly Record[],
@@ -46,39 +48,39 @@ function noChangeBut(
   functions: readonly string[],
 ): boolean {
   return records
-    .filter((one) => functions.includes(one.f) && mayCount(one) && one.op !== change)
+    .filter((one) => functions.includes(one.f) && mayHaveEffect(one) && one.op !== change)
     .every(({ op, end }) => end < since || op > last.end);
 }
 
 /** Returns whether the operation wrote or observed the value. */
-function touches(value: string, { f, value: asked, result }: Record): boolean {
+function touchesValue(value: string, { f, value: asked, result }: Record): boolean {
   if (f === 'cas') return (asked as readonly Json[]).some((one) => JSON.stringify(one) === value);
   return JSON.stringify(f === 'read' || f === 'get' ? result : asked) === value;
 }
 
 /** Returns whether the explanation is about several registers, whose values have another form. */
-const isOfSeveral = (all: string): boolean => all.includes('\nIt read ');
+const isAboutSeveralRegisters = (all: string): boolean => all.includes('\nIt read ');
 
 const opAt = (op: string | undefined, records: readonly Record[]): Record =>
   records.find((one) => one.op === Number(op))!;
 const numberOf = (times: string): number => ({ once: 1, twice: 2 })[times] ?? Number.parseInt(times);
 
-function certainlyPut(value: string, records: readonly Record[], last: Record): readonly Record[] {
-  return putting(value, records).filter((one) => one.type === 'ok' && one.end < last.op);
+function certainWritersOf(value: string, records: readonly Record[], last: Record): readonly Record[] {
+  return writersOf(value, records).filter((one) => one.type === 'ok' && one.end < last.op);
 }
 
 /**
  * Verifies a claimed number of writes. A count without `bound` is exact: each write was acknowledged before `last`
  * ended.
  */
-function isPutCount(
+function isWriteCountCorrect(
   value: string,
   bound: string | undefined,
   count: string,
   records: readonly Record[],
   last: Record,
 ): boolean {
-  const puts = putting(value, records).filter((one) => mayCount(one) && one.op < last.end);
+  const puts = writersOf(value, records).filter((one) => mayHaveEffect(one) && one.op < last.end);
   return puts.length === numberOf(count) && (bound !== undefined || puts.every(({ end }) => end < last.end));
 }
 
@@ -86,7 +88,7 @@ function isPutCount(
  * Returns whether `value` was inserted at least `put` times and can have been removed at most `out` times (by default
  * never), which must be fewer.
  */
-function isLeft(
+function isValueRemaining(
   value: string,
   put: string,
   out: string | undefined,
@@ -102,75 +104,81 @@ function isLeft(
       (one.type === 'info' || (one.type === 'ok' && JSON.stringify(one.result) === value)),
   );
   return (
-    certainlyPut(value, records, last).length >= numberOf(put) && takes.length <= most && most < numberOf(put)
+    certainWritersOf(value, records, last).length >= numberOf(put) &&
+    takes.length <= most &&
+    most < numberOf(put)
   );
 }
 
 /** The sentence patterns of explanations, each with a function that verifies such a sentence. */
-const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
+const CLAIMS: readonly (readonly [RegExp, ClaimPredicate])[] = [
   [
     /^(\S+) was written only once, so it must have been the current value from the end of .*?\(op (\d+)\) to the beginning of .*?\(op (\d+)\)\./,
     ([value, over, begun], records, last, all) => {
-      if (isOfSeveral(all)) return true;
+      if (isAboutSeveralRegisters(all)) return true;
       const [first, second] = [over, begun].map((op) => records.find((one) => one.op === Number(op))!);
-      const writes = putting(value!, records).filter((one) => mayCount(one) && one.op <= last.end);
+      const writes = writersOf(value!, records).filter((one) => mayHaveEffect(one) && one.op <= last.end);
       return (
-        writes.length === 1 && first!.end < second!.op && touches(value!, first!) && touches(value!, second!)
+        writes.length === 1 &&
+        first!.end < second!.op &&
+        touchesValue(value!, first!) &&
+        touchesValue(value!, second!)
       );
     },
   ],
   [
     /^But (\S+), also written only once, must have been the current value within that period: (from the end|at some moment|during).*?\(op (\d+)\)(?:.*?\(op (\d+)\))?\./,
     ([value, how, one, two = one], records, last, all) => {
-      if (isOfSeveral(all)) return true;
+      if (isAboutSeveralRegisters(all)) return true;
       const [a, b] = [one, two].map((op) => records.find((record) => record.op === Number(op))!);
       const [, from, until] = /end of .*?\(op (\d+)\) to the beginning of .*?\(op (\d+)\)/.exec(all)!;
       const begin = records.find(({ op }) => op === Number(from))!.end;
-      const writes = putting(value!, records).filter((act) => mayCount(act) && act.op <= last.end);
+      const writes = writersOf(value!, records).filter((act) => mayHaveEffect(act) && act.op <= last.end);
       const meet =
         how === 'from the end'
           ? a!.end < b!.op && a!.end < Number(until) && begin < b!.op
           : begin < a!.op && a!.op < b!.end && b!.end < Number(until);
-      return writes.length === 1 && meet && touches(value!, a!) && touches(value!, b!);
+      return writes.length === 1 && meet && touchesValue(value!, a!) && touchesValue(value!, b!);
     },
   ],
   [
     /^No operation ever (?:wrote|appended) (\S+) to it[.;]/,
-    ([value], records) => !putting(value!, records).some(mayCount),
+    ([value], records) => !writersOf(value!, records).some(mayHaveEffect),
   ],
   [
     /^(\S+) was never (?:added|enqueued|pushed)\./,
-    ([value], records) => !putting(value!, records).some(mayCount),
+    ([value], records) => !writersOf(value!, records).some(mayHaveEffect),
   ],
   [
     /^(\S+) was (?:written|added|appended|enqueued|pushed) only after this operation had completed, by .*\(op (\d+)\), invoked at (\S+) s/,
     ([value, late, time], records, last) => {
       const act = opAt(late, records);
-      const isLate = putting(value!, records).every((one) => one === last || one.op > last.end);
-      return isLate && mayCount(act) && act.op > last.end && act.invoked === time;
+      const isLate = writersOf(value!, records).every((one) => one === last || one.op > last.end);
+      return isLate && mayHaveEffect(act) && act.op > last.end && act.invoked === time;
     },
   ],
   [
     /^(The only|No|Every) .*\(op (\d+)\), was reported as `fail`/,
     ([how, op], records, last, all) => {
       const act = opAt(op, records);
-      if (act.type !== 'fail' || isOfSeveral(all)) return act.type === 'fail';
+      if (act.type !== 'fail' || isAboutSeveralRegisters(all)) return act.type === 'fail';
       const value = act.f === 'cas' ? (act.value as readonly Json[])[1] : act.value;
-      const others = putting(JSON.stringify(value), records).filter((one) => one !== act && one !== last);
+      const others = writersOf(JSON.stringify(value), records).filter((one) => one !== act && one !== last);
       return how === 'The only'
-        ? others.every((one) => !mayCount(one) && one.op > last.end)
-        : others.every((one) => one.op > last.end || (!mayCount(one) && one.op > act.op));
+        ? others.every((one) => !mayHaveEffect(one) && one.op > last.end)
+        : others.every((one) => one.op > last.end || (!mayHaveEffect(one) && one.op > act.op));
     },
   ],
   [
     /^The result contains (\S+) .*, but it had been appended (at most )?(once|twice|\d+ times)/,
-    ([value, bound, count], records, last) => isPutCount(value!, bound, count!, records, last),
+    ([value, bound, count], records, last) => isWriteCountCorrect(value!, bound, count!, records, last),
   ],
   [
     /^(?:\S+ is followed by )?(".*")(?:, which)? does not start with any string that was written/,
     ([text], records) =>
       !records.some(
-        ({ f, value }) => PUTS.includes(f) && (JSON.parse(text!) as string).startsWith(String(value)),
+        ({ f, value }) =>
+          WRITE_FUNCTIONS.includes(f) && (JSON.parse(text!) as string).startsWith(String(value)),
       ),
   ],
   [
@@ -183,7 +191,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
           (one.f === 'read'
             ? (one.result as readonly Json[]).includes(Number(value))
             : one.result === true && one.value === Number(value)) &&
-          putting(value!, records).filter((add) => mayCount(add) && add.op < one.end).length === 1,
+          writersOf(value!, records).filter((add) => mayHaveEffect(add) && add.op < one.end).length === 1,
       ),
   ],
   [
@@ -199,7 +207,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
           JSON.stringify(value).includes(`["${node}"]`),
       );
       if (stop === undefined || write.node !== node) return false;
-      if (isOfSeveral(all)) return true;
+      if (isAboutSeveralRegisters(all)) return true;
       const value = write.f === 'cas' ? (write.value as readonly Json[])[1] : write.value;
       const returns = ({ result }: Record): boolean =>
         write.f === 'append' ? String(result ?? '').includes(String(value)) : result === value;
@@ -211,24 +219,24 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
   [
     /^(\S+) had been (?:enqueued|pushed) (?:at least (once|twice|\d+ times) )?(before|after) (\d+)(?:.*at most (once|twice|\d+ times))?/,
     ([value, put = 'once', side, element, out], records, last) => {
-      const own = putting(element!, records).filter((one) => mayCount(one) && one.op < last.end);
-      const ahead = certainlyPut(value!, records, last).filter((act) =>
+      const own = writersOf(element!, records).filter((one) => mayHaveEffect(one) && one.op < last.end);
+      const ahead = certainWritersOf(value!, records, last).filter((act) =>
         own.every((one) => (side === 'before' ? act.end < one.op : one.end < act.op)),
       );
-      return ahead.length >= numberOf(put) && isLeft(value!, put, out, records, last);
+      return ahead.length >= numberOf(put) && isValueRemaining(value!, put, out, records, last);
     },
   ],
   [
     /^(\S+) is smaller and was in the queue: (?:it had been enqueued at least (once|twice|\d+ times), .* at most (once|twice|\d+ times))?/,
     ([value, put = 'once', out], records, last) =>
-      Number(value) < Number(last.result) && isLeft(value!, put, out, records, last),
+      Number(value) < Number(last.result) && isValueRemaining(value!, put, out, records, last),
   ],
   [
     /^(\S+) had been overwritten by .*? \(op (\d+)\)/,
     ([value, over], records, last) => {
       const act = records.find(({ op }) => op === Number(over))!;
-      const makers = putting(value!, records).filter(
-        (one) => mayCount(one) && one.op < last.end && one !== last,
+      const makers = writersOf(value!, records).filter(
+        (one) => mayHaveEffect(one) && one.op < last.end && one !== last,
       );
       return act.end < last.op && makers.every(({ end }) => end < act.op);
     },
@@ -238,8 +246,8 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     (_, records, last, all) => {
       const first = Number(/was seen by process \d+ at \S+ s \(op (\d+)\)/.exec(all)![1]);
       const back = last.f === 'cas' ? (last.value as readonly Json[])[0]! : last.result;
-      const makers = putting(JSON.stringify(back), records).filter(
-        (one) => mayCount(one) && one.op < last.end && one !== last,
+      const makers = writersOf(JSON.stringify(back), records).filter(
+        (one) => mayHaveEffect(one) && one.op < last.end && one !== last,
       );
       return makers.every(({ end }) => end < first);
     },
@@ -251,27 +259,29 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
       const writes = records.filter(
         (one) => ['write', 'put', 'cas', 'delete', 'append'].includes(one.f) && one !== last,
       );
-      return writes.every((one) => !mayCount(one) || one.end < first || one.op > last.end);
+      return writes.every((one) => !mayHaveEffect(one) || one.end < first || one.op > last.end);
     },
   ],
   [
     /^\S+ had been read by .*\(op (\d+)\), and no operation that could change it was in progress after that/,
-    ([first], records, last) => noChangeBut(-1, Number(first), records, last, CHANGES),
+    ([first], records, last) => isOnlyChange(-1, Number(first), records, last, MUTATING_FUNCTIONS),
   ],
   [
     /^The last change was .*?\(op (\d+)\)/,
-    ([change], records, last) => noChangeBut(Number(change), Number(change), records, last, CHANGES),
+    ([change], records, last) =>
+      isOnlyChange(Number(change), Number(change), records, last, MUTATING_FUNCTIONS),
   ],
   [
     /^The last overwrite was .*?\(op (\d+)\)/,
-    ([change], records, last) => noChangeBut(Number(change), Number(change), records, last, RESETS),
+    ([change], records, last) =>
+      isOnlyChange(Number(change), Number(change), records, last, OVERWRITING_FUNCTIONS),
   ],
   [
     /^(\S+) had been (?:seen in the set by|added by).*no operation removed it in between/,
     ([value], records, last, all) => {
       const since = Number(/\(op (\d+)\)/.exec(all.split('\n')[1]!)![1]);
       const removes = records.filter(
-        (one) => one.f === 'remove' && JSON.stringify(one.value) === value && mayCount(one),
+        (one) => one.f === 'remove' && JSON.stringify(one.value) === value && mayHaveEffect(one),
       );
       return removes.every(({ op, end }) => end < since || op > last.end);
     },
@@ -282,7 +292,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
       const act = records.find(({ op }) => op === Number(holder))!;
       const isOwned = !rest!.includes('no release was in progress');
       const releases = records.filter(
-        (one) => one.f === 'release' && mayCount(one) && (!isOwned || one.process === act.process),
+        (one) => one.f === 'release' && mayHaveEffect(one) && (!isOwned || one.process === act.process),
       );
       // The operations of one process never overlap.
       return (
@@ -298,7 +308,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
       const by = ({ f, value }: Record): number =>
         f === 'inc' ? 1 : f === 'dec' ? -1 : f === 'add' ? Number(value) : 0;
       const sums = records
-        .filter((one) => mayCount(one) && one.op < last.end)
+        .filter((one) => mayHaveEffect(one) && one.op < last.end)
         .reduce<readonly number[]>(
           (sums, one) =>
             one.end < last.op
@@ -314,11 +324,11 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     ([value, other, bound, count], records, last) =>
       opAt(other, records).end < last.end &&
       JSON.stringify(opAt(other, records).result) === value &&
-      isPutCount(value!, bound, count!, records, last),
+      isWriteCountCorrect(value!, bound, count!, records, last),
   ],
   [
     /^The collection was not empty: .*?, and (\S+) had (?:not been removed|been \w+ at least (once|twice|\d+ times) .* at most (once|twice|\d+ times))/,
-    ([value, put = 'once', out], records, last) => isLeft(value!, put, out, records, last),
+    ([value, put = 'once', out], records, last) => isValueRemaining(value!, put, out, records, last),
   ],
 ];
 

@@ -9,7 +9,7 @@ import { Explainer, type Explanation } from './index.ts';
  * completion, optionally with a result and a node (`@n2`). `final` marks the final reads, `cut n2` and `heal` are a
  * partition, `power off` and `power gone` are a power loss of n1, and `n2 leader 4` is a node's status.
  */
-function history(lines: readonly string[]): Op[] {
+function parseHistory(lines: readonly string[]): Op[] {
   const doing = new Map<number, { f: string; key?: string; value?: Json }>();
   return lines.map((line, index): Op => {
     const at = { index, time: index * 1e7 };
@@ -62,7 +62,8 @@ function history(lines: readonly string[]): Op[] {
   });
 }
 
-const explained = (...lines: string[]): Promise<Explanation | undefined> => explanationOf(history(lines));
+const explainLines = (...lines: string[]): Promise<Explanation | undefined> =>
+  explanationOf(parseHistory(lines));
 
 async function explanationOf(ops: readonly Op[]): Promise<Explanation | undefined> {
   const judgement = new RunningCheck({
@@ -79,11 +80,11 @@ async function explanationOf(ops: readonly Op[]): Promise<Explanation | undefine
 }
 
 test('a correct history has nothing to explain', async () => {
-  expect(await explained('0 put k1 a', '0 ok', '1 get k1', '1 ok a')).toBeUndefined();
+  expect(await explainLines('0 put k1 a', '0 ok', '1 get k1', '1 ok a')).toBeUndefined();
 });
 
 test('a history without times gets an explanation without times', async () => {
-  const ops = history(['0 put k1 a', '0 ok', '0 put k1 b', '0 ok', '1 get k1', '1 ok a']);
+  const ops = parseHistory(['0 put k1 a', '0 ok', '0 put k1 b', '0 ok', '1 get k1', '1 ok a']);
   const { sentences = [] } = (await explanationOf(ops.map((op) => ({ ...op, time: 0 })))) ?? {};
   expect(sentences.join(' ')).toContain('acknowledged before the read began');
   expect(sentences.join(' ')).not.toMatch(/\d m?s\b/);
@@ -133,7 +134,7 @@ describe('the explanation of each anomaly', () => {
     ],
     ['a lost update', ['0 put k1 a', '0 ok', '1 cas k1 a b', '2 cas k1 a c', '1 ok', '2 ok']],
   ])('the explanation matches its snapshot for %s', async (_, lines) => {
-    expect(await explained(...lines)).toMatchSnapshot();
+    expect(await explainLines(...lines)).toMatchSnapshot();
   });
 });
 
@@ -143,13 +144,20 @@ describe('faults during the violation', () => {
     ['is explained as a stale read if a later read returns it', ['1 get k1', '1 ok a b'], 'stale read'],
   ])('an append that is missing after a power loss %s', async (_, later, pattern) => {
     const writes = ['0 put k1 a', '0 ok @n1', '0 append k1 b', '0 ok @n1'];
-    const found = await explained(...writes, 'power off', 'power gone', '1 get k1', '1 ok a @n2', ...later);
+    const found = await explainLines(
+      ...writes,
+      'power off',
+      'power gone',
+      '1 get k1',
+      '1 ok a @n2',
+      ...later,
+    );
     expect(found?.pattern).toBe(pattern);
     expect(found?.sentences).toContain('n1 had lost power by 0.050 s.');
   });
 
   test('the explanation names a partitioned node that still reported itself as leader', async () => {
-    const found = await explained(
+    const found = await explainLines(
       '0 put k1 a',
       '0 ok @n3',
       'cut n3',
@@ -168,7 +176,7 @@ describe('faults during the violation', () => {
   });
 
   test('the explanation omits faults that ended before the first operation of the counterexample', async () => {
-    const found = await explained(
+    const found = await explainLines(
       'cut n3',
       'cut n3 on',
       'heal',
@@ -188,8 +196,8 @@ describe('unproven claims', () => {
   test('a value that may have been written again is not called stale', async () => {
     // The second put of "a" has an unknown outcome, so it may take effect at any later time.
     const lines = ['0 put k1 a', '0 ok', '2 put k1 a', '2 info', '0 put k1 b', '0 ok', '1 get k1', '1 ok a'];
-    expect(await explained(...lines)).toBeUndefined();
-    const more = await explained(...lines, '1 get k1', '1 ok b', '1 get k1', '1 ok a');
+    expect(await explainLines(...lines)).toBeUndefined();
+    const more = await explainLines(...lines, '1 get k1', '1 ok b', '1 get k1', '1 ok a');
     expect(more).toMatchSnapshot();
     expect(more!.sentences.join(' ')).not.toContain('overwritten');
   });

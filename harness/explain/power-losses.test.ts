@@ -11,7 +11,12 @@ const losses = [1, 2, 3, 4, 5, 6, 7].map((second) => ({
   names: [],
   moreNames: 0,
 }));
-const nodes: CheckResult = { checker: 'nodes', verdict: 'valid', summary: '', details: { losses } };
+const nodesCheckResult: CheckResult = {
+  checker: 'nodes',
+  verdict: 'valid',
+  summary: '',
+  details: { losses },
+};
 
 test.each([
   [1.5, 2.5, ['2'], '1'],
@@ -21,7 +26,7 @@ test.each([
 ])(
   'the explanation of a violation from %d s to %d s mentions only earlier power losses',
   (from, until, shown, others) => {
-    const text = powerLossSentences([nodes], { from: from * 1e9, until: until * 1e9 }).join('\n');
+    const text = powerLossSentences([nodesCheckResult], { from: from * 1e9, until: until * 1e9 }).join('\n');
     expect(Array.from(text.matchAll(/(\d) bytes? of log/g), ([, bytes]) => bytes)).toEqual(shown);
     expect(/(\d) other power failure/.exec(text)?.[1]).toBe(others);
   },

@@ -8,9 +8,9 @@ import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
 import type { JudgedSeed, SeedOutcome } from './outcome.ts';
 import { spaceOf } from './space.ts';
 
-const space = spaceOf(planFrom(SMALL), catalogue);
+const searchSpace = spaceOf(planFrom(SMALL), catalogue);
 
-const judged = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
+const judgedSeed = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   kind: 'judged',
   verdict: 'valid',
   findings: [],
@@ -21,18 +21,18 @@ const judged = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   events: 100,
   ...more,
 });
-const invalid = (summary: string, checker = 'linearizable'): JudgedSeed =>
-  judged({ verdict: 'invalid', findings: [{ checker, kind: kindOf(summary), summary }] });
+const invalidSeed = (summary: string, checker = 'linearizable'): JudgedSeed =>
+  judgedSeed({ verdict: 'invalid', findings: [{ checker, kind: kindOf(summary), summary }] });
 
-interface Ran {
+interface ExplorationSetup {
   readonly plans: Plan[];
   readonly options: ExploreOptions;
 }
 
-function setting(
+function setUpExploration(
   answer: (plan: Plan) => SeedOutcome | Promise<SeedOutcome>,
   more: Partial<ExploreOptions> = {},
-): Ran {
+): ExplorationSetup {
   const plans: Plan[] = [];
   const runner: SeedRunner = {
     async run(plan, signal) {
@@ -58,8 +58,8 @@ function setting(
 }
 
 test('explore runs every seed once, each with its own variation', async () => {
-  const { plans, options } = setting(() => judged());
-  const { tally, failures } = await explore(space, options);
+  const { plans, options } = setUpExploration(() => judgedSeed());
+  const { tally, failures } = await explore(searchSpace, options);
   expect(plans.map(({ seed }) => seed).sort((a, b) => a - b)).toEqual(
     Array.from({ length: 50 }, (_, i) => 100 + i),
   );
@@ -79,21 +79,21 @@ test('explore runs every seed once, each with its own variation', async () => {
 });
 
 test('seeds wrap around at the end of their range', async () => {
-  const { plans, options } = setting(() => judged(), { first: 2 ** 32 - 2, seeds: 4, jobs: 1 });
-  await explore(space, options);
+  const { plans, options } = setUpExploration(() => judgedSeed(), { first: 2 ** 32 - 2, seeds: 4, jobs: 1 });
+  await explore(searchSpace, options);
   expect(plans.map(({ seed }) => seed)).toEqual([2 ** 32 - 2, 2 ** 32 - 1, 0, 1]);
 });
 
 describe('failures', () => {
   test('the first failing seed ends the campaign, whichever finished first, and later seeds are cancelled', async () => {
     const open: (() => void)[] = [];
-    const stale = invalid('not linearizable on key "k1": nothing explains get k1 → "4" (op 7)');
-    const { plans, options } = setting(({ seed }) =>
+    const stale = invalidSeed('not linearizable on key "k1": nothing explains get k1 → "4" (op 7)');
+    const { plans, options } = setUpExploration(({ seed }) =>
       seed === 102
         ? stale
-        : new Promise((resolve) => open.push(() => resolve(seed === 101 ? stale : judged()))),
+        : new Promise((resolve) => open.push(() => resolve(seed === 101 ? stale : judgedSeed()))),
     );
-    const done = explore(space, options);
+    const done = explore(searchSpace, options);
     await new Promise<void>((resolve) => setImmediate(resolve)); // all four seeds are now running
     for (const answer of open) answer();
     const { tally, failures } = await done;
@@ -106,14 +106,14 @@ describe('failures', () => {
 
   test('with keepGoing, all failures are collected and grouped by checker and kind, largest group first', async () => {
     const answers: Record<number, SeedOutcome> = {
-      101: invalid('n3 halted by itself at 3.2 s: disk is full', 'nodes'),
-      104: invalid('not linearizable on key "k1": nothing explains get k1 → "4" (op 7), and 2 more keys'),
+      101: invalidSeed('n3 halted by itself at 3.2 s: disk is full', 'nodes'),
+      104: invalidSeed('not linearizable on key "k1": nothing explains get k1 → "4" (op 7), and 2 more keys'),
       110: { kind: 'crashed', error: 'Error: an invariant\n    at x.ts:1:2' },
-      120: invalid('not linearizable on key "k22": nothing explains get k22 → "1 \\"2" (op 1,234)'),
+      120: invalidSeed('not linearizable on key "k22": nothing explains get k22 → "1 \\"2" (op 1,234)'),
       121: { kind: 'hung', limit: 60_000 },
     };
-    const { options } = setting(({ seed }) => answers[seed] ?? judged(), { keepGoing: true });
-    const { tally, failures } = await explore(space, options);
+    const { options } = setUpExploration(({ seed }) => answers[seed] ?? judgedSeed(), { keepGoing: true });
+    const { tally, failures } = await explore(searchSpace, options);
     expect(tally).toMatchObject({ seeds: 50, valid: 45, invalid: 3, crashed: 1, hung: 1 });
     expect(
       failures.groups.map(({ checker, kind, failures }) => [checker, kind, failures.map(({ seed }) => seed)]),
@@ -126,22 +126,29 @@ describe('failures', () => {
   });
 
   test('a hung seed is recorded and the campaign continues, but a crashed seed ends it', async () => {
-    const hung = setting(({ seed }) => (seed === 100 ? { kind: 'hung', limit: 1 } : judged()));
-    const after = await explore(space, hung.options);
+    const hung = setUpExploration(({ seed }) => (seed === 100 ? { kind: 'hung', limit: 1 } : judgedSeed()));
+    const after = await explore(searchSpace, hung.options);
     expect(after.tally).toMatchObject({ seeds: 50, hung: 1, valid: 49 });
     expect(after.failures.groups).toMatchObject([{ failures: [{ seed: 100 }] }]);
-    const crashed = setting(({ seed }) => (seed === 100 ? { kind: 'crashed', error: 'x' } : judged()), {
-      jobs: 1,
+    const crashed = setUpExploration(
+      ({ seed }) => (seed === 100 ? { kind: 'crashed', error: 'x' } : judgedSeed()),
+      {
+        jobs: 1,
+      },
+    );
+    expect((await explore(searchSpace, crashed.options)).tally).toMatchObject({
+      seeds: 1,
+      crashed: 1,
+      valid: 0,
     });
-    expect((await explore(space, crashed.options)).tally).toMatchObject({ seeds: 1, crashed: 1, valid: 0 });
   });
 
   test('unknown seeds are counted by reason, and are neither valid nor failures', async () => {
     const undecided = [{ checker: 'non-vacuity', kind: '# ok ops', summary: '0 ok ops' }];
-    const { options } = setting(({ seed }) =>
-      seed % 2 ? judged({ verdict: 'unknown', undecided }) : judged(),
+    const { options } = setUpExploration(({ seed }) =>
+      seed % 2 ? judgedSeed({ verdict: 'unknown', undecided }) : judgedSeed(),
     );
-    const { tally, unknowns, failures } = await explore(space, options);
+    const { tally, unknowns, failures } = await explore(searchSpace, options);
     expect(tally).toMatchObject({ valid: 25, unknown: 25 });
     expect(unknowns.groups).toMatchObject([{ checker: 'non-vacuity', kind: '# ok ops', count: 25 }]);
     expect(unknowns.groups[0]!.failures.map(({ seed }) => seed).slice(0, 3)).toEqual([101, 103, 105]);
@@ -152,41 +159,41 @@ describe('failures', () => {
 describe('ending a campaign', () => {
   test('an abort returns the partial result immediately', async () => {
     const end = new AbortController();
-    const { plans, options } = setting(
+    const { plans, options } = setUpExploration(
       ({ seed }) => {
         if (seed === 110) end.abort();
-        return judged();
+        return judgedSeed();
       },
       { jobs: 1, signal: end.signal },
     );
-    expect((await explore(space, options)).tally.seeds).toBe(10);
+    expect((await explore(searchSpace, options)).tally.seeds).toBe(10);
     expect(plans.length).toBe(11);
   });
 
   test('no seed starts after the time limit', async () => {
     let time = 0;
-    const { options } = setting(
+    const { options } = setUpExploration(
       () => {
         time += 10;
-        return judged();
+        return judgedSeed();
       },
       { jobs: 1, duration: 95, now: () => time },
     );
-    expect((await explore(space, options)).tally.seeds).toBe(10);
+    expect((await explore(searchSpace, options)).tally.seeds).toBe(10);
   });
 });
 
 describe('steering', () => {
   /** Returns an outcome that reaches a rare mark only for certain plan settings, which steering can then learn. */
   const marked = ({ workload, nemesis, system }: Plan): JudgedSeed =>
-    judged({
+    judgedSeed({
       marks: {
         leader: 1 + nemesis.length,
         ...(workload.keys >= 5 && workload.clients === 2 && system.nodes === 4 && { rare: 1 }),
       },
     });
   const plansOf = async (jobs: number, steer: boolean, mix = (n: number) => n): Promise<Plan[]> => {
-    const { plans, options } = setting(
+    const { plans, options } = setUpExploration(
       async (plan) => {
         // Delay each seed differently, so that seeds finish out of order.
         for (let turns = mix(plan.seed) % 7; turns > 0; turns--) await Promise.resolve();
@@ -194,7 +201,7 @@ describe('steering', () => {
       },
       { jobs, steer, seeds: 6 * MAX_SEEDS_IN_FLIGHT },
     );
-    await explore(space, options);
+    await explore(searchSpace, options);
     return plans.sort((a, b) => a.seed - b.seed);
   };
 
@@ -217,8 +224,8 @@ describe('steering', () => {
   });
 
   test('marks are counted by hits and by seeds, including declared marks that were never reached', async () => {
-    const { options } = setting(marked);
-    const { coverage } = await explore(space, options);
+    const { options } = setUpExploration(marked);
+    const { coverage } = await explore(searchSpace, options);
     expect(coverage.marks[0]).toEqual({ mark: 'never', about: 'is never reached', hits: 0, seeds: 0 });
     const leader = coverage.marks.find(({ mark }) => mark === 'leader')!;
     expect(leader.seeds).toBe(50);

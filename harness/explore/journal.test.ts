@@ -8,20 +8,20 @@ import { planFrom, SMALL } from './fixtures/plans.ts';
 import { Journal, type JournalHead } from './journal.ts';
 import type { SeedOutcome } from './outcome.ts';
 
-const head: JournalHead = { id: 'a', faultline: '1', plan: 'p', seed: 1, steer: true, host: 'sim' };
+const journalHead: JournalHead = { id: 'a', faultline: '1', plan: 'p', seed: 1, steer: true, host: 'sim' };
 const { signal } = new AbortController();
 
-let parent: string;
-let run: string;
+let parentFolder: string;
+let campaignFolder: string;
 beforeEach(() => {
-  parent = mkdtempSync(join(tmpdir(), 'faultline-journal-'));
-  run = join(parent, 'explored-2026-01-01T000000Z-1');
-  mkdirSync(run);
+  parentFolder = mkdtempSync(join(tmpdir(), 'faultline-journal-'));
+  campaignFolder = join(parentFolder, 'explored-2026-01-01T000000Z-1');
+  mkdirSync(campaignFolder);
 });
-afterEach(() => rmSync(parent, { recursive: true }));
+afterEach(() => rmSync(parentFolder, { recursive: true }));
 
 const plan = (seed: number): Plan => ({ ...planFrom(SMALL), seed });
-const answering = (ran: number[]) => ({
+const recordingRunner = (ran: number[]) => ({
   run: ({ seed }: Plan): Promise<SeedOutcome> => {
     ran.push(seed);
     return Promise.resolve({ kind: 'hung', limit: seed });
@@ -30,17 +30,17 @@ const answering = (ran: number[]) => ({
 
 test('a resumed campaign reuses recorded outcomes and runs only the remaining seeds', async () => {
   const ran: number[] = [];
-  const first = Journal.begin(run, head).recording(answering(ran));
+  const first = Journal.begin(campaignFolder, journalHead).recording(recordingRunner(ran));
   for (const seed of [1, 2]) await first.run(plan(seed), signal);
   // Simulate a kill in the middle of writing a line.
-  appendFileSync(join(run, 'campaign.jsonl'), '[3,{"kind":"hu');
-  const again = Journal.unfinished(parent)!;
-  expect([again.head, again.size]).toEqual([head, 2]);
-  const rest = again.recording(answering(ran));
+  appendFileSync(join(campaignFolder, 'campaign.jsonl'), '[3,{"kind":"hu');
+  const again = Journal.unfinished(parentFolder)!;
+  expect([again.head, again.size]).toEqual([journalHead, 2]);
+  const rest = again.recording(recordingRunner(ran));
   for (const seed of [1, 2, 3])
     expect(await rest.run(plan(seed), signal)).toEqual({ kind: 'hung', limit: seed });
   expect(ran).toEqual([1, 2, 3]);
-  expect(Journal.unfinished(parent)!.size).toBe(3);
+  expect(Journal.unfinished(parentFolder)!.size).toBe(3);
 });
 
 test('a journal with chunks out of order and a gap returns the recorded outcome of each seed', async () => {
@@ -49,35 +49,37 @@ test('a journal with chunks out of order and a gap returns the recorded outcome 
     kind: 'crashed',
     error: `${seed}${'…'.repeat(800_000)}`,
   });
-  const first = Journal.begin(run, head).recording({ run: ({ seed }) => Promise.resolve(outcomeOf(seed)) });
+  const first = Journal.begin(campaignFolder, journalHead).recording({
+    run: ({ seed }) => Promise.resolve(outcomeOf(seed)),
+  });
   for (const seed of [3, 1, 2, 7, 4, 6]) await first.run(plan(seed), signal);
   const ran: number[] = [];
-  const rest = Journal.unfinished(parent)!.recording(answering(ran));
+  const rest = Journal.unfinished(parentFolder)!.recording(recordingRunner(ran));
   const seeds = [1, 2, 3, 4, 5, 6, 7];
   const outcomes = await Promise.all(seeds.map((seed) => rest.run(plan(seed), signal)));
   expect(seeds.filter((seed, at) => !isDeepStrictEqual(outcomes[at], outcomeOf(seed)))).toEqual([5]);
   expect(ran).toEqual([5]);
-  expect(Journal.unfinished(parent)!.size).toBe(7);
+  expect(Journal.unfinished(parentFolder)!.size).toBe(7);
 });
 
 test('an interrupted campaign is resumed, but a finished one is not', () => {
-  Journal.begin(run, head);
-  writeFileSync(join(run, 'report.json'), '{"interrupted":true}');
-  expect(Journal.unfinished(parent)).toBeDefined();
-  writeFileSync(join(run, 'report.json'), '{"interrupted":false}');
-  expect(Journal.unfinished(parent)).toBeUndefined();
-  expect(Journal.unfinished(join(parent, 'none'))).toBeUndefined();
+  Journal.begin(campaignFolder, journalHead);
+  writeFileSync(join(campaignFolder, 'report.json'), '{"interrupted":true}');
+  expect(Journal.unfinished(parentFolder)).toBeDefined();
+  writeFileSync(join(campaignFolder, 'report.json'), '{"interrupted":false}');
+  expect(Journal.unfinished(parentFolder)).toBeUndefined();
+  expect(Journal.unfinished(join(parentFolder, 'none'))).toBeUndefined();
 });
 
 test('elapsed time accumulates across resumes', async () => {
   let now = 0;
-  const takingASecond = { run: (one: Plan) => ((now += 1000), answering([]).run(one)) };
-  await Journal.begin(run, head)
+  const takingASecond = { run: (one: Plan) => ((now += 1000), recordingRunner([]).run(one)) };
+  await Journal.begin(campaignFolder, journalHead)
     .recording(takingASecond, () => now)
     .run(plan(1), signal);
   now += 60_000; // time passes while the campaign is stopped
-  await Journal.unfinished(parent)!
+  await Journal.unfinished(parentFolder)!
     .recording(takingASecond, () => now)
     .run(plan(2), signal);
-  expect(Journal.unfinished(parent)!.elapsed).toBe(2000);
+  expect(Journal.unfinished(parentFolder)!.elapsed).toBe(2000);
 });

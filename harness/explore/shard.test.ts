@@ -7,7 +7,7 @@ test('the shards cover every position exactly once', () => {
     expect(shards.filter((shard) => belongsToShard(shard, place))).toHaveLength(1);
 });
 
-const SLURM = { SLURM_ARRAY_TASK_COUNT: '8', SLURM_ARRAY_TASK_MIN: '0', SLURM_ARRAY_TASK_MAX: '7' };
+const SLURM_ENV = { SLURM_ARRAY_TASK_COUNT: '8', SLURM_ARRAY_TASK_MIN: '0', SLURM_ARRAY_TASK_MAX: '7' };
 
 describe('read', () => {
   test.each([
@@ -18,7 +18,7 @@ describe('read', () => {
     ['auto', { CI_NODE_TOTAL: '1' }, { index: 1, of: 1 }],
     ['auto/8', { JOB_COMPLETION_INDEX: '0' }, { index: 1, of: 8 }],
     ['auto/8', { JOB_COMPLETION_INDEX: '7' }, { index: 8, of: 8 }],
-    ['auto', { ...SLURM, SLURM_ARRAY_TASK_ID: '7' }, { index: 8, of: 8 }],
+    ['auto', { ...SLURM_ENV, SLURM_ARRAY_TASK_ID: '7' }, { index: 8, of: 8 }],
     [
       'auto',
       {
@@ -61,7 +61,7 @@ describe('read', () => {
     ],
     [
       'auto',
-      { ...SLURM, SLURM_ARRAY_TASK_ID: '5', SLURM_ARRAY_TASK_COUNT: '4' },
+      { ...SLURM_ENV, SLURM_ARRAY_TASK_ID: '5', SLURM_ARRAY_TASK_COUNT: '4' },
       /this Slurm array have gaps; specify the shard of task 5/,
     ],
   ])('the shard argument %s is rejected in the environment %j', (text, env, said) =>

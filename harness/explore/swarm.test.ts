@@ -11,7 +11,7 @@ import { freshCandidate } from './strategy.ts';
 import { isRestart } from './draw-faults.ts';
 import { swarmOf, type SwarmOptions } from './swarm.ts';
 
-const SERVER = `
+const SERVER_PLAN = `
 system:
   nodes: 3
   command: server
@@ -26,7 +26,7 @@ seed: 1
 
 function swarm(text: string, set: readonly string[] = [], more: Partial<SwarmOptions> = {}): Space {
   const resolve: SwarmOptions['resolve'] = (settings) =>
-    resolvePlan(SERVER + text, 'p.yaml', { set: [...set, ...settings] }, catalogue);
+    resolvePlan(SERVER_PLAN + text, 'p.yaml', { set: [...set, ...settings] }, catalogue);
   const resolved = resolve([]);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
   return swarmOf(resolved.plan, { catalogue, host: 'netns', resolve, ...more });
@@ -34,11 +34,11 @@ function swarm(text: string, set: readonly string[] = [], more: Partial<SwarmOpt
 
 const plansOf = (space: Space, count = 30): Plan[] =>
   Array.from({ length: count }, (_, seed) => freshCandidate(space, seed).plan);
-const distinct = (values: readonly unknown[]): string[] => [...new Set(values.map(String))].sort();
+const distinctValues = (values: readonly unknown[]): string[] => [...new Set(values.map(String))].sort();
 const faultsOf = (plans: readonly Plan[]): string[] =>
-  distinct(plans.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)));
+  distinctValues(plans.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)));
 
-const judged = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
+const judgedSeed = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   kind: 'judged',
   verdict: 'valid',
   findings: [],
@@ -49,13 +49,17 @@ const judged = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   events: 0,
   ...more,
 });
-const invalid = (...kinds: string[]): JudgedSeed =>
-  judged({
+const invalidSeed = (...kinds: string[]): JudgedSeed =>
+  judgedSeed({
     verdict: 'invalid',
     findings: kinds.map((kind) => ({ checker: 'set', kind, summary: kind })),
   });
 
-function run(space: Space, answer: (plan: Plan) => SeedOutcome, more: Partial<ExploreOptions> = {}) {
+function runExploration(
+  space: Space,
+  answer: (plan: Plan) => SeedOutcome,
+  more: Partial<ExploreOptions> = {},
+) {
   return explore(space, {
     runner: { run: (plan) => Promise.resolve(answer(plan)) },
     first: 0,
@@ -77,7 +81,7 @@ describe('defaults', () => {
     const plans = plansOf(swarm(''));
     expect(faultsOf(plans)).toEqual(expect.arrayContaining(['crash', 'partition', 'pause', 'power-loss']));
     expect(plans.every(({ workload: { rate } }) => rate >= 10 && rate <= 50)).toBe(true);
-    expect(distinct(plans.map(({ system }) => system.nodes))).toEqual(['3']);
+    expect(distinctValues(plans.map(({ system }) => system.nodes))).toEqual(['3']);
     expect(plans.flatMap(({ nemesis }) => nemesis)).toContainEqual(
       expect.objectContaining({ fault: 'crash', target: 'all' }),
     );
@@ -131,7 +135,7 @@ explore:
 
   test('a variant applies its setting together with its own faults', () => {
     const plans = plansOf(swarm(VARIANTS), 12);
-    expect(distinct(plans.map((plan) => `${plan.system.args} ${faultsOf([plan])}`))).toEqual([
+    expect(distinctValues(plans.map((plan) => `${plan.system.args} ${faultsOf([plan])}`))).toEqual([
       '--no-sync pause',
       '--sync power-loss',
     ]);
@@ -141,7 +145,7 @@ explore:
     const pinned = swarm(VARIANTS, [], { pinned: { durability: 'fast' } });
     const set = swarm(VARIANTS, ['system.args=[--no-sync]'], { fixed: ['system.args'] });
     for (const space of [pinned, set])
-      expect(distinct(plansOf(space, 8).map(({ system }) => system.args))).toEqual(['--no-sync']);
+      expect(distinctValues(plansOf(space, 8).map(({ system }) => system.args))).toEqual(['--no-sync']);
     expect(() => swarm(VARIANTS, [], { pinned: { durability: 'slow' } })).toThrow(
       /has durability=safe, durability=fast/,
     );
@@ -151,13 +155,13 @@ explore:
     const nested = '{ explore.variants.length: { short: { time: 2s }, long: { time: 9s } } }';
     const text = `explore: { variants: { a: { plain: {}, timed: ${nested} } } }`;
     const plans = plansOf(swarm(text, [], { pinned: { length: 'long' } }));
-    expect(distinct(plans.map(({ time }) => time))).toEqual(['9000']);
+    expect(distinctValues(plans.map(({ time }) => time))).toEqual(['9000']);
     expect(() => swarm(text, [], { pinned: { a: 'plain', length: 'long' } })).toThrow(/no dimension length/);
   });
 
   test('a violation counts as known in a variant that expects it', async () => {
-    const { tally } = await run(swarm(VARIANTS), (plan) =>
-      plan.onViolation === 'continue' ? invalid('lost') : judged(),
+    const { tally } = await runExploration(swarm(VARIANTS), (plan) =>
+      plan.onViolation === 'continue' ? invalidSeed('lost') : judgedSeed(),
     );
     expect(tally).toMatchObject({ seeds: 9, invalid: 0, known: 9 - tally.valid });
   });
@@ -181,8 +185,8 @@ explore:
   nemesis: [{ fault: do, run: compact, every: 2s }]
 `),
     );
-    expect(distinct(plans.map(({ system }) => system.args))).toEqual(['-a', '-a,-b', '-b']);
-    expect(distinct(plans.map((plan) => faultsOf([plan])))).toEqual(['', 'do']);
+    expect(distinctValues(plans.map(({ system }) => system.args))).toEqual(['-a', '-a,-b', '-b']);
+    expect(distinctValues(plans.map((plan) => faultsOf([plan])))).toEqual(['', 'do']);
   });
 
   test.each([
@@ -198,10 +202,10 @@ explore:
 describe('findings', () => {
   test('a known violation does not hide a new one in the same run, and only the first folder of each is kept', async () => {
     const discarded: string[] = [];
-    const { tally, failures, known } = await run(
+    const { tally, failures, known } = await runExploration(
       swarm(''),
       ({ seed }) => ({
-        ...(seed === 2 ? invalid('lost', 'phantom') : invalid('lost')),
+        ...(seed === 2 ? invalidSeed('lost', 'phantom') : invalidSeed('lost')),
         folder: `run-${seed}`,
       }),
       { known: new Set(['set: lost']), discard: (folder) => discarded.push(folder) },
@@ -218,7 +222,7 @@ test('a seed that its host cannot run moves to the fallback host, and after thre
   const runSeed = withFallback(
     ({ host }) => (
       hosts.push(host),
-      Promise.resolve(judged(host === 'netns' ? { verdict: 'unknown', undecided } : {}))
+      Promise.resolve(judgedSeed(host === 'netns' ? { verdict: 'unknown', undecided } : {}))
     ),
     'proxies',
     () => undefined,
@@ -233,10 +237,10 @@ test('a seed that its host cannot run moves to the fallback host, and after thre
 
 test('a seed with a finding is not repeated on the fallback host, even if its own host could not finish it', async () => {
   const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
-  const found = { ...invalid('phantom'), undecided, folder: 'run' };
+  const found = { ...invalidSeed('phantom'), undecided, folder: 'run' };
   const discarded: unknown[] = [];
   const runSeed = withFallback(
-    async ({ host }) => (host === 'netns' ? found : judged()),
+    async ({ host }) => (host === 'netns' ? found : judgedSeed()),
     'proxies',
     (one) => discarded.push(one),
   );
@@ -248,7 +252,7 @@ test('once a host has completed one seed, every later seed tries it before the f
   const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
   const runSeed = withFallback(
     async ({ host, seed }) =>
-      judged(host === 'netns' && seed % 5 > 0 ? { verdict: 'unknown', undecided } : {}),
+      judgedSeed(host === 'netns' && seed % 5 > 0 ? { verdict: 'unknown', undecided } : {}),
     'proxies',
     () => undefined,
   );
@@ -264,9 +268,9 @@ test('steering tries every pair of variants early', { tags: ['deep'] }, async ()
     a: { a1: { time: 1s }, a2: { time: 2s }, a3: { time: 3s }, a4: { time: 4s } }
     b: { b1: { settle: 1s }, b2: { settle: 2s }, b3: { settle: 3s }, b4: { settle: 4s } }`);
   const pairs: string[] = [];
-  const answer = ({ time, settle }: Plan) => (pairs.push(`${time} ${settle}`), judged());
-  await run(space, answer, { seeds: 22 });
-  expect(distinct(pairs)).toHaveLength(16);
+  const answer = ({ time, settle }: Plan) => (pairs.push(`${time} ${settle}`), judgedSeed());
+  await runExploration(space, answer, { seeds: 22 });
+  expect(distinctValues(pairs)).toHaveLength(16);
 });
 
 test(
@@ -279,7 +283,7 @@ test(
     a: { wide: { time: 1s }, narrow: { time: 2s, explore.variants.b: { only: { settle: 9s } } } }
     b: { b1: { settle: 1s }, b2: { settle: 2s }, b3: { settle: 3s }, b4: { settle: 4s } }`);
     const settles: number[] = [];
-    await run(space, ({ settle }) => (settles.push(settle! / 1000), judged()), { seeds: 16 });
+    await runExploration(space, ({ settle }) => (settles.push(settle! / 1000), judgedSeed()), { seeds: 16 });
     expect(settles.toSorted().join('')).toBe('1122334499999999');
   },
 );

@@ -12,37 +12,44 @@ import type { SeedOutcome } from './outcome.ts';
 import { seedThreads, type Threads } from './threads.ts';
 import { builtModule } from '../built.ts';
 
-const worker = builtModule(import.meta.url, 'fixtures/odd-worker');
+const workerModule = builtModule(import.meta.url, 'fixtures/odd-worker');
 const plan = planFrom(SMALL);
 let threads: Threads;
 afterEach(() => threads.close());
 
-const start = (options: { limit?: number; threads?: number } = {}): void => {
-  threads = seedThreads({ threads: 2, limit: 60_000, memory: 64 * 2 ** 20, worker, ...options });
+const startThreads = (options: { limit?: number; threads?: number } = {}): void => {
+  threads = seedThreads({
+    threads: 2,
+    limit: 60_000,
+    memory: 64 * 2 ** 20,
+    worker: workerModule,
+    ...options,
+  });
 };
-const never = new AbortController().signal;
-const run = (seed: number, signal = never): Promise<SeedOutcome> => threads.run({ ...plan, seed }, signal);
+const neverAborted = new AbortController().signal;
+const runSeed = (seed: number, signal = neverAborted): Promise<SeedOutcome> =>
+  threads.run({ ...plan, seed }, signal);
 
 test("a worker thread returns a seed's outcome unchanged", async () => {
-  start();
-  expect(await run(5)).toMatchObject({ kind: 'judged', verdict: 'invalid', marks: { seen: 1 } });
+  startThreads();
+  expect(await runSeed(5)).toMatchObject({ kind: 'judged', verdict: 'invalid', marks: { seen: 1 } });
 });
 
 test('an exception in a thread fails its seed, with the stack', async () => {
-  start();
-  const outcome = await run(1);
+  startThreads();
+  const outcome = await runSeed(1);
   expect(outcome).toMatchObject({ kind: 'crashed' });
   expect(outcome.kind === 'crashed' && outcome.error).toMatch(/an invariant does not hold[^]*odd-worker/);
 });
 
 test('a thread that exits or runs out of memory fails only its own seed', { tags: ['deep'] }, async () => {
-  start();
-  const outcomes = await Promise.all([2, 6, 4, 7, 8].map((seed) => run(seed)));
+  startThreads();
+  const outcomes = await Promise.all([2, 6, 4, 7, 8].map((seed) => runSeed(seed)));
   expect(outcomes.map(({ kind }) => kind)).toEqual(['crashed', 'judged', 'crashed', 'judged', 'judged']);
   expect(outcomes[2]).toMatchObject({ error: expect.stringMatching(/memory/i) });
   // Crash more threads than the pool has, to show that each is replaced.
-  for (const seed of [12, 22, 32]) expect(await run(seed)).toMatchObject({ kind: 'crashed' });
-  expect(await run(10)).toMatchObject({ kind: 'judged' });
+  for (const seed of [12, 22, 32]) expect(await runSeed(seed)).toMatchObject({ kind: 'crashed' });
+  expect(await runSeed(10)).toMatchObject({ kind: 'judged' });
 });
 
 test('a thread gets the given memory limit', async () => {
@@ -51,46 +58,46 @@ test('a thread gets the given memory limit', async () => {
      export default () => { throw new Error(resourceLimits.maxOldGenerationSizeMb + ' MiB') }`,
   );
   threads = seedThreads({ threads: 1, limit: 60_000, memory: 64 * 2 ** 20, worker: telling });
-  expect(await run(1)).toMatchObject({ kind: 'crashed', error: expect.stringContaining('64 MiB') });
+  expect(await runSeed(1)).toMatchObject({ kind: 'crashed', error: expect.stringContaining('64 MiB') });
 });
 
 test('a thread in an endless loop is ended when the time of a seed is over', async () => {
-  start({ limit: 1000 });
-  expect(await run(3)).toEqual({ kind: 'hung', limit: 1000 });
+  startThreads({ limit: 1000 });
+  expect(await runSeed(3)).toEqual({ kind: 'hung', limit: 1000 });
 });
 
 test('the time limit of a seed does not run while it waits for a thread', { tags: ['deep'] }, async () => {
-  start({ threads: 1, limit: 5000 });
-  const outcomes = await Promise.all([run(3), run(6), run(7)]);
+  startThreads({ threads: 1, limit: 5000 });
+  const outcomes = await Promise.all([runSeed(3), runSeed(6), runSeed(7)]);
   expect(outcomes.map(({ kind }) => kind)).toEqual(['hung', 'judged', 'judged']);
 });
 
 test('closing the threads aborts the running seed and the waiting ones', async () => {
-  start({ threads: 1 });
-  const first = run(6);
-  const others = [run(3), run(7)];
+  startThreads({ threads: 1 });
+  const first = runSeed(6);
+  const others = [runSeed(3), runSeed(7)];
   await first;
   await threads.close();
   expect(await Promise.all(others)).toEqual([{ kind: 'aborted' }, { kind: 'aborted' }]);
 });
 
 test('an abort terminates threads in an endless loop', { tags: ['deep'] }, async () => {
-  start();
+  startThreads();
   const end = new AbortController();
   const channel = new BroadcastChannel(LOOPING);
   const bothLoop = new Promise<void>((resolve) => {
     let looping = 0;
     channel.onmessage = () => ++looping === 2 && resolve();
   });
-  const running = [run(3, end.signal), run(13, end.signal)];
+  const running = [runSeed(3, end.signal), runSeed(13, end.signal)];
   await bothLoop;
   channel.close();
   end.abort();
   expect(await Promise.all(running)).toEqual([{ kind: 'aborted' }, { kind: 'aborted' }]);
-  expect(await run(0, end.signal)).toEqual({ kind: 'aborted' });
+  expect(await runSeed(0, end.signal)).toEqual({ kind: 'aborted' });
   await threads.close();
   expect(getActiveResourcesInfo().filter((name) => name.includes('Worker'))).toEqual([]);
 });
 
 test("the build contains the worker thread's entry point", () =>
-  expect(fileURLToPath(worker)).toMatch(/dist.*odd-worker\.js$/));
+  expect(fileURLToPath(workerModule)).toMatch(/dist.*odd-worker\.js$/));

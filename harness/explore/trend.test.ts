@@ -6,15 +6,15 @@ import type { ExplorationReport } from './report.ts';
 import { addToTrend, readTrend, type Trend } from './trend.ts';
 
 let folder: string;
-let file: string;
+let trendFile: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-trend-'));
-  file = join(folder, 'coverage.jsonl');
+  trendFile = join(folder, 'coverage.jsonl');
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Appends a campaign to the trend file. `met` maps each coverage item to the number of seeds that covered it. */
-function add(
+function appendCampaign(
   met: Record<string, number>,
   { host = 'sim', shard }: { host?: string; shard?: string } = {},
 ): Trend {
@@ -25,30 +25,30 @@ function add(
     marks: [{ mark: 'leader', hits: 0, seeds: 0 }],
     met: Object.entries(met).map(([name, seeds]) => ({ name, seeds })),
   };
-  return addToTrend(file, report as unknown as ExplorationReport, new Date(0), shard);
+  return addToTrend(trendFile, report as unknown as ExplorationReport, new Date(0), shard);
 }
 
 test('each campaign adds a line to the trend file, and is compared with the previous one', () => {
-  expect(add({ crash: 0, disk: 1 })).toMatchObject({ before: undefined, gained: [], lost: [] });
-  expect(add({ crash: 1, disk: 0 })).toMatchObject({ gained: ['crash'], lost: ['disk'] });
-  expect(readTrend(file).map(({ never }) => never)).toEqual([
+  expect(appendCampaign({ crash: 0, disk: 1 })).toMatchObject({ before: undefined, gained: [], lost: [] });
+  expect(appendCampaign({ crash: 1, disk: 0 })).toMatchObject({ gained: ['crash'], lost: ['disk'] });
+  expect(readTrend(trendFile).map(({ never }) => never)).toEqual([
     ['crash', 'mark leader'],
     ['disk', 'mark leader'],
   ]);
 });
 
 test('a value that was removed from the plan is not reported as covered', () => {
-  add({ 'nodes 7': 0 });
-  expect(add({}).gained).toEqual([]);
+  appendCampaign({ 'nodes 7': 0 });
+  expect(appendCampaign({}).gained).toEqual([]);
 });
 
 test.each([{ host: 'process' }, { shard: '1/2' }])(
   'a campaign with %o is compared only with earlier campaigns of the same settings',
   (other) => {
-    add({ crash: 1 });
-    expect(add({ crash: 0 }, other).before).toBeUndefined();
-    expect(add({ crash: 1 }).gained).toEqual([]);
-    expect(add({ crash: 1 }, other).gained).toEqual(['crash']);
+    appendCampaign({ crash: 1 });
+    expect(appendCampaign({ crash: 0 }, other).before).toBeUndefined();
+    expect(appendCampaign({ crash: 1 }).gained).toEqual([]);
+    expect(appendCampaign({ crash: 1 }, other).gained).toEqual(['crash']);
   },
 );
 
@@ -58,10 +58,10 @@ test.each<[string, (text: string) => string]>([
   ['no last line end', (text) => text.trimEnd()],
   ['blank lines', (text) => `\n${text} \n`],
 ])('a file saved with %s can be appended to', (_, saved) => {
-  add({ crash: 0 });
-  writeFileSync(file, saved(readFileSync(file, 'utf8')));
-  expect(add({ crash: 1 }).gained).toEqual(['crash']);
-  expect(readTrend(file)).toHaveLength(2);
+  appendCampaign({ crash: 0 });
+  writeFileSync(trendFile, saved(readFileSync(trendFile, 'utf8')));
+  expect(appendCampaign({ crash: 1 }).gained).toEqual(['crash']);
+  expect(readTrend(trendFile)).toHaveLength(2);
 });
 
 test.each([
@@ -70,7 +70,7 @@ test.each([
   [Buffer.from('<<<<<<< HEAD\n'), /:1 has a merge conflict/],
   [Buffer.from('\ufeff{}\n', 'utf16le'), /is not UTF-8/],
 ])('an invalid trend file is rejected with the cause, and left unchanged (%#)', (bytes, cause) => {
-  writeFileSync(file, bytes);
-  expect(() => add({})).toThrow(cause);
-  expect(readFileSync(file)).toEqual(bytes);
+  writeFileSync(trendFile, bytes);
+  expect(() => appendCampaign({})).toThrow(cause);
+  expect(readFileSync(trendFile)).toEqual(bytes);
 });

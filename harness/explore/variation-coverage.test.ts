@@ -8,16 +8,16 @@ import { searchForMarks } from './reach.ts';
 import { spaceOf } from './space.ts';
 import { drawVariation, planOf } from './variation.ts';
 
-const EXPLORED = `${SMALL}
+const PLAN_WITH_EXPLORE = `${SMALL}
 explore:
   nodes: [3, 5]
   keys: { min: 1, max: 1000 }
   options: { preVote: [true, false], electionTimeout: [200ms, 300ms] }
   faults: [crash, pause, disk]
 `;
-const plan = planFrom(EXPLORED);
+const plan = planFrom(PLAN_WITH_EXPLORE);
 
-const fault = (name: 'crash' | 'pause', at: number, until: number): RecordedFault => ({
+const recordedFault = (name: 'crash' | 'pause', at: number, until: number): RecordedFault => ({
   lane: 0,
   at,
   until,
@@ -25,8 +25,15 @@ const fault = (name: 'crash' | 'pause', at: number, until: number): RecordedFaul
 });
 
 test('overlapping faults count as a covered pair, and consecutive ones do not', () => {
-  expect(faultsIn([fault('crash', 0, 10), fault('pause', 10, 20)])).toEqual(['crash', 'pause']);
-  expect(faultsIn([fault('crash', 0, 10), fault('pause', 9, 20)])).toEqual(['crash', 'crash+pause', 'pause']);
+  expect(faultsIn([recordedFault('crash', 0, 10), recordedFault('pause', 10, 20)])).toEqual([
+    'crash',
+    'pause',
+  ]);
+  expect(faultsIn([recordedFault('crash', 0, 10), recordedFault('pause', 9, 20)])).toEqual([
+    'crash',
+    'crash+pause',
+    'pause',
+  ]);
 });
 
 describe('values and faults', () => {
@@ -48,7 +55,7 @@ describe('values and faults', () => {
     for (const { name, kind, reach } of missing().all) {
       if (kind !== 'value') continue;
       const set = reach.replace(/^--set /, '').replace(/^'(.*)'$/, '$1');
-      const resolved = resolvePlan(EXPLORED, 'small.yaml', { set: [set], host: 'sim' }, catalogue);
+      const resolved = resolvePlan(PLAN_WITH_EXPLORE, 'small.yaml', { set: [set], host: 'sim' }, catalogue);
       if ('problems' in resolved) throw new Error(`${reach}: ${resolved.problems[0]!.message}`);
       const space = spaceOf(resolved.plan, catalogue);
       const meetings = missing();

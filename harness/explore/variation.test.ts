@@ -12,8 +12,8 @@ import { spaceOf, UnexplorableError } from './space.ts';
 import { drawVariation, mutate, planOf } from './variation.ts';
 import { draws } from '../../testing/same-draws.ts';
 
-const seeds = fc.nat(2 ** 32 - 1);
-const BASES = {
+const seedArbitrary = fc.nat(2 ** 32 - 1);
+const BASE_PLANS = {
   'a plan that says nothing': SMALL,
   'its own faults': `${SMALL}nemesis: [{ fault: partition, shape: one, every: 3s, for: 1s }, { fault: pause, target: n3, every: 4s }]\n`,
   'as fast as possible': SMALL.replace('200/s', 'max'),
@@ -41,22 +41,22 @@ explore:
 `,
 };
 
-function resolved(plan: Plan): Plan {
+function roundTrip(plan: Plan): Plan {
   const again = resolvePlan(stringifyPlan(plan), 'p.yaml', {}, catalogue);
   if ('problems' in again) throw new Error(`${formatProblems(again.problems)}\n${stringifyPlan(plan)}`);
   return again.plan;
 }
 
-describe.each(Object.entries(BASES))('%s', (_, text) => {
+describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
   const space = spaceOf(planFrom(text), catalogue);
 
   test('every variation is a plan that can be saved, read again and run', () => {
     fc.assert(
-      fc.property(seeds, (seed) => {
+      fc.property(seedArbitrary, (seed) => {
         const plan = planOf(space, drawVariation(space, seed), seed);
         expect(plan.host).toBe('sim');
         expect(plan.seed).toBe(seed);
-        expect(resolved(plan)).toEqual(plan);
+        expect(roundTrip(plan)).toEqual(plan);
       }),
       { numRuns: draws(40) },
     );
@@ -64,10 +64,10 @@ describe.each(Object.entries(BASES))('%s', (_, text) => {
 
   test('every mutation, also of another mutation, is a plan that can be saved, read again and run', () => {
     fc.assert(
-      fc.property(seeds, seeds, seeds, (parent, child, grandchild) => {
+      fc.property(seedArbitrary, seedArbitrary, seedArbitrary, (parent, child, grandchild) => {
         const one = mutate(space, drawVariation(space, parent), child);
         const two = planOf(space, mutate(space, one, grandchild), grandchild);
-        expect(resolved(two)).toEqual(two);
+        expect(roundTrip(two)).toEqual(two);
       }),
       { numRuns: draws(40) },
     );
@@ -75,7 +75,7 @@ describe.each(Object.entries(BASES))('%s', (_, text) => {
 
   test('the same seed gives the same variation', () => {
     fc.assert(
-      fc.property(seeds, (seed) => {
+      fc.property(seedArbitrary, (seed) => {
         const again = spaceOf(planFrom(text), catalogue);
         expect(drawVariation(again, seed)).toEqual(drawVariation(space, seed));
       }),
@@ -84,16 +84,16 @@ describe.each(Object.entries(BASES))('%s', (_, text) => {
   });
 });
 
-const drawn = (text: string, count = 400) => {
+const drawPlans = (text: string, count = 400) => {
   const space = spaceOf(planFrom(text), catalogue);
   return Array.from({ length: count }, (_, seed) => drawVariation(space, seed));
 };
-const distinct = <T>(values: readonly T[]): number =>
+const countDistinct = <T>(values: readonly T[]): number =>
   new Set(values.map((value) => JSON.stringify(value))).size;
 
 describe('what varies', () => {
   test('variations stay within the given ranges and lists, ends included, and change nothing else', () => {
-    const all = drawn(BASES.everything);
+    const all = drawPlans(BASE_PLANS.everything);
     const within = (values: readonly number[], min: number, max: number): void => {
       expect(Math.min(...values)).toBeGreaterThanOrEqual(min);
       expect(Math.max(...values)).toBeLessThanOrEqual(max);
@@ -134,7 +134,7 @@ describe('what varies', () => {
   });
 
   test('ranges are sampled log-uniformly, so 1 to 100 is as likely as 100 to 10,000', () => {
-    const rates = drawn(`${SMALL}explore: { rate: { min: 1/s, max: 10000/s } }\n`, 2000).map(
+    const rates = drawPlans(`${SMALL}explore: { rate: { min: 1/s, max: 10000/s } }\n`, 2000).map(
       ({ rate }) => rate,
     );
     const below = rates.filter((rate) => rate < 100).length;
@@ -143,12 +143,12 @@ describe('what varies', () => {
   });
 
   test('by default, sizes, clients, rate, keys, faults and functions vary, but nothing that could fail a correct system', () => {
-    const all = drawn(SMALL);
+    const all = drawPlans(SMALL);
     expect(new Set(all.map(({ nodes }) => nodes))).toEqual(new Set([3, 4, 5]));
     for (const part of ['clients', 'rate', 'keys', 'opTimeout', 'ops', 'nemesis'] as const)
-      expect(distinct(all.map((one) => one[part])), part).toBeGreaterThan(3);
+      expect(countDistinct(all.map((one) => one[part])), part).toBeGreaterThan(3);
     expect(new Set(all.map(({ time }) => time))).toEqual(new Set([10_000]));
-    expect(distinct(all.map(({ options }) => options))).toBe(1);
+    expect(countDistinct(all.map(({ options }) => options))).toBe(1);
     const sim = catalogue.hosts['sim']!;
     const families = (sim.available ? sim.faults : []).filter(
       (name) => !['flip', 'hold', 'quiet', 'stall', 'upgrade'].includes(name),
@@ -164,23 +164,23 @@ describe('what varies', () => {
   });
 
   test("a variation keeps the plan's own faults unchanged", () => {
-    const own = planFrom(BASES['its own faults']).nemesis;
-    for (const { nemesis } of drawn(BASES['its own faults'], 50)) expect(nemesis).toEqual(own);
+    const own = planFrom(BASE_PLANS['its own faults']).nemesis;
+    for (const { nemesis } of drawPlans(BASE_PLANS['its own faults'], 50)) expect(nemesis).toEqual(own);
   });
 
   test('explore.faults replaces the faults of the plan', () => {
-    const text = `${BASES['its own faults']}explore: { faults: [crash] }\n`;
-    const all = drawn(text, 50).flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault));
+    const text = `${BASE_PLANS['its own faults']}explore: { faults: [crash] }\n`;
+    const all = drawPlans(text, 50).flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault));
     expect(new Set(all)).toEqual(new Set(['crash']));
   });
 
   test('a plan is rejected if its own faults are invalid for some explored cluster size', () => {
-    const text = `${BASES['its own faults']}explore: { nodes: [2, 5] }\n`;
+    const text = `${BASE_PLANS['its own faults']}explore: { nodes: [2, 5] }\n`;
     expect(() => spaceOf(planFrom(text), catalogue)).toThrow(UnexplorableError);
   });
 
   test('changing the range of one dimension does not change the others', () => {
-    const [a, b] = [drawn(SMALL, 50), drawn(`${SMALL}explore: { keys: 7, clients: [1, 2] }\n`, 50)];
+    const [a, b] = [drawPlans(SMALL, 50), drawPlans(`${SMALL}explore: { keys: 7, clients: [1, 2] }\n`, 50)];
     expect(b.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis }))).toEqual(
       a.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis })),
     );
@@ -205,7 +205,7 @@ describe('the required number of operations', () => {
 
 describe('a mutation', () => {
   test("a mutation keeps most of its parent's settings", () => {
-    const space = spaceOf(planFrom(BASES.everything), catalogue);
+    const space = spaceOf(planFrom(BASE_PLANS.everything), catalogue);
     for (let seed = 0; seed < 100; seed++) {
       const parent = drawVariation(space, seed);
       const child = mutate(space, parent, seed + 1000);

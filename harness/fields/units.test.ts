@@ -11,7 +11,7 @@ import {
 } from './units.ts';
 
 /** Returns the parsed value, or the error message with its hint. */
-function told(parsed: ReturnType<typeof parseDuration>): number | string {
+function valueOrError(parsed: ReturnType<typeof parseDuration>): number | string {
   if ('value' in parsed) return parsed.value;
   return parsed.hint === undefined ? parsed.problem : `${parsed.problem} (${parsed.hint})`;
 }
@@ -68,17 +68,17 @@ describe('durations', () => {
     ['169h', 'expected a duration of at most 168h, found `169h`'],
     [`${'9'.repeat(400)}s`, `expected a duration of at most 168h, found \`${'9'.repeat(60)}…\``],
   ])('the duration %j is rejected with: %s', (text, problem) =>
-    expect(told(parseDuration(text))).toBe(problem),
+    expect(valueOrError(parseDuration(text))).toBe(problem),
   );
 
   test('a duration outside its limits is rejected, and the error states the limits', () => {
-    expect(told(parseDuration('5s', { min: 10, max: 2000 }))).toBe(
+    expect(valueOrError(parseDuration('5s', { min: 10, max: 2000 }))).toBe(
       'expected a duration from 10ms to 2s, found `5s`',
     );
-    expect(told(parseDuration('0', { positive: true }))).toBe(
+    expect(valueOrError(parseDuration('0', { positive: true }))).toBe(
       'expected a duration longer than 0s, found `0`',
     );
-    expect(told(parseDuration('10ms', { min: 10 }))).toBe(10);
+    expect(valueOrError(parseDuration('10ms', { min: 10 }))).toBe(10);
   });
 
   test('durations round-trip through formatting and parsing', () => {
@@ -132,7 +132,9 @@ describe('rates', () => {
     ['1e400/s', 'expected a rate such as 500/s, or max, found `1e400/s`'],
     ['fast', 'expected a rate such as 500/s, or max, found `fast`'],
     [null, 'expected a rate such as 500/s, or max, found nothing'],
-  ])('the rate %j is rejected with: %s', (text, problem) => expect(told(parseRate(text))).toBe(problem));
+  ])('the rate %j is rejected with: %s', (text, problem) =>
+    expect(valueOrError(parseRate(text))).toBe(problem),
+  );
 
   test('rates round-trip through formatting and parsing', () => {
     const text = fc
@@ -159,7 +161,7 @@ describe('durations that may be negative', () => {
     ['-6s', 'expected a duration from -5s to 5s, found `-6s`'],
     ['6s', 'expected a duration from -5s to 5s, found `6s`'],
   ])('parsing the signed duration %j gives %s', (text, expected) =>
-    expect(told(parseDuration(text, limits))).toBe(expected),
+    expect(valueOrError(parseDuration(text, limits))).toBe(expected),
   );
 
   test('signed durations round-trip through formatting and parsing', () => {
@@ -187,7 +189,7 @@ describe('fractions', () => {
     ['often', 'expected a probability such as 5% or 0.05, found `often`'],
     [null, 'expected a probability such as 5% or 0.05, found nothing'],
   ])('parsing the fraction %j gives %s', (input, expected) =>
-    expect(told(parseShare(input, limits))).toBe(expected),
+    expect(valueOrError(parseShare(input, limits))).toBe(expected),
   );
 
   test('a fraction may be negative if the field allows it', () => {

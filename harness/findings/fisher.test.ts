@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { fisher } from './fisher.ts';
 
-function choose(n: number, k: number): bigint {
+function binomial(n: number, k: number): bigint {
   let result = 1n;
   for (let index = 0; index < k; index++) result = (result * BigInt(n - index)) / BigInt(index + 1);
   return result;
@@ -15,6 +15,6 @@ test.each([
   [1, 1, 0, 999],
 ])("Fisher's test of %i of %i against %i of %i equals the exact sum", (a, m, b, n) => {
   let ways = 0n;
-  for (let k = a; k <= Math.min(m, a + b); k++) ways += choose(m, k) * choose(n, a + b - k);
-  expect(fisher(a, m, b, n) / (Number(ways) / Number(choose(m + n, a + b)))).toBeCloseTo(1, 8);
+  for (let k = a; k <= Math.min(m, a + b); k++) ways += binomial(m, k) * binomial(n, a + b - k);
+  expect(fisher(a, m, b, n) / (Number(ways) / Number(binomial(m + n, a + b)))).toBeCloseTo(1, 8);
 });

@@ -12,15 +12,15 @@ function fileWith(content: string | Buffer): string {
   return join(folder, 'known.yaml');
 }
 
-const CRASH = { checker: 'nodes', kind: "crash: KeyError: 'k#' in f (a.py:#) # 2", summary: 'x' };
-const SIGNATURE = `nodes: ${CRASH.kind}`;
+const CRASH_FINDING = { checker: 'nodes', kind: "crash: KeyError: 'k#' in f (a.py:#) # 2", summary: 'x' };
+const SIGNATURE = `nodes: ${CRASH_FINDING.kind}`;
 
 test.each([
-  ['as explore prints it', `- signature: ${quotedSignature(CRASH)}\n  note: tracked`],
+  ['as explore prints it', `- signature: ${quotedSignature(CRASH_FINDING)}\n  note: tracked`],
   ['without quotes', `- signature: ${SIGNATURE}\n  note: tracked`],
   ['as a bare item', `- ${SIGNATURE}\n`],
-  ['with CR line ends', `# reviewed\r- signature: ${quotedSignature(CRASH)}\r  note: tracked\r`],
-  ['in UTF-16', Buffer.from(`\ufeff- signature: ${quotedSignature(CRASH)}\r\n`, 'utf16le')],
+  ['with CR line ends', `# reviewed\r- signature: ${quotedSignature(CRASH_FINDING)}\r  note: tracked\r`],
+  ['in UTF-16', Buffer.from(`\ufeff- signature: ${quotedSignature(CRASH_FINDING)}\r\n`, 'utf16le')],
 ])('a signature that is written %s is read', (_, content) => {
   expect(readKnown(fileWith(content))).toEqual({ known: new Set([SIGNATURE]) });
 });
@@ -37,7 +37,7 @@ test.each(['# reviewed\n- "set: a"', '# reviewed\n["set: a"]\n', '# reviewed\n- 
   'a new finding is added to the file %j, which keeps its comment',
   (text) => {
     const file = fileWith(text);
-    addKnown(file, [CRASH]);
+    addKnown(file, [CRASH_FINDING]);
     expect(readKnown(file)).toEqual({ known: new Set(['set: a', SIGNATURE]) });
     expect(readFileSync(file, 'utf8')).toContain('# reviewed');
   },

@@ -3,7 +3,7 @@ import { messagePattern } from '../seeds/message-pattern.ts';
 import { splitPattern } from './engine.ts';
 import { failureOf } from './failure.ts';
 
-const STACK =
+const PANIC_STACK =
   '\n\ngoroutine 7 [running]:\npanic({0x1, 0x2})\n\t/go/src/runtime/panic.go:9 +0x1\n' +
   '6.5840/raft.(*Raft).apply(0x3)\n\t/home/lab/raft/raft.go:88 +0x2\n';
 
@@ -20,7 +20,7 @@ test.each([
   ],
   [
     'a panic, at the first frame outside the standard library',
-    `    a_test.go:3: starting\n--- FAIL: TestA (1s)\npanic: index out of range [3] [recovered, repanicked]${STACK}`,
+    `    a_test.go:3: starting\n--- FAIL: TestA (1s)\npanic: index out of range [3] [recovered, repanicked]${PANIC_STACK}`,
     { message: 'panic: index out of range [3]', place: 'raft.go:88' },
   ],
   ['log.Fatalf', '=== RUN   TestA\n2024/01/02 03:04:05 apply error: 5\n', { message: 'apply error: 5' }],

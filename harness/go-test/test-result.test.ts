@@ -1,32 +1,38 @@
 import { expect, test } from 'vitest';
 import { testResult } from './test-result.ts';
 
-const RUN = '=== RUN   TestA\n';
-const sub = (name: string, log: string): string => `=== RUN   TestA/${name}\n    a_test.go:7: ${log}\n`;
-const results = (own: string, ...subtests: string[]): string =>
+const RUN_LINE = '=== RUN   TestA\n';
+const subtestOutput = (name: string, log: string): string =>
+  `=== RUN   TestA/${name}\n    a_test.go:7: ${log}\n`;
+const resultLines = (own: string, ...subtests: string[]): string =>
   `--- ${own}: TestA (0.00s)\n${subtests.map((result, at) => `    --- ${result}: TestA/${'xy'[at]} (0.00s)\n`).join('')}`;
 
 test.each([
-  ['passes after output without a newline', `${RUN}text${results('PASS')}`, 'passed', []],
+  ['passes after output without a newline', `${RUN_LINE}text${resultLines('PASS')}`, 'passed', []],
   [
     'prints a panic and the failure of another test',
-    `${RUN}panic: x\n--- FAIL: TestB (0.00s)\n${results('PASS')}`,
+    `${RUN_LINE}panic: x\n--- FAIL: TestB (0.00s)\n${resultLines('PASS')}`,
     'passed',
     [],
   ],
-  ['ends the process', RUN, 'failed', []],
-  ['fails, with a TestMain that drops the result', RUN + results('FAIL'), 'failed', []],
-  ['skips itself', `${RUN}    a_test.go:3: later\n${results('SKIP')}`, 'skipped', ['TestA: later']],
-  ['skips its only subtest', RUN + sub('x', 'slow') + results('PASS', 'SKIP'), 'skipped', ['TestA/x: slow']],
+  ['ends the process', RUN_LINE, 'failed', []],
+  ['fails, with a TestMain that drops the result', RUN_LINE + resultLines('FAIL'), 'failed', []],
+  ['skips itself', `${RUN_LINE}    a_test.go:3: later\n${resultLines('SKIP')}`, 'skipped', ['TestA: later']],
+  [
+    'skips its only subtest',
+    RUN_LINE + subtestOutput('x', 'slow') + resultLines('PASS', 'SKIP'),
+    'skipped',
+    ['TestA/x: slow'],
+  ],
   [
     'skips one of two subtests',
-    RUN + sub('x', 'slow') + results('PASS', 'SKIP', 'PASS'),
+    RUN_LINE + subtestOutput('x', 'slow') + resultLines('PASS', 'SKIP', 'PASS'),
     'passed',
     ['TestA/x: slow'],
   ],
   [
     'has no selected subtest',
-    `${RUN}${results('PASS')}testing: warning: no tests to run\n`,
+    `${RUN_LINE}${resultLines('PASS')}testing: warning: no tests to run\n`,
     'skipped',
     ['TestA: no subtest matches --run'],
   ],
@@ -41,7 +47,11 @@ test.each([
 });
 
 test('each failed subtest is a finding with its own message', () => {
-  const output = RUN + sub('x', 'got 3 entries') + sub('y', 'no leader') + results('FAIL', 'FAIL', 'FAIL');
+  const output =
+    RUN_LINE +
+    subtestOutput('x', 'got 3 entries') +
+    subtestOutput('y', 'no leader') +
+    resultLines('FAIL', 'FAIL', 'FAIL');
   const { findings } = testResult('TestA', { status: 'failed', output, assertions: [] });
   expect(findings.map(({ kind }) => kind)).toEqual(['TestA/x: got # entries', 'TestA/y: no leader']);
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { NodeLifecycle, type Incarnation } from './node-lifecycle.ts';
 
 /** A node whose process exits when `exit` is called, and whose exit is reported only when `report` is called. */
-function started() {
+function startNode() {
   const life = new NodeLifecycle<Incarnation>('n1', { onEnd: () => undefined });
   let hasExited = false;
   let report!: () => void;
@@ -18,13 +18,13 @@ function started() {
 }
 
 test('a node whose process ended without a fault counts as exited, even before the exit is reported', () => {
-  const { life, exit } = started();
+  const { life, exit } = startNode();
   exit();
   expect(life.state).toBe('exited');
 });
 
 test("a node's state is `down` while it is being killed", async () => {
-  const { life, report } = started();
+  const { life, report } = startNode();
   const killed = life.kill();
   expect(life.state).toBe('down');
   report();
@@ -33,7 +33,7 @@ test("a node's state is `down` while it is being killed", async () => {
 });
 
 test("a node's state is `down` as soon as its process exits after a shutdown signal", async () => {
-  const { life, exit, report } = started();
+  const { life, exit, report } = startNode();
   const states = await life.shutDown(async () => {
     const before = life.state;
     exit();

@@ -12,14 +12,14 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function prepared(name: string, source?: string): Promise<void> {
+function prepareModule(name: string, source?: string): Promise<void> {
   const module = join(folder, name);
   if (source !== undefined) writeFileSync(module, source);
   return prepareSystem(system, { bugs: [], options: { module } });
 }
 
 test('a user module is loaded before the system is created', async () => {
-  await prepared('good.mjs', 'export function map() {}\nexport function reduce() {}\n');
+  await prepareModule('good.mjs', 'export function map() {}\nexport function reduce() {}\n');
   expect(moduleAt(join(folder, 'good.mjs'))).toBeDefined();
 });
 
@@ -34,7 +34,7 @@ describe('an invalid module is reported with its path and the reason', () => {
     ['broken.mjs', 'export function map( {', /can't load the module .*broken\.mjs: /],
     ['no-reduce.mjs', 'export function map() {}', /no-reduce\.mjs exports no function `reduce/],
   ])('the invalid module %s is reported with its path and the reason', async (name, source, why) => {
-    await expect(prepared(name, source)).rejects.toThrow(why);
-    await expect(prepared(name, source)).rejects.toMatchObject({ name: 'SetupError' });
+    await expect(prepareModule(name, source)).rejects.toThrow(why);
+    await expect(prepareModule(name, source)).rejects.toMatchObject({ name: 'SetupError' });
   });
 });

@@ -14,9 +14,9 @@ import { installPackage } from './testing/install.ts';
 type Fields = Record<string, unknown>;
 type Case = readonly [name: string, check: CheckerName, plan: (isBuggy: boolean) => Fields];
 
-const node = JSON.stringify(process.execPath);
+const nodeExecutable = JSON.stringify(process.execPath);
 
-const store =
+const storePlan =
   (workload: string, more: Fields = {}) =>
   (isBuggy: boolean): Fields => ({
     system: { name: './store.js', bugs: isBuggy ? ['forgets'] : [], options: { workload } },
@@ -26,7 +26,7 @@ const store =
   });
 
 /** The shipped plan for a seeded bug, with or without that bug. */
-const seeded =
+const seededBugPlan =
   (path: string, more: Fields = {}) =>
   (isBuggy: boolean): Fields => {
     const plan = parse(
@@ -40,10 +40,14 @@ const seeded =
     };
   };
 
-const maelstrom =
+const maelstromPlan =
   (workload: string, bug = 'forgets') =>
   (isBuggy: boolean): Fields => ({
-    system: { protocol: 'maelstrom', nodes: 1, command: `${node} maelstrom-node.js ${isBuggy ? bug : ''}` },
+    system: {
+      protocol: 'maelstrom',
+      nodes: 1,
+      command: `${nodeExecutable} maelstrom-node.js ${isBuggy ? bug : ''}`,
+    },
     workload: { name: workload, clients: 2, rate: '200/s', opTimeout: '20s' },
     time: '1s',
     settle: isBuggy ? '1s' : '60s',
@@ -55,12 +59,12 @@ const operations = [
   { client: 0, at: '10ms', f: 'put', key: 'k1', value: 'b' },
   { client: 0, at: '20ms', f: 'get', key: 'k1' },
 ];
-const program =
+const programPlan =
   (client: Fields) =>
   (isBuggy: boolean): Fields => ({
     system: {
       nodes: 1,
-      command: `${node} http-server.js {ip} ${isBuggy ? 'forgets' : ''}`,
+      command: `${nodeExecutable} http-server.js {ip} ${isBuggy ? 'forgets' : ''}`,
       ports: [8080],
       ready: { port: 8080 },
       client,
@@ -73,53 +77,57 @@ const PROGRAM_CASES: readonly Case[] = [
   [
     'http-mapping',
     'linearizable',
-    program({
+    programPlan({
       http: 8080,
       get: { do: 'GET /{key}', ok: { 200: 'text', 404: null } },
       put: { do: 'PUT /{key}', body: '{value}', ok: 204 },
     }),
   ],
-  ['client-module', 'linearizable', program({ module: './client-module.js', operations: ['get', 'put'] })],
+  [
+    'client-module',
+    'linearizable',
+    programPlan({ module: './client-module.js', operations: ['get', 'put'] }),
+  ],
   [
     'client-program',
     'linearizable',
-    program({ program: `${node} client-program.js`, operations: ['get', 'put'] }),
+    programPlan({ program: `${nodeExecutable} client-program.js`, operations: ['get', 'put'] }),
   ],
 ];
 
 const CASES: readonly Case[] = [
-  ['own-model', 'linearizable', store('./own-model.js')],
-  ['own-model-sequential', 'sequential', store('./own-model.js')],
-  ['own-workload', 'linearizable', store('./own-workload.js')],
-  ['own-check', 'workload', store('./own-check.js')],
-  ['own-invariant', 'invariants', store('set')],
-  ['linearizable', 'linearizable', store('kv')],
-  ['sequential', 'sequential', store('kv', { keys: 1 })],
-  ['set', 'set', store('set')],
-  ['set-full', 'set-full', store('set')],
-  ['total-queue', 'total-queue', store('queue')],
-  ['counter', 'counter', store('counter')],
-  ['unique-ids', 'unique-ids', store('unique-ids')],
-  ['bank', 'bank', store('bank')],
-  ['ticks', 'ticks', store('tick')],
-  ['watch', 'watch', store('watch', { ops: { put: 2, poll: 1 } })],
-  ['lease', 'lease', store('lease', { ops: { release: 1 } })],
-  ['log-pattern', 'log-pattern', store('set')],
-  ['gfs-regions', 'gfs-regions', seeded('gfs/no-checksum', { time: '20s' })],
-  ['record-append', 'record-append', store('gfs-append')],
-  ['mapreduce-output', 'mapreduce-output', seeded('mapreduce/unstable-partitioner')],
-  ['draws', 'draws', seeded('primary-backup/nondeterminism-not-logged', { time: '6s' })],
-  ['transactions', 'transactions', seeded('txn-kv/dirty-reads', { time: '5s' })],
+  ['own-model', 'linearizable', storePlan('./own-model.js')],
+  ['own-model-sequential', 'sequential', storePlan('./own-model.js')],
+  ['own-workload', 'linearizable', storePlan('./own-workload.js')],
+  ['own-check', 'workload', storePlan('./own-check.js')],
+  ['own-invariant', 'invariants', storePlan('set')],
+  ['linearizable', 'linearizable', storePlan('kv')],
+  ['sequential', 'sequential', storePlan('kv', { keys: 1 })],
+  ['set', 'set', storePlan('set')],
+  ['set-full', 'set-full', storePlan('set')],
+  ['total-queue', 'total-queue', storePlan('queue')],
+  ['counter', 'counter', storePlan('counter')],
+  ['unique-ids', 'unique-ids', storePlan('unique-ids')],
+  ['bank', 'bank', storePlan('bank')],
+  ['ticks', 'ticks', storePlan('tick')],
+  ['watch', 'watch', storePlan('watch', { ops: { put: 2, poll: 1 } })],
+  ['lease', 'lease', storePlan('lease', { ops: { release: 1 } })],
+  ['log-pattern', 'log-pattern', storePlan('set')],
+  ['gfs-regions', 'gfs-regions', seededBugPlan('gfs/no-checksum', { time: '20s' })],
+  ['record-append', 'record-append', storePlan('gfs-append')],
+  ['mapreduce-output', 'mapreduce-output', seededBugPlan('mapreduce/unstable-partitioner')],
+  ['draws', 'draws', seededBugPlan('primary-backup/nondeterminism-not-logged', { time: '6s' })],
+  ['transactions', 'transactions', seededBugPlan('txn-kv/dirty-reads', { time: '5s' })],
   [
     'durability',
     'durability',
-    seeded('txn-kv/answer-before-commit', { settle: '2s', onViolation: 'continue' }),
+    seededBugPlan('txn-kv/answer-before-commit', { settle: '2s', onViolation: 'continue' }),
   ],
-  ['echo', 'echo', maelstrom('echo')],
-  ['everywhere', 'everywhere', maelstrom('broadcast')],
-  ['final-sum', 'final-sum', maelstrom('g-counter')],
-  ['logs', 'logs', maelstrom('kafka')],
-  ['answers', 'answers', maelstrom('broadcast', 'garbles')],
+  ['echo', 'echo', maelstromPlan('echo')],
+  ['everywhere', 'everywhere', maelstromPlan('broadcast')],
+  ['final-sum', 'final-sum', maelstromPlan('g-counter')],
+  ['logs', 'logs', maelstromPlan('kafka')],
+  ['answers', 'answers', maelstromPlan('broadcast', 'garbles')],
   ...(process.platform === 'linux' ? PROGRAM_CASES : []),
 ];
 

@@ -7,14 +7,14 @@ import { parse, stringify } from 'yaml';
 import { blocksIn, blockWith } from './testing/blocks.ts';
 import { installPackage, repositoryRoot } from './testing/install.ts';
 
-const CHECKER = 'checkers/porcupine/README.md';
+const CHECKER_README = 'checkers/porcupine/README.md';
 
 /** Each example, by its page and a text that only it contains there. */
 const EXAMPLES = {
-  offline: [CHECKER, 'const { verdict, partitions }'],
-  online: [CHECKER, 'online(register())'],
-  nondeterministic: [CHECKER, 'startingIn('],
-  recording: [CHECKER, 'new Recording'],
+  offline: [CHECKER_README, 'const { verdict, partitions }'],
+  online: [CHECKER_README, 'online(register())'],
+  nondeterministic: [CHECKER_README, 'startingIn('],
+  recording: [CHECKER_README, 'new Recording'],
   model: ['checkers/porcupine/MODELS.md', 'thermostat'],
   assertedModel: ['docs/reference/history.md', 'thermostat'],
   vitest: ['docs/reference/history.md', 'toBeLinearizable'],
@@ -33,7 +33,7 @@ const EXAMPLES = {
   maelstromNode: ['docs/guides/maelstrom.md', '#!/usr/bin/env python3'],
 } as const;
 
-function example(name: keyof typeof EXAMPLES): string {
+function exampleCodeOf(name: keyof typeof EXAMPLES): string {
   const [page, text] = EXAMPLES[name];
   return blockWith(page, text);
 }
@@ -42,9 +42,9 @@ test('every JavaScript example of a model or a client in the documentation has a
   const pages = readdirSync(join(repositoryRoot, 'docs'), { recursive: true, encoding: 'utf8' }).filter(
     (file) => file.endsWith('.md'),
   );
-  const known = new Set(Object.keys(EXAMPLES).map((name) => example(name as keyof typeof EXAMPLES)));
+  const known = new Set(Object.keys(EXAMPLES).map((name) => exampleCodeOf(name as keyof typeof EXAMPLES)));
   // `.ci/tutorial.mjs` runs the blocks whose fence names a file.
-  const missing = ['README.md', CHECKER, EXAMPLES.model[0], ...pages.map((page) => `docs/${page}`)]
+  const missing = ['README.md', CHECKER_README, EXAMPLES.model[0], ...pages.map((page) => `docs/${page}`)]
     .flatMap(blocksIn)
     .filter(
       ({ fence, code }) =>
@@ -94,15 +94,17 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     ]);
 
   test("the checker's examples give the results that their comments state", async () => {
-    expect(await script(example('offline'), 'console.log(verdict, partitions[0].blocked)')).toBe('invalid 4');
+    expect(await script(exampleCodeOf('offline'), 'console.log(verdict, partitions[0].blocked)')).toBe(
+      'invalid 4',
+    );
     const returned = "checker.push({ kind: 'return', id: 0, output: {} });";
     expect(
-      await script(example('online'), returned, 'console.log(violation, checker.verdict().verdict)'),
+      await script(exampleCodeOf('online'), returned, 'console.log(violation, checker.verdict().verdict)'),
     ).toBe('undefined valid');
     const read =
       "const operations = [{ id: 0, process: 0, input: { f: 'read' }, output: { value: 2 }, call: 0, return: 1 }];";
-    expect(await script(read, example('nondeterministic'), 'console.log(verdict)')).toBe('valid');
-    expect(await script(example('recording'), 'console.log(checkRecording(recording).verdict)')).toBe(
+    expect(await script(read, exampleCodeOf('nondeterministic'), 'console.log(verdict)')).toBe('valid');
+    expect(await script(exampleCodeOf('recording'), 'console.log(checkRecording(recording).verdict)')).toBe(
       'valid',
     );
   });
@@ -111,10 +113,10 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     const judge =
       "console.log((await (await import('faultline')).judgeHistory(history, thermostat)).verdict)";
     const [right, wrong] = [22, 20].map((result) => `const history = ${history('turn', 2, 'look', result)};`);
-    expect(await script(right!, example('model'), judge)).toBe('valid');
-    expect(await script(wrong!, example('model'), judge)).toBe('invalid');
-    expect(await script(right!, example('assertedModel'))).toBe('');
-    expect(await script(wrong!, example('assertedModel'))).toContain('not linearizable');
+    expect(await script(right!, exampleCodeOf('model'), judge)).toBe('valid');
+    expect(await script(wrong!, exampleCodeOf('model'), judge)).toBe('invalid');
+    expect(await script(right!, exampleCodeOf('assertedModel'))).toBe('');
+    expect(await script(wrong!, exampleCodeOf('assertedModel'))).toContain('not linearizable');
   });
 
   test.each([
@@ -124,7 +126,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     'the documented tests for Vitest and node:test, given a read of %d after a write of 1, exit with %d',
     async (read, code) => {
       const ops = history('write', 1, 'read', read);
-      write('example.test.js', `const driveIt = () => ${ops};\n${example('vitest')}`);
+      write('example.test.js', `const driveIt = () => ${ops};\n${exampleCodeOf('vitest')}`);
       const vitest = await node(
         'node_modules/vitest/vitest.mjs',
         'run',
@@ -136,7 +138,10 @@ describe('in the installed package', { tags: ['deep'] }, () => {
         'mine.yaml',
         stringify({ system: { name: 'raft-kv' }, workload: { name: 'kv' }, time: '1s', seed: 1 }),
       );
-      write('runner.js', `const history = ${ops};\n${example('nodeTest').replace('plans/mine', 'mine')}`);
+      write(
+        'runner.js',
+        `const history = ${ops};\n${exampleCodeOf('nodeTest').replace('plans/mine', 'mine')}`,
+      );
       const runner = await node('--test', 'runner.js');
       expect(runner.exitCode, runner.all).toBe(code);
     },
@@ -162,15 +167,15 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   ])(
     'the documented client module, against a server with the bugs %j, gives the verdict %s',
     async (bug, verdict) => {
-      write('client.mjs', example('client'));
-      expect(await runWithServer(parse(example('clientFields')) as object, bug)).toMatch(verdict);
+      write('client.mjs', exampleCodeOf('client'));
+      expect(await runWithServer(parse(exampleCodeOf('clientFields')) as object, bug)).toMatch(verdict);
     },
   );
 
   test.runIf(process.platform === 'linux').each(['machinesClient', 'composeClient'] as const)(
     'the documented HTTP mapping %s reads and writes a correct server',
     async (name) => {
-      const { system } = parse(example(name)) as { system: { client: object } };
+      const { system } = parse(exampleCodeOf(name)) as { system: { client: object } };
       expect(await runWithServer({ client: { ...system.client, to: undefined } }, '')).toMatch(/\bVALID/);
     },
   );
@@ -178,14 +183,14 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   test.runIf(process.platform === 'linux')(
     'the documented client of a cluster sends its operations only to the kind `front`',
     async () => {
-      write('client.mjs', example('client'));
-      const { client } = (parse(example('clusterClient')) as { system: { client: object } }).system;
+      write('client.mjs', exampleCodeOf('client'));
+      const { client } = (parse(exampleCodeOf('clusterClient')) as { system: { client: object } }).system;
       const front = {
         command: `${JSON.stringify(process.execPath)} http-server.js {ip}`,
         ready: { port: 8080 },
       };
       const kinds = { volume: { command: "sh -c 'echo up; exec sleep 1000'", ready: { log: 'up' } }, front };
-      const { options } = (parse(example('clientFields')) as { client: { options: object } }).client;
+      const { options } = (parse(exampleCodeOf('clientFields')) as { client: { options: object } }).client;
       const workload = { name: 'kv', clients: 2, rate: '20/s', opTimeout: '20s' };
       expect(await run({ system: { kinds, client: { ...client, options } }, workload, time: '2s' })).toMatch(
         /\bVALID/,
@@ -198,7 +203,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
 
   test('the documented workload with the model `stack` gives a valid run on a correct stack', async () => {
     const system = { name: join(repositoryRoot, 'dist/workloads/testing/one-stack.js') };
-    const fields = parse(example('planModel')) as object;
+    const fields = parse(exampleCodeOf('planModel')) as object;
     expect(await run({ system, host: 'sim', time: '2s', ...fields })).toMatch(/\bVALID/);
   });
 
@@ -206,7 +211,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
     const before = "const before = { role: 'leader', term: 3, commit: 1 };";
     const calls =
       'for (const commitTerm of [3, 2]) console.log(commitsOwnTerm({ ...before, commit: 2, commitTerm }, before));';
-    expect(await script(example('statusRule'), before, calls)).toBe(
+    expect(await script(exampleCodeOf('statusRule'), before, calls)).toBe(
       'undefined\nthe leader of term 3 committed up to an entry of term 2',
     );
   });
@@ -226,7 +231,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
           ],
         },
       ];
-      const system = { name: 'postgres', nodes: 1, ...(parse(example('sqlClient')) as object) };
+      const system = { name: 'postgres', nodes: 1, ...(parse(exampleCodeOf('sqlClient')) as object) };
       const workload = { name: 'list-append', clients: 1, opTimeout: '20s', operations };
       expect(await run({ system, workload, time: '3s', checks: ['transactions'] })).toMatch(/\bVALID/);
       expect(readFileSync(join(project, 'results/latest/history.jsonl'), 'utf8')).toMatch(
@@ -250,7 +255,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
         echo 'create database test' | $as "$bin/postgres" --single -D pg postgres
         exec $as "$bin/postgres" -D pg -h "\${2%:*}" -k ''`,
       );
-      const { system, workload, ...rest } = parse(example('sqlServer')) as Record<string, object>;
+      const { system, workload, ...rest } = parse(exampleCodeOf('sqlServer')) as Record<string, object>;
       const plan = {
         ...rest,
         system: { ...system, nodes: 1 },
@@ -270,7 +275,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
       write(
         'checked.js',
         `import { workload as other } from './own-workload.js';
-       export const workload = { functions: other.functions, generator: other.generator, ${example('check')} };`,
+       export const workload = { functions: other.functions, generator: other.generator, ${exampleCodeOf('check')} };`,
       );
       const system = { name: './store.js', bugs, options: { workload: 'watch' } };
       expect(
@@ -280,7 +285,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   );
 
   test('the documented MapReduce job gives a valid run', async () => {
-    write('letters.mjs', example('job'));
+    write('letters.mjs', exampleCodeOf('job'));
     const job = ['--set', 'system.options.module=./letters.mjs', '--set', 'workload.ops={run-module: 1}'];
     expect(await faultline('run', 'mapreduce', '--host', 'sim', '--seed', '1', ...job)).toMatch(/\bVALID/);
   });
@@ -288,7 +293,7 @@ describe('in the installed package', { tags: ['deep'] }, () => {
   test.runIf(existsSync('/usr/bin/python3'))(
     'the documented Maelstrom node is valid without faults',
     async () => {
-      write('node.py', example('maelstromNode'));
+      write('node.py', exampleCodeOf('maelstromNode'));
       const operations = [{ client: 0, at: '0ms', f: 'add', value: 1 }];
       const system = { protocol: 'maelstrom', nodes: 3, command: './node.py' };
       const workload = { name: 'broadcast', clients: 3, opTimeout: '20s', operations };

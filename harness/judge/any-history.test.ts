@@ -23,7 +23,7 @@ const SCALARS = [
   '"__proto__"',
 ];
 /** Fragments of the values that workloads record, so that a checker gets past its first test of the shape. */
-const FRAGMENTS = [
+const VALUE_FRAGMENTS = [
   '[[:r :x nil] [:w :y 1]]',
   '[[:r :x [1]] [:append :x :a]]',
   '[[:r :x #{1}] [:w [:y] :a]]',
@@ -40,14 +40,14 @@ const { value } = fc.letrec<{ value: string; list: string[] }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 2 },
     { arbitrary: fc.constantFrom(...SCALARS), weight: 6 },
-    { arbitrary: fc.constantFrom(...FRAGMENTS), weight: 2 },
+    { arbitrary: fc.constantFrom(...VALUE_FRAGMENTS), weight: 2 },
     { arbitrary: tie('list').map((items) => `[${items.join(' ')}]`), weight: 3 },
     { arbitrary: tie('value').map((item) => `#{${item}}`), weight: 1 },
     { arbitrary: fc.tuple(tie('value'), tie('value')).map((entry) => `{${entry.join(' ')}}`), weight: 1 },
   ),
 }));
 
-function histories(functions: readonly string[]): fc.Arbitrary<string> {
+function historyArbitrary(functions: readonly string[]): fc.Arbitrary<string> {
   const operation = fc.record({
     f: fc.constantFrom(...functions),
     argument: fc.oneof(value, fc.constant('nil')),
@@ -67,7 +67,7 @@ function histories(functions: readonly string[]): fc.Arbitrary<string> {
     );
 }
 
-const subjects: readonly (readonly [options: TextOptions, functions: readonly string[]])[] = [
+const checkCases: readonly (readonly [options: TextOptions, functions: readonly string[]])[] = [
   [{}, ['read', 'write', 'cas', 'txn']],
   ...Object.entries(MODELS).flatMap(([model, functions]) =>
     (['linearizable', 'sequential'] as const).map(
@@ -84,13 +84,13 @@ const subjects: readonly (readonly [options: TextOptions, functions: readonly st
   ),
 ];
 
-test.for(subjects)(
+test.for(checkCases)(
   'with the options %j, the report on an arbitrary history shows no internal EDN tags',
   { tags: ['drawn'] },
   async ([options, functions]) => {
     await fc.assert(
       fc.asyncProperty(
-        histories(functions),
+        historyArbitrary(functions),
         fc.constantFrom({}, { key: 'none' }, { key: 'value' }),
         async (history, key) => {
           expect(await checkText(history, { ...options, ...key })).not.toMatch(/"#[a-z]+\\?":/);

@@ -2,10 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import { checkText } from './testing/check-text.ts';
 
-const lines = (...records: object[]): string => records.map((record) => JSON.stringify(record)).join('\n');
+const toJsonLines = (...records: object[]): string =>
+  records.map((record) => JSON.stringify(record)).join('\n');
 
 /** Client 0 writes 1, gets no answer to a write of 2, and writes 3. Then client 1 reads `read`. */
-const events = (read: number) => [
+const eventsWithRead = (read: number) => [
   { id: 0, client: 0, isCall: true, op: 'write', value: 1 },
   { id: 0, client: 0, isCall: false, op: 'write', value: 1 },
   { id: 1, client: 0, isCall: true, op: 'write', value: 2 },
@@ -14,27 +15,27 @@ const events = (read: number) => [
   { id: 3, client: 1, isCall: true, op: 'read', value: 0 },
   { id: 3, client: 1, isCall: false, op: 'read', value: read },
 ];
-type Events = ReturnType<typeof events>;
+type Events = ReturnType<typeof eventsWithRead>;
 
-const named = (all: Events, call = 'call', answer = 'return') =>
+const withKindNames = (all: Events, call = 'call', answer = 'return') =>
   all.map(({ isCall, ...rest }, at) => ({ ...rest, kind: isCall ? call : answer, time_ns: 100 * (at + 1) }));
 
 describe.each<[string, (all: Events) => string]>([
-  ['call and return', (all) => lines(...named(all))],
-  ['invoke and return', (all) => lines(...named(all, 'invoke'))],
-  ['call and ok', (all) => lines(...named(all, 'call', 'ok'))],
-  ['START and END', (all) => lines(...named(all, 'START', 'END'))],
-  ['lines out of order', (all) => lines(...named(all).reverse())],
-  ['no times', (all) => lines(...named(all).map(({ time_ns: _, ...rest }) => rest))],
+  ['call and return', (all) => toJsonLines(...withKindNames(all))],
+  ['invoke and return', (all) => toJsonLines(...withKindNames(all, 'invoke'))],
+  ['call and ok', (all) => toJsonLines(...withKindNames(all, 'call', 'ok'))],
+  ['START and END', (all) => toJsonLines(...withKindNames(all, 'START', 'END'))],
+  ['lines out of order', (all) => toJsonLines(...withKindNames(all).reverse())],
+  ['no times', (all) => toJsonLines(...withKindNames(all).map(({ time_ns: _, ...rest }) => rest))],
   [
     'a placeholder outcome in each call',
-    (all) => lines(...named(all).map((one) => ({ ...one, ok: one.kind === 'return' }))),
+    (all) => toJsonLines(...withKindNames(all).map((one) => ({ ...one, ok: one.kind === 'return' }))),
   ],
   [
     'returns that hold only the ID and the result',
     (all) =>
-      lines(
-        ...named(all).map((one) =>
+      toJsonLines(
+        ...withKindNames(all).map((one) =>
           one.kind === 'call'
             ? one
             : {
@@ -48,12 +49,14 @@ describe.each<[string, (all: Events) => string]>([
   ],
   [
     'IDs that each client counts separately',
-    (all) => lines(...named(all).map((one) => ({ ...one, id: one.id % 3 }))),
+    (all) => toJsonLines(...withKindNames(all).map((one) => ({ ...one, id: one.id % 3 }))),
   ],
   [
     'a table',
     (all) =>
-      ['id,client,op,value,kind,time_ns', ...named(all).map((one) => Object.values(one).join())].join('\n'),
+      ['id,client,op,value,kind,time_ns', ...withKindNames(all).map((one) => Object.values(one).join())].join(
+        '\n',
+      ),
   ],
   [
     "Porcupine's events",
@@ -75,68 +78,89 @@ describe.each<[string, (all: Events) => string]>([
   ])(
     'a history of call and return events whose final read returns %d gets the verdict %s',
     async (read, verdict) => {
-      expect((await checkText(format(events(read)))).split(':')[0]).toBe(verdict);
+      expect((await checkText(format(eventsWithRead(read)))).split(':')[0]).toBe(verdict);
     },
   );
 });
 
 test('a return with the status fail means that the call had no effect', async () => {
   const failed = { id: 1, client: 0, kind: 'return', time_ns: 350, status: 'fail' };
-  expect(await checkText(lines(...named(events(2)), failed))).toMatch(/^invalid/);
+  expect(await checkText(toJsonLines(...withKindNames(eventsWithRead(2)), failed))).toMatch(/^invalid/);
 });
 
 test.each([
-  ['a return without a call', named(events(3)).slice(1), 'expected a call for this return'],
+  ['a return without a call', withKindNames(eventsWithRead(3)).slice(1), 'expected a call for this return'],
   [
     'an ID of two open calls',
-    named(events(3)).map((one) => ({ ...one, id: 0 })),
+    withKindNames(eventsWithRead(3)).map((one) => ({ ...one, id: 0 })),
     'expected one call with the id 0',
   ],
-  ['two open calls without IDs', named(events(3)).map(({ id: _, ...rest }) => rest), 'add a field id'],
+  [
+    'two open calls without IDs',
+    withKindNames(eventsWithRead(3)).map(({ id: _, ...rest }) => rest),
+    'add a field id',
+  ],
 ])('a history with %s is rejected', async (_, records, message) => {
-  expect(await checkText(lines(...records))).toContain(message);
+  expect(await checkText(toJsonLines(...records))).toContain(message);
 });
 
-const edn = (...ops: [type: string, f: string, value: string][]): string =>
+const toEdn = (...ops: [type: string, f: string, value: string][]): string =>
   ops.map(([type, f, value]) => `{:process 0, :type :${type}, :f :${f}, :value ${value}}`).join('\n');
-const op = (f: string, argument: string, result = argument, type = 'ok'): [string, string, string][] => [
+const completedOperation = (
+  f: string,
+  argument: string,
+  result = argument,
+  type = 'ok',
+): [string, string, string][] => [
   ['invoke', f, argument],
   [type, f, result],
 ];
 
 describe.each([{ checker: 'counter' }, { model: 'counter' }] as const)('with %o', (options) => {
-  const start = [...op('read', '[1 nil]'), ...op('add', '[1 4]')];
+  const start = [...completedOperation('read', '[1 nil]'), ...completedOperation('add', '[1 4]')];
 
   test('a counter read that returns nil before the first addition is valid', async () => {
-    expect(await checkText(edn(...start, ...op('read', '[1 nil]', '[1 4]')), options)).toMatch(
-      /^valid.*nil read as 0/,
-    );
+    expect(
+      await checkText(toEdn(...start, ...completedOperation('read', '[1 nil]', '[1 4]')), options),
+    ).toMatch(/^valid.*nil read as 0/);
   });
 
   test('a counter read that returns nil after an addition is invalid, unless reads of nil are ignored', async () => {
-    const history = edn(...start, ...op('read', '[1 nil]', '[1 4]'), ...op('read', '[1 nil]'));
+    const history = toEdn(
+      ...start,
+      ...completedOperation('read', '[1 nil]', '[1 4]'),
+      ...completedOperation('read', '[1 nil]'),
+    );
     expect(await checkText(history, options)).toMatch(/^invalid/);
     expect(await checkText(history, { ...options, nilReads: 'unknown' })).toMatch(/^valid/);
   });
 });
 
 test('the counter model is suggested for a keyed history of additions and numeric reads', async () => {
-  const history = edn(...op('add', '[1 4]'), ...op('read', '[1 nil]', '[1 4]'));
+  const history = toEdn(
+    ...completedOperation('add', '[1 4]'),
+    ...completedOperation('read', '[1 nil]', '[1 4]'),
+  );
   expect(await checkText(history)).toContain('--model counter or --checker counter');
 });
 
 describe('a read of nil after a write', () => {
-  const lost = [...op('write', '1'), ...op('read', 'nil')];
+  const lost = [...completedOperation('write', '1'), ...completedOperation('read', 'nil')];
 
   test('a nil read after a write gets the hint --nil-reads in a Jepsen history without failed reads', async () => {
-    expect(await checkText(edn(...lost))).toContain('--nil-reads');
+    expect(await checkText(toEdn(...lost))).toContain('--nil-reads');
   });
 
   test.each([
-    ['a Jepsen history that records failed reads', edn(...op('read', 'nil', 'nil', 'fail'), ...lost)],
+    [
+      'a Jepsen history that records failed reads',
+      toEdn(...completedOperation('read', 'nil', 'nil', 'fail'), ...lost),
+    ],
     [
       'JSON',
-      lines(...lost.map(([type, f, value]) => ({ process: 0, type, f, value: value === 'nil' ? null : 1 }))),
+      toJsonLines(
+        ...lost.map(([type, f, value]) => ({ process: 0, type, f, value: value === 'nil' ? null : 1 })),
+      ),
     ],
   ])('a nil read after a write gets no hint in %s', async (_, history) => {
     const output = await checkText(history);
@@ -152,8 +176,8 @@ test("a read of an unwritten value gets the hint --init, except in Faultline's o
     f: 'read',
     value: type === 'ok' ? 5 : null,
   }));
-  expect(await checkText(lines(...read))).toContain('--init 5');
+  expect(await checkText(toJsonLines(...read))).toContain('--init 5');
   expect(
-    await checkText(lines({ process: 'runner', type: 'info', f: 'final-reads' }, ...read)),
+    await checkText(toJsonLines({ process: 'runner', type: 'info', f: 'final-reads' }, ...read)),
   ).not.toContain('--init');
 });

@@ -29,53 +29,53 @@ async function findingsIn(check: CheckerName, steps: readonly Step[]) {
   return findingsOf({ checks: await withLinearizableAnomalies(checks, (onOp) => ops.forEach(onOp)) });
 }
 
-const STALE: readonly Step[] = [
+const STALE_READ_STEPS: readonly Step[] = [
   ['put', 'a', '1'],
   ['put', 'a', '2'],
   ['get', 'a', '1'],
 ];
-const LOST: readonly Step[] = [
+const LOST_ELEMENT_STEPS: readonly Step[] = [
   ['add', 'a', 1],
   ['add', 'a', 2],
   ['read', 'a', [2]],
 ];
 
 test.each<[string, CheckerName, readonly Step[], readonly string[]]>([
-  ['a correct history', 'linearizable', STALE.slice(0, 2), []],
+  ['a correct history', 'linearizable', STALE_READ_STEPS.slice(0, 2), []],
   [
     'a phantom on another key',
     'linearizable',
-    [...STALE, ['get', 'b', '9']],
+    [...STALE_READ_STEPS, ['get', 'b', '9']],
     ['stale read', 'phantom value'],
   ],
   [
     'a later phantom on the same key',
     'linearizable',
-    [...STALE, ['get', 'a', '9']],
+    [...STALE_READ_STEPS, ['get', 'a', '9']],
     ['stale read', 'phantom value'],
   ],
   [
     'a later dirty read',
     'linearizable',
-    [...STALE, ['put', 'a', '3', 'fail'], ['get', 'a', '3']],
+    [...STALE_READ_STEPS, ['put', 'a', '3', 'fail'], ['get', 'a', '3']],
     ['stale read', 'dirty read'],
   ],
   [
     'one kind on two keys',
     'linearizable',
-    [...STALE, ...STALE.map(([f, , value]): Step => [f, 'b', value])],
+    [...STALE_READ_STEPS, ...STALE_READ_STEPS.map(([f, , value]): Step => [f, 'b', value])],
     ['stale read'],
   ],
   [
     'a lost and a phantom element',
     'set-full',
-    [...LOST, ['read', 'a', [2, 9]]],
+    [...LOST_ELEMENT_STEPS, ['read', 'a', [2, 9]]],
     ['lost element', 'phantom element'],
   ],
   [
     'a duplicate in another set',
     'set',
-    [...LOST, ['add', 'b', 3], ['read', 'b', [3, 3]]],
+    [...LOST_ELEMENT_STEPS, ['add', 'b', 3], ['read', 'b', [3, 3]]],
     ['lost element', 'duplicate element'],
   ],
 ])('%s has one finding for each kind of anomaly', async (_, check, steps, kinds) => {
@@ -83,19 +83,19 @@ test.each<[string, CheckerName, readonly Step[], readonly string[]]>([
 });
 
 test.each<[string, CheckerName, readonly Step[], readonly boolean[]]>([
-  ['linearizable: not linearizable on key …', 'linearizable', STALE, [true]],
+  ['linearizable: not linearizable on key …', 'linearizable', STALE_READ_STEPS, [true]],
   [
     'linearizable: not linearizable on key …: nothing explains get a → … (op #)',
     'linearizable',
-    STALE,
+    STALE_READ_STEPS,
     [true],
   ],
-  ['set-full: …: # lost element (#)', 'set-full', LOST, [true]],
-  ['set-full: …: # lost element (#)', 'set-full', [...LOST, ['read', 'b', [9]]], [true, false]],
+  ['set-full: …: # lost element (#)', 'set-full', LOST_ELEMENT_STEPS, [true]],
+  ['set-full: …: # lost element (#)', 'set-full', [...LOST_ELEMENT_STEPS, ['read', 'b', [9]]], [true, false]],
   [
     'set-full: …: # lost element (#), # phantom element (#)',
     'set-full',
-    [...LOST, ['read', 'a', [2, 9]]],
+    [...LOST_ELEMENT_STEPS, ['read', 'a', [2, 9]]],
     [true, true],
   ],
 ])(

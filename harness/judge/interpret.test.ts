@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const silent = { read: () => {}, checked: () => {}, clear: () => {} };
+const silentProgress = { read: () => {}, checked: () => {}, clear: () => {} };
 
 /** `[process, type, f, value]`, with the value as its format writes it. */
 type Line = readonly [process: number, type: 'invoke' | 'ok' | 'fail' | 'info', f: string, value?: string];
@@ -39,9 +39,9 @@ async function verdictOf(
   const checkRequest: CheckRequest = { timeout: 60_000, memory: 2 ** 28, ...said };
   try {
     const { judged, prepared, otherChoice } = await judgePrepared(
-      await prepare(file, checkRequest, false, silent),
+      await prepare(file, checkRequest, false, silentProgress),
       checkRequest,
-      silent,
+      silentProgress,
     );
     return [judged.verdict, prepared.about, ...(otherChoice ? [otherChoice.option] : [])].join(' | ');
   } catch (error) {
@@ -52,7 +52,12 @@ async function verdictOf(
 }
 
 /** Returns the two ops of an operation that overlaps no other. */
-const done = (process: number, f: string, asked?: string, answered = asked): readonly Line[] => [
+const completedOperation = (
+  process: number,
+  f: string,
+  asked?: string,
+  answered = asked,
+): readonly Line[] => [
   [process, 'invoke', f, asked],
   [process, 'ok', f, answered],
 ];
@@ -62,52 +67,62 @@ describe('the model', () => {
     [
       'get and set',
       'json',
-      [...done(0, 'set', '1'), ...done(1, 'get', undefined, '1')],
+      [...completedOperation(0, 'set', '1'), ...completedOperation(1, 'get', undefined, '1')],
       {},
       /^valid .*register/,
     ],
-    ['r and w', 'edn', [...done(0, 'w', '1'), ...done(1, 'r', 'nil', '2')], {}, /^invalid .*register/],
-    ['locks', 'edn', done(0, 'acquire'), {}, /refused.*--model mutex, --model owned-mutex/],
+    [
+      'r and w',
+      'edn',
+      [...completedOperation(0, 'w', '1'), ...completedOperation(1, 'r', 'nil', '2')],
+      {},
+      /^invalid .*register/,
+    ],
+    ['locks', 'edn', completedOperation(0, 'acquire'), {}, /refused.*--model mutex, --model owned-mutex/],
     [
       'lock operations with other names',
       'log',
-      [...done(0, 'lock'), ...done(1, 'lock')],
+      [...completedOperation(0, 'lock'), ...completedOperation(1, 'lock')],
       { model: 'mutex' },
       /^invalid .*lock is acquire/,
     ],
-    ['a queue', 'json', done(0, 'enqueue', '1'), {}, /refused.*--model fifo-queue/],
+    ['a queue', 'json', completedOperation(0, 'enqueue', '1'), {}, /refused.*--model fifo-queue/],
     [
       'a set or a counter',
       'edn',
-      [...done(0, 'add', '1'), ...done(1, 'read', 'nil', '[1]')],
+      [...completedOperation(0, 'add', '1'), ...completedOperation(1, 'read', 'nil', '[1]')],
       {},
       /refused.*--model set, --checker set\b/,
     ],
     [
       'rows written one by one',
       'json',
-      [...done(0, 'write', '1'), ...done(0, 'write', '2'), ...done(1, 'read', undefined, '[1,2]')],
+      [
+        ...completedOperation(0, 'write', '1'),
+        ...completedOperation(0, 'write', '2'),
+        ...completedOperation(1, 'read', undefined, '[1,2]'),
+      ],
       {},
       /refused.*--model set/,
     ],
     [
       'rows written one by one, as maps',
       'edn',
-      [...done(0, 'write', '1'), ...done(1, 'read', 'nil', '{:a 1}')],
+      [...completedOperation(0, 'write', '1'), ...completedOperation(1, 'read', 'nil', '{:a 1}')],
       {},
       /refused/,
     ],
     [
       'lists in a register',
       'json',
-      [...done(0, 'write', '[1,2,3]'), ...done(1, 'read', undefined, '[1,2,3]')],
+      [...completedOperation(0, 'write', '[1,2,3]'), ...completedOperation(1, 'read', undefined, '[1,2,3]')],
       {},
       /^valid .*register/,
     ],
     [
       'an unknown function name',
       'edn',
-      [...done(0, 'shout', '1'), ...done(1, 'look', 'nil', '#{}')],
+      [...completedOperation(0, 'shout', '1'), ...completedOperation(1, 'look', 'nil', '#{}')],
       {
         model: 'set',
         map: new Map([
@@ -120,21 +135,21 @@ describe('the model', () => {
     [
       'a name that the model does not have',
       'edn',
-      done(0, 'shout', '1'),
+      completedOperation(0, 'shout', '1'),
       { model: 'set', map: new Map([['shout', 'put']]) },
       /refused: .*set has no function put/,
     ],
     [
       'the only remaining model',
       'json',
-      [...done(0, 'publish', '1'), ...done(1, 'read', undefined, '[]')],
+      [...completedOperation(0, 'publish', '1'), ...completedOperation(1, 'read', undefined, '[]')],
       { checker: 'set-full' },
       /^invalid .*publish is add/,
     ],
     [
       'functions that fit no model',
       'json',
-      [...done(0, 'up'), ...done(1, 'down')],
+      [...completedOperation(0, 'up'), ...completedOperation(1, 'down')],
       { checker: 'set-full' },
       /refused: .*--map add=up/,
     ],
@@ -150,13 +165,16 @@ describe('transactions', () => {
   test.each<[string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     [
       'single-step transactions become register operations',
-      [...done(0, 'txn', '[[:w :x 1]]'), ...done(1, 'txn', '[[:r :x nil]]', '[[:r :x 1]]')],
+      [
+        ...completedOperation(0, 'txn', '[[:w :x 1]]'),
+        ...completedOperation(1, 'txn', '[[:r :x nil]]', '[[:r :x 1]]'),
+      ],
       {},
       /^valid .*register/,
     ],
     [
       'one key for each transaction',
-      [...done(0, 'txn', '[[:w :x 1]]'), ...done(1, 'txn', '[[:r :y nil]]')],
+      [...completedOperation(0, 'txn', '[[:w :x 1]]'), ...completedOperation(1, 'txn', '[[:r :y nil]]')],
       {},
       /^valid/,
     ],
@@ -165,43 +183,48 @@ describe('transactions', () => {
       [
         [0, 'invoke', 'txn', '[[:w 1 1]]'],
         [0, 'info', 'txn', 'nil'],
-        ...done(1, 'txn', '[[:r 1 nil]]', '[[:r 1 1]]'),
+        ...completedOperation(1, 'txn', '[[:r 1 nil]]', '[[:r 1 1]]'),
       ],
       {},
       /^valid/,
     ],
-    ['appends', done(0, 'txn', '[[:append :x 1]]'), {}, /^valid.*transactions on lists/],
-    ['several reads', done(0, 'txn', '[[:r :x nil] [:r :y nil]]'), {}, /^valid.*transactions on registers/],
+    ['appends', completedOperation(0, 'txn', '[[:append :x 1]]'), {}, /^valid.*transactions on lists/],
+    [
+      'several reads',
+      completedOperation(0, 'txn', '[[:r :x nil] [:r :y nil]]'),
+      {},
+      /^valid.*transactions on registers/,
+    ],
     [
       'transactions on counters',
-      done(0, 'txn', '[[:inc :x 1] [:r :y nil]]'),
+      completedOperation(0, 'txn', '[[:inc :x 1] [:r :y nil]]'),
       {},
       /refused.*their steps are r and append/,
     ],
     [
       'single-step transactions with a requested isolation level',
-      done(0, 'txn', '[[:w :x 1]]'),
+      completedOperation(0, 'txn', '[[:w :x 1]]'),
       { level: 'serializable' },
       /^valid.*transactions on registers, expected to be serializable/,
     ],
     [
       'several reads, with an explicit model',
       [
-        ...done(0, 'txn', '[[:w :x 1] [:w :y 2]]'),
-        ...done(1, 'txn', '[[:r :x nil] [:r :y nil]]', '[[:r :x 1] [:r :y nil]]'),
+        ...completedOperation(0, 'txn', '[[:w :x 1] [:w :y 2]]'),
+        ...completedOperation(1, 'txn', '[[:r :x nil] [:r :y nil]]', '[[:r :x 1] [:r :y nil]]'),
       ],
       { model: 'multi-register' },
       /^invalid/,
     ],
     [
       'initial values of keyword keys',
-      done(1, 'txn', '[[:r :x nil] [:r :y nil]]', '[[:r :x 5] [:r :y nil]]'),
+      completedOperation(1, 'txn', '[[:r :x nil] [:r :y nil]]', '[[:r :x 5] [:r :y nil]]'),
       { model: 'multi-register', init: { x: 5 } },
       /^valid/,
     ],
     [
       'initial values with single-step transactions',
-      done(1, 'txn', '[[:r :x nil]]', '[[:r :x 5]]'),
+      completedOperation(1, 'txn', '[[:r :x nil]]', '[[:r :x 5]]'),
       { init: { x: 5 } },
       /^valid/,
     ],
@@ -212,9 +235,9 @@ describe('transactions', () => {
 
 describe('keys', () => {
   const pairs = (open: string, nil: string): readonly Line[] => [
-    ...done(0, 'write', `["x"${open}1]`),
-    ...done(0, 'write', `["y"${open}2]`),
-    ...done(1, 'read', `["x"${open}${nil}]`, `["x"${open}1]`),
+    ...completedOperation(0, 'write', `["x"${open}1]`),
+    ...completedOperation(0, 'write', `["y"${open}2]`),
+    ...completedOperation(1, 'read', `["x"${open}${nil}]`, `["x"${open}1]`),
   ];
   test.each([
     ['edn', pairs(' ', 'nil')],
@@ -228,28 +251,28 @@ describe('keys', () => {
     [
       'keys of locks',
       'json',
-      [...done(0, 'acquire', '["a",null]'), ...done(1, 'acquire', '["b",null]')],
+      [...completedOperation(0, 'acquire', '["a",null]'), ...completedOperation(1, 'acquire', '["b",null]')],
       { model: 'mutex' },
       /^valid/,
     ],
     [
       'keys of sets',
       'edn',
-      [...done(0, 'add', '[:a 1]'), ...done(1, 'read', '[:b nil]', '[:b #{}]')],
+      [...completedOperation(0, 'add', '[:a 1]'), ...completedOperation(1, 'read', '[:b nil]', '[:b #{}]')],
       { model: 'set' },
       /^valid/,
     ],
     [
       'a lock that is named by its value',
       'json',
-      [...done(0, 'acquire', '"a"'), ...done(1, 'acquire', '"b"')],
+      [...completedOperation(0, 'acquire', '"a"'), ...completedOperation(1, 'acquire', '"b"')],
       { model: 'mutex' },
       /refused.*--key value.*--key none/,
     ],
     [
       'a lock named by its value, with an option',
       'json',
-      [...done(0, 'acquire', '"a"'), ...done(1, 'acquire', '"b"')],
+      [...completedOperation(0, 'acquire', '"a"'), ...completedOperation(1, 'acquire', '"b"')],
       { model: 'mutex', key: 'value' },
       /^valid/,
     ],
@@ -257,9 +280,9 @@ describe('keys', () => {
       'a key that appears only in the result',
       'json',
       [
-        ...done(0, 'write', '["x",1]'),
-        ...done(0, 'write', '["y",2]'),
-        ...done(1, 'read', undefined, '["x",1]'),
+        ...completedOperation(0, 'write', '["x",1]'),
+        ...completedOperation(0, 'write', '["y",2]'),
+        ...completedOperation(1, 'read', undefined, '["x",1]'),
       ],
       {},
       /refused.*--key value/,
@@ -268,9 +291,9 @@ describe('keys', () => {
       'a key only in the result, with an option',
       'json',
       [
-        ...done(0, 'write', '["x",1]'),
-        ...done(0, 'write', '["y",2]'),
-        ...done(1, 'read', undefined, '["x",1]'),
+        ...completedOperation(0, 'write', '["x",1]'),
+        ...completedOperation(0, 'write', '["y",2]'),
+        ...completedOperation(1, 'read', undefined, '["x",1]'),
       ],
       { key: 'value' },
       /^valid/,
@@ -278,7 +301,7 @@ describe('keys', () => {
     [
       'pairs of one object',
       'json',
-      [...done(0, 'write', '["x",1]'), ...done(1, 'read', undefined, '["x",1]')],
+      [...completedOperation(0, 'write', '["x",1]'), ...completedOperation(1, 'read', undefined, '["x",1]')],
       { key: 'none' },
       /^valid .*one object/,
     ],
@@ -288,7 +311,7 @@ describe('keys', () => {
 });
 
 describe('initial values, nil and results', () => {
-  const lost = [...done(0, 'write', '1'), ...done(1, 'read')];
+  const lost = [...completedOperation(0, 'write', '1'), ...completedOperation(1, 'read')];
   test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     ['nil after a write', 'edn', lost, {}, /^invalid .*--nil-reads unknown$/],
     [
@@ -298,19 +321,35 @@ describe('initial values, nil and results', () => {
       { nilReads: 'unknown' },
       /^valid .*--nil-reads initial$/,
     ],
-    ['a read of the initial value', 'edn', done(1, 'read', 'nil', '5'), {}, /^invalid .*--init 5$/],
-    ['a cas that expects the initial value', 'edn', done(1, 'cas', '[5 6]'), {}, /^invalid .*--init 5$/],
+    [
+      'a read of the initial value',
+      'edn',
+      completedOperation(1, 'read', 'nil', '5'),
+      {},
+      /^invalid .*--init 5$/,
+    ],
+    [
+      'a cas that expects the initial value',
+      'edn',
+      completedOperation(1, 'cas', '[5 6]'),
+      {},
+      /^invalid .*--init 5$/,
+    ],
     [
       'a stale read, which no initial value explains',
       'edn',
-      [...done(0, 'write', '1'), ...done(0, 'write', '2'), ...done(1, 'read', 'nil', '1')],
+      [
+        ...completedOperation(0, 'write', '1'),
+        ...completedOperation(0, 'write', '2'),
+        ...completedOperation(1, 'read', 'nil', '1'),
+      ],
       {},
       /^invalid [^-]*$/,
     ],
     [
       'an argument that the client chose',
       'edn',
-      [...done(0, 'write', 'nil', '4'), ...done(1, 'read', 'nil', '4')],
+      [...completedOperation(0, 'write', 'nil', '4'), ...completedOperation(1, 'read', 'nil', '4')],
       {},
       /^valid/,
     ],
@@ -328,10 +367,10 @@ describe('initial values, nil and results', () => {
       'an argument that was never known',
       'edn',
       [
-        ...done(0, 'write', 'nil', '4'),
+        ...completedOperation(0, 'write', 'nil', '4'),
         [1, 'invoke', 'write'],
         [1, 'info', 'write'],
-        ...done(2, 'read', 'nil', '7'),
+        ...completedOperation(2, 'read', 'nil', '7'),
       ],
       {},
       /refused.*expected the value of this write/,
@@ -339,36 +378,46 @@ describe('initial values, nil and results', () => {
     [
       'a cas that answers false',
       'json',
-      [...done(0, 'write', '1'), ...done(0, 'cas', '[3,2]', 'false'), ...done(1, 'read', undefined, '1')],
+      [
+        ...completedOperation(0, 'write', '1'),
+        ...completedOperation(0, 'cas', '[3,2]', 'false'),
+        ...completedOperation(1, 'read', undefined, '1'),
+      ],
       {},
       /^valid/,
     ],
     [
       'a cas that returns true but cannot have succeeded',
       'json',
-      [...done(0, 'write', '1'), ...done(0, 'cas', '[3,2]', 'true')],
+      [...completedOperation(0, 'write', '1'), ...completedOperation(0, 'cas', '[3,2]', 'true')],
       {},
       /^invalid/,
     ],
     [
       'a cas that returns a number',
       'json',
-      [...done(0, 'write', '1'), ...done(0, 'cas', '[3,2]', '3')],
+      [...completedOperation(0, 'write', '1'), ...completedOperation(0, 'cas', '[3,2]', '3')],
       {},
       /refused.*expected true or false from cas/,
     ],
     [
       'a lock that was refused',
       'json',
-      [...done(0, 'acquire'), ...done(1, 'acquire', undefined, 'false')],
+      [...completedOperation(0, 'acquire'), ...completedOperation(1, 'acquire', undefined, 'false')],
       { model: 'mutex' },
       /^valid/,
     ],
-    ['a write that answers false', 'json', done(0, 'write', '1', 'false'), {}, /refused.*returned false/],
+    [
+      'a write that answers false',
+      'json',
+      completedOperation(0, 'write', '1', 'false'),
+      {},
+      /refused.*returned false/,
+    ],
     [
       'a write of false',
       'json',
-      [...done(0, 'write', 'false'), ...done(1, 'read', undefined, 'false')],
+      [...completedOperation(0, 'write', 'false'), ...completedOperation(1, 'read', undefined, 'false')],
       {},
       /^valid/,
     ],
@@ -384,28 +433,31 @@ test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
   [
     'a read that names its key',
     'edn',
-    [...done(0, 'put', '[:x 1]'), ...done(1, 'get', ':x', '1')],
+    [...completedOperation(0, 'put', '[:x 1]'), ...completedOperation(1, 'get', ':x', '1')],
     {},
     /refused/,
   ],
   [
     'reads invoked with their answers, as Knossos fills them in',
     'edn',
-    [...done(0, 'write', '3'), ...done(1, 'read', '3')],
+    [...completedOperation(0, 'write', '3'), ...completedOperation(1, 'read', '3')],
     {},
     /^valid .*register/,
   ],
   [
     'a function name that does not occur',
     'edn',
-    done(0, 'add', '1'),
+    completedOperation(0, 'add', '1'),
     { model: 'set', map: new Map([['ad', 'add']]) },
     /no function ad;/,
   ],
   [
     'steps of a key-value store',
     'edn',
-    [...done(0, 'txn', '[[:w :x 1]]'), ...done(1, 'txn', '[[:r :x nil]]', '[[:r :x 2]]')],
+    [
+      ...completedOperation(0, 'txn', '[[:w :x 1]]'),
+      ...completedOperation(1, 'txn', '[[:r :x nil]]', '[[:r :x 2]]'),
+    ],
     { model: 'kv' },
     /^invalid/,
   ],
@@ -419,16 +471,16 @@ test.each(['k', 'lock', 'accountId', 'file-name'])(
     const file = join(folder, 'history.edn');
     writeFileSync(file, `{:process 0, :type :invoke, :f :put, :${name} "a", :value 1}\n`);
     const checkRequest: CheckRequest = { timeout: 60_000, memory: 2 ** 28 };
-    await expect(prepare(file, checkRequest, false, silent)).rejects.toThrow(
+    await expect(prepare(file, checkRequest, false, silentProgress)).rejects.toThrow(
       new RegExp(`"${name}".*--key ${name}`),
     );
   },
 );
 
 test('the model is inferred from the whole history, even if the deciding op is the last of a long file', async () => {
-  const writes = Array.from({ length: 600 }, (_, n) => done(0, 'add', String(n))).flat();
+  const writes = Array.from({ length: 600 }, (_, n) => completedOperation(0, 'add', String(n))).flat();
   const all = `[${Array.from({ length: 599 }, (_, n) => n).join(',')}]`;
-  const lines = [...writes, ...done(1, 'read', undefined, all)];
+  const lines = [...writes, ...completedOperation(1, 'read', undefined, all)];
   expect(await verdictOf('json', lines)).toMatch(/refused.*--model set, --checker set\b/);
   expect(await verdictOf('json', lines, { model: 'set' })).toMatch(/^invalid/);
 });
@@ -436,11 +488,14 @@ test('the model is inferred from the whole history, even if the deciding op is t
 test("a run whose plan cannot be fully read is still checked with the plan's checks", async () => {
   writeFileSync(join(folder, 'plan.yaml'), 'name: x\nnonsense: 1\n');
   const line = FORMATS['json']!;
-  writeFileSync(join(folder, 'history.jsonl'), `${done(0, 'write', '1').map(line).join('\n')}\n`);
+  writeFileSync(
+    join(folder, 'history.jsonl'),
+    `${completedOperation(0, 'write', '1').map(line).join('\n')}\n`,
+  );
   const checkRequest: CheckRequest = { timeout: 60_000, memory: 2 ** 28 };
-  await expect(prepare(folder, checkRequest, false, silent)).rejects.toThrow(/--checker and --model/);
+  await expect(prepare(folder, checkRequest, false, silentProgress)).rejects.toThrow(/--checker and --model/);
   const said: CheckRequest = { ...checkRequest, checker: 'linearizable', model: 'register' };
-  expect((await prepare(folder, said, false, silent)).model).toBe('register');
+  expect((await prepare(folder, said, false, silentProgress)).model).toBe('register');
 });
 
 test('a run of a transactional workload is checked as transactions', async () => {

@@ -4,9 +4,9 @@ import { checkText, ednHistory, type TextOptions } from './testing/check-text.ts
 
 type Case = readonly [name: string, operations: readonly string[], expected: RegExp, options?: TextOptions];
 
-const FINAL = '| :final? true';
+const FINAL_READ_SUFFIX = '| :final? true';
 
-function cases(shared: TextOptions, all: readonly Case[]): void {
+function testCases(shared: TextOptions, all: readonly Case[]): void {
   test.each(all.map(([name, operations, expected, options]) => ({ name, operations, expected, options })))(
     'a Jepsen history gets the expected result: $name',
     async ({ operations, expected, options }) => {
@@ -18,7 +18,7 @@ function cases(shared: TextOptions, all: readonly Case[]): void {
 }
 
 /** Converts EDN ops to Jepsen's `history.txt` format, which has neither times nor `:final?`. */
-function asText(history: string): string {
+function toTextFormat(history: string): string {
   return history.replace(
     /^.*:process (\d+), :type (\S+), :f (\S+), :value (.*?) (?::[\w-]+\? true)?}$/gm,
     '$1\t$2\t$3\t$4',
@@ -27,7 +27,7 @@ function asText(history: string): string {
 
 describe('bank', () => {
   const transfer = '0 transfer {:from 0, :to 1, :amount 4}';
-  cases({ workload: 'bank' }, [
+  testCases({ workload: 'bank' }, [
     ['a constant total', ['0 read nil -> {0 9, 1 1}', transfer, '0 read nil -> {0 5M, 1 5N}'], /^valid/],
     ['a list of balances', ['0 read nil -> [9 1]', transfer, '0 read nil -> [5 1]'], /^invalid.*10.*then 6/s],
     ['a missing balance', ['0 read nil -> {:a 9, :b 1}', '0 read nil -> {:a 9, :b nil}'], /^invalid/],
@@ -37,7 +37,7 @@ describe('bank', () => {
 });
 
 describe('echo', () => {
-  cases({ workload: 'echo' }, [
+  testCases({ workload: 'echo' }, [
     ['the whole reply', ['0 echo "a" -> {:echo "a", :in_reply_to 1, :type "echo_ok"}'], /^valid/],
     ['another payload', ['0 echo "a" -> {:echo "b", :type "echo_ok"}'], /^invalid.*"a" with "b"/s],
     ['no payload', ['0 echo "a" -> {:type "echo_ok"}'], /^invalid.*\{:type "echo_ok"\}/s],
@@ -46,27 +46,37 @@ describe('echo', () => {
 
 describe('counters', () => {
   const adds = ['0 add 2', '1 add -5', '2 add 10 | info'];
-  cases({ workload: 'pn-counter' }, [
+  testCases({ workload: 'pn-counter' }, [
     [
       'marked reads',
-      [...adds, '0 read nil -> 0', `0 read nil -> -3 ${FINAL}`, `1 read nil -> 7 ${FINAL}`],
+      [
+        ...adds,
+        '0 read nil -> 0',
+        `0 read nil -> -3 ${FINAL_READ_SUFFIX}`,
+        `1 read nil -> 7 ${FINAL_READ_SUFFIX}`,
+      ],
       /^valid/,
     ],
     [
       'a wrong one',
-      [...adds, `0 read nil -> -3 ${FINAL}`, `1 read nil -> 2 ${FINAL}`],
+      [...adds, `0 read nil -> -3 ${FINAL_READ_SUFFIX}`, `1 read nil -> 2 ${FINAL_READ_SUFFIX}`],
       /^invalid.*2 on process 1/s,
     ],
     [
       'one that timed out',
-      [...adds, '1 read nil -> 0', `0 read nil -> -3 ${FINAL}`, `1 read nil | info :final? true`],
+      [...adds, '1 read nil -> 0', `0 read nil -> -3 ${FINAL_READ_SUFFIX}`, `1 read nil | info :final? true`],
       /^valid/,
     ],
     ['unmarked reads after a pause', [...adds, 'wait', '1 read nil -> 2'], /^invalid.*no read is marked/s],
     ['unmarked reads at once', [...adds, '0 read nil -> -3', '1 read nil -> 2'], /^unknown.*too soon/s],
-    ['a first value', ['0 increment 2', '0 dec nil', `0 read nil -> 6 ${FINAL}`], /^valid/, { init: 5 }],
+    [
+      'a first value',
+      ['0 increment 2', '0 dec nil', `0 read nil -> 6 ${FINAL_READ_SUFFIX}`],
+      /^valid/,
+      { init: 5 },
+    ],
   ]);
-  cases({}, [
+  testCases({}, [
     ['increments within bounds', ['0 inc nil', '0 read nil -> 1'], /^valid/, { checker: 'counter' }],
     ['increments with amounts', ['0 increment 3', '0 decrement 1', '0 read nil -> 2'], /^valid/],
     ['results that are new values', ['0 inc nil -> 1', '0 inc nil -> 2'], /^valid.*atomic-counter/],
@@ -75,7 +85,7 @@ describe('counters', () => {
   ]);
   test("a counter history in Jepsen's history.txt format is checked", async () => {
     const history = (last: number): string =>
-      asText(ednHistory(...adds, '1 read nil -> 0', '0 read nil -> -3', `1 read nil -> ${last}`));
+      toTextFormat(ednHistory(...adds, '1 read nil -> 0', '0 read nil -> -3', `1 read nil -> ${last}`));
     expect(await checkText(history(-3), { workload: 'g-counter' })).toMatch(/^valid: Jepsen/);
     expect(await checkText(history(0), { workload: 'g-counter' })).toMatch(/^invalid/);
   });
@@ -83,7 +93,7 @@ describe('counters', () => {
 
 describe('sets', () => {
   const adds = ['0 read nil', '0 add :a', '1 add :b'];
-  cases({ workload: 'g-set' }, [
+  testCases({ workload: 'g-set' }, [
     [
       'convergence',
       [...adds, '0 read nil -> [:a]', 'wait', '0 read nil -> #{:a :b}', '1 read nil -> [:b :a :a]'],
@@ -98,7 +108,7 @@ describe('sets', () => {
     ['a repeated element', ['0 add 1', '0 read nil -> [1 1]', '0 add 2'], /^valid/],
     ['keys', ['0 add [1 2]', '0 read [1 nil] -> [1 #{2}]'], /^refused.*--checker set-full/],
   ]);
-  cases({}, [
+  testCases({}, [
     [
       'set-full by key',
       ['0 add [1 2]', '0 add [2 3]', '0 read [1 nil] -> [1 #{2}]', '0 read [2 nil] -> [2 #{}]'],
@@ -117,7 +127,7 @@ describe('sets', () => {
 
 describe('queues and ids', () => {
   const queue = ['0 enqueue 1', '0 enqueue 2', '1 dequeue nil -> 2', '1 dequeue nil | fail :error :empty'];
-  cases({}, [
+  testCases({}, [
     ['a drain', [...queue, '1 drain nil -> #{1}'], /^valid/, { workload: 'queue' }],
     ['a loss', [...queue, '1 drain nil -> []'], /^invalid/, { checker: 'total-queue' }],
     [
@@ -141,7 +151,7 @@ describe('kafka', () => {
     '0 send [[:send 7 :b]] -> [[:send 7 [2 :b]]]',
   ];
   const poll = (pairs: string): string => `1 poll [[:poll]] -> [[:poll {7 [${pairs}]}]]`;
-  cases({ workload: 'kafka' }, [
+  testCases({ workload: 'kafka' }, [
     [
       'polls in order',
       ['2 crash nil | info', '1 assign [7]', ...sends, poll('[0 :a]'), poll('[2 :b]')],
@@ -185,7 +195,7 @@ describe('kafka', () => {
 });
 
 describe('registers and transactions', () => {
-  cases({}, [
+  testCases({}, [
     [
       'a cas as [key expected new]',
       ['0 write [:k 1]', '0 cas [:k 1 2]', '0 read [:k nil] -> [:k 1]'],
@@ -227,7 +237,7 @@ describe('registers and transactions', () => {
 });
 
 describe('an error suggests an option that fits', () => {
-  cases({}, [
+  testCases({}, [
     ['bank', ['0 transfer {:amount 1}', '0 read nil -> {0 1}'], /with --checker bank$/],
     ['kafka', ['0 send [[:send 1 1]]'], /with --checker logs$/],
     [

@@ -6,7 +6,7 @@ import { register } from '../../workloads/register.ts';
 import type { Op } from '../../history/op.ts';
 import { judge, type JudgeOptions } from './judge.ts';
 
-async function verdicts(
+async function verdictsOf(
   checks: JudgeOptions['checks'],
   ops: readonly Omit<Op, 'index' | 'time'>[],
 ): Promise<[string, string][]> {
@@ -25,7 +25,7 @@ test('the judge runs the requested checks in order', async () => {
     { process: 1, type: 'invoke', f: 'read', key: 'x' },
     { process: 1, type: 'ok', f: 'read', key: 'x', value: null },
   ];
-  expect(await verdicts(['sequential', 'linearizable', 'set'], staleRead)).toEqual([
+  expect(await verdictsOf(['sequential', 'linearizable', 'set'], staleRead)).toEqual([
     ['sequential', 'valid'],
     ['linearizable', 'invalid'],
     ['set', 'unknown'],

@@ -12,7 +12,7 @@ const HISTORY = `{"index":0,"time":0,"process":0,"type":"invoke","f":"get"}
 {"index":1,"time":1,"process":0,"type":"ok","f":"get"}
 `;
 
-async function judged(output: string | undefined, logPattern?: string): Promise<string> {
+async function judgeOutput(output: string | undefined, logPattern?: string): Promise<string> {
   const history = join(folder, 'history.jsonl');
   writeFileSync(history, HISTORY);
   const node = join(folder, 'nodes', 'n2');
@@ -35,16 +35,18 @@ test.each([
   ['Java', 'Exception in thread "main" java.lang.IllegalStateException'],
   ['C', 'store.c:71: put: Assertion `size > 0` failed.'],
 ])("a program's panic in %s is found by the log check", async (_, line) => {
-  expect(await judged(`started\r\n${line}\r\nexit status 2`)).toBe(
+  expect(await judgeOutput(`started\r\n${line}\r\nexit status 2`)).toBe(
     `invalid: n2 logged, on line 2 of output.log: ${line}`,
   );
 });
 
 test("a plan's log pattern replaces the default pattern for panics", async () => {
-  expect(await judged('panic: no\nstopped', '^stopped$')).toMatch(/^invalid: n2 logged, on line 2/);
-  expect(await judged(`${'x'.repeat(200_000)}\nlast`, 'corrupt')).toMatch(/^valid: .* \(2 lines in 1 log\)$/);
+  expect(await judgeOutput('panic: no\nstopped', '^stopped$')).toMatch(/^invalid: n2 logged, on line 2/);
+  expect(await judgeOutput(`${'x'.repeat(200_000)}\nlast`, 'corrupt')).toMatch(
+    /^valid: .* \(2 lines in 1 log\)$/,
+  );
 });
 
 test('the log check is unknown if there is no log', async () => {
-  expect(await judged(undefined)).toBe('unknown: there are no logs');
+  expect(await judgeOutput(undefined)).toBe('unknown: there are no logs');
 });

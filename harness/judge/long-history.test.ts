@@ -21,7 +21,7 @@ const judgeOptions: JudgeOptions = {
   require: undefined,
   timeout: Infinity,
 };
-const traffic = {
+const trafficOptions = {
   seed: 3,
   operations: 3000,
   clients: 5,
@@ -29,17 +29,18 @@ const traffic = {
   unknown: 0.01,
   weights: { get: 2, put: 1 },
 };
-const correct = [...simulate({ ...traffic, values: 'unique' })];
-const reads = correct.filter(({ type, f, value }) => type === 'ok' && f === 'get' && value !== null);
-const late = reads.at(-200)!;
-const answering = (value: string): typeof correct => correct.with(late.index, { ...late, value });
-const firstPut = (isSameKey: boolean): string =>
-  correct.find(({ f, key }) => f === 'put' && (key === late.key) === isSameKey)!.value as string;
+const validHistory = [...simulate({ ...trafficOptions, values: 'unique' })];
+const reads = validHistory.filter(({ type, f, value }) => type === 'ok' && f === 'get' && value !== null);
+const lateRead = reads.at(-200)!;
+const withLateReadValue = (value: string): typeof validHistory =>
+  validHistory.with(lateRead.index, { ...lateRead, value });
+const firstPutValue = (isSameKey: boolean): string =>
+  validHistory.find(({ f, key }) => f === 'put' && (key === lateRead.key) === isSameKey)!.value as string;
 
 test.each([
-  ['a stale read', [...withStaleRead(correct, 5000)]],
-  ['a value from the start of the history', answering(firstPut(true))],
-  ['a value of another key', answering(firstPut(false))],
+  ['a stale read', [...withStaleRead(validHistory, 5000)]],
+  ['a value from the start of the history', withLateReadValue(firstPutValue(true))],
+  ['a value of another key', withLateReadValue(firstPutValue(false))],
 ])('%s gets the same explanation whether it is checked in segments or in memory', async (_, history) => {
   const file = join(folder, 'history.jsonl');
   writeHistory(file, history);

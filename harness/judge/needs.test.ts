@@ -4,34 +4,36 @@ import { loadCatalogue, loadPlan } from '../plan/index.ts';
 import { needsOf, type AvailableResources, type Needs } from './needs.ts';
 
 const GB = 2 ** 30;
-const FILE = fileURLToPath(new URL('../../plans/raft-kv.yaml', import.meta.url));
-const SOAK = ['time=8h', 'workload.rate=5000/s'];
+const PLAN_PATH = fileURLToPath(new URL('../../plans/raft-kv.yaml', import.meta.url));
+const SOAK_OVERRIDES = ['time=8h', 'workload.rate=5000/s'];
 
-async function needs(
+async function needsWith(
   set: readonly string[],
   available: Partial<AvailableResources> = {},
 ): Promise<Needs | undefined> {
-  const loaded = loadPlan(FILE, { set }, await loadCatalogue([FILE], { set }));
+  const loaded = loadPlan(PLAN_PATH, { set }, await loadCatalogue([PLAN_PATH], { set }));
   if (!('plan' in loaded)) throw new Error(JSON.stringify(loaded.problems));
   return needsOf(loaded.plan, () => ({ disk: 100 * GB, memory: 16 * GB, heap: 4 * GB, ...available }));
 }
 
 test('a short run gets no warning about memory or disk space', async () => {
-  expect(await needs([])).toBeUndefined();
+  expect(await needsWith([])).toBeUndefined();
 });
 
 test('a long kv run is estimated to need much disk space, but bounded memory', async () => {
-  expect(await needs(SOAK)).toMatchObject({ operations: 144e6, bounded: true, fits: true });
-  expect((await needs(SOAK, { disk: GB }))!.lines.at(-1)).toMatch(/^warning: .* disk, which has 1.0 GB free/);
+  expect(await needsWith(SOAK_OVERRIDES)).toMatchObject({ operations: 144e6, bounded: true, fits: true });
+  expect((await needsWith(SOAK_OVERRIDES, { disk: GB }))!.lines.at(-1)).toMatch(
+    /^warning: .* disk, which has 1.0 GB free/,
+  );
 });
 
 test('the memory estimate of a check that holds the whole history is compared with the memory and heap limits', async () => {
-  const held = [...SOAK, 'checks=[linearizable,sequential]'];
-  const { lines, fits } = (await needs(held))!;
+  const held = [...SOAK_OVERRIDES, 'checks=[linearizable,sequential]'];
+  const { lines, fits } = (await needsWith(held))!;
   expect(fits).toBe(false);
   expect(lines[1]).toBe(
     'the check sequential of workload kv holds the whole history, in about 53.6 GB of memory',
   );
   expect(lines[2]).toContain("will not fit in this machine's 16.0 GB");
-  expect((await needs(held, { memory: 128 * GB }))!.lines[2]).toContain('--max-old-space-size=54932');
+  expect((await needsWith(held, { memory: 128 * GB }))!.lines[2]).toContain('--max-old-space-size=54932');
 });

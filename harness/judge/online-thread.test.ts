@@ -15,7 +15,7 @@ beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'watch-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Appends these entries to a history, and returns what the online checker reports. */
-async function watched(
+async function checkOnline(
   workload: string,
   entries: readonly Entry[],
   checks: readonly CheckerName[] = ['linearizable'],
@@ -67,13 +67,13 @@ test('a violation is reported while the history is still being written', async (
     get('invoke'),
     get('ok', value === '10' ? '8' : value),
   ]);
-  expect(await watched('kv', rounds)).toEqual({
+  expect(await checkOnline('kv', rounds)).toEqual({
     violation: { checker: 'linearizable', key: 'k', index: 42, description: 'get k → "8"' },
   });
 });
 
 test('a crash of the online checker is reported', async () => {
-  expect(await watched('kv', [put('ok', 'never invoked')])).toEqual({
+  expect(await checkOnline('kv', [put('ok', 'never invoked')])).toEqual({
     failure: expect.stringContaining('completes an operation that it did not invoke') as string,
   });
 });
@@ -102,7 +102,7 @@ test('the online checker also reports a violated invariant, if the plan checks i
     index: 3,
     description: 'one-leader-a-term: n1 and n2 both led term 3',
   };
-  expect(await watched('kv', entries, ['linearizable', 'invariants'])).toEqual({ violation });
+  expect(await checkOnline('kv', entries, ['linearizable', 'invariants'])).toEqual({ violation });
 });
 
 test('the online checker reports its progress and explains a violation on request', async () => {
@@ -152,7 +152,7 @@ test('the online checker reports transactions that violate their level, with the
     isolation: 'read-committed',
     hot: 3,
   }).map(({ process, type, f, value }): Entry => ({ process, type, f, value }));
-  const found = await watched('list-append', entries, ['transactions']);
+  const found = await checkOnline('list-append', entries, ['transactions']);
   const { violation } = found as { violation: SeenViolation };
   expect(violation.description).toMatch(/: the transactions are not strict-serializable$/);
   expect(violation.explanation!.sentences[0]).toMatch(/T1/);

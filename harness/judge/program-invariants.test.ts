@@ -21,16 +21,16 @@ const folder = mkdtempSync(join(tmpdir(), 'faultline-invariants-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const catalogue = await loadCatalogue();
 
-const RAFT = { role: 'role', term: 'term', commit: 'commit' };
-const POLLED = { http: 'GET :80/status', ...RAFT };
-const PRINTED = { log: '^STATUS', ...RAFT };
+const RAFT_FIELDS = { role: 'role', term: 'term', commit: 'commit' };
+const POLLED_STATUS = { http: 'GET :80/status', ...RAFT_FIELDS };
+const PRINTED_STATUS = { log: '^STATUS', ...RAFT_FIELDS };
 const CLIENT = {
   http: 80,
   get: { do: 'GET /{key}', ok: { 200: 'text' } },
   put: { do: 'PUT /{key}', ok: 200 },
 };
 
-function resolved(system: object, rest: object = {}) {
+function resolveSystem(system: object, rest: object = {}) {
   const text = JSON.stringify({
     system: { command: 'server', client: CLIENT, ...system },
     workload: { name: 'kv' },
@@ -40,7 +40,7 @@ function resolved(system: object, rest: object = {}) {
 }
 
 function planOf(system: object, rest?: object): Plan {
-  const result = resolved(system, rest);
+  const result = resolveSystem(system, rest);
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   return result.plan;
 }
@@ -48,17 +48,17 @@ function planOf(system: object, rest?: object): Plan {
 /** A node's response, a line that it prints, or `restart`. Steps are 250 ms apart. */
 type Step = readonly [node: string, event: object | string];
 
-const said = (node: string, role: string, term: number, commit = 1, more: object = {}): Step => [
+const polledStep = (node: string, role: string, term: number, commit = 1, more: object = {}): Step => [
   node,
   { role, term, commit, ...more },
 ];
-const printed = (...args: Parameters<typeof said>): Step => [
+const printedStep = (...args: Parameters<typeof polledStep>): Step => [
   args[0],
-  `STATUS ${JSON.stringify(said(...args)[1])}`,
+  `STATUS ${JSON.stringify(polledStep(...args)[1])}`,
 ];
 const twice = (step: Step): Step[] => [step, step];
 
-async function check(system: object, steps: readonly Step[]): Promise<CheckResult> {
+async function checkInvariants(system: object, steps: readonly Step[]): Promise<CheckResult> {
   const plan = planOf(system);
   const { status = {}, invariants } = plan.system.described!;
   const checker = new Invariants(await programInvariants(plan));
@@ -97,63 +97,75 @@ async function check(system: object, steps: readonly Step[]): Promise<CheckResul
   return checker.finish();
 }
 
-const kindsIn = ({ verdict, anomalies = [] }: CheckResult): string =>
+const anomalyKindsOf = ({ verdict, anomalies = [] }: CheckResult): string =>
   anomalies.map(({ kind }) => kind).join() || verdict;
 
 describe('the consensus invariants', () => {
-  const polled = { status: POLLED };
-  const lines = { status: PRINTED };
-  const entries = { status: { ...PRINTED, commitTerm: 'of', commitHash: 'hash' } };
-  const kinds = { status: POLLED, kinds: { a: { nodes: 1 }, b: { nodes: 1 } } };
-  const twoLeaders = [...twice(said('n1', 'leader', 2)), ...twice(said('n2', 'leader', 2))];
-  const ofKinds = [...twice(said('a1', 'leader', 2)), ...twice(said('b1', 'leader', 2))];
+  const polled = { status: POLLED_STATUS };
+  const lines = { status: PRINTED_STATUS };
+  const entries = { status: { ...PRINTED_STATUS, commitTerm: 'of', commitHash: 'hash' } };
+  const kinds = { status: POLLED_STATUS, kinds: { a: { nodes: 1 }, b: { nodes: 1 } } };
+  const twoLeaders = [...twice(polledStep('n1', 'leader', 2)), ...twice(polledStep('n2', 'leader', 2))];
+  const ofKinds = [...twice(polledStep('a1', 'leader', 2)), ...twice(polledStep('b1', 'leader', 2))];
   const lagging = (commit: (step: number) => number): Step[] => [
-    ...twice(said('n1', 'leader', 2)),
-    said('n2', 'follower', 2),
-    ...Array.from({ length: 12 }, (_, step) => said('n2', 'leader', 2, commit(step))),
+    ...twice(polledStep('n1', 'leader', 2)),
+    polledStep('n2', 'follower', 2),
+    ...Array.from({ length: 12 }, (_, step) => polledStep('n2', 'leader', 2, commit(step))),
   ];
 
   test.each<[string, object, readonly Step[]]>([
     [
       'a deposed leader that has not noticed',
       polled,
-      [...twice(said('n1', 'leader', 2)), ...twice(said('n2', 'leader', 3)), said('n1', 'leader', 2)],
+      [
+        ...twice(polledStep('n1', 'leader', 2)),
+        ...twice(polledStep('n2', 'leader', 3)),
+        polledStep('n1', 'leader', 2),
+      ],
     ],
     [
       'a response with the old role and the new term',
       polled,
-      [...twice(said('n1', 'leader', 2)), said('n1', 'leader', 3), ...twice(said('n2', 'leader', 3))],
+      [
+        ...twice(polledStep('n1', 'leader', 2)),
+        polledStep('n1', 'leader', 3),
+        ...twice(polledStep('n2', 'leader', 3)),
+      ],
     ],
     ['a new leader that reports the term of its last applied entry', polled, lagging(() => 1)],
     [
       'a term and a commit index that a restart loses',
       polled,
-      [said('n1', 'candidate', 5, 9), ['n1', 'restart'], said('n1', 'follower', 0, 0)],
+      [polledStep('n1', 'candidate', 5, 9), ['n1', 'restart'], polledStep('n1', 'follower', 0, 0)],
     ],
-    ['a pre-vote for the next term', lines, [printed('n1', 'PreCandidate', 3), printed('n1', 'follower', 2)]],
+    [
+      'a pre-vote for the next term',
+      lines,
+      [printedStep('n1', 'PreCandidate', 3), printedStep('n1', 'follower', 2)],
+    ],
     [
       'a response that is older than a line',
-      { status: { ...POLLED, ...PRINTED } },
-      [printed('n1', 'follower', 3, 9), said('n1', 'follower', 2, 8)],
+      { status: { ...POLLED_STATUS, ...PRINTED_STATUS } },
+      [printedStep('n1', 'follower', 3, 9), polledStep('n1', 'follower', 2, 8)],
     ],
     [
       'a line with a new term and no role',
       lines,
-      [printed('n1', 'leader', 2), ['n1', 'STATUS {"term":3}'], printed('n2', 'leader', 3)],
+      [printedStep('n1', 'leader', 2), ['n1', 'STATUS {"term":3}'], printedStep('n2', 'leader', 3)],
     ],
     [
       'a single node that leads an unsynced term',
       lines,
-      [printed('n1', 'leader', 4), ['n1', 'restart'], printed('n1', 'leader', 3)],
+      [printedStep('n1', 'leader', 4), ['n1', 'restart'], printedStep('n1', 'leader', 3)],
     ],
     ['leaders of different kinds', kinds, ofKinds],
     [
       'leaders of different groups',
-      { status: { ...PRINTED, group: 'shard' } },
+      { status: { ...PRINTED_STATUS, group: 'shard' } },
       [
-        printed('n1', 'leader', 2, 9, { shard: 1 }),
-        printed('n2', 'leader', 2, 1, { shard: 2 }),
-        printed('n1', 'follower', 1, 1, { shard: 2 }),
+        printedStep('n1', 'leader', 2, 9, { shard: 1 }),
+        printedStep('n2', 'leader', 2, 1, { shard: 2 }),
+        printedStep('n1', 'follower', 1, 1, { shard: 2 }),
       ],
     ],
     [
@@ -165,14 +177,14 @@ describe('the consensus invariants', () => {
       'one log, seen out of order',
       entries,
       [
-        printed('n1', 'follower', 3, 9, { of: 3 }),
-        printed('n2', 'follower', 3, 4, { of: 1 }),
-        printed('n2', 'follower', 3, 8, { of: 2 }),
-        printed('n3', 'follower', 3, 9, { of: 0 }),
+        printedStep('n1', 'follower', 3, 9, { of: 3 }),
+        printedStep('n2', 'follower', 3, 4, { of: 1 }),
+        printedStep('n2', 'follower', 3, 8, { of: 2 }),
+        printedStep('n3', 'follower', 3, 9, { of: 0 }),
       ],
     ],
   ])('the consensus invariants allow %s', async (_, system, steps) => {
-    expect(kindsIn(await check(system, steps))).toBe('valid');
+    expect(anomalyKindsOf(await checkInvariants(system, steps))).toBe('valid');
   });
 
   test.each<[string, string, object, readonly Step[]]>([
@@ -198,49 +210,49 @@ describe('the consensus invariants', () => {
       'term-never-decreases',
       'a running node lowers its term',
       polled,
-      [said('n1', 'follower', 3), said('n1', 'follower', 2)],
+      [polledStep('n1', 'follower', 3), polledStep('n1', 'follower', 2)],
     ],
     [
       'term-never-decreases',
       'a restarted node leads an older term',
       lines,
       [
-        printed('n1', 'leader', 4),
-        printed('n2', 'follower', 4),
+        printedStep('n1', 'leader', 4),
+        printedStep('n2', 'follower', 4),
         ['n1', 'restart'],
-        printed('n1', 'leader', 1),
+        printedStep('n1', 'leader', 1),
       ],
     ],
     [
       'commit-never-decreases',
       'a running node lowers its commit index',
       lines,
-      [printed('n1', 'follower', 3, 9), ['n1', 'STATUS {"commit":8}']],
+      [printedStep('n1', 'follower', 3, 9), ['n1', 'STATUS {"commit":8}']],
     ],
     [
       'committed-entries-survive',
       'an index has two terms',
       entries,
-      [printed('n1', 'follower', 3, 9, { of: 2 }), printed('n2', 'follower', 3, 9, { of: 3 })],
+      [printedStep('n1', 'follower', 3, 9, { of: 2 }), printedStep('n2', 'follower', 3, 9, { of: 3 })],
     ],
     [
       'committed-entries-survive',
       'a later index has an older term',
       entries,
-      [printed('n1', 'follower', 3, 5, { of: 3 }), printed('n2', 'follower', 3, 9, { of: 2 })],
+      [printedStep('n1', 'follower', 3, 5, { of: 3 }), printedStep('n2', 'follower', 3, 9, { of: 2 })],
     ],
     [
       'committed-entries-survive',
       'an index has another hash after a restart',
       entries,
       [
-        printed('n1', 'follower', 3, 5, { hash: 'a' }),
+        printedStep('n1', 'follower', 3, 5, { hash: 'a' }),
         ['n1', 'restart'],
-        printed('n1', 'follower', 3, 5, { hash: 'b' }),
+        printedStep('n1', 'follower', 3, 5, { hash: 'b' }),
       ],
     ],
   ])('the consensus invariants report a violation of %s if %s', async (kind, _, system, steps) => {
-    expect(kindsIn(await check(system, steps))).toBe(kind);
+    expect(anomalyKindsOf(await checkInvariants(system, steps))).toBe(kind);
   });
 
   test.each<[string, boolean, object, object?]>([
@@ -263,7 +275,7 @@ describe('the consensus invariants', () => {
   });
 
   test('the consensus invariants warn and stay valid if the statuses have nothing to compare', async () => {
-    expect(await check(kinds, [['a1', { role: 'follower', commit: 1 }]])).toMatchObject({
+    expect(await checkInvariants(kinds, [['a1', { role: 'follower', commit: 1 }]])).toMatchObject({
       verdict: 'valid',
       summary: 'commit-never-decreases: held in 1 status samples from 1 node',
       warnings: [
@@ -275,9 +287,9 @@ describe('the consensus invariants', () => {
   });
 
   test('a violated consensus invariant is explained by the two observations', async () => {
-    const result = await check({ status: { ...POLLED, ...PRINTED } }, [
-      ...twice(said('n1', 'leader', 2)),
-      printed('n2', 'leader', 2),
+    const result = await checkInvariants({ status: { ...POLLED_STATUS, ...PRINTED_STATUS } }, [
+      ...twice(polledStep('n1', 'leader', 2)),
+      printedStep('n2', 'leader', 2),
     ]);
     expect(new CheckExplainer(result).finish().sentences).toEqual([
       'The invariant `one-leader-a-term` requires: each term has at most one leader.',
@@ -294,9 +306,12 @@ describe('a declared rule', () => {
     join(folder, 'rules.mjs'),
     `export const myRule = (now, before) => (now.x < before?.x ? 'x fell' : now.x === 0 ? false : undefined);`,
   );
-  const withRule = (rule: object, name = 'my-rule') => ({ status: PRINTED, invariants: { [name]: rule } });
+  const withRule = (rule: object, name = 'my-rule') => ({
+    status: PRINTED_STATUS,
+    invariants: { [name]: rule },
+  });
   const x = (node: string, value: unknown, term = 1): Step =>
-    printed(node, 'follower', term, 1, { x: value });
+    printedStep(node, 'follower', term, 1, { x: value });
   const restart: Step = ['n1', 'restart'];
 
   test.each<[object, readonly Step[], string]>([
@@ -330,20 +345,22 @@ describe('a declared rule', () => {
   ])(
     'a rule declared in the plan, %j, gives the expected result for its statuses (%#)',
     async (rule, steps, expected) => {
-      const { verdict, summary } = await check(withRule(rule), steps);
+      const { verdict, summary } = await checkInvariants(withRule(rule), steps);
       expect(verdict === 'valid' ? verdict : summary).toContain(expected);
     },
   );
 
   test("a declared rule also works for a JavaScript system, and receives the node's status facts", async () => {
     const steps = [7, 8].map((hash, at) =>
-      printed(`n${at + 1}`, 'follower', 1, 1, { committed: [[16, 1, hash]] }),
+      printedStep(`n${at + 1}`, 'follower', 1, 1, { committed: [[16, 1, hash]] }),
     );
-    expect(kindsIn(await check(withRule({ module: 'raft-kv' }, 'logs-match'), steps))).toBe('logs-match');
+    expect(anomalyKindsOf(await checkInvariants(withRule({ module: 'raft-kv' }, 'logs-match'), steps))).toBe(
+      'logs-match',
+    );
   });
 
   test('a rule that its module does not export is rejected with the names that it does export', async () => {
-    await expect(check(withRule({ module: './rules.mjs' }, 'other'), [])).rejects.toThrow(
+    await expect(checkInvariants(withRule({ module: './rules.mjs' }, 'other'), [])).rejects.toThrow(
       /no function `other`.*it has myRule/,
     );
   });
@@ -365,16 +382,16 @@ describe('a declared rule', () => {
   });
 
   test.each<[object, string]>([
-    [{ status: POLLED, invariants: { 'one-leader-per-term': false } }, 'one-leader-a-term'],
+    [{ status: POLLED_STATUS, invariants: { 'one-leader-per-term': false } }, 'one-leader-a-term'],
     [withRule({ unique: 'x', equal: 'x' }), 'mutually exclusive'],
     [withRule({ unique: 'x', durable: true }), '`durable` has no effect with `unique`'],
     [withRule({ uniqe: 'x' }), 'unique'],
     [{ invariants: { mine: { unique: 'x' } } }, 'invariants need the statuses of the nodes'],
     [{ status: { log: '(' } }, 'invalid regular expression'],
-    [{ status: POLLED, replicaGroups: [['n1'], ['n1']] }, '`n1` is listed twice'],
-    [{ status: POLLED, replicaGroups: [['n9']] }, 'unknown node or kind'],
+    [{ status: POLLED_STATUS, replicaGroups: [['n1'], ['n1']] }, '`n1` is listed twice'],
+    [{ status: POLLED_STATUS, replicaGroups: [['n9']] }, 'unknown node or kind'],
   ])('an invalid declared rule is rejected (%#)', (system, message) => {
-    const result = resolved(system);
+    const result = resolveSystem(system);
     expect('problems' in result && JSON.stringify(result.problems)).toContain(message);
   });
 });

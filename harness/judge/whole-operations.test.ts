@@ -3,13 +3,13 @@ import { describe, expect, test } from 'vitest';
 import { checkText, type TextOptions } from './testing/check-text.ts';
 
 /** Builds a CSV history of rows that do not overlap, each with its own client. */
-const table = (header: string, ...rows: readonly string[]): string =>
+const csvHistory = (header: string, ...rows: readonly string[]): string =>
   [
     `client,start,end,${header}`,
     ...rows.map((row, at) => `${at},${20 * at + 10},${20 * at + 20},${row}`),
   ].join('\n');
 
-const porcupine = (...operations: readonly (readonly [input: object, output: unknown])[]): string =>
+const porcupineHistory = (...operations: readonly (readonly [input: object, output: unknown])[]): string =>
   JSON.stringify(
     operations.map(([Input, Output], at) => ({
       ClientId: at,
@@ -23,13 +23,13 @@ const porcupine = (...operations: readonly (readonly [input: object, output: unk
 const put = (Value: string): object => ({ Op: 'put', Key: 'k', Value });
 const GET = { Op: 'get', Key: 'k', Value: '' };
 
-async function verdicts(history: (read: number) => string, options?: TextOptions): Promise<string> {
+async function verdictsOf(history: (read: number) => string, options?: TextOptions): Promise<string> {
   const all = [await checkText(history(1), options), await checkText(history(2), options)];
   return all.map((text) => text.split(':')[0]).join(' ');
 }
 
 /** After a write of 1 and a write of 2 with this outcome: the verdicts if a read returns 1, and if it returns 2. */
-const EXPECTED = { ok: 'invalid valid', fail: 'valid invalid', info: 'valid valid' };
+const EXPECTED_VERDICTS = { ok: 'invalid valid', fail: 'valid invalid', info: 'valid valid' };
 
 test('a table with a duration column instead of an end time is rejected, naming the column', async () => {
   expect(await checkText('client,start,latency_ms,f,value\n0,10,3,write,1')).toMatch(/^refused.*latency_ms/);
@@ -46,12 +46,17 @@ describe('the outcome of a write', () => {
   ])(
     'a column %s with the ambiguous values %s and %s is rejected, naming the column',
     async (column, good, second) => {
-      const history = table(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,1,${good}`);
+      const history = csvHistory(
+        `f,value,${column}`,
+        `write,1,${good}`,
+        `write,2,${second}`,
+        `read,1,${good}`,
+      );
       expect(await checkText(history)).toMatch(new RegExp(`^refused.*field ${column}`));
     },
   );
 
-  test.each<[string, string, string, keyof typeof EXPECTED, string?]>([
+  test.each<[string, string, string, keyof typeof EXPECTED_VERDICTS, string?]>([
     ['type', 'ok', 'ok', 'ok'],
     ['type', 'ok', 'fail', 'fail'],
     ['type', ':ok', ':info', 'info'],
@@ -83,12 +88,12 @@ describe('the outcome of a write', () => {
     'in a column %s, after the value %s, the value %s is read as the outcome %s',
     async (column, good, second, outcome, map) => {
       const history = (read: number): string =>
-        table(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,${read},${good}`);
-      expect(await verdicts(history, map === undefined ? {} : { map })).toBe(EXPECTED[outcome]);
+        csvHistory(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,${read},${good}`);
+      expect(await verdictsOf(history, map === undefined ? {} : { map })).toBe(EXPECTED_VERDICTS[outcome]);
     },
   );
 
-  test.each<[object, object, keyof typeof EXPECTED]>([
+  test.each<[object, object, keyof typeof EXPECTED_VERDICTS]>([
     [{ Err: 'OK' }, { Err: 'OK' }, 'ok'],
     [{ Err: 'OK' }, { Err: 'ErrMaybe' }, 'info'],
     [{ Err: null }, { Err: {} }, 'info'],
@@ -101,37 +106,54 @@ describe('the outcome of a write', () => {
     'after the Porcupine output %j, the output %j is read as the outcome %s',
     async (good, second, outcome) => {
       const history = (read: number): string =>
-        porcupine([put('1'), good], [put('2'), second], [GET, { ...good, Value: String(read) }]);
-      expect(await verdicts(history)).toBe(EXPECTED[outcome]);
+        porcupineHistory([put('1'), good], [put('2'), second], [GET, { ...good, Value: String(read) }]);
+      expect(await verdictsOf(history)).toBe(EXPECTED_VERDICTS[outcome]);
     },
   );
 
   test('a table row without an end time has an unknown outcome', async () => {
     const history = (read: number): string =>
       `client,start_ns,end_ns,op,value\n1,30,,write,2\n0,10,20,write,1\n2,50,60,read,${read}`;
-    expect(await verdicts(history)).toBe(EXPECTED.info);
+    expect(await verdictsOf(history)).toBe(EXPECTED_VERDICTS.info);
   });
 });
 
 test.each<[string, string, RegExp, TextOptions?]>([
-  ['a failed read is ignored', table('f,value,status', 'write,1,ok', 'read,,error'), /^valid/],
-  ['a read whose result is a status', table('f,value,result', 'write,1,ok', 'read,,timeout'), /^valid/],
+  ['a failed read is ignored', csvHistory('f,value,status', 'write,1,ok', 'read,,error'), /^valid/],
+  ['a read whose result is a status', csvHistory('f,value,result', 'write,1,ok', 'read,,timeout'), /^valid/],
   [
     'a status word that was written',
-    table('f,value,result', 'write,a,', 'write,pending,', 'write,b,', 'read,,pending'),
+    csvHistory('f,value,result', 'write,a,', 'write,pending,', 'write,b,', 'read,,pending'),
     /^invalid/,
   ],
-  ['a key that was not found', porcupine([put('a'), { Err: 'OK' }], [GET, { Err: 'ErrNoKey' }]), /^invalid/],
-  ['Ok as "found"', porcupine([put('a'), {}], [GET, { Value: '', Ok: false }]), /^invalid/],
-  ['an empty string before any write', porcupine([GET, { Value: '' }], [put('a'), { Value: '' }]), /^valid/],
-  ['a queue', table('f,value', 'enqueue,1', 'enqueue,2', 'dequeue,2'), /^invalid/, { model: 'fifo-queue' }],
-  ['contains', table('f,value,result', 'add,1,', 'contains,1,false'), /^invalid/, { model: 'set' }],
-  ['results of increments', table('f,result', 'incr,1', 'incr,1'), /^invalid/],
-  ['a cas that matched', table('f,expected,value,result', 'write,,1,', 'cas,1,2,true', 'read,,2,'), /^valid/],
-  ['a cas that did not', table('f,expected,value,result', 'write,,1,', 'cas,1,2,false'), /^invalid/],
+  [
+    'a key that was not found',
+    porcupineHistory([put('a'), { Err: 'OK' }], [GET, { Err: 'ErrNoKey' }]),
+    /^invalid/,
+  ],
+  ['Ok as "found"', porcupineHistory([put('a'), {}], [GET, { Value: '', Ok: false }]), /^invalid/],
+  [
+    'an empty string before any write',
+    porcupineHistory([GET, { Value: '' }], [put('a'), { Value: '' }]),
+    /^valid/,
+  ],
+  [
+    'a queue',
+    csvHistory('f,value', 'enqueue,1', 'enqueue,2', 'dequeue,2'),
+    /^invalid/,
+    { model: 'fifo-queue' },
+  ],
+  ['contains', csvHistory('f,value,result', 'add,1,', 'contains,1,false'), /^invalid/, { model: 'set' }],
+  ['results of increments', csvHistory('f,result', 'incr,1', 'incr,1'), /^invalid/],
+  [
+    'a cas that matched',
+    csvHistory('f,expected,value,result', 'write,,1,', 'cas,1,2,true', 'read,,2,'),
+    /^valid/,
+  ],
+  ['a cas that did not', csvHistory('f,expected,value,result', 'write,,1,', 'cas,1,2,false'), /^invalid/],
   [
     'the unset cas fields of a write',
-    porcupine(
+    porcupineHistory(
       [{ Op: 'write', Value: 5, From: 0, To: 0 }, {}],
       [{ Op: 'read', Value: 0, From: 0, To: 0 }, { Value: 5 }],
     ),
@@ -151,48 +173,52 @@ test.each<[string, string, RegExp, TextOptions?]>([
   ],
   [
     'an unknown status',
-    table('f,value,status', 'write,1,ok', 'write,2,409'),
+    csvHistory('f,value,status', 'write,1,ok', 'write,2,409'),
     /^refused.*:3:1: .*409.*status.*--map ok=409/,
   ],
-  ['an unknown flag', table('f,value,stuck', 'write,1,false', 'write,2,true'), /^refused.*--map ok=stuck/],
-  ['an unknown result field', table('f,value,got', 'write,1,', 'read,,1'), /^refused.*found got/],
+  [
+    'an unknown flag',
+    csvHistory('f,value,stuck', 'write,1,false', 'write,2,true'),
+    /^refused.*--map ok=stuck/,
+  ],
+  ['an unknown result field', csvHistory('f,value,got', 'write,1,', 'read,,1'), /^refused.*found got/],
   [
     'an ambiguous Ok',
-    porcupine([put('a'), { Ok: true }], [GET, { Ok: false }]),
+    porcupineHistory([put('a'), { Ok: true }], [GET, { Ok: false }]),
     /^refused.*--map ok=Ok.*--map found=Ok/,
   ],
   [
     'Ok as the outcome',
-    porcupine([put('a'), { Ok: true }], [GET, { Ok: false }]),
+    porcupineHistory([put('a'), { Ok: true }], [GET, { Ok: false }]),
     /^valid/,
     { map: 'ok=Ok' },
   ],
   [
     'Ok as presence',
-    porcupine([put('a'), { Ok: true }], [GET, { Ok: false }]),
+    porcupineHistory([put('a'), { Ok: true }], [GET, { Ok: false }]),
     /^invalid/,
     { map: 'found=Ok' },
   ],
   [
     'an alias that matches nothing',
-    table('f,value', 'write,1'),
+    csvHistory('f,value', 'write,1'),
     /^refused.*--map fail=409/,
     { map: 'fail=409' },
   ],
-  ['a key under another name', table('f,k,value', 'write,a,1', 'read,b,'), /^valid/, { key: 'k' }],
+  ['a key under another name', csvHistory('f,k,value', 'write,a,1', 'read,b,'), /^valid/, { key: 'k' }],
 ])('a table of whole operations is interpreted or rejected: %s', async (_, history, expected, options) => {
   expect(await checkText(history, options)).toMatch(expected);
 });
 
 test('numeric status codes are rejected until --map defines them', async () => {
   const history = (read: number): string =>
-    porcupine(
+    porcupineHistory(
       [{ Op: 1, Key: 'k', Value: '1' }, { Value: '' }],
       [{ Op: 1, Key: 'k', Value: '2' }, { Value: '' }],
       [{ Op: 0, Key: 'k', Value: '' }, { Value: String(read) }],
     );
   expect(await checkText(history(1))).toMatch(/^refused.*--map NAME=0,NAME=1/);
-  expect(await verdicts(history, { map: 'get=0,put=1' })).toBe(EXPECTED.ok);
+  expect(await verdictsOf(history, { map: 'get=0,put=1' })).toBe(EXPECTED_VERDICTS.ok);
 });
 
 test('the serial dates of a spreadsheet are read as times in days', async () => {

@@ -13,7 +13,7 @@ const catalogue: Catalogue = {
 };
 
 /** Creates a folder of plans. Each tests raft-kv unless its text says otherwise. */
-function plans(files: { readonly [path: string]: string }): string {
+function writePlans(files: { readonly [path: string]: string }): string {
   const folder = mkdtempSync(join(tmpdir(), 'agenda-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const [path, text] of Object.entries(files)) {
@@ -23,8 +23,8 @@ function plans(files: { readonly [path: string]: string }): string {
   return folder;
 }
 
-function agenda(files: { readonly [path: string]: string }) {
-  const folder = plans(files);
+function agendaFor(files: { readonly [path: string]: string }) {
+  const folder = writePlans(files);
   const { aims, swarms } = agendaOf(folder, catalogue);
   const short = (file: string | undefined) => file && relative(folder, file);
   return {
@@ -35,7 +35,7 @@ function agenda(files: { readonly [path: string]: string }) {
 
 test('the matrix searches for each bug with its own plan and with the swarm of its system', () => {
   expect(
-    agenda({
+    agendaFor({
       'bugs/raft-kv/stale-read.yaml': 'host: sim\n',
       'bugs/raft-kv/vote-not-persisted.yaml': '',
       'explore/raft-kv.yaml': 'host: sim\n',
@@ -51,7 +51,7 @@ test('the matrix searches for each bug with its own plan and with the swarm of i
 
 test('the matrix searches for a bug with the swarm that names it in `finds`, or with its own plan if that is a swarm', () => {
   expect(
-    agenda({
+    agendaFor({
       'bugs/raft-kv/stale-read.yaml': 'explore: { nodes: [3, 5] }\n',
       'explore/elections.yaml': 'explore: { finds: [stale-read, vote-not-persisted] }\n',
       'explore/raft-kv.yaml': '',
@@ -63,7 +63,7 @@ test('the matrix searches for a bug with the swarm that names it in `finds`, or 
 });
 
 test('a bug without its own plan is still listed in the matrix', () => {
-  expect(agenda({}).aims).toEqual([
+  expect(agendaFor({}).aims).toEqual([
     ['stale-read', undefined, undefined, undefined],
     ['vote-not-persisted', undefined, undefined, undefined],
   ]);
@@ -71,7 +71,7 @@ test('a bug without its own plan is still listed in the matrix', () => {
 
 test('a swarm that expects a violation or enables a bug is not used for the correct system', () => {
   expect(
-    agenda({
+    agendaFor({
       'explore/a.yaml': 'expect: invalid\n',
       'explore/b.yaml': 'expect: valid\n',
     }).swarms,
@@ -79,7 +79,7 @@ test('a swarm that expects a violation or enables a bug is not used for the corr
 });
 
 test('the matrix rejects an invalid plan', () => {
-  const folder = plans({ 'explore/a.yaml': 'seed: none\n' });
+  const folder = writePlans({ 'explore/a.yaml': 'seed: none\n' });
   expect(() => agendaOf(folder, catalogue)).toThrow(BadPlan);
 });
 

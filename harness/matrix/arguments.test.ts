@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { catalogue } from '../plan/test-catalogue.ts';
 import { argumentsFrom, BadArguments } from './arguments.ts';
 
-const given = (text: string) =>
+const parseArguments = (text: string) =>
   argumentsFrom(
     text.split(' ').filter((word) => word !== ''),
     catalogue,
   );
 
 test('by default the matrix runs everything except seeds of correct systems', () => {
-  const { sections, seeds, tries, duration, isAsked, systems, json } = given('');
+  const { sections, seeds, tries, duration, isAsked, systems, json } = parseArguments('');
   expect({ sections, seeds, tries, duration, json }).toEqual({
     sections: ['plan', 'processes', 'swarm'],
     seeds: 20_000,
@@ -22,7 +22,7 @@ test('by default the matrix runs everything except seeds of correct systems', ()
 });
 
 test('the matrix options select only the requested systems, bugs and methods', () => {
-  const { isAsked, systems, sections, seed, duration, correct } = given(
+  const { isAsked, systems, sections, seed, duration, correct } = parseArguments(
     '--system raft-kv --bug stale-read --only swarm --only plan --seed 0 --for 4m',
   );
   expect({ systems, sections, seed, duration, correct }).toEqual({
@@ -35,11 +35,11 @@ test('the matrix options select only the requested systems, bugs and methods', (
   expect(isAsked({ system: 'raft-kv', bug: 'stale-read' })).toBe(true);
   expect(isAsked({ system: 'raft-kv', bug: 'vote-not-persisted' })).toBe(false);
   expect(isAsked({ system: 'log', bug: 'stale-read' })).toBe(false);
-  expect(given('--correct 50')).toMatchObject({
+  expect(parseArguments('--correct 50')).toMatchObject({
     correct: 50,
     sections: ['plan', 'processes', 'swarm', 'correct'],
   });
-  expect(given('--only correct')).toMatchObject({ correct: 2000, sections: ['correct'] });
+  expect(parseArguments('--only correct')).toMatchObject({ correct: 2000, sections: ['correct'] });
 });
 
 test.each([
@@ -52,6 +52,6 @@ test.each([
   ['--frobnicate', '--frobnicate'],
   ['plan.yaml', 'plan.yaml'],
 ])('the matrix rejects the arguments %s', (text, problem) => {
-  expect(() => given(text)).toThrow(BadArguments);
-  expect(() => given(text)).toThrow(problem);
+  expect(() => parseArguments(text)).toThrow(BadArguments);
+  expect(() => parseArguments(text)).toThrow(problem);
 });

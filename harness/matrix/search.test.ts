@@ -30,7 +30,7 @@ time: 6s
 require: { okOps: 10 }
 `;
 
-function scene(options: Partial<SearchOptions> = {}): {
+function setUpSearch(options: Partial<SearchOptions> = {}): {
   aim: BugTarget;
   options: SearchOptions;
   file: string;
@@ -62,7 +62,7 @@ function scene(options: Partial<SearchOptions> = {}): {
 test.each(['plan', 'swarm'] as const)(
   'the matrix finds a seeded bug with its %s, and the saved plan reproduces it',
   async (way) => {
-    const { aim, options } = scene();
+    const { aim, options } = setUpSearch();
     const row = await searchForBug(aim, way, 'sim', options);
     expect(row).toMatchObject({ bug: 'ack-before-commit', way, host: 'sim', found: true });
     expect(row.checkers).toEqual(['linearizable']);
@@ -74,7 +74,7 @@ test.each(['plan', 'swarm'] as const)(
 );
 
 test('a bug that does not appear within the seed limit is reported as not found', async () => {
-  const { aim, options } = scene({ seeds: 3 });
+  const { aim, options } = setUpSearch({ seeds: 3 });
   const heard: number[] = [];
   const row = await searchForBug({ ...aim, bug: 'snapshot-loses-tail' }, 'plan', 'sim', {
     ...options,
@@ -85,7 +85,7 @@ test('a bug that does not appear within the seed limit is reported as not found'
 });
 
 test('a bug without a plan is reported as not found', async () => {
-  const { aim, options } = scene();
+  const { aim, options } = setUpSearch();
   expect(await searchForBug({ ...aim, own: undefined }, 'plan', 'sim', options)).toMatchObject({
     found: false,
     seeds: 0,
@@ -94,7 +94,7 @@ test('a bug without a plan is reported as not found', async () => {
 });
 
 test('the matrix reports no violation for seeds of a correct system', async () => {
-  const { file, options } = scene({ seeds: 5 });
+  const { file, options } = setUpSearch({ seeds: 5 });
   const row = await correctSeeds({ system: 'raft-kv', file }, options);
   expect(row).toMatchObject({ seeds: 5, invalid: 0, failed: 0, summaries: [] });
   expect(row.valid).toBeGreaterThan(0);

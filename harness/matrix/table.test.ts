@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { matrixPasses, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
 import { matrixTable } from './table.ts';
 
-const row = (part: Partial<Row>): Row => ({
+const bugRow = (part: Partial<Row>): Row => ({
   system: 'raft-kv',
   bug: 'stale-read',
   way: 'plan',
@@ -19,7 +19,7 @@ const row = (part: Partial<Row>): Row => ({
   ...part,
 });
 
-const correct = (part: Partial<CorrectRow>): CorrectRow => ({
+const correctSystemRow = (part: Partial<CorrectRow>): CorrectRow => ({
   system: 'raft-kv',
   plan: 'plans/explore/raft-kv.yaml',
   first: 7,
@@ -34,7 +34,7 @@ const correct = (part: Partial<CorrectRow>): CorrectRow => ({
   ...part,
 });
 
-const matrix = (bugs: readonly Row[], clean: readonly CorrectRow[] = []): MatrixResult => ({
+const matrixResult = (bugs: readonly Row[], clean: readonly CorrectRow[] = []): MatrixResult => ({
   seed: 42,
   jobs: 2,
   interrupted: false,
@@ -45,16 +45,19 @@ const matrix = (bugs: readonly Row[], clean: readonly CorrectRow[] = []): Matrix
 
 test('the matrix prints one table per system, one row per bug and one column per search method', () => {
   const text = matrixTable(
-    matrix(
+    matrixResult(
       [
-        row({}),
-        row({ bug: 'two-leaders', checkers: ['linearizable', 'invariants'], seeds: 1234, wall: 12_345 }),
-        row({ host: 'process', seeds: 3, virtual: null }),
-        row({ way: 'swarm', plan: 'plans/explore/raft-kv.yaml', seeds: 5 }),
-        row({ system: 'gfs', bug: 'no-checksum', found: false, seeds: 20_000, checkers: [] }),
-        row({ system: 'gfs', bug: 'no-plan', found: false, seeds: 0, plan: null, checkers: [] }),
+        bugRow({}),
+        bugRow({ bug: 'two-leaders', checkers: ['linearizable', 'invariants'], seeds: 1234, wall: 12_345 }),
+        bugRow({ host: 'process', seeds: 3, virtual: null }),
+        bugRow({ way: 'swarm', plan: 'plans/explore/raft-kv.yaml', seeds: 5 }),
+        bugRow({ system: 'gfs', bug: 'no-checksum', found: false, seeds: 20_000, checkers: [] }),
+        bugRow({ system: 'gfs', bug: 'no-plan', found: false, seeds: 0, plan: null, checkers: [] }),
       ],
-      [correct({}), correct({ system: 'gfs', plan: 'plans/explore/gfs.yaml', invalid: 2, valid: 1898 })],
+      [
+        correctSystemRow({}),
+        correctSystemRow({ system: 'gfs', plan: 'plans/explore/gfs.yaml', invalid: 2, valid: 1898 }),
+      ],
     ),
   );
   expect(text).toBe(`| bug of raft-kv | its plan, simulated | its plan, on processes | a swarm |
@@ -77,11 +80,11 @@ From seed 42, simulations on 2 threads.
 });
 
 test.each<[string, readonly Row[], readonly CorrectRow[], boolean]>([
-  ['all found, all clean', [row({})], [correct({})], true],
-  ['one not found', [row({}), row({ found: false })], [], false],
-  ['a violation of a correct system', [row({})], [correct({ invalid: 1 })], false],
-  ['a seed that crashed', [], [correct({ failed: 1 })], false],
-  ['no conclusive seed', [], [correct({ valid: 0, unknown: 2000 })], false],
+  ['all found, all clean', [bugRow({})], [correctSystemRow({})], true],
+  ['one not found', [bugRow({}), bugRow({ found: false })], [], false],
+  ['a violation of a correct system', [bugRow({})], [correctSystemRow({ invalid: 1 })], false],
+  ['a seed that crashed', [], [correctSystemRow({ failed: 1 })], false],
+  ['no conclusive seed', [], [correctSystemRow({ valid: 0, unknown: 2000 })], false],
 ])('the matrix passes only if all bugs are found and correct systems are valid: %s', (_, bugs, clean, is) => {
   expect(matrixPasses({ bugs, correct: clean })).toBe(is);
 });

@@ -20,7 +20,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
  * Writes a message log. The line `10 c1 n0 {"type":"broadcast"}` is a message sent at 10 ms that arrives 1 ms later. An
  * outcome such as `cut` may precede the body.
  */
-function recorded(text: string): string {
+function writeMessageLog(text: string): string {
   const file = join(folder, 'messages.jsonl');
   const lines = text
     .trim()
@@ -43,13 +43,13 @@ const op = (ms: number, type: Op['type'], rest: Partial<Op>): Op => ({
   f: 'read',
   ...rest,
 });
-const drawn = (way: MessageTrace | undefined, width = 100): string[] =>
+const traceLines = (way: MessageTrace | undefined, width = 100): string[] =>
   drawTrace(way!, width).map(({ text }) => text);
 
 test.each(['ok', 'fail'] as const)(
   'if two clients invoke at once, the message trace follows the one that got the response (outcome: %s)',
   async (type) => {
-    const file = recorded(`
+    const file = writeMessageLog(`
     10 c1 n0 {"type":"write"}
     10 c2 n0 {"type":"read"}
     14 n0 c2 {"type":"answer"}`);
@@ -59,7 +59,7 @@ test.each(['ok', 'fail'] as const)(
 );
 
 test('the message trace follows a value to every node that lacked it, and ignores similar values', async () => {
-  const file = recorded(`
+  const file = writeMessageLog(`
     5  c1 n0 {"type":"broadcast","message":1,"msg_id":1}
     7  n0 n1 {"type":"gossip","round":7,"seen":[1]}
     10 c2 n0 {"type":"broadcast","message":2,"msg_id":1}
@@ -73,7 +73,7 @@ test('the message trace follows a value to every node that lacked it, and ignore
     36 n1 n0 {"type":"gossip","round":13,"seen":[1,2]}`);
   const invocation = op(10, 'invoke', { f: 'add', value: 2 });
   const way = await traceOf(file, { invocation, completion: op(13, 'ok', { f: 'add', value: 2 }) });
-  expect(drawn(way)).toEqual([
+  expect(traceLines(way)).toEqual([
     '             client    n0      n1      n2',
     '   0.00 ms      ├───────▶       │       │     broadcast message 2',
     '   2.00 ms      ◀───────┤       │       │     broadcast_ok',
@@ -84,7 +84,7 @@ test('the message trace follows a value to every node that lacked it, and ignore
 });
 
 test("the diagram shows a node's requests to a service, and omits columns in a narrow terminal", async () => {
-  const file = recorded(`
+  const file = writeMessageLog(`
     10 c1 n0 {"type":"add","delta":3,"msg_id":1}
     11 n0 seq-kv {"type":"read","key":"sum","msg_id":7}
     12 n1 seq-kv {"type":"read","key":"sum","msg_id":8}
@@ -95,7 +95,7 @@ test("the diagram shows a node's requests to a service, and omits columns in a n
     19 n0 n1 {"type":"hello"}`);
   const invocation = op(10, 'invoke', { f: 'add', value: 3 });
   const way = await traceOf(file, { invocation, completion: op(20, 'ok', { f: 'add', value: 3 }) });
-  expect(drawn(way, 60)).toEqual([
+  expect(traceLines(way, 60)).toEqual([
     '',
     '   0.00 ms  client ─▶ n0      add delta 3',
     '   1.00 ms  n0 ─▶ seq-kv      read key sum',

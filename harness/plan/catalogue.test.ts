@@ -11,12 +11,12 @@ import { loadPlan } from './load.ts';
 
 const catalogue = await loadCatalogue();
 const schema = z.fromJSONSchema(planJsonSchema(catalogue) as Parameters<typeof z.fromJSONSchema>[0]);
-const good = { system: { name: Object.keys(catalogue.systems)[0] }, workload: { name: 'kv' } };
-const files = readdirSync('plans', { recursive: true, encoding: 'utf8' }).filter((file) =>
+const validPlan = { system: { name: Object.keys(catalogue.systems)[0] }, workload: { name: 'kv' } };
+const planFiles = readdirSync('plans', { recursive: true, encoding: 'utf8' }).filter((file) =>
   file.endsWith('.yaml'),
 );
 
-describe.each(files)('%s', (file) => {
+describe.each(planFiles)('%s', (file) => {
   test('the built-in plan is valid', () => {
     const loaded = loadPlan(join('plans', file), {}, catalogue);
     expect('problems' in loaded ? formatProblems(loaded.problems) : '').toBe('');
@@ -30,7 +30,7 @@ describe.each(files)('%s', (file) => {
 });
 
 test('the JSON Schema accepts a duration of 0 without a unit', () => {
-  expect(schema.safeParse({ ...good, nemesis: [{ fault: 'crash', for: 0 }] }).success).toBe(true);
+  expect(schema.safeParse({ ...validPlan, nemesis: [{ fault: 'crash', for: 0 }] }).success).toBe(true);
 });
 
 test.each([
@@ -40,7 +40,7 @@ test.each([
   { nemesis: [{ fault: 'disk', trouble: 'slow', delay: '200ms' }] },
   { nemesis: [{ fault: 'flip', for: 0 }] },
 ])('the plan %j satisfies the JSON Schema', (more) => {
-  expect(schema.safeParse({ ...good, ...more }).error?.issues ?? []).toEqual([]);
+  expect(schema.safeParse({ ...validPlan, ...more }).error?.issues ?? []).toEqual([]);
 });
 
 test.each([
@@ -58,6 +58,6 @@ test.each([
   { nemesis: [{ fault: 'clock', offset: 5 }] },
   { nemesis: [{ fault: 'disk', trouble: 'sick' }] },
 ])('the plan %j violates the JSON Schema', (wrong) => {
-  expect(schema.safeParse(good).success).toBe(true);
-  expect(schema.safeParse({ ...good, ...wrong }).success).toBe(false);
+  expect(schema.safeParse(validPlan).success).toBe(true);
+  expect(schema.safeParse({ ...validPlan, ...wrong }).success).toBe(false);
 });

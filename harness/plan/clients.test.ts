@@ -9,7 +9,7 @@ import { resolvePlan } from './resolve.ts';
 const folder = mkdtempSync(join(tmpdir(), 'faultline-plans-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function problems(system: string, workload = '{ name: kv }'): Promise<string> {
+async function problemsOf(system: string, workload = '{ name: kv }'): Promise<string> {
   const source = { text: `system: ${system}\nworkload: ${workload}`, file: join(folder, 'plan.yaml') };
   const resolved = resolvePlan(source.text, source.file, {}, await loadCatalogue([source]));
   return 'problems' in resolved
@@ -17,33 +17,39 @@ async function problems(system: string, workload = '{ name: kv }'): Promise<stri
     : '';
 }
 
-const HTTP = "http: 80, get: { do: 'GET /', ok: 200 }, put: { do: 'PUT /', ok: 200 }";
-const MODULE = 'module: ./client.mjs, operations: [get, put]';
+const HTTP_CLIENT = "http: 80, get: { do: 'GET /', ok: 200 }, put: { do: 'PUT /', ok: 200 }";
+const MODULE_CLIENT = 'module: ./client.mjs, operations: [get, put]';
 
 test.each([
-  [HTTP, /^$/],
-  [`${HTTP}, headers: { token: "a\\n" }`, /^system.client.headers.token: .* cannot contain "\\n"$/],
-  [`${HTTP}, headers: { token: 'a€' }`, /^system.client.headers.token: .* cannot contain "€"$/],
-  [`${HTTP}, headers: { 'my token': a }`, /^system.client.headers.my token: .* not a valid header name$/],
-  [`${HTTP}, cas: { do: 'PUT /', ok: 200, headers: { 'a:': b } }`, /^system.client.cas.headers.a:: /],
-  [`${HTTP}, cas: { do: 'PUT /ключ', ok: 200 }`, /^system.client.cas.do: .* cannot contain "к"$/],
+  [HTTP_CLIENT, /^$/],
+  [`${HTTP_CLIENT}, headers: { token: "a\\n" }`, /^system.client.headers.token: .* cannot contain "\\n"$/],
+  [`${HTTP_CLIENT}, headers: { token: 'a€' }`, /^system.client.headers.token: .* cannot contain "€"$/],
   [
-    `${HTTP}, cas: { do: 'PUT /', ok: { 200: text }, mismatch: 200 }`,
+    `${HTTP_CLIENT}, headers: { 'my token': a }`,
+    /^system.client.headers.my token: .* not a valid header name$/,
+  ],
+  [`${HTTP_CLIENT}, cas: { do: 'PUT /', ok: 200, headers: { 'a:': b } }`, /^system.client.cas.headers.a:: /],
+  [`${HTTP_CLIENT}, cas: { do: 'PUT /ключ', ok: 200 }`, /^system.client.cas.do: .* cannot contain "к"$/],
+  [
+    `${HTTP_CLIENT}, cas: { do: 'PUT /', ok: { 200: text }, mismatch: 200 }`,
     /^system.client.cas.mismatch: .* under `ok`$/,
   ],
-  [`${HTTP}, operations: [get, put, cas]`, /^system.client.operations.2: no request is defined for `cas`$/],
-  [`${HTTP}, requests: { get: { do: 'GET /', ok: 200 } }`, /^system.client.requests.get: .* twice$/],
-  [`${HTTP}, clients: shared`, /^system.client.clients: .* only to a client with `program`$/],
-  [`${HTTP}, options: { a: 1 }`, /^system.client.options: /],
-  [`${MODULE}, options: { a: [1] }`, /^$/],
-  [`${MODULE}, refused: 503`, /^system.client.refused: .* only to a client with `http`$/],
-  [`${MODULE}, headers: { a: b }`, /^system.client.headers: /],
+  [
+    `${HTTP_CLIENT}, operations: [get, put, cas]`,
+    /^system.client.operations.2: no request is defined for `cas`$/,
+  ],
+  [`${HTTP_CLIENT}, requests: { get: { do: 'GET /', ok: 200 } }`, /^system.client.requests.get: .* twice$/],
+  [`${HTTP_CLIENT}, clients: shared`, /^system.client.clients: .* only to a client with `program`$/],
+  [`${HTTP_CLIENT}, options: { a: 1 }`, /^system.client.options: /],
+  [`${MODULE_CLIENT}, options: { a: [1] }`, /^$/],
+  [`${MODULE_CLIENT}, refused: 503`, /^system.client.refused: .* only to a client with `http`$/],
+  [`${MODULE_CLIENT}, headers: { a: b }`, /^system.client.headers: /],
   [
     "program: 'python3 client.py {ip}', operations: [get, put]",
     /^system.client.program: `\{ip\}` is not replaced/,
   ],
 ])('validating the client { %s } gives the expected errors', async (client, expected) => {
-  expect(await problems(`{ command: ./server, client: { ${client} } }`)).toMatch(expected);
+  expect(await problemsOf(`{ command: ./server, client: { ${client} } }`)).toMatch(expected);
 });
 
 test.each([
@@ -63,21 +69,21 @@ test.each([
 ])(
   'validating the system { name: %s } with the workload %s gives the expected errors',
   async (system, workload, expected) => {
-    expect(await problems(`{ name: ${system} }`, workload)).toMatch(expected);
+    expect(await problemsOf(`{ name: ${system} }`, workload)).toMatch(expected);
   },
 );
 
-const GENERATOR = "generator: () => ({ next: () => ({ f: 'read' }), final: () => [{ f: 'read' }] })";
-let modules = 0;
+const GENERATOR_SOURCE = "generator: () => ({ next: () => ({ f: 'read' }), final: () => [{ f: 'read' }] })";
+let moduleCount = 0;
 
 test.each([
-  [`model: 'counter', ${GENERATOR}`, /^$/],
-  [`model: { name: 'sum', init: () => 0, step: () => 0 }, ${GENERATOR}`, /^$/],
+  [`model: 'counter', ${GENERATOR_SOURCE}`, /^$/],
+  [`model: { name: 'sum', init: () => 0, step: () => 0 }, ${GENERATOR_SOURCE}`, /^$/],
   [
-    `model: { name: 'bag', init: () => ({}), step: () => 0 }, ${GENERATOR}`,
+    `model: { name: 'bag', init: () => ({}), step: () => 0 }, ${GENERATOR_SOURCE}`,
     /does not say which type of object/,
   ],
-  [`model: { name: 'bag', init: () => ({}), step: () => 0 }, object: 'set', ${GENERATOR}`, /^$/],
+  [`model: { name: 'bag', init: () => ({}), step: () => 0 }, object: 'set', ${GENERATOR_SOURCE}`, /^$/],
   [
     "model: 'set', generator() {\nthrow new Error('no seed') }",
     /generator\(\) of .* threw Error: no seed \(.*\.mjs:2\)/,
@@ -87,11 +93,11 @@ test.each([
 ])(
   'validating a workload module for Redis with `add`, `read` and %s gives the expected errors',
   async (members, expected) => {
-    const file = `workload-${++modules}.mjs`;
+    const file = `workload-${++moduleCount}.mjs`;
     writeFileSync(
       join(folder, file),
       `export const workload = { functions: { add: 1, read: 1 }, ${members} };`,
     );
-    expect(await problems('{ name: redis }', `{ name: ./${file} }`)).toMatch(expected);
+    expect(await problemsOf('{ name: redis }', `{ name: ./${file} }`)).toMatch(expected);
   },
 );

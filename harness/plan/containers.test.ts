@@ -4,43 +4,48 @@ import { loadCatalogue, nodeNames, resolvePlan, stringifyPlan } from './index.ts
 // A recorded plan lists its kinds, so it is read without Compose.
 const catalogue = { ...(await loadCatalogue()), isToRead: true };
 const CLIENT = "client: { http: 80, get: { do: 'GET /{key}', ok: 200 }, put: { do: 'PUT /{key}', ok: 204 } }";
-const KINDS = 'compose: compose.yaml, kinds: { db: { names: [db] }, Web_1: { names: [Web_1-1, Web_1-2] } }';
-const read = (text: string) => resolvePlan(text, '/project/plan.yaml', {}, catalogue);
+const COMPOSE_KINDS =
+  'compose: compose.yaml, kinds: { db: { names: [db] }, Web_1: { names: [Web_1-1, Web_1-2] } }';
+const resolveText = (text: string) => resolvePlan(text, '/project/plan.yaml', {}, catalogue);
 const planOf = (system: string, rest = ''): string =>
   `system: { ${system} }\nworkload: { name: kv }\n${rest}`;
 const errorsOf = (text: string): string => {
-  const result = read(text);
+  const result = resolveText(text);
   return 'problems' in result ? result.problems.map(({ message }) => message).join('\n') : '';
 };
 
 test.each([
-  [`${KINDS}, ${CLIENT}`, ['db', 'Web_1-1', 'Web_1-2']],
-  [`name: etcd, ${KINDS}, client: { to: db }`, ['db', 'Web_1-1', 'Web_1-2']],
+  [`${COMPOSE_KINDS}, ${CLIENT}`, ['db', 'Web_1-1', 'Web_1-2']],
+  [`name: etcd, ${COMPOSE_KINDS}, client: { to: db }`, ['db', 'Web_1-1', 'Web_1-2']],
   [`image: store, nodes: 2, data: /var/db, ${CLIENT}`, ['n1', 'n2']],
   [`kinds: { a: { image: one }, b: { command: sleep 9 } }, ${CLIENT}`, ['a1', 'b1']],
   ['name: etcd, image: etcd', ['n1', 'n2', 'n3']],
 ])('the container plan %s round-trips through YAML', (system, nodes) => {
-  const result = read(planOf(system));
+  const result = resolveText(planOf(system));
   if (!('plan' in result)) throw new Error(errorsOf(planOf(system)));
   expect([result.plan.host, nodeNames(result.plan)]).toEqual(['netns', nodes]);
-  const again = read(stringifyPlan(result.plan));
+  const again = resolveText(stringifyPlan(result.plan));
   expect('plan' in again && stringifyPlan(again.plan)).toBe(stringifyPlan(result.plan));
 });
 
 test.each([
-  [`${KINDS}, command: x, ${CLIENT}`, '', '`command` cannot be combined with `compose`'],
+  [`${COMPOSE_KINDS}, command: x, ${CLIENT}`, '', '`command` cannot be combined with `compose`'],
   [`command: x, data: /d, ${CLIENT}`, '', '`data` applies only to an image'],
   [`command: x, jobs: a, ${CLIENT}`, '', '`jobs` applies only to a compose file'],
   ['name: etcd, image: etcd, bin: ./etcd', '', '`bin` does not apply to images'],
   ['name: etcd, image: etcd', 'host: proxies', 'its nodes run from images'],
   ['name: etcd, image: etcd', 'nemesis: [{ fault: upgrade, to: ./new, every: 5s }]', 'cannot be upgraded'],
-  [`name: etcd, ${KINDS}, client: { port: { dbs: 1 } }`, '', 'unknown node or kind `dbs`'],
-  [`name: etcd, ${KINDS}, client: { sentinels: { port: 1 } }`, '', '`sentinels` applies only to'],
-  [`name: redis-sentinel, ${KINDS}, client: { sentinels: { services: x } }`, '', 'unknown service `x`'],
+  [`name: etcd, ${COMPOSE_KINDS}, client: { port: { dbs: 1 } }`, '', 'unknown node or kind `dbs`'],
+  [`name: etcd, ${COMPOSE_KINDS}, client: { sentinels: { port: 1 } }`, '', '`sentinels` applies only to'],
+  [
+    `name: redis-sentinel, ${COMPOSE_KINDS}, client: { sentinels: { services: x } }`,
+    '',
+    'unknown service `x`',
+  ],
   ["name: etcd, login: { password: '${db:PASSWORD}' }", '', 'the plan has no `compose`'],
-  [`name: etcd, ${KINDS}, login: { password: literal }`, '', 'an environment variable such as'],
-  [`name: redis, ${KINDS}`, '', 'clients would talk to 3 nodes'],
-  [`name: etcd, ${KINDS}, options: { auth: true }`, '', 'option `auth` configures the servers'],
+  [`name: etcd, ${COMPOSE_KINDS}, login: { password: literal }`, '', 'an environment variable such as'],
+  [`name: redis, ${COMPOSE_KINDS}`, '', 'clients would talk to 3 nodes'],
+  [`name: etcd, ${COMPOSE_KINDS}, options: { auth: true }`, '', 'option `auth` configures the servers'],
 ])('the invalid container plan %s %s is rejected', (system, rest, message) => {
   expect(errorsOf(planOf(system, rest))).toContain(message);
 });

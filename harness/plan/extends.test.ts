@@ -14,18 +14,18 @@ function folderWith(files: { readonly [path: string]: string }): string {
   return folder;
 }
 
-async function load(folder: string, overrides: Overrides = {}) {
+async function loadFromFolder(folder: string, overrides: Overrides = {}) {
   const file = join(folder, 'plan.yaml');
   return loadPlan(file, overrides, await loadCatalogue([file], overrides));
 }
 
 async function planIn(folder: string, overrides?: Overrides): Promise<Plan> {
-  const loaded = await load(folder, overrides);
+  const loaded = await loadFromFolder(folder, overrides);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
   return loaded.plan;
 }
 
-const BASE = `name: base
+const BASE_PLAN = `name: base
 system: { name: raft-kv, nodes: 5, bugs: [stale-read] }
 workload: { name: kv, keys: 3, ops: { get: 1, put: 1 } }
 nemesis: [{ fault: pause, every: 5s, for: 1s }]
@@ -34,7 +34,7 @@ settle: 3s
 
 test('`extends` merges mappings, replaces lists and weights, removes a field with null, and applies --set last', async () => {
   const plan = 'extends: base.yaml\nsystem: { bugs: [] }\nworkload: { ops: { put: 2 } }\nsettle: null';
-  const merged = await planIn(folderWith({ 'base.yaml': BASE, 'plan.yaml': plan }), {
+  const merged = await planIn(folderWith({ 'base.yaml': BASE_PLAN, 'plan.yaml': plan }), {
     set: ['nemesis.0.for=2s'],
   });
   expect(merged).toMatchObject({ name: 'plan', system: { nodes: 5, bugs: [] }, workload: { keys: 3 } });
@@ -45,7 +45,7 @@ test('`extends` merges mappings, replaces lists and weights, removes a field wit
 
 test('`extends` prefers later bases, follows chains, and drops an alternative that the plan replaces', async () => {
   const folder = folderWith({
-    'base.yaml': BASE,
+    'base.yaml': BASE_PLAN,
     'middle.yaml': 'extends: base.yaml\ntime: 9s\nseed: 1',
     'last.yaml': 'seed: 2',
     'plan.yaml':
@@ -86,14 +86,14 @@ workload: { name: kv }`,
 });
 
 test.each([
-  [BASE.replace('keys: 3', 'keys: many'), /^base.yaml:3 expected an integer/],
-  [BASE.replace('fault: pause', 'fault: do'), /^base.yaml:4 missing field `run`/],
+  [BASE_PLAN.replace('keys: 3', 'keys: many'), /^base.yaml:3 expected an integer/],
+  [BASE_PLAN.replace('fault: pause', 'fault: do'), /^base.yaml:4 missing field `run`/],
   ['system: [', /^base.yaml:1 invalid YAML/],
   ['extends: plan.yaml', /^base.yaml:1 `plan.yaml` extends itself/],
   ['extends: gone.yaml', /^base.yaml:1 no file or built-in plan `gone.yaml`/],
   ['- 1', /^plan.yaml:1 `base.yaml` is not a mapping/],
 ])('an error in an extended plan is reported in the file that contains it: %j', async (base, expected) => {
-  const loaded = await load(folderWith({ 'base.yaml': base, 'plan.yaml': 'extends: base.yaml' }));
+  const loaded = await loadFromFolder(folderWith({ 'base.yaml': base, 'plan.yaml': 'extends: base.yaml' }));
   const problems = 'problems' in loaded ? loaded.problems : [];
   expect(problems.map(({ file, line, message }) => `${basename(file)}:${line} ${message}`)[0]).toMatch(
     expected,

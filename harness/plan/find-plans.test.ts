@@ -9,61 +9,61 @@ import { loadPlan } from './load.ts';
 import { planNames } from './plan-names.ts';
 import { catalogue } from './test-catalogue.ts';
 
-const before = process.cwd();
+const originalCwd = process.cwd();
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-find-'));
   process.chdir(folder);
 });
 afterEach(() => {
-  process.chdir(before);
+  process.chdir(originalCwd);
   rmSync(folder, { recursive: true });
 });
 
 const PLAN = 'system: { name: raft-kv }\nworkload: { name: kv }\n';
-function files(...names: readonly string[]): void {
+function createFiles(...names: readonly string[]): void {
   for (const name of names) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), name.includes('compose') ? 'services: {}\n' : PLAN);
   }
 }
-const find = (...asked: readonly string[]) => findPlans(asked, ['faultline', 'plan']);
+const findPlansFor = (...asked: readonly string[]) => findPlans(asked, ['faultline', 'plan']);
 
 describe('with no plan named', () => {
   test('the default file takes precedence over plans/', () => {
-    files('plans/a.yaml', 'plan.yml');
-    expect(find()).toEqual(['plan.yml']);
-    files('faultline.yaml');
-    expect(find()).toEqual(['faultline.yaml']);
+    createFiles('plans/a.yaml', 'plan.yml');
+    expect(findPlansFor()).toEqual(['plan.yml']);
+    createFiles('faultline.yaml');
+    expect(findPlansFor()).toEqual(['faultline.yaml']);
   });
 
   test('without a default file, all plans directly in plans/ are selected', () => {
-    expect(find()).toEqual([]);
-    files('plans/b.yaml', 'plans/a.yml', 'plans/bugs/c.yaml', 'other.yaml');
-    expect(find()).toEqual(['plans/a.yml', 'plans/b.yaml']);
+    expect(findPlansFor()).toEqual([]);
+    createFiles('plans/b.yaml', 'plans/a.yml', 'plans/bugs/c.yaml', 'other.yaml');
+    expect(findPlansFor()).toEqual(['plans/a.yml', 'plans/b.yaml']);
   });
 });
 
 test('a folder argument selects the plans in it and ignores other YAML files', () => {
-  files('mine/plan.yaml', 'mine/bug.yaml', 'mine/docker-compose.yaml', 'mine/deep/one.yaml');
-  expect(find('mine')).toEqual(['mine/bug.yaml', 'mine/plan.yaml']);
+  createFiles('mine/plan.yaml', 'mine/bug.yaml', 'mine/docker-compose.yaml', 'mine/deep/one.yaml');
+  expect(findPlansFor('mine')).toEqual(['mine/bug.yaml', 'mine/plan.yaml']);
   writeFileSync(join(folder, 'mine', 'broken.yaml'), 'system: [');
-  expect(find('mine')).toContain('mine/broken.yaml');
-  files('all/x/one.yaml', 'all/y/two.yaml', 'all/node_modules/no.yaml');
-  expect(find('all')).toEqual(['all/x/one.yaml', 'all/y/two.yaml']);
+  expect(findPlansFor('mine')).toContain('mine/broken.yaml');
+  createFiles('all/x/one.yaml', 'all/y/two.yaml', 'all/node_modules/no.yaml');
+  expect(findPlansFor('all')).toEqual(['all/x/one.yaml', 'all/y/two.yaml']);
 });
 
 test('a name refers to a user plan first, then to a built-in one', () => {
   const shipped = shippedPlans()!;
-  expect(find('raft-kv')).toEqual([join(shipped, 'raft-kv.yaml')]);
-  expect(find('bugs/gfs/no-checksum')).toEqual([join(shipped, 'bugs', 'gfs', 'no-checksum.yaml')]);
-  expect(find('no-checksum')).toEqual([join(shipped, 'bugs', 'gfs', 'no-checksum.yaml')]);
-  files('plans/raft-kv.yaml');
-  expect(find('raft-kv')).toEqual(['plans/raft-kv.yaml']);
+  expect(findPlansFor('raft-kv')).toEqual([join(shipped, 'raft-kv.yaml')]);
+  expect(findPlansFor('bugs/gfs/no-checksum')).toEqual([join(shipped, 'bugs', 'gfs', 'no-checksum.yaml')]);
+  expect(findPlansFor('no-checksum')).toEqual([join(shipped, 'bugs', 'gfs', 'no-checksum.yaml')]);
+  createFiles('plans/raft-kv.yaml');
+  expect(findPlansFor('raft-kv')).toEqual(['plans/raft-kv.yaml']);
 });
 
 test('a missing path is reported instead of matching a built-in plan', () => {
-  expect(find('plans/raft-kv.yaml', 'raft-kw')).toEqual(['plans/raft-kv.yaml', 'raft-kw']);
+  expect(findPlansFor('plans/raft-kv.yaml', 'raft-kw')).toEqual(['plans/raft-kv.yaml', 'raft-kw']);
   const hintOf = (file: string) => {
     const loaded = loadPlan(file, {}, catalogue);
     return 'problems' in loaded ? loaded.problems[0]!.hint : undefined;
@@ -79,11 +79,11 @@ test('each listed plan name can be run and has a description', () => {
     expect.arrayContaining(['raft-kv', 'real/etcd', 'explore/gfs']),
   );
   for (const { name, file, about } of all) {
-    expect(find(name)).toEqual([file]);
+    expect(findPlansFor(name)).toEqual([file]);
     expect(about, name).not.toBe('');
   }
 });
 
 test("a system's name selects its plan in plans/real, not another plan of the same name", () => {
-  expect(find('galera')).toEqual(find('real/galera'));
+  expect(findPlansFor('galera')).toEqual(findPlansFor('real/galera'));
 });

@@ -4,7 +4,7 @@ import { formatProblems } from './format.ts';
 import { resolvePlan } from './resolve.ts';
 import { catalogue } from './test-catalogue.ts';
 
-function formatted(text: string, set: readonly string[] = []): string {
+function formatPlanText(text: string, set: readonly string[] = []): string {
   const resolved = resolvePlan(text, 'plans/p.yaml', { set }, catalogue);
   return 'plan' in resolved ? 'a plan' : formatProblems(resolved.problems);
 }
@@ -15,7 +15,7 @@ workload: { name: kv }
 nemesis:
   - { fault: partition, shape: majority-ring, every: 5s, for: 2s }
 `;
-  expect(formatted(text, ['workload.raet=100/s']))
+  expect(formatPlanText(text, ['workload.raet=100/s']))
     .toBe(`error: nemesis.0.shape: unknown shape \`majority-ring\`
  --> plans/p.yaml:4:32
   |
@@ -34,7 +34,8 @@ error: --set workload.raet=100/s: unknown field \`raet\`
 
 test('the gutter of a source excerpt is as wide as the line number', () => {
   const text = `${'#\n'.repeat(9)}system: { name: log }\nworkload: { name: queue }\nseed: -1\n`;
-  expect(formatted(text)).toBe(`error: seed: expected an integer from 0 to 4294967295, found the number -1
+  expect(formatPlanText(text))
+    .toBe(`error: seed: expected an integer from 0 to 4294967295, found the number -1
   --> plans/p.yaml:12:7
    |
 12 | seed: -1
@@ -47,7 +48,7 @@ test('the gutter of a source excerpt is as wide as the line number', () => {
 test('a source excerpt shows only part of a long line', () => {
   const faults = '{ fault: pause }, '.repeat(20);
   const text = `system: { name: raft-kv }\nworkload: { name: kv }\nnemesis: [${faults}{ fault: puase }, ${faults}]\n`;
-  expect(formatted(text)).toBe(`error: nemesis.20.fault: unknown fault \`puase\`
+  expect(formatPlanText(text)).toBe(`error: nemesis.20.fault: unknown fault \`puase\`
  --> plans/p.yaml:3:380
   |
 3 | …ault: pause }, { fault: pause }, { fault: pause }, { fault: puase }, { fault: pause }, { fault: pause }, { fault: pause …
@@ -71,7 +72,7 @@ test('escape sequences of a plan, a file name or an option never reach the termi
 test('the caret is aligned after tabs and escaped characters', () => {
   const text = 'system: { name: raft-kv }\nworkload: { name: kv }\nchecks: [\t"\u0007", x]\n';
   expect(
-    formatted(text)
+    formatPlanText(text)
       .split('\n')
       .filter((line) => /^. \|/.test(line)),
   ).toEqual([

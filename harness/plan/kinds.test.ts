@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { loadCatalogue, planTopology, resolvePlan, stringifyPlan, type Plan } from './index.ts';
 
 const catalogue = await loadCatalogue();
-const FILE = resolve('somewhere/mine.yaml');
-const KINDS = `
+const PLAN_PATH = resolve('somewhere/mine.yaml');
+const PLAN_WITH_KINDS = `
 system:
   kinds:
     master: { names: [eu-1, eu-2, us-1], command: 'store master {masters}', status: { http: 'GET :80/', leads: Leader } }
@@ -24,21 +24,21 @@ seed: 1
 `;
 
 function planOf(text: string): Plan {
-  const result = resolvePlan(text, FILE, {}, catalogue);
+  const result = resolvePlan(text, PLAN_PATH, {}, catalogue);
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
-  expect(resolvePlan(stringifyPlan(result.plan), FILE, {}, catalogue)).toEqual({ plan: result.plan });
+  expect(resolvePlan(stringifyPlan(result.plan), PLAN_PATH, {}, catalogue)).toEqual({ plan: result.plan });
   return result.plan;
 }
 
 function errorsOf(text: string): string {
-  const result = resolvePlan(text, FILE, {}, catalogue);
+  const result = resolvePlan(text, PLAN_PATH, {}, catalogue);
   return 'problems' in result
     ? result.problems.map(({ path, message }) => `${path}: ${message}`).join('\n')
     : '';
 }
 
 test('nodes are named after their kinds', () => {
-  const plan = planOf(KINDS);
+  const plan = planOf(PLAN_WITH_KINDS);
   const { nodes, clientNodes, groups } = planTopology(plan);
   expect(nodes).toEqual(['eu-1', 'eu-2', 'us-1', 'volume1', 'volume2', 'front1']);
   expect(plan.system.nodes).toBe(6);
@@ -52,7 +52,7 @@ test('a schedule can name nodes, processes and links', () => {
   - { at: 1s, for: 1s, fault: partition, links: [eu-1<>us-1, volume1-volume2, clients>front1] }
   - { at: 1s, for: 1s, fault: crash, nodes: [front1.s3, eu-1] }
 seed: 1`;
-  const text = KINDS.replace(/nemesis:[^]*/, schedule);
+  const text = PLAN_WITH_KINDS.replace(/nemesis:[^]*/, schedule);
   expect(planOf(text).schedule?.[0]?.effect).toHaveProperty('links.length', 5);
   expect(errorsOf(text.replace('fault: crash', 'fault: power-loss'))).toMatch(/`front1.s3` is a process/);
   expect(errorsOf(text.replace('volume2,', 'volume3,'))).toMatch(/no node `volume3`/);
@@ -76,8 +76,8 @@ test.each([
   ['target: eu-2', 'target: n1', /no node `n1`/],
   ["http: 'GET :80/'", 'send: stat', /status.port: missing field `port`/],
 ])('changing %j to %j in a plan with kinds is reported as an error', (from, to, expected) => {
-  expect(KINDS).toContain(from);
-  expect(errorsOf(KINDS.replace(from, to))).toMatch(expected);
+  expect(PLAN_WITH_KINDS).toContain(from);
+  expect(errorsOf(PLAN_WITH_KINDS.replace(from, to))).toMatch(expected);
 });
 
 test('Redis Sentinels run either as processes of the nodes or as nodes of their own kind', () => {

@@ -3,13 +3,16 @@ import { expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { loadCatalogue, resolvePlan } from './index.ts';
 
-const read = (path: string): string => readFileSync(new URL(`../../docs/${path}`, import.meta.url), 'utf8');
+const readDocument = (path: string): string =>
+  readFileSync(new URL(`../../docs/${path}`, import.meta.url), 'utf8');
 
 test('the plan in the Kubernetes example is valid, and equals the one in the documentation', async () => {
-  const plan = String(parseAllDocuments(read('kubernetes/run.yaml'))[0]!.getIn(['data', 'plan.yaml']));
+  const plan = String(
+    parseAllDocuments(readDocument('kubernetes/run.yaml'))[0]!.getIn(['data', 'plan.yaml']),
+  );
   expect(resolvePlan(plan, '/plan/plan.yaml', {}, await loadCatalogue())).toMatchObject({
     plan: { host: 'attached' },
   });
-  const [, shown = ''] = /```yaml\n([^`]+)```/.exec(read('guides/kubernetes.md')) ?? [];
+  const [, shown = ''] = /```yaml\n([^`]+)```/.exec(readDocument('guides/kubernetes.md')) ?? [];
   expect(parse(shown)).toEqual({ system: (parse(plan) as { system: unknown }).system });
 });

@@ -12,7 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const GOOD = 'system: { name: raft-kv }\nworkload: { name: kv }\n';
+const VALID_PLAN = 'system: { name: raft-kv }\nworkload: { name: kv }\n';
 
 function problemOf(content: string | Uint8Array): PlanProblem {
   const file = join(folder, 'p.yaml');
@@ -29,12 +29,12 @@ function problemAt(file: string): PlanProblem {
 
 test('a plan with a byte order mark and Windows line endings is loaded', () => {
   const file = join(folder, 'mine.yaml');
-  writeFileSync(file, `\ufeff${GOOD.replaceAll('\n', '\r\n')}`);
+  writeFileSync(file, `\ufeff${VALID_PLAN.replaceAll('\n', '\r\n')}`);
   expect(loadPlan(file, { seed: '7' }, catalogue)).toMatchObject({ plan: { name: 'mine', seed: 7 } });
 });
 
 test('a similar name is suggested for a missing plan file', () => {
-  writeFileSync(join(folder, 'raft-kv.yaml'), GOOD);
+  writeFileSync(join(folder, 'raft-kv.yaml'), VALID_PLAN);
   expect(problemAt(join(folder, 'raftkv.yaml'))).toEqual({
     file: join(folder, 'raftkv.yaml'),
     line: undefined,
@@ -56,20 +56,20 @@ test('a folder, a device or an invalid path is reported as such instead of being
 
 test.skipIf(process.getuid?.() === 0)('a plan file without read permission is reported', () => {
   const file = join(folder, 'p.yaml');
-  writeFileSync(file, GOOD);
+  writeFileSync(file, VALID_PLAN);
   chmodSync(file, 0);
   expect(problemAt(file).message).toBe('permission denied');
 });
 
 test('bytes that are not UTF-8 are reported with their position', () => {
-  const latin1 = Buffer.from(`${GOOD}name: caf\u00e9\n`, 'latin1');
+  const latin1 = Buffer.from(`${VALID_PLAN}name: caf\u00e9\n`, 'latin1');
   expect(problemOf(latin1)).toMatchObject({ line: 3, column: 10, message: 'the file is not valid UTF-8' });
 });
 
 test.each([
-  ['UTF-16LE', Buffer.from(`\ufeff${GOOD}`, 'utf16le')],
-  ['UTF-16 without', Buffer.from(GOOD, 'utf16le')],
-  ['UTF-16BE', Buffer.from(`\ufeff${GOOD}`, 'utf16le').swap16()],
+  ['UTF-16LE', Buffer.from(`\ufeff${VALID_PLAN}`, 'utf16le')],
+  ['UTF-16 without', Buffer.from(VALID_PLAN, 'utf16le')],
+  ['UTF-16BE', Buffer.from(`\ufeff${VALID_PLAN}`, 'utf16le').swap16()],
 ])('a plan encoded in %s is loaded', (_, bytes) => {
   const file = join(folder, 'mine.yaml');
   writeFileSync(file, bytes);
@@ -78,7 +78,7 @@ test.each([
 
 test('a file that contains only the path of another plan is followed like a link', () => {
   mkdirSync(join(folder, 'bugs'));
-  writeFileSync(join(folder, 'real.yaml'), `name: real\n${GOOD}`);
+  writeFileSync(join(folder, 'real.yaml'), `name: real\n${VALID_PLAN}`);
   writeFileSync(join(folder, 'bugs', 'one.yaml'), '../real.yaml');
   expect(loadPlan(join(folder, 'bugs', 'one.yaml'), {}, catalogue)).toMatchObject({ plan: { name: 'real' } });
   writeFileSync(join(folder, 'round.yaml'), 'round.yaml\n');
@@ -88,20 +88,26 @@ test('a file that contains only the path of another plan is followed like a link
 test.each([
   [
     'a non-breaking space before a name',
-    GOOD.replace('workload', '\u00a0workload'),
+    VALID_PLAN.replace('workload', '\u00a0workload'),
     2,
     1,
     /non-breaking space/,
   ],
   [
     'a non-breaking space after a colon',
-    GOOD.replace('workload: ', 'workload:\u00a0'),
+    VALID_PLAN.replace('workload: ', 'workload:\u00a0'),
     2,
     10,
     /non-breaking space/,
   ],
-  ['a quote from a word processor', `${GOOD}name: \u201cmine\u201d\n`, 3, 7, /typographic quote \(U\+201C\)/],
-  ['a merge key', `${GOOD}<<: { seed: 3 }\n`, 3, 1, /^merge keys \(`<<`\) are not supported/],
+  [
+    'a quote from a word processor',
+    `${VALID_PLAN}name: \u201cmine\u201d\n`,
+    3,
+    7,
+    /typographic quote \(U\+201C\)/,
+  ],
+  ['a merge key', `${VALID_PLAN}<<: { seed: 3 }\n`, 3, 1, /^merge keys \(`<<`\) are not supported/],
 ])('%s is named as the cause of a syntax error', (_, text, line, column, message) => {
   const problem = problemOf(text);
   expect(problem).toMatchObject({ line, column });
@@ -109,7 +115,7 @@ test.each([
 });
 
 test('typographic characters are allowed inside strings and comments', () => {
-  expect(problemOf(`${GOOD}name: "a\u00a0b" # \u201cquoted\u201d\n`).message).toMatch(
+  expect(problemOf(`${VALID_PLAN}name: "a\u00a0b" # \u201cquoted\u201d\n`).message).toMatch(
     /^expected a name made of/,
   );
 });

@@ -9,7 +9,7 @@ const folder = mkdtempSync(join(tmpdir(), 'faultline-machines-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 writeFileSync(join(folder, 'server.py'), '');
 writeFileSync(join(folder, 'nodes'), '# staging\r\ndb1\r\n\r\n  admin@db2  # new\r\n');
-const file = join(folder, 'plan.yaml');
+const planPath = join(folder, 'plan.yaml');
 
 const machines = ['db1', 'db2', 'db3'];
 const client = {
@@ -17,8 +17,8 @@ const client = {
   get: { do: 'GET /{key}', ok: { 200: 'text' } },
   put: { do: 'PUT /{key}', body: '{value}', ok: 204 },
 };
-const resolve = (system: object, fields: object = {}) =>
-  resolvePlan(JSON.stringify({ system, workload: { name: 'kv' }, ...fields }), file, {}, catalogue);
+const resolveSystem = (system: object, fields: object = {}) =>
+  resolvePlan(JSON.stringify({ system, workload: { name: 'kv' }, ...fields }), planPath, {}, catalogue);
 
 test.each<[object, string]>([
   [{ name: 'etcd', machines: [...machines, { ssh: 'db4', ip: '10.0.0.4' }] }, 'n1 n2 n3 n4'],
@@ -28,11 +28,11 @@ test.each<[object, string]>([
   [{ machines, names: ['a', 'b'], upload: ['.'], command: 'python3 server.py', client }, 'a b'],
   [{ machines, kinds: { a: { nodes: 2 }, b: {} }, command: 'server', client }, 'a1 a2 b1'],
 ])('a plan with the system %j selects host ssh, and round-trips through a run folder', (system, nodes) => {
-  const resolved = resolve(system);
+  const resolved = resolveSystem(system);
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   expect(resolved.plan.host).toBe('ssh');
   expect(nodeNames(resolved.plan).join(' ')).toBe(nodes);
-  expect(resolvePlan(stringifyPlan(resolved.plan), file, {}, catalogue)).toMatchObject({
+  expect(resolvePlan(stringifyPlan(resolved.plan), planPath, {}, catalogue)).toMatchObject({
     plan: resolved.plan,
   });
 });
@@ -58,6 +58,6 @@ test.each<[object, object, string]>([
   [{ name: 'etcd', machines }, { nemesis: [{ fault: 'clock' }] }, 'does not support fault'],
   [{ name: 'etcd', machines }, { nemesis: [{ fault: 'power-loss' }] }, 'does not support fault'],
 ])('a plan with the ssh system %j and the fields %j is rejected', (system, fields, message) => {
-  const resolved = resolve(system, fields);
+  const resolved = resolveSystem(system, fields);
   expect(JSON.stringify('problems' in resolved && resolved.problems)).toContain(message);
 });

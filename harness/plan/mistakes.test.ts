@@ -4,11 +4,11 @@ import { catalogue } from './test-catalogue.ts';
 import { resolvePlan } from './resolve.ts';
 import type { Overrides } from './overrides.ts';
 
-const GOOD = `system: { name: raft-kv, nodes: 5 }
+const VALID_PLAN = `system: { name: raft-kv, nodes: 5 }
 workload: { name: kv }
 `;
 
-function said(text: string, overrides: Overrides = {}): string {
+function problemsOf(text: string, overrides: Overrides = {}): string {
   const resolved = resolvePlan(text, 'p.yaml', overrides, catalogue);
   if ('plan' in resolved) return 'a plan';
   return resolved.problems
@@ -19,11 +19,11 @@ function said(text: string, overrides: Overrides = {}): string {
     })
     .join('\n');
 }
-const withGood = (more: string): string => said(GOOD + more);
+const problemsWithFields = (more: string): string => problemsOf(VALID_PLAN + more);
 /** Returns a valid plan with this single `nemesis` entry, which starts at line 3, column 10. */
-const withFault = (entry: string): string => withGood(`nemesis: [${entry}]\n`);
+const problemsWithFault = (entry: string): string => problemsWithFields(`nemesis: [${entry}]\n`);
 
-test('a valid plan produces no errors', () => expect(said(GOOD)).toBe('a plan'));
+test('a valid plan produces no errors', () => expect(problemsOf(VALID_PLAN)).toBe('a plan'));
 
 describe('YAML syntax', () => {
   test.each([
@@ -31,35 +31,37 @@ describe('YAML syntax', () => {
     ['comments only', '# nothing\n'],
     ['a list', '- a\n'],
     ['a string', 'hello\n'],
-    ['two documents', `${GOOD}---\n${GOOD}`],
+    ['two documents', `${VALID_PLAN}---\n${VALID_PLAN}`],
     ['a tab', 'system:\n\tname: raft-kv\n'],
     ['an open quote', 'name: "x\n'],
     ['an open bracket', 'checks: [linearizable\nname: x\n'],
     ['a reserved character', 'name: @x\n'],
     ['an extra colon', 'name: a: b\n'],
-    ['the same field twice', `${GOOD}seed: 1\nseed: 2\n`],
-    ['the same field twice, and another mistake', `${GOOD}seed: 1\nseed: 2\nhots: process\n`],
-    ['a tag that would run code', `${GOOD}name: !!js/function "function () {}"\n`],
-    ['an unknown tag', `${GOOD}seed: !seed 7\n`],
-    ['bytes', `${GOOD}name: !!binary aGVsbG8=\n`],
-    ['an undefined alias', `${GOOD}nemesis: *faults\n`],
-    ['a list that holds itself', `${GOOD}nemesis: &all [*all]\n`],
+    ['the same field twice', `${VALID_PLAN}seed: 1\nseed: 2\n`],
+    ['the same field twice, and another mistake', `${VALID_PLAN}seed: 1\nseed: 2\nhots: process\n`],
+    ['a tag that would run code', `${VALID_PLAN}name: !!js/function "function () {}"\n`],
+    ['an unknown tag', `${VALID_PLAN}seed: !seed 7\n`],
+    ['bytes', `${VALID_PLAN}name: !!binary aGVsbG8=\n`],
+    ['an undefined alias', `${VALID_PLAN}nemesis: *faults\n`],
+    ['a list that holds itself', `${VALID_PLAN}nemesis: &all [*all]\n`],
     ['nested deeply', `name: ${'['.repeat(15_000)}`],
     ['deep nesting in another style', `${'- '.repeat(15_000)}`],
     ['thousands of keys', Array.from({ length: 1001 }, (_, i) => `f${i}: 1\n`).join('')],
     ['too long', `# ${'x'.repeat(1_100_000)}`],
-    ['a merge key', `${GOOD}<<: { seed: 1 }\n`],
-    ['a list as the name of a field', `${GOOD}? [a]\n: 1\n`],
-    ['__proto__', `${GOOD}__proto__: { seed: 1 }\n`],
-  ])('invalid YAML is reported: %s', (_, text) => expect(said(text)).toMatchSnapshot());
+    ['a merge key', `${VALID_PLAN}<<: { seed: 1 }\n`],
+    ['a list as the name of a field', `${VALID_PLAN}? [a]\n: 1\n`],
+    ['__proto__', `${VALID_PLAN}__proto__: { seed: 1 }\n`],
+  ])('invalid YAML is reported: %s', (_, text) => expect(problemsOf(text)).toMatchSnapshot());
 
   test('the number of reported errors is limited', () => {
     const fields = Array.from({ length: 600 }, (_, i) => `x${i}: 1\n`).join('');
-    expect(withGood(fields).split('\n').slice(-1)).toEqual(['503:1  100 more errors are not listed']);
+    expect(problemsWithFields(fields).split('\n').slice(-1)).toEqual([
+      '503:1  100 more errors are not listed',
+    ]);
   });
 
   test('a plan may use a moderate number of YAML aliases', () => {
-    expect(withGood('nemesis: [&p { fault: pause }, *p]\n')).toBe('a plan');
+    expect(problemsWithFields('nemesis: [&p { fault: pause }, *p]\n')).toBe('a plan');
   });
 
   test('an alias bomb is rejected', () => {
@@ -67,7 +69,7 @@ describe('YAML syntax', () => {
       { length: 12 },
       (_, i) => `x${i}: &x${i} [${i ? `*x${i - 1}, `.repeat(9) : 'lol'}]`,
     );
-    expect(said(bomb.join('\n'))).toMatchInlineSnapshot(`
+    expect(problemsOf(bomb.join('\n'))).toMatchInlineSnapshot(`
       "2:10  aliases expand to more than 100 nodes
           replace the aliases with their values"
     `);
@@ -133,7 +135,9 @@ describe('fields', () => {
       'options out of range',
       'system: { name: raft-kv, options: { electionTimeout: 5ms, preVote: [] } }\nworkload: { name: kv }\n',
     ],
-  ])('an invalid system or workload is reported: %s', (_, text) => expect(said(text)).toMatchSnapshot());
+  ])('an invalid system or workload is reported: %s', (_, text) =>
+    expect(problemsOf(text)).toMatchSnapshot(),
+  );
 
   test.each([
     ['name', 'name: a/b'],
@@ -160,7 +164,7 @@ describe('fields', () => {
     ['an `expect` that is not a string', 'expect: true'],
     ['nemesis', 'nemesis: { fault: pause }'],
   ])('an invalid top-level field is reported: %s', (_, line) =>
-    expect(withGood(`${line}\n`)).toMatchSnapshot(),
+    expect(problemsWithFields(`${line}\n`)).toMatchSnapshot(),
   );
 
   test.each([
@@ -179,7 +183,7 @@ describe('fields', () => {
     ['ops, nothing', 'ops: {}'],
     ['opTimeout', 'timeout: 1s'],
   ])('an invalid workload field is reported: %s', (_, line) =>
-    expect(said(`system: { name: raft-kv }\nworkload:\n  name: kv\n  ${line}\n`)).toMatchSnapshot(),
+    expect(problemsOf(`system: { name: raft-kv }\nworkload:\n  name: kv\n  ${line}\n`)).toMatchSnapshot(),
   );
 });
 
@@ -237,7 +241,9 @@ describe('nemesis', () => {
     ['always, maybe', '{ fault: pause, always: maybe }'],
     ['after the end', '{ fault: pause, every: 5s, for: 1s, after: 30s }'],
     ['first after the end', '{ fault: pause, every: 45s, for: 1s }'],
-  ])('an invalid nemesis entry is reported: %s', (_, entry) => expect(withFault(entry)).toMatchSnapshot());
+  ])('an invalid nemesis entry is reported: %s', (_, entry) =>
+    expect(problemsWithFault(entry)).toMatchSnapshot(),
+  );
 
   test('a fault that needs more nodes than the plan has is reported', () => {
     const faults = [
@@ -248,7 +254,7 @@ describe('nemesis', () => {
       'pause, target: n3',
     ];
     const nemesis = faults.map((fault) => `  - { fault: ${fault} }\n`).join('');
-    expect(said(`system: { name: raft-kv, nodes: 1 }\nworkload: { name: kv }\nnemesis:\n${nemesis}`))
+    expect(problemsOf(`system: { name: raft-kv, nodes: 1 }\nworkload: { name: kv }\nnemesis:\n${nemesis}`))
       .toMatchInlineSnapshot(`
         "4:32 nemesis.0.shape shape \`bridge\` needs at least 3 nodes; this system has 1
             expected clients
@@ -263,13 +269,13 @@ describe('nemesis', () => {
   });
 
   test('more than 100 faults are rejected', () => {
-    expect(withFault('{ fault: pause },'.repeat(101))).toMatchInlineSnapshot(
+    expect(problemsWithFault('{ fault: pause },'.repeat(101))).toMatchInlineSnapshot(
       `"3:10 nemesis expected at most 100 faults, found a list"`,
     );
   });
 
   test('a crash may have a duration of 0', () => {
-    expect(withFault('{ fault: crash, every: 5s, for: 0 }')).toBe('a plan');
+    expect(problemsWithFault('{ fault: crash, every: 5s, for: 0 }')).toBe('a plan');
   });
 });
 
@@ -294,14 +300,14 @@ describe('schedule', () => {
     ['after the end', '{ at: 30s, for: 1s, fault: pause, nodes: [n1] }'],
     ['beyond the end', '{ at: 29s, for: 1001ms, fault: pause, nodes: [n1] }'],
   ])('an invalid schedule entry is reported: %s', (_, fault) =>
-    expect(withGood(`schedule: [${fault}]\n`)).toMatchSnapshot(),
+    expect(problemsWithFields(`schedule: [${fault}]\n`)).toMatchSnapshot(),
   );
 
   test('a schedule that is not a list is reported', () =>
-    expect(withGood('schedule: { at: 1s }\n')).toMatchSnapshot());
+    expect(problemsWithFields('schedule: { at: 1s }\n')).toMatchSnapshot());
 
   test('`nemesis` and `schedule` are rejected together', () => {
-    expect(withGood('nemesis: [{ fault: pause }]\nschedule: []\n')).toMatchInlineSnapshot(`
+    expect(problemsWithFields('nemesis: [{ fault: pause }]\nschedule: []\n')).toMatchInlineSnapshot(`
       "4:1 schedule \`nemesis\` and \`schedule\` are mutually exclusive: one generates faults, the other lists them
           keep one of them"
     `);
@@ -313,13 +319,15 @@ describe('schedule', () => {
       '{ at: 1s, for: 0, fault: crash, nodes: [n1] }',
       '{ at: 1s, for: 1s, fault: partition, links: [clients>n1, n2-clients], mode: reset }',
     ];
-    expect(withGood(`schedule: [${faults.join(', ')}]\n`)).toBe('a plan');
+    expect(problemsWithFields(`schedule: [${faults.join(', ')}]\n`)).toBe('a plan');
   });
 });
 
 describe('operations', () => {
   const withOperations = (operations: string, more = ''): string =>
-    said(`system: { name: raft-kv }\nworkload:\n  name: kv\n${more}  operations: ${operations}\ntime: 10s\n`);
+    problemsOf(
+      `system: { name: raft-kv }\nworkload:\n  name: kv\n${more}  operations: ${operations}\ntime: 10s\n`,
+    );
   test.each([
     ['an operation that is not a mapping', '[get]'],
     ['a missing time and client', '[{ f: get, key: k1 }]'],
@@ -347,7 +355,7 @@ describe('operations', () => {
 
   test('a check is validated against the functions that the listed operations use', () => {
     const queue = (f: string): string =>
-      said(
+      problemsOf(
         `system: { name: log }\nworkload: { name: queue, operations: [{ at: 0s, client: 0, f: ${f} }] }\nchecks: [set]\n`,
       );
     expect(queue('enqueue')).toMatchSnapshot();
@@ -378,12 +386,12 @@ describe('options of the command line', () => {
     ['a list without its first item', 'system.bugs.1=stale-read'],
   ])('an invalid --set option is reported: %s', (_, set) =>
     expect(
-      said(`${GOOD}nemesis: [{ fault: pause, every: 5s, for: 1s }]\n`, { set: [set] }),
+      problemsOf(`${VALID_PLAN}nemesis: [{ fault: pause, every: 5s, for: 1s }]\n`, { set: [set] }),
     ).toMatchSnapshot(),
   );
 
   test('invalid --seed, --time and --host values are reported', () => {
-    expect(said(GOOD, { seed: 'x', time: '10', host: 'netns' })).toMatchInlineSnapshot(`
+    expect(problemsOf(VALID_PLAN, { seed: 'x', time: '10', host: 'netns' })).toMatchInlineSnapshot(`
       "--time 10: expected a duration such as 1s or 150ms, found \`10\`
           did you mean \`10s\`?
       --seed x: expected an integer from 0 to 4294967295, found \`x\`
@@ -393,7 +401,7 @@ describe('options of the command line', () => {
   });
 
   test('errors in the file are reported before errors in options', () => {
-    expect(said(`${GOOD}hots: process\n`, { set: ['workload.rate=fast'], seed: '-1' }))
+    expect(problemsOf(`${VALID_PLAN}hots: process\n`, { set: ['workload.rate=fast'], seed: '-1' }))
       .toMatchInlineSnapshot(`
         "3:1 hots unknown field \`hots\`
             expected one of extends, name, system, host, sim, network, workload, nemesis, schedule, startup, time, settle, seed, seeds, branches, checks, checkTimeout, isolation, traceStatus, traceFiles, fromCopy, cpus, holds, inherit, durableAfter, delivery, guard, logPattern, require, expect, onUnknown, onViolation, explore
@@ -441,18 +449,18 @@ describe('the explore section', () => {
     ['an unknown bug', '{ finds: [stale-read, vote-not-persistd] }', 'did you mean `vote-not-persisted`?'],
     ['a mark that no node reaches', '{ triggers: [leader, votd] }', 'did you mean `voted`?'],
   ])('an invalid explore field is reported: %s', (_, explore, problem) =>
-    expect(withGood(`explore: ${explore}\n`)).toContain(problem),
+    expect(problemsWithFields(`explore: ${explore}\n`)).toContain(problem),
   );
 
   test('required marks must be known and the list must not be empty', () => {
-    expect(withGood('require: { marks: [leadr] }\n')).toContain('unknown mark `leadr`');
-    expect(withGood('require: { marks: [] }\n')).toContain('at least one mark');
-    expect(withGood('require: { marks: [leader] }\n')).toBe('a plan');
+    expect(problemsWithFields('require: { marks: [leadr] }\n')).toContain('unknown mark `leadr`');
+    expect(problemsWithFields('require: { marks: [] }\n')).toContain('at least one mark');
+    expect(problemsWithFields('require: { marks: [leader] }\n')).toBe('a plan');
   });
 
   test('an explore section with every field is valid', () =>
     expect(
-      withGood(
+      problemsWithFields(
         'explore: { nodes: 3, clients: [1, 2], rate: [5/s, max], keys: { min: 1, max: 9 }, ops: { get: 1 }, opTimeout: 1s, time: { min: 1s, max: 2s }, options: { preVote: [true, false] }, sim: { fsync: { min: 0, max: 1ms }, loss: 0.1 }, faults: all, lanes: { min: 0, max: 3 }, triggers: [voted], finds: [stale-read] }\n',
       ),
     ).toBe('a plan'));

@@ -3,11 +3,15 @@ import { loadCatalogue } from './index.ts';
 import { resolvePlan } from './resolve.ts';
 import { stringifyPlan } from './stringify.ts';
 
-const loaded = await loadCatalogue();
-const netns = { available: true, faults: ['crash', 'partition', 'power-loss'], modes: ['stall'] } as const;
-const catalogue = { ...loaded, hosts: { ...loaded.hosts, netns } };
+const loadedCatalogue = await loadCatalogue();
+const netnsSupport = {
+  available: true,
+  faults: ['crash', 'partition', 'power-loss'],
+  modes: ['stall'],
+} as const;
+const catalogue = { ...loadedCatalogue, hosts: { ...loadedCatalogue.hosts, netns: netnsSupport } };
 
-const resolve = (faults: string, system = 'etcd', host = 'netns') =>
+const resolveFaults = (faults: string, system = 'etcd', host = 'netns') =>
   resolvePlan(
     `{ system: { name: ${system} }, host: ${host}, workload: { name: kv }, ${faults} }`,
     'p.yaml',
@@ -23,7 +27,7 @@ test.each([
   'startup: { forming: [{ fault: partition, target: n1, after: 0s }], preparing: [] }',
   "schedule: [{ fault: crash, at: 0s, on: { after: sync, file: '#.wal' }, for: 1s, nodes: [n1] }]",
 ])('the moment %s is saved and read back unchanged', (faults) => {
-  const resolved = resolve(faults);
+  const resolved = resolveFaults(faults);
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   for (const entry of resolved.plan.nemesis) expect(entry).toMatchObject({ target: 'trigger' });
   expect(resolvePlan(stringifyPlan(resolved.plan), 'p.yaml', {}, catalogue)).toEqual({ plan: resolved.plan });
@@ -45,13 +49,14 @@ test.each([
   ['{ after: role-change, to: laeder }', 'did you mean `leader`'],
   ['{ before: sync, files: a }', 'unknown field `files`'],
 ])('the moment `on: %s` is rejected', (moment, message) => {
-  expect(JSON.stringify(resolve(`nemesis: [{ fault: crash, on: ${moment} }]`))).toMatch(
+  expect(JSON.stringify(resolveFaults(`nemesis: [{ fault: crash, on: ${moment} }]`))).toMatch(
     new RegExp(`"problems".*${message}`),
   );
 });
 
 test('on a host without disk faults, only the moment after a reply is accepted', () => {
-  const on = (moment: string) => resolve(`nemesis: [{ fault: crash, on: ${moment} }]`, 'raft-kv', 'sim');
+  const on = (moment: string) =>
+    resolveFaults(`nemesis: [{ fault: crash, on: ${moment} }]`, 'raft-kv', 'sim');
   expect(on('{ after: reply }')).toHaveProperty('plan');
   expect(on('{ after: sync }')).toMatchObject({
     problems: [{ message: 'host `sim` cannot see file operations' }],
@@ -59,7 +64,7 @@ test('on a host without disk faults, only the moment after a reply is accepted',
 });
 
 test('a plan that starts nodes from copied data is rejected on a host without disks', () => {
-  expect(resolve('fromCopy: true', 'raft-kv', 'sim')).toMatchObject({
+  expect(resolveFaults('fromCopy: true', 'raft-kv', 'sim')).toMatchObject({
     problems: [{ message: 'host `sim` cannot copy data folders' }],
   });
 });
@@ -74,14 +79,14 @@ test.each([
   ['startup: { preparing: [{ fault: partition, target: n9, after: 0s }] }', 'n9'],
   ['explore: { actions: [defrg] }', 'did you mean `defrag`'],
 ])('the fault timing %s is rejected', (fields, message) => {
-  expect(JSON.stringify(resolve(fields))).toMatch(new RegExp(`"problems".*${message}`));
+  expect(JSON.stringify(resolveFaults(fields))).toMatch(new RegExp(`"problems".*${message}`));
 });
 
 test('`cpus` is refused on a host without the tracer, and selects lockstep if the plan names no host', () => {
-  expect(resolve('cpus: 2')).toMatchObject({
+  expect(resolveFaults('cpus: 2')).toMatchObject({
     problems: [{ message: 'host `netns` cannot set the number of processors' }],
   });
-  const hosts = { ...catalogue.hosts, lockstep: netns };
+  const hosts = { ...catalogue.hosts, lockstep: netnsSupport };
   const plan = '{ system: { name: etcd }, workload: { name: kv }, cpus: 2 }';
   expect(resolvePlan(plan, 'p.yaml', {}, { ...catalogue, hosts })).toMatchObject({
     plan: { host: 'lockstep' },

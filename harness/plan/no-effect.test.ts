@@ -6,12 +6,12 @@ import { resolvePlan } from './resolve.ts';
 
 const catalogue = await loadCatalogue();
 
-function problems(text: string, known: Catalogue = catalogue): string {
+function problemsOf(text: string, known: Catalogue = catalogue): string {
   const resolved = resolvePlan(`workload: { name: kv }\n${text}`, 'p.yaml', {}, known);
   return 'plan' in resolved ? '' : resolved.problems.map(({ message }) => message).join('\n');
 }
 
-const scheduled = (fields: string): string =>
+const planWithScheduledFault = (fields: string): string =>
   `system: { name: raft-kv }\nschedule: [{ at: 1s, for: 1s, ${fields} }]`;
 
 test.each([
@@ -25,9 +25,9 @@ test.each([
 ])(
   'a scheduled fault without effect, { %s }, is rejected in a plan, but accepted in a recorded run',
   (fields, message) => {
-    expect(problems(scheduled(fields))).toContain(message);
-    expect(problems(scheduled(fields), { ...catalogue, isToRead: true })).toBe('');
-    expect(problems(scheduled(fields), { ...catalogue, isReplay: true })).toBe('');
+    expect(problemsOf(planWithScheduledFault(fields))).toContain(message);
+    expect(problemsOf(planWithScheduledFault(fields), { ...catalogue, isToRead: true })).toBe('');
+    expect(problemsOf(planWithScheduledFault(fields), { ...catalogue, isReplay: true })).toBe('');
   },
 );
 
@@ -38,11 +38,11 @@ test.each([
   'fault: packet, links: [n1-n2], loss: 0%, reorder: 1%',
   'fault: clock, skews: { n1: { rate: 1.1 } }',
 ])('the scheduled fault { %s } has an effect and is accepted', (fields) =>
-  expect(problems(scheduled(fields))).toBe(''),
+  expect(problemsOf(planWithScheduledFault(fields))).toBe(''),
 );
 
 test('a periodic delay fault with a delay of 0 and no jitter is rejected', () => {
-  expect(problems('system: { name: raft-kv }\nnemesis: [{ fault: delay, delay: 0s }]')).toContain(
+  expect(problemsOf('system: { name: raft-kv }\nnemesis: [{ fault: delay, delay: 0s }]')).toContain(
     'has no effect',
   );
 });
@@ -51,9 +51,9 @@ test('a plan with more than 120 nodes is rejected on host proxies', () => {
   const client = '{ module: ./client.js, operations: [get, put, cas] }';
   const plan = (host: string, nodes: number): string =>
     `host: ${host}\nsystem: { command: server, ports: [80], nodes: ${nodes}, client: ${client} }`;
-  expect(problems(plan('proxies', 120))).toBe('');
-  expect(problems(plan('proxies', 121))).toContain('at most 120 nodes');
-  expect(problems(plan('netns', 121))).toBe('');
+  expect(problemsOf(plan('proxies', 120))).toBe('');
+  expect(problemsOf(plan('proxies', 121))).toContain('at most 120 nodes');
+  expect(problemsOf(plan('netns', 121))).toBe('');
 });
 
 test('openAhead is refused for a workload without streams', () => {

@@ -9,7 +9,7 @@ const catalogue = {
   systems: { ...usual.systems, store: { ...usual.systems['log']!, operations: ['get', 'put'] } },
 };
 
-function said(workload: string): unknown {
+function resolveWorkload(workload: string): unknown {
   const resolved = resolvePlan(
     `system: { name: store }\nworkload: { ${workload} }\n`,
     'p.yaml',
@@ -20,18 +20,18 @@ function said(workload: string): unknown {
 }
 
 test('no cas is generated for a store that does not support it', () => {
-  expect(said('name: kv')).toEqual({ get: 5, put: 3, append: 0 });
-  expect(said('name: kv, ops: { get: 1, put: 1 }')).toEqual({ get: 1, put: 1 });
-  expect(said('name: kv, ops: { get: 1, put: 1, cas: 0 }')).toEqual({ get: 1, put: 1, cas: 0 });
+  expect(resolveWorkload('name: kv')).toEqual({ get: 5, put: 3, append: 0 });
+  expect(resolveWorkload('name: kv, ops: { get: 1, put: 1 }')).toEqual({ get: 1, put: 1 });
+  expect(resolveWorkload('name: kv, ops: { get: 1, put: 1, cas: 0 }')).toEqual({ get: 1, put: 1, cas: 0 });
 });
 
 test('a plan that weights an unsupported operation gets the list of supported ones', () => {
-  const text = said('name: kv, ops: { get: 1, cas: 1 }');
+  const text = resolveWorkload('name: kv, ops: { get: 1, cas: 1 }');
   expect(text).toContain('workload `kv` needs `cas`, which this system does not support');
   expect(text).toContain('leave it out: `ops: { get: 5, put: 3 }`');
-  expect(said('name: kv, operations: [{ at: 0s, client: 0, f: cas, key: k1, value: ["1", "2"] }]')).toContain(
-    'needs `cas`',
-  );
+  expect(
+    resolveWorkload('name: kv, operations: [{ at: 0s, client: 0, f: cas, key: k1, value: ["1", "2"] }]'),
+  ).toContain('needs `cas`');
 });
 
 test('a client must support the operation of the final reads, even if it has no weight', () => {

@@ -5,8 +5,8 @@ import { loadCatalogue } from './load-catalogue.ts';
 import { resolvePlan } from './resolve.ts';
 import { stringifyPlan } from './stringify.ts';
 
-const FILE = resolve('somewhere/mine.yaml');
-const GOOD = `
+const PLAN_PATH = resolve('somewhere/mine.yaml');
+const VALID_PLAN = `
 system:
   nodes: 3
   command: ./server --id {node} --text 'two words' --peers {peers} --dir {data}
@@ -29,19 +29,19 @@ nemesis:
 seed: 1
 `;
 
-async function read(text: string, file = FILE) {
+async function resolveText(text: string, file = PLAN_PATH) {
   return resolvePlan(text, file, {}, await loadCatalogue());
 }
 
-async function said(from: string, to: string): Promise<readonly string[]> {
-  expect(GOOD).toContain(from);
-  const result = await read(GOOD.replace(from, to));
+async function problemsAfterEdit(from: string, to: string): Promise<readonly string[]> {
+  expect(VALID_PLAN).toContain(from);
+  const result = await resolveText(VALID_PLAN.replace(from, to));
   if (!('problems' in result)) return [];
   return result.problems.map(({ path, message, hint }) => `${path}: ${message}${hint ? ` (${hint})` : ''}`);
 }
 
 test("a program's plan is saved completely, and can be run again from its folder", async () => {
-  const result = await read(GOOD);
+  const result = await resolveText(VALID_PLAN);
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   const { plan } = result;
   expect(plan).toMatchObject({
@@ -49,7 +49,7 @@ test("a program's plan is saved completely, and can be run again from its folder
     system: {
       name: 'mine',
       described: {
-        folder: dirname(FILE),
+        folder: dirname(PLAN_PATH),
         command: [
           './server',
           '--id',
@@ -65,15 +65,15 @@ test("a program's plan is saved completely, and can be run again from its folder
     },
   });
   const folder = resolve('somewhere/results/mine/1');
-  const again = await read(stringifyPlan(plan, folder), resolve(folder, 'plan.yaml'));
+  const again = await resolveText(stringifyPlan(plan, folder), resolve(folder, 'plan.yaml'));
   expect(again).toEqual({ plan });
 });
 
 test('a built-in program keeps its `user` in the run folder', async () => {
-  const result = await read('system: { name: redis, user: nobody }\nworkload: { name: kv }\nseed: 1');
+  const result = await resolveText('system: { name: redis, user: nobody }\nworkload: { name: kv }\nseed: 1');
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   expect(result.plan.system.user).toBe('nobody');
-  expect(await read(stringifyPlan(result.plan))).toEqual(result);
+  expect(await resolveText(stringifyPlan(result.plan))).toEqual(result);
 });
 
 test.each([
@@ -90,5 +90,5 @@ test.each([
   ['an open quote', "'two words'", "'two words"],
   ['fields without a command', '  command: ./server', '  name: raft-kv\n  user: ./server'],
 ])('an invalid program description is reported: %s', async (_, from, to) => {
-  expect(await said(from, to)).toMatchSnapshot();
+  expect(await problemsAfterEdit(from, to)).toMatchSnapshot();
 });

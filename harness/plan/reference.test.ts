@@ -3,16 +3,16 @@ import { format, type FormatConfig } from 'oxfmt';
 import { expect, test } from 'vitest';
 import { planReference } from './reference.ts';
 
-const file = new URL('../../docs/reference/plan-fields.md', import.meta.url).pathname;
-const style = JSON.parse(
+const referencePath = new URL('../../docs/reference/plan-fields.md', import.meta.url).pathname;
+const formatConfig = JSON.parse(
   readFileSync(new URL('../../.oxfmtrc.json', import.meta.url), 'utf8'),
 ) as FormatConfig;
 
 /** After a schema change, regenerate the page with `npx vitest run harness/plan/reference.test.ts -u`. */
 test('docs/reference/plan-fields.md matches the schema', async () => {
-  const { code, errors } = await format(file, planReference(), style);
+  const { code, errors } = await format(referencePath, planReference(), formatConfig);
   expect(errors).toEqual([]);
-  await expect(code).toMatchFileSnapshot(file);
+  await expect(code).toMatchFileSnapshot(referencePath);
 });
 
 test('the plan reference spells out every type, and lists shared fields once', () => {

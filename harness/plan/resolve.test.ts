@@ -11,8 +11,8 @@ import { catalogue } from './test-catalogue.ts';
 import type { Overrides } from './overrides.ts';
 import { draws } from '../../testing/same-draws.ts';
 
-const SMALL = 'system: { name: raft-kv }\nworkload: { name: kv }\n';
-const FULL = `# yaml-language-server: $schema=./plan.schema.json
+const MINIMAL_PLAN = 'system: { name: raft-kv }\nworkload: { name: kv }\n';
+const FULL_PLAN = `# yaml-language-server: $schema=./plan.schema.json
 name: raft-kv-partitions
 system:
   name: raft-kv
@@ -51,7 +51,7 @@ function planOf(text: string, overrides: Overrides = {}, file = 'plans/small.yam
 
 test('a plan with every field resolves to the given values', () => {
   const fixed = (ms: number) => ({ min: ms, max: ms });
-  expect(planOf(FULL)).toEqual({
+  expect(planOf(FULL_PLAN)).toEqual({
     name: 'raft-kv-partitions',
     system: {
       name: 'raft-kv',
@@ -130,7 +130,7 @@ workload:
 });
 
 test("a plan's listed faults resolve to explicit links, and are described like generated ones", () => {
-  const { nemesis, schedule } = planOf(`${SMALL}schedule:
+  const { nemesis, schedule } = planOf(`${MINIMAL_PLAN}schedule:
   - { at: 1.2s, for: 300ms, fault: partition, links: [n1-n2, n1-n3, n2>n1] }
   - { at: 2s, for: 0, fault: crash, nodes: [n3, n2] }
   - { at: 2s, for: 1s, fault: delay, links: [n1>clients], delay: 10ms, jitter: 5ms }
@@ -167,14 +167,14 @@ test("a plan's listed faults resolve to explicit links, and are described like g
 test('a plan may select any checks that apply to its workload', () => {
   const queue = 'system: { name: log }\nworkload: { name: queue }\nchecks: [total-queue]\n';
   expect(planOf(queue).checks).toEqual(['total-queue']);
-  expect(planOf(`${SMALL}checks: [linearizable, sequential]\n`).checks).toEqual([
+  expect(planOf(`${MINIMAL_PLAN}checks: [linearizable, sequential]\n`).checks).toEqual([
     'linearizable',
     'sequential',
   ]);
 });
 
 test('a minimal plan is completed with defaults', () => {
-  const { seed, ...plan } = planOf(SMALL);
+  const { seed, ...plan } = planOf(MINIMAL_PLAN);
   expect(seed).toBeGreaterThanOrEqual(0);
   expect(seed).toBeLessThan(2 ** 31);
   expect(plan).toEqual({
@@ -207,7 +207,7 @@ test('a minimal plan is completed with defaults', () => {
 });
 
 test('a plan without a seed gets a different seed each time it is resolved', () => {
-  expect(new Set(Array.from({ length: 20 }, () => planOf(SMALL).seed)).size).toBeGreaterThan(10);
+  expect(new Set(Array.from({ length: 20 }, () => planOf(MINIMAL_PLAN).seed)).size).toBeGreaterThan(10);
 });
 
 test.each([
@@ -220,7 +220,7 @@ test.each([
   ['/dev/fd/63', '63'],
   [`${'x'.repeat(200)}.yaml`, 'x'.repeat(100)],
 ])('a plan without a name in the file %s gets the name %s', (file, name) =>
-  expect(planOf(SMALL, {}, file).name).toBe(name),
+  expect(planOf(MINIMAL_PLAN, {}, file).name).toBe(name),
 );
 
 test('empty fields are treated as absent', () => {
@@ -232,7 +232,7 @@ test('empty fields are treated as absent', () => {
 
 describe('overrides', () => {
   test('overrides can change, add and remove fields', () => {
-    const plan = planOf(FULL, {
+    const plan = planOf(FULL_PLAN, {
       set: [
         'workload.rate=1000/s',
         'system.bugs=[]',
@@ -256,7 +256,7 @@ describe('overrides', () => {
   });
 
   test('overrides create missing fields', () => {
-    const plan = planOf(SMALL, {
+    const plan = planOf(MINIMAL_PLAN, {
       set: ['require.okOps=9', 'nemesis.0.fault=pause', 'system.options.preVote=false'],
     });
     expect(plan).toMatchObject({ require: { okOps: 9 }, nemesis: [{ fault: 'pause' }] });
@@ -264,12 +264,12 @@ describe('overrides', () => {
   });
 
   test('an override can fix an error in the file', () => {
-    expect(planOf(`${SMALL}time: 5 apples\n`, { time: '5s' }).time).toBe(5000);
+    expect(planOf(`${MINIMAL_PLAN}time: 5 apples\n`, { time: '5s' }).time).toBe(5000);
   });
 });
 
 /** Asserts the properties that must hold for any plan text and overrides. */
-function holds(text: string, overrides: Overrides): void {
+function expectInvariants(text: string, overrides: Overrides): void {
   const resolved = resolvePlan(text, 'p.yaml', overrides, catalogue);
   if ('plan' in resolved) {
     expect(planOf(stringifyPlan(resolved.plan))).toEqual(resolved.plan);
@@ -316,16 +316,20 @@ describe('any text gives a plan or a problem with a location', () => {
     ),
     fc.string({ maxLength: 5, unit: 'grapheme' }),
   );
-  const edit = fc.record({ at: fc.nat(FULL.length), drop: fc.oneof(fc.constant(0), fc.nat(12)), put: scrap });
+  const edit = fc.record({
+    at: fc.nat(FULL_PLAN.length),
+    drop: fc.oneof(fc.constant(0), fc.nat(12)),
+    put: scrap,
+  });
 
   test('a randomly edited plan resolves or gives a problem with a location', () => {
     fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), (edits) => {
         const text = edits.reduce(
           (text, { at, drop, put }) => text.slice(0, at) + put + text.slice(at + drop),
-          FULL,
+          FULL_PLAN,
         );
-        holds(text, {});
+        expectInvariants(text, {});
       }),
       { numRuns: draws(500) },
     );
@@ -333,13 +337,13 @@ describe('any text gives a plan or a problem with a location', () => {
 
   test('random text resolves or gives a problem with a location', () => {
     fc.assert(
-      fc.property(fc.array(scrap, { maxLength: 30 }), (scraps) => holds(scraps.join(''), {})),
+      fc.property(fc.array(scrap, { maxLength: 30 }), (scraps) => expectInvariants(scraps.join(''), {})),
       { numRuns: draws(300) },
     );
   });
 
   test('a plan with arbitrary values resolves or gives a problem with a location', () => {
-    const words = fc.constantFrom(...(FULL.match(/[\w-]+/g) ?? []));
+    const words = fc.constantFrom(...(FULL_PLAN.match(/[\w-]+/g) ?? []));
     const value = fc.letrec((tie) => ({
       any: fc.oneof(
         { maxDepth: 3 },
@@ -350,7 +354,7 @@ describe('any text gives a plan or a problem with a location', () => {
       ),
     })).any;
     fc.assert(
-      fc.property(fc.dictionary(words, value), (plan) => holds(JSON.stringify(plan), {})),
+      fc.property(fc.dictionary(words, value), (plan) => expectInvariants(JSON.stringify(plan), {})),
       { numRuns: draws(300) },
     );
   });
@@ -377,7 +381,7 @@ describe('any text gives a plan or a problem with a location', () => {
     );
     fc.assert(
       fc.property(fc.array(set, { maxLength: 4 }), fc.option(scrap, { nil: undefined }), (set, seed) =>
-        holds(FULL, { set, ...(seed !== undefined && { seed, time: seed }) }),
+        expectInvariants(FULL_PLAN, { set, ...(seed !== undefined && { seed, time: seed }) }),
       ),
       { numRuns: draws(300) },
     );
@@ -395,7 +399,7 @@ test.each<[string, object]>([
   ['disk, trouble: full, target: n2', { fault: 'disk', target: { node: 'n2' }, trouble: 'full' }],
   ['flip', { fault: 'flip', target: 'one' }],
 ])('the fault "%s" is completed with its defaults', (fault, expected) => {
-  const { timing: _, ...entry } = planOf(`${SMALL}nemesis: [{ fault: ${fault} }]\n`).nemesis[0]!;
+  const { timing: _, ...entry } = planOf(`${MINIMAL_PLAN}nemesis: [{ fault: ${fault} }]\n`).nemesis[0]!;
   expect(entry).toEqual(expected);
 });
 
@@ -412,7 +416,7 @@ test.each<[string, number, number, number]>([
       hosts: { ...catalogue.hosts, process: { ...catalogue.hosts.process, faults: ['packet'] } },
     };
     const resolved = resolvePlan(
-      `${SMALL}nemesis: [{ fault: packet${fields} }]\n`,
+      `${MINIMAL_PLAN}nemesis: [{ fault: packet${fields} }]\n`,
       'p.yaml',
       {},
       all as Catalogue,
@@ -425,7 +429,7 @@ test.each<[string, number, number, number]>([
 );
 
 describe('less time than the plan was written for', () => {
-  const LATE = `${SMALL}time: 30s
+  const LATE = `${MINIMAL_PLAN}time: 30s
 nemesis:
   - { fault: partition, every: 5s, for: 2s }
   - { fault: crash, every: 11s, for: 1s }
@@ -453,7 +457,7 @@ nemesis:
   });
 
   test('with a shorter time, listed faults keep their order', () => {
-    const text = `${SMALL}time: 10s\nschedule:\n  - { at: 2s, for: 1s, fault: pause, nodes: [n1] }\n  - { at: 8s, for: 2s, fault: pause, nodes: [n2] }\n`;
+    const text = `${MINIMAL_PLAN}time: 10s\nschedule:\n  - { at: 2s, for: 1s, fault: pause, nodes: [n1] }\n  - { at: 8s, for: 2s, fault: pause, nodes: [n2] }\n`;
     expect(planOf(text, { time: '5s' }).schedule).toMatchObject([
       { at: 1000, until: 1500 },
       { at: 4000, until: 5000 },

@@ -232,52 +232,54 @@ test('a name that looks like a number is written as a string', () => {
 });
 
 /** Generates a duration in ms, with microsecond precision. */
-const ms = (min: number, max: number) =>
+const durationArbitrary = (min: number, max: number) =>
   fc.integer({ min: min * 1000, max: max * 1000 }).map((us) => us / 1000);
-const span = (min: number, max: number) =>
-  fc.tuple(ms(min, max), ms(min, max)).map(([a, b]) => ({ min: Math.min(a, b), max: Math.max(a, b) }));
-const timing: fc.Arbitrary<Timing> = fc.oneof(
+const rangeArbitrary = (min: number, max: number) =>
+  fc
+    .tuple(durationArbitrary(min, max), durationArbitrary(min, max))
+    .map(([a, b]) => ({ min: Math.min(a, b), max: Math.max(a, b) }));
+const timingArbitrary: fc.Arbitrary<Timing> = fc.oneof(
   fc.record({
     kind: fc.constant('clock' as const),
-    every: span(1001, 5000),
-    for: span(1, 1000),
-    after: fc.option(ms(0, 5000), { nil: undefined }),
+    every: rangeArbitrary(1001, 5000),
+    for: rangeArbitrary(1, 1000),
+    after: fc.option(durationArbitrary(0, 5000), { nil: undefined }),
   }),
   fc.constant({ kind: 'always' as const }),
   fc.record({
     kind: fc.constant('mark' as const),
     mark: fc.string({ minLength: 1 }),
-    every: span(1, 5000),
-    for: span(1, 5000),
+    every: rangeArbitrary(1, 5000),
+    for: rangeArbitrary(1, 5000),
   }),
 );
-const target = fc.oneof(
+const targetArbitrary = fc.oneof(
   fc.constantFrom(...NAMED_TARGETS).filter((name) => name !== 'trigger'),
   fc.record({ node: fc.constantFrom('n1', 'n5') }),
 );
-const offset = fc
-  .tuple(ms(-5000, 5000), ms(1, 5000))
+const offsetArbitrary = fc
+  .tuple(durationArbitrary(-5000, 5000), durationArbitrary(1, 5000))
   .map(([min, more]) => ({ min, max: Math.round((min + more) * 1000) / 1000 }));
-const entry: fc.Arbitrary<NemesisEntry> = fc.oneof(
+const nemesisEntryArbitrary: fc.Arbitrary<NemesisEntry> = fc.oneof(
   fc.record({
     fault: fc.constant('partition' as const),
     shape: fc.constantFrom('random-halves' as const, 'bridge' as const, 'isolate-leader' as const),
     direction: fc.constantFrom('both' as const, 'in' as const, 'out' as const),
     mode: fc.constantFrom('stall' as const, 'reset' as const),
-    timing,
+    timing: timingArbitrary,
   }),
   fc.record({
     fault: fc.constant('partition' as const),
     shape: fc.constantFrom('one' as const, 'clients' as const),
     direction: fc.constant('both' as const),
     mode: fc.constant('stall' as const),
-    target,
-    timing,
+    target: targetArbitrary,
+    timing: timingArbitrary,
   }),
   fc.record({
     fault: fc.constantFrom('pause' as const, 'crash' as const, 'flip' as const),
-    target,
-    timing,
+    target: targetArbitrary,
+    timing: timingArbitrary,
   }),
   fc.record({
     fault: fc.constant('packet' as const),
@@ -285,123 +287,127 @@ const entry: fc.Arbitrary<NemesisEntry> = fc.oneof(
     loss: fc.double({ min: 0.001, max: 1, noNaN: true }),
     duplicate: fc.double({ min: 0, max: 1, noNaN: true }).map(Math.abs),
     reorder: fc.constantFrom(0, 0.07, 0.29),
-    timing,
+    timing: timingArbitrary,
   }),
   fc.record({
     fault: fc.constant('clock' as const),
     mode: fc.constant('bump' as const),
-    offset,
-    target,
-    timing,
+    offset: offsetArbitrary,
+    target: targetArbitrary,
+    timing: timingArbitrary,
   }),
   fc.record({
     fault: fc.constant('clock' as const),
     mode: fc.constant('drift' as const),
     drift: fc.double({ min: -0.5, max: 0.4, noNaN: true }).map((min) => ({ min: min + 0, max: min + 0.1 })),
-    target,
-    timing,
+    target: targetArbitrary,
+    timing: timingArbitrary,
   }),
   fc.record({
     fault: fc.constant('clock' as const),
     mode: fc.constant('strobe' as const),
-    offset,
-    period: ms(1, 1000),
-    target,
-    timing,
+    offset: offsetArbitrary,
+    period: durationArbitrary(1, 1000),
+    target: targetArbitrary,
+    timing: timingArbitrary,
   }),
   fc.record({
     fault: fc.constant('disk' as const),
     trouble: fc.constant('slow' as const),
-    delay: ms(1, 1000),
-    target,
-    timing,
+    delay: durationArbitrary(1, 1000),
+    target: targetArbitrary,
+    timing: timingArbitrary,
   }),
   fc.record({
     fault: fc.constant('disk' as const),
     trouble: fc.constantFrom('fail' as const, 'full' as const),
-    target,
-    timing,
+    target: targetArbitrary,
+    timing: timingArbitrary,
   }),
   fc.record({
     fault: fc.constant('delay' as const),
     links: fc.constantFrom(...LINK_SETS),
-    delay: ms(1, 100),
-    jitter: ms(0, 100),
-    timing,
+    delay: durationArbitrary(1, 100),
+    jitter: durationArbitrary(0, 100),
+    timing: timingArbitrary,
   }),
 );
-const lengths = span(0, 10);
-const chance = fc.double({ min: 0, max: 0.9, noNaN: true }).map(Math.abs); // `Math.abs` turns -0 into 0
-const node = fc.constantFrom('n1', 'n2', 'n3', 'n4', 'n5');
-const nodes = fc.subarray(['n1', 'n2', 'n3', 'n4', 'n5'], { minLength: 1 });
-const links = fc.array(
+const shortRangeArbitrary = rangeArbitrary(0, 10);
+const probabilityArbitrary = fc.double({ min: 0, max: 0.9, noNaN: true }).map(Math.abs); // `Math.abs` turns -0 into 0
+const nodeArbitrary = fc.constantFrom('n1', 'n2', 'n3', 'n4', 'n5');
+const nodesArbitrary = fc.subarray(['n1', 'n2', 'n3', 'n4', 'n5'], { minLength: 1 });
+const linksArbitrary = fc.array(
   fc
-    .record({ from: fc.oneof(node, fc.constant('clients')), to: node })
+    .record({ from: fc.oneof(nodeArbitrary, fc.constant('clients')), to: nodeArbitrary })
     .filter(({ from, to }) => from !== to)
     .chain(({ from, to }) => fc.constantFrom({ from, to }, { from: to, to: from })),
   { minLength: 1, maxLength: 12 },
 );
-const about = fc.constant('as it was told of');
-const scheduled = fc
+const descriptionArbitrary = fc.constant('as it was told of');
+const scheduledFaultArbitrary = fc
   .record({
-    at: ms(0, 3000),
-    for: ms(1, 2000),
+    at: durationArbitrary(0, 3000),
+    for: durationArbitrary(1, 2000),
     effect: fc.oneof(
       fc.record({
         fault: fc.constant('partition' as const),
-        about,
+        about: descriptionArbitrary,
         isolated: fc.constant([]),
-        links,
+        links: linksArbitrary,
         mode: fc.constantFrom('stall' as const, 'reset' as const),
       }),
       fc.record({
         fault: fc.constant('packet' as const),
-        about,
-        links,
+        about: descriptionArbitrary,
+        links: linksArbitrary,
         loss: fc.double({ min: 0, max: 1, noNaN: true }).map(Math.abs),
         duplicate: fc.constant(0),
         reorder: fc.constantFrom(0, 0.05, 1),
       }),
-      nodes.chain((some) =>
+      nodesArbitrary.chain((some) =>
         fc.record({
           fault: fc.constant('clock' as const),
-          about,
+          about: descriptionArbitrary,
           nodes: fc.constant(some),
           skews: fc
             .tuple(fc.integer({ min: -5000, max: 5000 }), fc.double({ min: 0.5, max: 2, noNaN: true }))
             .map(([offset, rate]) => Object.fromEntries(some.map((node) => [node, { offset, rate }]))),
-          period: ms(0, 100),
+          period: durationArbitrary(0, 100),
         }),
       ),
       fc.record({
         fault: fc.constant('disk' as const),
-        about,
-        nodes,
+        about: descriptionArbitrary,
+        nodes: nodesArbitrary,
         trouble: fc.oneof(
-          fc.record({ kind: fc.constant('slow' as const), delay: ms(1, 100) }),
+          fc.record({ kind: fc.constant('slow' as const), delay: durationArbitrary(1, 100) }),
           fc.record({ kind: fc.constantFrom('fail' as const, 'full' as const) }),
         ),
       }),
       fc.record({
         fault: fc.constant('flip' as const),
-        about,
-        nodes,
+        about: descriptionArbitrary,
+        nodes: nodesArbitrary,
         where: fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }),
       }),
-      fc.record({ fault: fc.constantFrom('pause' as const, 'crash' as const), about, nodes }),
+      fc.record({
+        fault: fc.constantFrom('pause' as const, 'crash' as const),
+        about: descriptionArbitrary,
+        nodes: nodesArbitrary,
+      }),
       fc.record({
         fault: fc.constant('delay' as const),
-        about,
-        links,
-        delay: ms(0, 100),
-        jitter: ms(0, 100),
+        about: descriptionArbitrary,
+        links: linksArbitrary,
+        delay: durationArbitrary(0, 100),
+        jitter: durationArbitrary(0, 100),
       }),
     ),
   })
   .map(({ at, for: lasts, effect }) => scheduledFault({ at, until: at + lasts, effect }));
-const operation: fc.Arbitrary<PlanOperation> = fc.record(
+const operationArbitrary: fc.Arbitrary<PlanOperation> = fc.record(
   {
-    at: ms(0, 5999),
+    at: durationArbitrary(0, 5999),
     client: fc.nat(9),
     f: fc.constantFrom('get', 'put', 'cas', 'append'),
     key: fc.constantFrom('k1', 'k2', 'k7'),
@@ -409,7 +415,7 @@ const operation: fc.Arbitrary<PlanOperation> = fc.record(
   },
   { requiredKeys: ['at', 'client', 'f'] },
 );
-const drawn: fc.Arbitrary<Plan> = fc.record({
+const randomPlanArbitrary: fc.Arbitrary<Plan> = fc.record({
   name: fc
     .stringMatching(/^[A-Za-z0-9][A-Za-z0-9._-]{0,20}$/)
     .filter((name) => name !== 'latest' && name !== 'README.md'),
@@ -418,7 +424,7 @@ const drawn: fc.Arbitrary<Plan> = fc.record({
     nodes: fc.integer({ min: 5, max: 9 }),
     bugs: fc.subarray(['stale-read', 'vote-not-persisted']),
     options: fc.record({
-      electionTimeout: ms(10, 10_000),
+      electionTimeout: durationArbitrary(10, 10_000),
       snapshotEvery: fc.integer({ min: 1, max: 100_000 }),
       preVote: fc.boolean(),
     }),
@@ -427,7 +433,13 @@ const drawn: fc.Arbitrary<Plan> = fc.record({
   host: fc.constant('process' as const),
   sim: fc.oneof(
     fc.constant(HEALTHY_SETTINGS),
-    fc.record({ latency: lengths, loss: chance, duplicate: chance, reorder: chance, fsync: lengths }),
+    fc.record({
+      latency: shortRangeArbitrary,
+      loss: probabilityArbitrary,
+      duplicate: probabilityArbitrary,
+      reorder: probabilityArbitrary,
+      fsync: shortRangeArbitrary,
+    }),
   ),
   workload: fc.record({
     name: fc.constant('kv'),
@@ -438,10 +450,10 @@ const drawn: fc.Arbitrary<Plan> = fc.record({
       { get: fc.integer({ min: 1, max: 99 }), put: fc.nat(99), append: fc.nat(99) },
       { requiredKeys: ['get'] },
     ),
-    opTimeout: ms(1, 1e6),
+    opTimeout: durationArbitrary(1, 1e6),
   }),
-  nemesis: fc.array(entry, { maxLength: 5 }),
-  time: ms(6000, 6e8),
+  nemesis: fc.array(nemesisEntryArbitrary, { maxLength: 5 }),
+  time: durationArbitrary(6000, 6e8),
   seed: fc.nat(2 ** 31 - 1),
   seeds: fc.record(
     {
@@ -461,11 +473,11 @@ const drawn: fc.Arbitrary<Plan> = fc.record({
 });
 
 /** Generates plans, some with an explicit `schedule`, explicit `operations`, or both. */
-const plans: fc.Arbitrary<Plan> = fc
+const planArbitrary: fc.Arbitrary<Plan> = fc
   .tuple(
-    drawn,
-    fc.option(fc.array(scheduled, { maxLength: 5 }), { nil: undefined }),
-    fc.option(fc.array(operation, { maxLength: 5 }), { nil: undefined }),
+    randomPlanArbitrary,
+    fc.option(fc.array(scheduledFaultArbitrary, { maxLength: 5 }), { nil: undefined }),
+    fc.option(fc.array(operationArbitrary, { maxLength: 5 }), { nil: undefined }),
   )
   .map(([plan, schedule, operations]) => ({
     ...plan,
@@ -484,7 +496,7 @@ const plans: fc.Arbitrary<Plan> = fc
 
 test('every printed plan parses back to an equal plan', () => {
   fc.assert(
-    fc.property(plans, (plan) => {
+    fc.property(planArbitrary, (plan) => {
       const text = stringifyPlan(plan);
       const resolved = resolvePlan(text, 'plan.yaml', {}, catalogue);
       if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));

@@ -7,7 +7,7 @@ import { resolvePlan } from './resolve.ts';
 
 const catalogue = await loadCatalogue();
 
-function resolved(more: string, workload = 'list-append') {
+function resolveWith(more: string, workload = 'list-append') {
   const text = `system: { name: txn-kv }\nworkload: { name: ${workload} }\n${more}`;
   const result = resolvePlan(text, 'p.yaml', {}, catalogue);
   if ('plan' in result) return { checks: result.plan.checks, isolation: result.plan.isolation };
@@ -16,12 +16,14 @@ function resolved(more: string, workload = 'list-append') {
 
 test('the isolation level can be given with the check or in its own field', () => {
   const serializable = { checks: ['transactions'], isolation: 'serializable' };
-  expect(resolved('checks: [{ transactions: serializable }]')).toEqual(serializable);
-  expect(resolved('isolation: serializable')).toEqual({
+  expect(resolveWith('checks: [{ transactions: serializable }]')).toEqual(serializable);
+  expect(resolveWith('isolation: serializable')).toEqual({
     ...serializable,
     checks: ['transactions', 'durability'],
   });
-  expect(resolved('checks: [{ transactions: serializable }]\nisolation: serializable')).toEqual(serializable);
+  expect(resolveWith('checks: [{ transactions: serializable }]\nisolation: serializable')).toEqual(
+    serializable,
+  );
 });
 
 test.each([
@@ -32,10 +34,10 @@ test.each([
     /already set to `causal`/,
   ],
 ])('%s is an error', (_, more, said) => {
-  expect(resolved(more)).toEqual([expect.stringMatching(said)]);
+  expect(resolveWith(more)).toEqual([expect.stringMatching(said)]);
 });
 
 test('the bank workload uses transactions if the client has no transfer', () => {
-  expect(resolved('', 'bank')).toMatchObject({ checks: ['bank'] });
-  expect(resolved('', 'queue')).toEqual([expect.stringMatching(/does not support/)]);
+  expect(resolveWith('', 'bank')).toMatchObject({ checks: ['bank'] });
+  expect(resolveWith('', 'queue')).toEqual([expect.stringMatching(/does not support/)]);
 });

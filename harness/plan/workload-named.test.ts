@@ -8,14 +8,16 @@ import { simulate } from '../runner/run-in-memory.ts';
 import { formatProblems, loadCatalogue, stringifyPlan, type Plan } from './index.ts';
 import { resolvePlan, type ResolveResult } from './resolve.ts';
 
-const testing = dirname(fileURLToPath(new URL('../../dist/workloads/testing/own-stack.js', import.meta.url)));
+const fixturesFolder = dirname(
+  fileURLToPath(new URL('../../dist/workloads/testing/own-stack.js', import.meta.url)),
+);
 let folder: string;
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-workload-'));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function resolved(workload: string, bugs = ''): Promise<ResolveResult> {
+async function resolveWorkload(workload: string, bugs = ''): Promise<ResolveResult> {
   const text = `
 system: { name: ./one-stack, bugs: [${bugs}] }
 host: sim
@@ -24,12 +26,12 @@ nemesis: [{ fault: partition, shape: clients, every: 2s, for: 600ms }]
 time: 4s
 seed: 1
 `;
-  const file = join(testing, 'p.yaml');
+  const file = join(fixturesFolder, 'p.yaml');
   return resolvePlan(text, file, {}, await loadCatalogue([{ text, file }]));
 }
 
 async function planOf(workload: string, bugs = ''): Promise<Plan> {
-  const found = await resolved(workload, bugs);
+  const found = await resolveWorkload(workload, bugs);
   if ('plan' in found) return found.plan;
   throw new Error(formatProblems(found.problems));
 }
@@ -48,7 +50,7 @@ test('a workload module generates the operations, and its model checks them', as
 
 test('a workload module is saved with a path relative to the plan', async () => {
   const plan = await planOf('./own-stack');
-  const written = stringifyPlan(plan, join(testing, 'below'));
+  const written = stringifyPlan(plan, join(fixturesFolder, 'below'));
   expect(written).toContain('name: ../own-stack\n');
 });
 
@@ -79,7 +81,7 @@ describe('a module that exports no valid workload', () => {
   ])('an invalid workload module is reported with its location: %s', async (name, code, message) => {
     const file = join(folder, `${name.replaceAll(' ', '-')}.mjs`);
     if (code !== undefined) writeFileSync(file, code);
-    const found = await resolved(file);
+    const found = await resolveWorkload(file);
     expect('problems' in found && formatProblems(found.problems)).toContain(message);
     expect('problems' in found && found.problems[0]).toMatchObject({ path: 'workload.name', line: 4 });
   });

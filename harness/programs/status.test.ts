@@ -5,41 +5,50 @@ import type { ProgramEnv } from '../../systems/program.ts';
 import type { StatusFields } from './probe-fields.ts';
 import { statusIn, statusOf } from './status.ts';
 
-const HOSTS: { readonly [host: string]: string } = {
+const NODES_BY_HOST: { readonly [host: string]: string } = {
   n1: 'n1',
   n10: 'n10',
   '10.9.0.1': 'n1',
   '10.9.0.10': 'n10',
 };
-const context = { node: 'n1', leaderRole: 'Primary', plainRole: 'up', nodeAt: (host: string) => HOSTS[host] };
-const leads = { role: 'Primary', leader: 'n1' };
-const follows = (leader: string | null) => ({ role: 'follower', leader });
+const statusContext = {
+  node: 'n1',
+  leaderRole: 'Primary',
+  plainRole: 'up',
+  nodeAt: (host: string) => NODES_BY_HOST[host],
+};
+const leaderStatus = { role: 'Primary', leader: 'n1' };
+const followerStatus = (leader: string | null) => ({ role: 'follower', leader });
 
 test.each<[string, StatusFields, object]>([
-  ['{"a":{"b":[{"state":"PRIMARY"}]},"t":"7"}', { role: 'a.b[0].state', term: 't' }, { ...leads, term: 7 }],
+  [
+    '{"a":{"b":[{"state":"PRIMARY"}]},"t":"7"}',
+    { role: 'a.b[0].state', term: 't' },
+    { ...leaderStatus, term: 7 },
+  ],
   ['{"raft.state":"Backup"}', { role: 'raft.state' }, { role: 'backup', leader: null }],
-  ['{"s":1}', { role: 's', roles: { 1: 'Primary' } }, leads],
-  ['{"s":false}', { role: 's' }, follows(null)],
-  ['{"IsLeader":true}', { leads: 'IsLeader' }, leads],
-  ['{}', { leads: 'IsLeader' }, follows(null)],
-  ['{"l":"n1:9333.19333"}', { leads: 'l' }, leads],
-  ['{"l":"n10:9333"}', { leads: 'l' }, follows('n10')],
-  ['{"l":"http://10.9.0.10:80/"}', { leads: 'l' }, follows('n10')],
-  ['{"l":"rabbit@n1"}', { leads: 'l' }, leads],
-  ['{"l":""}', { leads: 'l' }, follows(null)],
-  ['{"l":"1","me":"2"}', { leads: 'l', id: 'me' }, follows(null)],
-  ['{"l":"2","me":2}', { leads: 'l', id: 'me' }, leads],
+  ['{"s":1}', { role: 's', roles: { 1: 'Primary' } }, leaderStatus],
+  ['{"s":false}', { role: 's' }, followerStatus(null)],
+  ['{"IsLeader":true}', { leads: 'IsLeader' }, leaderStatus],
+  ['{}', { leads: 'IsLeader' }, followerStatus(null)],
+  ['{"l":"n1:9333.19333"}', { leads: 'l' }, leaderStatus],
+  ['{"l":"n10:9333"}', { leads: 'l' }, followerStatus('n10')],
+  ['{"l":"http://10.9.0.10:80/"}', { leads: 'l' }, followerStatus('n10')],
+  ['{"l":"rabbit@n1"}', { leads: 'l' }, leaderStatus],
+  ['{"l":""}', { leads: 'l' }, followerStatus(null)],
+  ['{"l":"1","me":"2"}', { leads: 'l', id: 'me' }, followerStatus(null)],
+  ['{"l":"2","me":2}', { leads: 'l', id: 'me' }, leaderStatus],
   ['Zxid: 5\r\nMode: observer\r\n', { match: 'Mode: (\\w+)' }, { role: 'observer', leader: null }],
   [
     'leader=n10 term=3',
     { match: 'leader=(?<leads>\\S+) term=(?<term>\\d+)' },
-    { ...follows('n10'), term: 3 },
+    { ...followerStatus('n10'), term: 3 },
   ],
-  ['x 0\nis_leader 1\n', { match: '^is_leader 1$' }, leads],
-  ['is_leader 0\n', { match: '^is_leader 1$' }, follows(null)],
+  ['x 0\nis_leader 1\n', { match: '^is_leader 1$' }, leaderStatus],
+  ['is_leader 0\n', { match: '^is_leader 1$' }, followerStatus(null)],
   ['anything', {}, { role: 'up', leader: null }],
 ])('the status response %j is parsed with the fields %j', (answer, fields, expected) => {
-  expect(statusIn(answer, fields, context)).toEqual(expected);
+  expect(statusIn(answer, fields, statusContext)).toEqual(expected);
 });
 
 test.each<[string, StatusFields, string]>([
@@ -47,7 +56,7 @@ test.each<[string, StatusFields, string]>([
   ['{"state":"leader"}', { role: 'role' }, 'has no field role'],
   ['busy', { match: 'Mode: (\\w+)' }, 'does not match'],
 ])('the status response %j is reported as having no role, with the reason', (answer, fields, expected) => {
-  expect(() => statusIn(answer, fields, context)).toThrow(expected);
+  expect(() => statusIn(answer, fields, statusContext)).toThrow(expected);
 });
 
 test('a status probe reads from a server that sends a greeting and keeps the connection open', async () => {

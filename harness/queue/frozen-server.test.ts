@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { openServer } from './redis.ts';
 import { hasRedis, needsRedis, startRedis, type TestServer } from './testing/redis-server.ts';
 
-const main = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
 
 describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   let folder: string;
@@ -33,8 +33,8 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   test('an unresponsive queue server does not keep explore or a worker from ending on SIGTERM', async () => {
     // The forced kill comes before the one-minute Redis timeout could end the processes.
     const options = { cwd: folder, reject: false, ipc: false, nodeOptions: [], forceKillAfterDelay: 45_000 };
-    const explore = execaNode(main, ['explore', 'raft-kv', '--for', '1h', '--queue', redis.url], options);
-    const worker = execaNode(main, ['worker', '--jobs', '1', '--queue', redis.url], options);
+    const explore = execaNode(cliPath, ['explore', 'raft-kv', '--for', '1h', '--queue', redis.url], options);
+    const worker = execaNode(cliPath, ['worker', '--jobs', '1', '--queue', redis.url], options);
     let output = '';
     worker.stdout.on('data', (chunk) => (output += String(chunk)));
     await vi.waitFor(() => expect(output).toContain('campaign'), 60_000);

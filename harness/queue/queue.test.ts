@@ -18,8 +18,8 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { ExplorationReport } from '../explore/report.ts';
 import { hasRedis, needsRedis, startRedis, type TestServer } from './testing/redis-server.ts';
 
-const program = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
-const BUGGY = `
+const cliPath = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
+const BUGGY_PLAN = `
 name: small
 system: { name: raft-kv, nodes: 5, bugs: [minority-quorum] }
 workload: { name: kv, clients: 10, rate: 400/s, keys: 3, ops: { get: 3, put: 3 } }
@@ -34,7 +34,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   let server: TestServer;
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'faultline-queue-'));
-    writeFileSync(join(folder, 'small.yaml'), BUGGY);
+    writeFileSync(join(folder, 'small.yaml'), BUGGY_PLAN);
     server = await startRedis(folder);
   });
   afterAll(async () => {
@@ -43,7 +43,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   });
 
   const start = (...args: string[]) =>
-    execa(process.execPath, [program, ...args], {
+    execa(process.execPath, [cliPath, ...args], {
       cwd: folder,
       reject: false,
       env: { NO_COLOR: '1', FAULTLINE_QUEUE: server.url },
@@ -61,7 +61,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect((await worker).stdout).toMatch(/9 seeds run/);
     const report = reportIn(asked);
     const alone = reportIn(
-      await execa(process.execPath, [program, ...EXPLORE, '--no-shrink'], { cwd: folder, reject: false }),
+      await execa(process.execPath, [cliPath, ...EXPLORE, '--no-shrink'], { cwd: folder, reject: false }),
     );
     expect({ ...report.tally, virtual: 0 }).toEqual({ ...alone.tally, virtual: 0 });
     expect(report.marks).toEqual(alone.marks);
@@ -107,7 +107,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     for (let stops = 0; stops < 3; stops++) {
       const scratch = mkdtempSync(join(folder, 'tmp-'));
       const watcher = watch(scratch);
-      const stopped = execa(process.execPath, [program, 'worker', '--queue', server.url], {
+      const stopped = execa(process.execPath, [cliPath, 'worker', '--queue', server.url], {
         reject: false,
         env: { TMPDIR: scratch },
       });

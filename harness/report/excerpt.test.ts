@@ -5,7 +5,7 @@ import { evidenceOf, type Evidence } from './evidence.ts';
 import { Excerpt } from './excerpt.ts';
 import type { HistoryExcerpt } from './page/data.ts';
 
-type Details = RunVerdict['checks'][number]['details'];
+type CheckDetails = RunVerdict['checks'][number]['details'];
 
 /** Operation `n` adds the value `n` and has the indexes `2n` and `2n + 1`. */
 function excerptOf(evidence: Partial<Evidence>, length: number, step = 1e6): HistoryExcerpt {
@@ -17,7 +17,7 @@ function excerptOf(evidence: Partial<Evidence>, length: number, step = 1e6): His
   return excerpt.finish()!;
 }
 
-const failed = (checker: string, summary: string, details: Details) => [
+const failedChecks = (checker: string, summary: string, details: CheckDetails) => [
   { checker, verdict: 'invalid' as const, summary, details },
 ];
 
@@ -35,7 +35,7 @@ test('a history excerpt extends back to an involved operation that is at most 2,
 });
 
 test('a history excerpt finds operations by value if the check names no op', () => {
-  const evidence = evidenceOf(failed('set', '1 lost', { lost: { count: 1, first: [700] } }), null);
+  const evidence = evidenceOf(failedChecks('set', '1 lost', { lost: { count: 1, first: [700] } }), null);
   expect(excerptOf(evidence, 2000)).toMatchObject({ focus: 1400, involved: [{ id: 1400 }] });
 });
 
@@ -44,7 +44,7 @@ test('without evidence or times, an excerpt has the end of the history, position
   expect([focus, hasTimes, operations.at(-1)!.until]).toEqual([3998, false, 3999]);
 });
 
-test.each<[string, string, Details, number[]]>([
+test.each<[string, string, CheckDetails, number[]]>([
   ['logs', 'lost (op 7)', { lost: { count: 1, first: ['sent (op 7): op 30 skipped its offset'] } }, [7, 30]],
   ['bank', 'the total changed', { transfers: 99, first: { invoked: 4, completed: 5, total: 100 } }, [5]],
   [
@@ -56,6 +56,6 @@ test.each<[string, string, Details, number[]]>([
 ])(
   'the evidence of a violation of %s lists the ops that its details name',
   (checker, summary, details, indexes) => {
-    expect(evidenceOf(failed(checker, summary, details), null).indexes).toEqual(indexes);
+    expect(evidenceOf(failedChecks(checker, summary, details), null).indexes).toEqual(indexes);
   },
 );

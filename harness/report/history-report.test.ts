@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { reportOfHistory } from './history-report.ts';
 
-const silent = { read: () => {}, checked: () => {}, clear: () => {} };
+const silentProgress = { read: () => {}, checked: () => {}, clear: () => {} };
 
 test('a foreign history is reported with the given options and without invented details', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-report-'));
@@ -14,12 +14,12 @@ test('a foreign history is reported with the given options and without invented 
   );
   writeFileSync(file, lines.join('\n'));
   const checkRequest = { timeout: 60_000, memory: 2 ** 28 };
-  await expect(reportOfHistory(file, checkRequest, [], silent)).rejects.toThrow('--model mutex, ');
+  await expect(reportOfHistory(file, checkRequest, [], silentProgress)).rejects.toThrow('--model mutex, ');
   const { html } = await reportOfHistory(
     file,
     { ...checkRequest, model: 'mutex' },
     ['--model', 'mutex'],
-    silent,
+    silentProgress,
   );
   rmSync(folder, { recursive: true });
   expect(html).toContain('lock given twice');

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { selectLogs } from './log-selection.ts';
 
 /** Returns a `nodes` folder in which each node has a log line at each of its times. */
-function nodesWith(logs: { readonly [node: string]: readonly number[] }): string {
+function writeNodeLogs(logs: { readonly [node: string]: readonly number[] }): string {
   const run = mkdtempSync(join(tmpdir(), 'faultline-logs-'));
   onTestFinished(() => rmSync(run, { recursive: true }));
   for (const [node, times] of Object.entries(logs)) {
@@ -19,7 +19,7 @@ function nodesWith(logs: { readonly [node: string]: readonly number[] }): string
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 
 test('short node logs are included completely, even if no line is near the violation', () => {
-  expect(selectLogs(nodesWith({ n1: [101, 103], n2: [102] }), 100, [60_000])).toEqual({
+  expect(selectLogs(writeNodeLogs({ n1: [101, 103], n2: [102] }), 100, [60_000])).toEqual({
     nodes: ['n1', 'n2'],
     lines: [
       { node: 0, time: 1, text: 'at 101' },
@@ -32,7 +32,7 @@ test('short node logs are included completely, even if no line is near the viola
 });
 
 test('a long log keeps the lines closest to each time of interest, and records its gaps', () => {
-  const { lines, total, gaps } = selectLogs(nodesWith({ n1: range(10_000) }), 0, [0, 7000.5])!;
+  const { lines, total, gaps } = selectLogs(writeNodeLogs({ n1: range(10_000) }), 0, [0, 7000.5])!;
   expect([lines.length, total]).toEqual([6000, 10_000]);
   expect(gaps).toEqual([
     { node: 0, from: 2000, until: 5000, lines: 3001 },
@@ -41,9 +41,9 @@ test('a long log keeps the lines closest to each time of interest, and records i
 });
 
 test('the selected log lines stay within the limit even if many have the same time', () => {
-  expect(selectLogs(nodesWith({ n1: range(7000).fill(5) }), 0, [5])!.lines).toHaveLength(6000);
+  expect(selectLogs(writeNodeLogs({ n1: range(7000).fill(5) }), 0, [5])!.lines).toHaveLength(6000);
 });
 
 test('a run without node logs has no selected log lines', () => {
-  expect(selectLogs(nodesWith({}), 0, [0])).toBeNull();
+  expect(selectLogs(writeNodeLogs({}), 0, [0])).toBeNull();
 });

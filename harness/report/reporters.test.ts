@@ -12,24 +12,24 @@ const annotations = (runs: readonly ReportedRun[]) => github.annotationCommands(
 const stepSummary = (runs: readonly ReportedRun[]) => github.stepSummary(runs.map(runCase));
 const junitXml = (runs: readonly ReportedRun[], started: Date) => junit.junitXml(runs.map(runCase), started);
 
-const schema = readFileSync(new URL('./fixtures/junit.xsd', import.meta.url), 'utf8');
-const STARTED = new Date('2026-01-02T03:04:05.678Z');
+const junitSchema = readFileSync(new URL('./fixtures/junit.xsd', import.meta.url), 'utf8');
+const START_TIME = new Date('2026-01-02T03:04:05.678Z');
 
 async function problemsOf(xml: string): Promise<readonly string[]> {
   const { errors } = await validateXML({
     xml: [{ fileName: 'junit.xml', contents: xml }],
-    schema: [{ fileName: 'junit.xsd', contents: schema }],
+    schema: [{ fileName: 'junit.xsd', contents: junitSchema }],
   });
   return errors.map(({ message }) => message);
 }
 
-function verdict(changes: Partial<RunVerdict> = {}): RunVerdict {
+function verdictWith(changes: Partial<RunVerdict> = {}): RunVerdict {
   return {
     format: 1,
     plan: 'p',
     seed: 1,
     host: 'sim',
-    started: STARTED.toISOString(),
+    started: START_TIME.toISOString(),
     verdict: 'valid',
     expect: 'valid',
     met: true,
@@ -44,7 +44,7 @@ function verdict(changes: Partial<RunVerdict> = {}): RunVerdict {
   };
 }
 
-function run(changes: Partial<ReportedRun> = {}): ReportedRun {
+function reportedRun(changes: Partial<ReportedRun> = {}): ReportedRun {
   return {
     file: 'plans/p.yaml',
     plan: 'p',
@@ -53,7 +53,7 @@ function run(changes: Partial<ReportedRun> = {}): ReportedRun {
     wasRun: true,
     seconds: 1.5,
     folder: 'results/p/1',
-    verdict: verdict(),
+    verdict: verdictWith(),
     failure: undefined,
     ...changes,
   };
@@ -74,7 +74,7 @@ const operation = (invoke: number, f: string, value: string | null, description:
   node: 'n1',
 });
 /** A counterexample whose values contain Markdown, such as a code fence. */
-const proof = {
+const counterexampleDetails = {
   model: 'register',
   operations: 12,
   elapsed: 1,
@@ -100,12 +100,17 @@ const proof = {
   ],
 };
 
-const violated = run({
-  verdict: verdict({
+const invalidRun = reportedRun({
+  verdict: verdictWith({
     verdict: 'invalid',
     met: false,
     checks: [
-      { checker: 'linearizable', verdict: 'invalid', summary: 'not linearizable on key "x"', details: proof },
+      {
+        checker: 'linearizable',
+        verdict: 'invalid',
+        summary: 'not linearizable on key "x"',
+        details: counterexampleDetails,
+      },
     ],
     explanation: {
       pattern: 'stale read',
@@ -113,20 +118,28 @@ const violated = run({
     },
   }),
 });
-const unknown = run({ verdict: verdict({ verdict: 'unknown', met: false }) });
-const allowed = run({ verdict: verdict({ verdict: 'unknown', met: true }) });
-const broken = run({ verdict: undefined, folder: undefined, failure: 'no space left' });
-const notRun = run({
+const unknownRun = reportedRun({ verdict: verdictWith({ verdict: 'unknown', met: false }) });
+const allowedUnknownRun = reportedRun({ verdict: verdictWith({ verdict: 'unknown', met: true }) });
+const failedRun = reportedRun({ verdict: undefined, folder: undefined, failure: 'no space left' });
+const skippedRun = reportedRun({
   wasRun: false,
   verdict: undefined,
   folder: undefined,
   failure: 'not run: the budget was used up',
 });
-const leftOut = { ...notRun, round: 1, seed: 2 };
-const all = [run(), violated, unknown, broken, notRun, leftOut, allowed];
+const secondSkippedRun = { ...skippedRun, round: 1, seed: 2 };
+const allRuns = [
+  reportedRun(),
+  invalidRun,
+  unknownRun,
+  failedRun,
+  skippedRun,
+  secondSkippedRun,
+  allowedUnknownRun,
+];
 
 test('only expected verdicts pass; skipped runs and allowed unknowns do not fail', () => {
-  expect(all.map(runStatusOf)).toEqual([
+  expect(allRuns.map(runStatusOf)).toEqual([
     'met',
     'violated',
     'unknown',
@@ -135,18 +148,26 @@ test('only expected verdicts pass; skipped runs and allowed unknowns do not fail
     'left out',
     'allowed',
   ]);
-  expect(all.map((one) => isRed(runStatusOf(one)))).toEqual([false, true, true, true, true, false, false]);
+  expect(allRuns.map((one) => isRed(runStatusOf(one)))).toEqual([
+    false,
+    true,
+    true,
+    true,
+    true,
+    false,
+    false,
+  ]);
 });
 
 describe('JUnit', () => {
   test('the JUnit report of every kind of outcome satisfies the schema', async () => {
-    const xml = junitXml(all, STARTED);
+    const xml = junitXml(allRuns, START_TIME);
     expect(await problemsOf(xml)).toEqual([]);
     expect(xml).toMatchSnapshot();
   });
 
   test('the JUnit schema rejects an invalid report', async () => {
-    const xml = junitXml(all, STARTED);
+    const xml = junitXml(allRuns, START_TIME);
     expect(await problemsOf(xml.replace('errors="2"', 'errors="two"'))).not.toEqual([]);
     expect(await problemsOf(xml.replace('<failure', '<fault').replace('</failure>', '</fault>'))).not.toEqual(
       [],
@@ -158,8 +179,11 @@ describe('JUnit', () => {
       fc.asyncProperty(fc.string({ unit: 'binary' }), async (wild) => {
         const text = `${wild}</failure><script>\u001b[31m\u0000]]>&"'\ud800`;
         const xml = junitXml(
-          [run({ file: text, plan: text, verdict: undefined, failure: text }), { ...violated, plan: text }],
-          STARTED,
+          [
+            reportedRun({ file: text, plan: text, verdict: undefined, failure: text }),
+            { ...invalidRun, plan: text },
+          ],
+          START_TIME,
         );
         expect(await problemsOf(xml)).toEqual([]);
         expect(xml).not.toContain('<script>');
@@ -172,12 +196,12 @@ describe('JUnit', () => {
 
 describe('GitHub', () => {
   test('each failing run gets a GitHub annotation', () => {
-    expect(annotations(all)).toMatchSnapshot();
+    expect(annotations(allRuns)).toMatchSnapshot();
   });
 
   test("a plan's name or a response cannot inject a workflow command or markup", () => {
     const wild = '::error::x\n::set-output name=a::b%0A,title=y <b>|`\u001b[31m';
-    const runs = [run({ plan: wild, file: wild, verdict: undefined, failure: wild })];
+    const runs = [reportedRun({ plan: wild, file: wild, verdict: undefined, failure: wild })];
     const [line, ...more] = annotations(runs);
     expect(more).toEqual([]);
     expect(line).toMatch(/^::error file=[^\n,:]*,title=[^\n,:]*::[^\n]*$/);
@@ -189,18 +213,18 @@ describe('GitHub', () => {
   });
 
   test('annotations are limited to the number that GitHub shows, and the rest are counted', () => {
-    const lines = annotations(Array.from({ length: 12 }, () => violated));
+    const lines = annotations(Array.from({ length: 12 }, () => invalidRun));
     expect(lines).toHaveLength(10);
     expect(lines.at(-1)).toBe('::error::3 more test cases failed; see the log and the summary');
   });
 
   test('the summary fits the size limit of GitHub for any number of runs', () => {
-    const summary = stepSummary(Array.from({ length: 3000 }, () => violated));
+    const summary = stepSummary(Array.from({ length: 3000 }, () => invalidRun));
     expect(Buffer.byteLength(summary)).toBeLessThan(2 ** 20);
     expect(summary).toMatch(/\n\d+ more test cases failed; see the log\.\n$/);
   });
 
   test('the step summary lists every run', () => {
-    expect(stepSummary(all)).toMatchSnapshot();
+    expect(stepSummary(allRuns)).toMatchSnapshot();
   });
 });

@@ -12,14 +12,14 @@ const canTraceRedis =
   (await lockstepAvailability()).available &&
   findExecutable('redis-server', process.env['PATH'] ?? '') !== undefined;
 
-const SIMULATED = `
+const SIMULATED_PLAN = `
 system: { name: raft-kv, nodes: 3 }
 host: sim
 workload: { name: kv, clients: 3, rate: 50/s }
 nemesis: [{ fault: crash, target: one, every: { min: 300ms, max: 900ms }, for: 100ms }]
 time: 3s
 seed: 1`;
-const TRACED = `
+const TRACED_PLAN = `
 system: { name: redis }
 host: lockstep
 holds: true
@@ -35,11 +35,11 @@ function planOf(text: string): Plan {
 }
 
 const historyOf = async (plan: Plan): Promise<readonly Op[]> => (await trialOf(plan).run(plan)).history;
-const between = (history: readonly Op[], from: number, to = Infinity): readonly Op[] =>
+const opsBetween = (history: readonly Op[], from: number, to = Infinity): readonly Op[] =>
   history.filter(({ time }) => time >= from * 1e6 && time < to * 1e6);
 const faultStarts = (history: readonly Op[]): readonly number[] =>
   history.filter(({ f, type }) => f.endsWith('.start') && type === 'invoke').map(({ time }) => time);
-const requests = (history: readonly Op[]): readonly string[] =>
+const requestsOf = (history: readonly Op[]): readonly string[] =>
   history.filter((op) => isClientOp(op) && op.type === 'invoke').map(({ f, key }) => `${f} ${key}`);
 
 async function expectBranches(plan: Plan, first: number, second: number): Promise<void> {
@@ -50,41 +50,41 @@ async function expectBranches(plan: Plan, first: number, second: number): Promis
     await historyOf(once),
     await historyOf(twice),
   ];
-  expect(faultStarts(between(original, 0, first))).not.toEqual([]);
-  expect(between(child, 0, first)).toEqual(between(original, 0, first));
-  expect(requests(between(child, first)).slice(0, 10)).not.toEqual(
-    requests(between(original, first)).slice(0, 10),
+  expect(faultStarts(opsBetween(original, 0, first))).not.toEqual([]);
+  expect(opsBetween(child, 0, first)).toEqual(opsBetween(original, 0, first));
+  expect(requestsOf(opsBetween(child, first)).slice(0, 10)).not.toEqual(
+    requestsOf(opsBetween(original, first)).slice(0, 10),
   );
-  expect(faultStarts(between(child, first))[0]).not.toBe(faultStarts(between(original, first))[0]);
-  expect(between(grandchild, 0, second)).toEqual(between(child, 0, second));
+  expect(faultStarts(opsBetween(child, first))[0]).not.toBe(faultStarts(opsBetween(original, first))[0]);
+  expect(opsBetween(grandchild, 0, second)).toEqual(opsBetween(child, 0, second));
   expect(grandchild).not.toEqual(child);
   expect(await historyOf(planOf(stringifyPlan(twice)))).toEqual(grandchild);
 }
 
 test('a branch of a simulated run repeats its prefix, continues with new random choices, and can be saved and branched again', () =>
-  expectBranches(planOf(SIMULATED), 1200.5, 2000));
+  expectBranches(planOf(SIMULATED_PLAN), 1200.5, 2000));
 
 test.runIf(canTraceRedis)(
   'a branch of a lockstep run repeats its prefix, continues with new random choices, and can be saved and branched again',
   { tags: ['deep'] },
   () => {
     const release = keepTracers();
-    return expectBranches(planOf(TRACED), 700.5, 1100).finally(release);
+    return expectBranches(planOf(TRACED_PLAN), 700.5, 1100).finally(release);
   },
 );
 
 test('no fault starts after a branch with `faults: false`', async () => {
-  const plan = planOf(SIMULATED);
+  const plan = planOf(SIMULATED_PLAN);
   const [original, calm] = [
     await historyOf(plan),
     await historyOf(branched(plan, { at: 1200, seed: 7, faults: false })),
   ];
-  expect(faultStarts(between(original, 1200))).not.toEqual([]);
-  expect(faultStarts(calm)).toEqual(faultStarts(between(original, 0, 1200)));
+  expect(faultStarts(opsBetween(original, 1200))).not.toEqual([]);
+  expect(faultStarts(calm)).toEqual(faultStarts(opsBetween(original, 0, 1200)));
 });
 
 test('a plan whose branches are not in time order is rejected', () => {
-  expect(() => planOf(`${SIMULATED}\nbranches: [{ at: 2s, seed: 1 }, { at: 1s, seed: 1 }]`)).toThrow(
+  expect(() => planOf(`${SIMULATED_PLAN}\nbranches: [{ at: 2s, seed: 1 }, { at: 1s, seed: 1 }]`)).toThrow(
     /in order of time/,
   );
 });

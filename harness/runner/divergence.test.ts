@@ -17,23 +17,31 @@ function fileOf(name: string, lines: readonly string[]): string {
   return file;
 }
 
-const SAME = Array.from({ length: 20 }, (_, n) => `line ${n}`);
+const COMMON_LINES = Array.from({ length: 20 }, (_, n) => `line ${n}`);
 
 test('identical traces have no divergence', async () => {
-  expect(await firstDivergence(fileOf('a', SAME), fileOf('b', SAME))).toBeUndefined();
+  expect(await firstDivergence(fileOf('a', COMMON_LINES), fileOf('b', COMMON_LINES))).toBeUndefined();
 });
 
 test('a divergence reports the first differing line and the lines before it', async () => {
-  const [a, b] = [fileOf('a', [...SAME, 'x', 'same again']), fileOf('b', [...SAME, 'y', 'same again'])];
-  expect(await firstDivergence(a, b)).toEqual({ line: 21, first: 'x', second: 'y', before: SAME.slice(-5) });
+  const [a, b] = [
+    fileOf('a', [...COMMON_LINES, 'x', 'same again']),
+    fileOf('b', [...COMMON_LINES, 'y', 'same again']),
+  ];
+  expect(await firstDivergence(a, b)).toEqual({
+    line: 21,
+    first: 'x',
+    second: 'y',
+    before: COMMON_LINES.slice(-5),
+  });
 });
 
 test('a trace that ends early diverges at its end', async () => {
-  expect(await firstDivergence(fileOf('a', SAME), fileOf('b', [...SAME, 'more']))).toEqual({
+  expect(await firstDivergence(fileOf('a', COMMON_LINES), fileOf('b', [...COMMON_LINES, 'more']))).toEqual({
     line: 21,
     first: undefined,
     second: 'more',
-    before: SAME.slice(-5),
+    before: COMMON_LINES.slice(-5),
   });
 });
 

@@ -7,7 +7,7 @@ const OK: Completion = { type: 'ok' };
 const REFUSED: Completion = { type: 'fail', error: 'no leader' };
 
 /** Draws `functions` in turn for three clients. `answer` gets the function, the client and the time. */
-function attempt(
+function attemptFinalWrite(
   functions: readonly string[],
   answer: (f: string, client: number, now: number) => Completion,
 ) {
@@ -29,7 +29,7 @@ function attempt(
 }
 
 test('a healthy system gets one final write, which uses a function that has succeeded before', async () => {
-  expect(await attempt(['get', 'delete', 'put'], () => OK)).toEqual({
+  expect(await attemptFinalWrite(['get', 'delete', 'put'], () => OK)).toEqual({
     invocation: { f: 'put' },
     completion: OK,
     attempts: 1,
@@ -37,12 +37,14 @@ test('a healthy system gets one final write, which uses a function that has succ
 });
 
 test('the final write succeeds if the system recovers within the limit, even if only one client can reach the leader', async () => {
-  const write = await attempt(['put'], (_, client, now) => (client === 2 && now > 9000 ? OK : REFUSED));
+  const write = await attemptFinalWrite(['put'], (_, client, now) =>
+    client === 2 && now > 9000 ? OK : REFUSED,
+  );
   expect(write?.completion).toBe(OK);
 });
 
 test('a mismatched compare-and-set does not count as the final write if every put is rejected', async () => {
-  const write = await attempt(['cas', 'put'], (f) =>
+  const write = await attemptFinalWrite(['cas', 'put'], (f) =>
     f === 'cas' ? { type: 'fail', error: 'mismatch' } : REFUSED,
   );
   expect(write).toMatchObject({ invocation: { f: 'put' }, completion: REFUSED });
@@ -52,5 +54,5 @@ test.each([
   ['only reads', ['get', 'list']],
   ['only writes that a working system may decline', ['acquire']],
 ])('a workload with %s has no final write', async (_, functions) => {
-  expect(await attempt(functions, () => ({ type: 'fail', error: 'held' }))).toBeUndefined();
+  expect(await attemptFinalWrite(functions, () => ({ type: 'fail', error: 'held' }))).toBeUndefined();
 });

@@ -34,10 +34,10 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-type Behaviour = (invocation: Invocation, done: (completion: Completion) => void, nth: number) => void;
+type ClientBehavior = (invocation: Invocation, done: (completion: Completion) => void, nth: number) => void;
 
 function loadOf(
-  behaviour: Behaviour,
+  behaviour: ClientBehavior,
   options: { clients?: number; rate?: number; opTimeout?: number; source?: OperationSource } = {},
 ): Load {
   let nth = 0;
@@ -62,14 +62,14 @@ function loadOf(
   });
 }
 
-function recorded(): Op[] {
+function recordedOps(): Op[] {
   history.close();
   return [...readHistory(join(folder, 'history.jsonl'))];
 }
 
-const invocations = (ops: readonly Op[]): Op[] => ops.filter(({ type }) => type === 'invoke');
-const after =
-  (ms: number, completion: Completion): Behaviour =>
+const invocationsOf = (ops: readonly Op[]): Op[] => ops.filter(({ type }) => type === 'invoke');
+const completeAfter =
+  (ms: number, completion: Completion): ClientBehavior =>
   (_, done) =>
     void setTimeout(() => done(completion), ms);
 
@@ -84,14 +84,14 @@ function expectWellFormed(ops: readonly Op[]): void {
 }
 
 test('the load generator keeps its rate without drift, however long each operation takes', async () => {
-  const load = loadOf(after(7, { type: 'ok', value: null }));
+  const load = loadOf(completeAfter(7, { type: 'ok', value: null }));
   load.start();
   await vi.advanceTimersByTimeAsync(10_000);
   load.close();
-  const ops = recorded();
+  const ops = recordedOps();
   // Operations are due at 0, 2, 4, … 10,000 ms. Timers have millisecond precision, so the last one may not start.
-  expect(invocations(ops).length).toBeGreaterThanOrEqual(5000);
-  expect(invocations(ops).length).toBeLessThanOrEqual(5001);
+  expect(invocationsOf(ops).length).toBeGreaterThanOrEqual(5000);
+  expect(invocationsOf(ops).length).toBeLessThanOrEqual(5001);
   expectWellFormed(ops);
 });
 
@@ -102,7 +102,7 @@ test.each([
   'the client fault `%s` stops new invocations, and only `stall` also delays results',
   async (_, isDeaf, completedAt) => {
     const start = performance.now();
-    const load = loadOf(after(10, { type: 'ok', value: null }), { clients: 2, rate: Infinity });
+    const load = loadOf(completeAfter(10, { type: 'ok', value: null }), { clients: 2, rate: Infinity });
     load.start();
     await vi.advanceTimersByTimeAsync(1005);
     const [first, overlapping] = [load.holds.hold([0], isDeaf), load.holds.hold([0], isDeaf)];
@@ -111,7 +111,7 @@ test.each([
     await vi.advanceTimersByTimeAsync(2000);
     overlapping.release();
     load.close();
-    const ops = recorded();
+    const ops = recordedOps();
     const times = (process: number, type: string): number[] =>
       ops
         .filter((op) => op.process === process && op.type === type)
@@ -138,7 +138,7 @@ test('operations that were due while all clients were busy are not invoked later
   load.start();
   await vi.advanceTimersByTimeAsync(4000);
   load.close();
-  const inSecondAfter = invocations(recorded()).filter(({ time }) => time / 1e6 - begin > 3000);
+  const inSecondAfter = invocationsOf(recordedOps()).filter(({ time }) => time / 1e6 - begin > 3000);
   // The 500 operations of that second, plus at most 100 ms of catching up.
   expect(inSecondAfter.length).toBeGreaterThan(490);
   expect(inSecondAfter.length).toBeLessThan(570);
@@ -155,7 +155,7 @@ test('after an unknown outcome, a client continues under a new process number', 
   load.start();
   await vi.advanceTimersByTimeAsync(1000);
   load.close();
-  const ops = recorded();
+  const ops = recordedOps();
   expect(ops.some(({ type }) => type === 'info')).toBe(true);
   expectWellFormed(ops);
   expect(Math.max(...ops.map(({ process }) => process as number))).toBeGreaterThan(100);
@@ -168,7 +168,7 @@ test('a client that ignores its timeout gets an unknown outcome, and its late an
   load.start();
   await vi.advanceTimersByTimeAsync(12_000);
   load.close();
-  const ops = recorded();
+  const ops = recordedOps();
   const completions = ops.filter(({ type }) => type !== 'invoke');
   expect(completions.length).toBeGreaterThan(0);
   expect(completions.every(({ type, error }) => type === 'info' && error === 'client-gave-no-answer')).toBe(
@@ -183,7 +183,7 @@ test('a synchronous system is driven at full speed without blocking the event lo
   let turns = 0;
   for (; turns < 10; turns++) await vi.advanceTimersToNextTimerAsync();
   load.close();
-  expect(invocations(recorded()).length).toBeGreaterThan(1000);
+  expect(invocationsOf(recordedOps()).length).toBeGreaterThan(1000);
   expect(turns).toBe(10);
 });
 
@@ -199,7 +199,7 @@ test('final reads are tried again until they are answered', async () => {
   await vi.advanceTimersByTimeAsync(1000);
   expect(await unanswered).toEqual([]);
   load.close();
-  const answered = recorded().filter(({ type }) => type === 'ok');
+  const answered = recordedOps().filter(({ type }) => type === 'ok');
   expect(new Set(answered.map(({ key }) => key)).size).toBe(3);
 });
 
@@ -222,11 +222,11 @@ test('clients know which reads are final, but the history does not mark them', a
   expect(before).toBeGreaterThan(0);
   expect(asked.slice(0, before).filter(({ final }) => final)).toEqual([]);
   expect(asked.slice(before)).toEqual(['k1', 'k2', 'k3'].map((key) => ({ f: 'get', key, final: true })));
-  expect(recorded().filter((op) => 'final' in op)).toEqual([]);
+  expect(recordedOps().filter((op) => 'final' in op)).toEqual([]);
 });
 
 test('final reads that are still unanswered at the time limit are reported to the caller', async () => {
-  const load = loadOf(after(5, { type: 'fail', error: 'no-leader' }));
+  const load = loadOf(completeAfter(5, { type: 'fail', error: 'no-leader' }));
   const unanswered = load.finalReads(500);
   await vi.advanceTimersByTimeAsync(2000);
   expect((await unanswered).length).toBe(3);
@@ -234,7 +234,7 @@ test('final reads that are still unanswered at the time limit are reported to th
 });
 
 test('draining the load waits for pending operations and starts no new ones', async () => {
-  const load = loadOf(after(300, { type: 'ok', value: null }), { rate: Infinity });
+  const load = loadOf(completeAfter(300, { type: 'ok', value: null }), { rate: Infinity });
   load.start();
   await vi.advanceTimersByTimeAsync(100);
   let drained = false;
@@ -244,7 +244,7 @@ test('draining the load waits for pending operations and starts no new ones', as
   await vi.advanceTimersByTimeAsync(150);
   expect(drained).toBe(true);
   load.close();
-  const ops = recorded();
+  const ops = recordedOps();
   expect(ops.length).toBe(20);
   expectWellFormed(ops);
 });
@@ -253,12 +253,15 @@ const put = (at: number, client: number, value: string) => ({ at, client, f: 'pu
 
 test('listed operations are invoked at their times by their clients, whatever their order in the list', async () => {
   const operations = [put(250, 2, 'c'), put(0, 1, 'a'), put(100, 0, 'b'), put(100, 2, 'b2')];
-  const load = loadOf(after(10, { type: 'ok' }), { clients: 3, source: new ScriptedSource(operations, []) });
+  const load = loadOf(completeAfter(10, { type: 'ok' }), {
+    clients: 3,
+    source: new ScriptedSource(operations, []),
+  });
   load.start();
   const start = performance.now();
   await vi.advanceTimersByTimeAsync(1000);
   load.close();
-  const invoked = invocations(recorded()).map(({ time, process, value }) => [
+  const invoked = invocationsOf(recordedOps()).map(({ time, process, value }) => [
     Math.round(time / 1e6 - start),
     process,
     value,
@@ -273,7 +276,7 @@ test('listed operations are invoked at their times by their clients, whatever th
 
 test('a listed operation waits only for its own client, which stays usable after an unknown outcome', async () => {
   const operations = [put(0, 0, 'a'), put(10, 0, 'b'), put(20, 1, 'c'), put(30, 0, 'd')];
-  const load = loadOf(after(100, { type: 'info' }), {
+  const load = loadOf(completeAfter(100, { type: 'info' }), {
     clients: 2,
     source: new ScriptedSource(operations, []),
   });
@@ -282,9 +285,9 @@ test('a listed operation waits only for its own client, which stays usable after
   await vi.advanceTimersByTimeAsync(1000);
   await load.drain();
   load.close();
-  const ops = recorded();
+  const ops = recordedOps();
   expectWellFormed(ops);
-  const invoked = invocations(ops).map(({ time, process, value }) => [
+  const invoked = invocationsOf(ops).map(({ time, process, value }) => [
     Math.round(time / 1e6 - start),
     process,
     value,
@@ -300,7 +303,7 @@ test('a listed operation waits only for its own client, which stays usable after
 
 test('listed operations that are still waiting for their client are not invoked after the load ends', async () => {
   const source = new ScriptedSource([put(0, 0, 'a'), put(10, 0, 'b')], [{ f: 'get', key: 'k1' }]);
-  const load = loadOf(after(100, { type: 'ok' }), { clients: 1, source });
+  const load = loadOf(completeAfter(100, { type: 'ok' }), { clients: 1, source });
   load.start();
   await vi.advanceTimersByTimeAsync(50);
   const drained = load.drain();
@@ -310,14 +313,14 @@ test('listed operations that are still waiting for their client are not invoked 
   await vi.advanceTimersByTimeAsync(200);
   expect(await read).toEqual([]);
   load.close();
-  expect(invocations(recorded()).map(({ f, value }) => [f, value])).toEqual([
+  expect(invocationsOf(recordedOps()).map(({ f, value }) => [f, value])).toEqual([
     ['put', 'a'],
     ['get', undefined],
   ]);
 });
 
 test('a paused load starts nothing, and resumes without a burst, shifting listed times by the pause', async () => {
-  const load = loadOf(after(7, { type: 'ok', value: null }), { rate: 100 });
+  const load = loadOf(completeAfter(7, { type: 'ok', value: null }), { rate: 100 });
   expect(load.pause(), 'not before it runs').toBe(false);
   load.start();
   await vi.advanceTimersByTimeAsync(1000);
@@ -330,7 +333,7 @@ test('a paused load starts nothing, and resumes without a burst, shifting listed
   load.resume();
   await vi.advanceTimersByTimeAsync(1000);
   load.close();
-  const times = invocations(recorded()).map(({ time }) => time / 1e6);
+  const times = invocationsOf(recordedOps()).map(({ time }) => time / 1e6);
   expect(times.filter((time) => time > paused && time < resumed)).toEqual([]);
   const later = times.filter((time) => time >= resumed).length;
   expect(later).toBeGreaterThanOrEqual(99);
@@ -339,7 +342,9 @@ test('a paused load starts nothing, and resumes without a burst, shifting listed
 
 test('listed operations are delayed by the length of the pause', async () => {
   const operations = [100, 300].map((at) => ({ at, client: 0, f: 'get', key: 'k1' }));
-  const load = loadOf(after(1, { type: 'ok', value: null }), { source: new ScriptedSource(operations, []) });
+  const load = loadOf(completeAfter(1, { type: 'ok', value: null }), {
+    source: new ScriptedSource(operations, []),
+  });
   const start = performance.now();
   load.start();
   await vi.advanceTimersByTimeAsync(200);
@@ -348,11 +353,11 @@ test('listed operations are delayed by the length of the pause', async () => {
   load.resume();
   await vi.advanceTimersByTimeAsync(500);
   load.close();
-  expect(invocations(recorded()).map(({ time }) => Math.round(time / 1e6 - start))).toEqual([100, 1300]);
+  expect(invocationsOf(recordedOps()).map(({ time }) => Math.round(time / 1e6 - start))).toEqual([100, 1300]);
 });
 
 test('draining a paused load ends it, and its final reads still run', async () => {
-  const load = loadOf(after(5, { type: 'ok', value: null }), { rate: 100 });
+  const load = loadOf(completeAfter(5, { type: 'ok', value: null }), { rate: 100 });
   load.start();
   await vi.advanceTimersByTimeAsync(100);
   load.pause();
@@ -361,7 +366,7 @@ test('draining a paused load ends it, and its final reads still run', async () =
   expect(await over).toEqual([]);
   load.close();
   expect(
-    invocations(recorded())
+    invocationsOf(recordedOps())
       .slice(-3)
       .map(({ key }) => key),
   ).toEqual(['k1', 'k2', 'k3']);
@@ -405,5 +410,5 @@ test('a client that throws stops the load, and its error is reported once', asyn
   await vi.advanceTimersByTimeAsync(3000);
   load.close();
   expect(onFailure.mock.calls).toEqual([[error]]);
-  expect(invocations(recorded())).toHaveLength(1);
+  expect(invocationsOf(recordedOps())).toHaveLength(1);
 });

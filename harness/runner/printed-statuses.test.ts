@@ -8,8 +8,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { lockstepAvailability } from '../hosts/lockstep/index.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
-const MAIN = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
-const SERVER = fileURLToPath(new URL('fixtures/elector.py', import.meta.url));
+const CLI_PATH = fileURLToPath(new URL('../../dist/harness/cli/main.js', import.meta.url));
+const SERVER_PATH = fileURLToPath(new URL('fixtures/elector.py', import.meta.url));
 const { available } = await lockstepAvailability();
 
 test.skipIf(!available)(
@@ -20,7 +20,7 @@ test.skipIf(!available)(
     onTestFinished(() => rmSync(cwd, { recursive: true }));
     const plan = {
       system: {
-        command: `python3 ${SERVER} {ip} {node} n1 n2`,
+        command: `python3 ${SERVER_PATH} {ip} {node} n1 n2`,
         status: {
           log: ['role=(?<role>\\w+) term=(?<term>\\d+) commit=(?<commit>\\d+)', '^commit=(?<commit>\\d+)'],
         },
@@ -33,13 +33,13 @@ test.skipIf(!available)(
       seed: 1,
     };
     writeFileSync(join(cwd, 'plan.yaml'), JSON.stringify(plan));
-    const { all } = await execaNode(MAIN, ['run', 'plan.yaml'], { cwd, reject: false, all: true });
+    const { all } = await execaNode(CLI_PATH, ['run', 'plan.yaml'], { cwd, reject: false, all: true });
     expect(all).toMatch(/n1 printed role leader, term 11.*\n.*n2 printed role leader, term 11/);
     const read = (file: string): string => readFileSync(join(cwd, 'results/latest', file), 'utf8');
     const { findings } = JSON.parse(read('verdict.json')) as RunVerdict;
     expect(findings?.map(({ signature }) => signature)).toEqual(['invariants: one-leader-a-term']);
     expect(read('history.jsonl')).toContain('"incarnation":2');
-    const checked = await execaNode(MAIN, ['check', 'results/latest'], { cwd, reject: false });
+    const checked = await execaNode(CLI_PATH, ['check', 'results/latest'], { cwd, reject: false });
     expect(checked.stdout).toContain('n1 and n2 both led term 11');
 
     const starts = ['n1', 'n2', 'n3'].map((node) => Number(/\d+/.exec(read(`nodes/${node}/output.log`))));

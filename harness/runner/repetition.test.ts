@@ -11,10 +11,18 @@ import { loadCatalogue, loadPlan } from '../plan/index.ts';
 import { runPlan } from './run.ts';
 
 const PLAN = fileURLToPath(new URL('./fixtures/everything.yaml', import.meta.url));
-const PROGRAM = fileURLToPath(new URL('../../dist/bundled/testing/fingerprints.js', import.meta.url));
+const FINGERPRINT_PROGRAM = fileURLToPath(
+  new URL('../../dist/bundled/testing/fingerprints.js', import.meta.url),
+);
 
 async function fingerprints(first: number, count: number, ...flags: string[]): Promise<string[]> {
-  const { stdout } = await execa(process.execPath, [...flags, PROGRAM, PLAN, String(first), String(count)]);
+  const { stdout } = await execa(process.execPath, [
+    ...flags,
+    FINGERPRINT_PROGRAM,
+    PLAN,
+    String(first),
+    String(count),
+  ]);
   return stdout.split('\n');
 }
 

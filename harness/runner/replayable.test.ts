@@ -12,35 +12,37 @@ import { draws } from '../../testing/same-draws.ts';
 
 const catalogue = await loadCatalogue();
 
-const timing = {
+const timingArbitraries = {
   every: fc.constantFrom('300ms', { min: '200ms', max: '250ms' }),
   for: fc.constantFrom('100ms', { min: '10ms', max: '20ms' }),
   after: fc.constantFrom('0ms', '100ms'),
 };
-const target = fc.constantFrom('one', 'leader', 'minority', 'n1', 'n3');
-const links = fc.constantFrom('all', 'nodes', 'clients');
+const targetArbitrary = fc.constantFrom('one', 'leader', 'minority', 'n1', 'n3');
+const linksArbitrary = fc.constantFrom('all', 'nodes', 'clients');
 
 /** Generators for the optional fields of each fault. Some combinations are invalid. */
-const faults: { readonly [fault: string]: { readonly [field: string]: fc.Arbitrary<unknown> } } = {
+const faultFieldArbitraries: {
+  readonly [fault: string]: { readonly [field: string]: fc.Arbitrary<unknown> };
+} = {
   partition: {
     shape: fc.constantFrom('one', 'clients', 'bridge', 'isolate-leader'),
     direction: fc.constantFrom('both', 'in'),
     mode: fc.constantFrom('stall', 'reset'),
-    target,
+    target: targetArbitrary,
   },
-  pause: { target },
-  crash: { target },
-  delay: { links, jitter: fc.constant('3ms') },
-  packet: { links, loss: fc.constantFrom('10%', 0.5), reorder: fc.constant('5%') },
-  clock: { target, mode: fc.constantFrom('bump', 'strobe') },
-  disk: { target, trouble: fc.constantFrom('slow', 'fail') },
+  pause: { target: targetArbitrary },
+  crash: { target: targetArbitrary },
+  delay: { links: linksArbitrary, jitter: fc.constant('3ms') },
+  packet: { links: linksArbitrary, loss: fc.constantFrom('10%', 0.5), reorder: fc.constant('5%') },
+  clock: { target: targetArbitrary, mode: fc.constantFrom('bump', 'strobe') },
+  disk: { target: targetArbitrary, trouble: fc.constantFrom('slow', 'fail') },
 };
-const fault = fc.oneof(
-  ...Object.entries(faults).map(([name, fields]) =>
-    fc.record({ fault: fc.constant(name), ...fields, ...timing }, { requiredKeys: ['fault'] }),
+const faultArbitrary = fc.oneof(
+  ...Object.entries(faultFieldArbitraries).map(([name, fields]) =>
+    fc.record({ fault: fc.constant(name), ...fields, ...timingArbitraries }, { requiredKeys: ['fault'] }),
   ),
 );
-const operation = fc.record(
+const operationArbitrary = fc.record(
   {
     at: fc.nat(400).map((ms) => `${ms}ms`),
     client: fc.nat(3),
@@ -50,7 +52,7 @@ const operation = fc.record(
   },
   { requiredKeys: ['at', 'client', 'f', 'key'] },
 );
-const plans = fc.record(
+const planArbitrary = fc.record(
   {
     system: fc.record(
       { name: fc.constant('raft-kv'), nodes: fc.constantFrom(3, 5), bugs: fc.constant(['stale-read']) },
@@ -61,11 +63,11 @@ const plans = fc.record(
         name: fc.constant('kv'),
         rate: fc.constantFrom('100/s', 'max'),
         clients: fc.constantFrom(4, 9),
-        operations: fc.array(operation, { maxLength: 30 }),
+        operations: fc.array(operationArbitrary, { maxLength: 30 }),
       },
       { requiredKeys: ['name', 'clients'] },
     ),
-    nemesis: fc.array(fault, { maxLength: 2 }),
+    nemesis: fc.array(faultArbitrary, { maxLength: 2 }),
     require: fc.constantFrom({ okOps: 3 }, { faults: 'some' }),
     expect: fc.constantFrom('valid', 'invalid'),
   },
@@ -74,7 +76,7 @@ const plans = fc.record(
 
 test('any plan that loads can be saved, run and replayed', async () => {
   await fc.assert(
-    fc.asyncProperty(plans, async (fields) => {
+    fc.asyncProperty(planArbitrary, async (fields) => {
       const text = JSON.stringify({ ...fields, host: 'sim', time: '500ms', seed: 7 });
       const first = resolvePlan(text, 'plan.yaml', {}, catalogue);
       fc.pre(!('problems' in first));
@@ -89,7 +91,7 @@ test('any plan that loads can be saved, run and replayed', async () => {
   );
 });
 
-const listing = (count: number): string =>
+const planWithOperations = (count: number): string =>
   JSON.stringify({
     system: { name: 'raft-kv' },
     workload: {
@@ -99,7 +101,7 @@ const listing = (count: number): string =>
   });
 
 test('a saved plan with thousands of listed operations can be loaded again', { tags: ['deep'] }, () => {
-  const first = resolvePlan(listing(3000), 'plan.yaml', { seed: '1' }, catalogue);
+  const first = resolvePlan(planWithOperations(3000), 'plan.yaml', { seed: '1' }, catalogue);
   if ('problems' in first) throw new Error(JSON.stringify(first.problems));
   expect(resolvePlan(stringifyPlan(first.plan), 'plan.yaml', {}, catalogue)).toEqual(first);
 });

@@ -28,7 +28,7 @@ async function planOf(fields: object): Promise<Plan> {
 }
 
 /** Runs Redis with a power loss. Returns what must repeat. */
-async function run(seed: number): Promise<{ hash: string; history: string }> {
+async function runRedis(seed: number): Promise<{ hash: string; history: string }> {
   const plan = await planOf({
     system: { name: 'redis' },
     workload: { name: 'set', clients: 2, rate: '40/s' },
@@ -50,12 +50,12 @@ async function run(seed: number): Promise<{ hash: string; history: string }> {
 }
 
 /** Returns the ids of the drivers among the descendants of `pid`. */
-function drivers(pid = String(process.pid)): string[] {
+function driverPids(pid = String(process.pid)): string[] {
   const children = readdirSync(`/proc/${pid}/task`).flatMap(
     (tid) => readFileSync(`/proc/${pid}/task/${tid}/children`, 'utf8').match(/\d+/g) ?? [],
   );
   return children.flatMap((child) =>
-    readFileSync(`/proc/${child}/cmdline`, 'utf8').includes('sandbox-main') ? [child] : drivers(child),
+    readFileSync(`/proc/${child}/cmdline`, 'utf8').includes('sandbox-main') ? [child] : driverPids(child),
   );
 }
 
@@ -63,15 +63,15 @@ describe.runIf(available && hasRedis)('a campaign', { tags: ['deep'] }, () => {
   test('one sandbox process serves several runs, and a later run has the same hash as when it runs alone', async () => {
     const closeTracers = keepTracers();
     onTestFinished(closeTracers);
-    const first = await run(1);
-    const kept = drivers();
+    const first = await runRedis(1);
+    const kept = driverPids();
     expect(kept).toHaveLength(1);
-    const second = await run(2);
-    expect(drivers()).toEqual(kept);
+    const second = await runRedis(2);
+    expect(driverPids()).toEqual(kept);
     expect(second.hash).not.toBe(first.hash);
     await closeTracers();
-    expect(drivers()).toEqual([]);
-    expect(await run(2)).toEqual(second);
+    expect(driverPids()).toEqual([]);
+    expect(await runRedis(2)).toEqual(second);
   });
 });
 

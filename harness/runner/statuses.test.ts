@@ -27,8 +27,8 @@ function planOf(...set: string[]): Plan {
   throw new Error(JSON.stringify(resolved.problems));
 }
 
-const isLook = ({ f }: Op): boolean => f === 'node.status';
-const BOTH = 'checks=[linearizable, invariants]';
+const isStatusPoll = ({ f }: Op): boolean => f === 'node.status';
+const BOTH_CHECKS_OVERRIDE = 'checks=[linearizable, invariants]';
 
 test(
   'sampling node statuses changes nothing in a run except the status ops',
@@ -36,9 +36,9 @@ test(
   async () => {
     for (const seed of [1, 2, 3]) {
       const without = await simulate(planOf(`seed=${seed}`));
-      const asked = await simulate(planOf(`seed=${seed}`, BOTH));
-      expect(without.history.filter(isLook)).toEqual([]);
-      const rest = asked.history.filter((op) => !isLook(op)).map((op, index) => ({ ...op, index }));
+      const asked = await simulate(planOf(`seed=${seed}`, BOTH_CHECKS_OVERRIDE));
+      expect(without.history.filter(isStatusPoll)).toEqual([]);
+      const rest = asked.history.filter((op) => !isStatusPoll(op)).map((op, index) => ({ ...op, index }));
       expect(rest).toEqual(without.history);
       expect(asked.schedule).toEqual(without.schedule);
       expect(asked.marks).toEqual(without.marks);
@@ -47,8 +47,8 @@ test(
 );
 
 test('every node is sampled during and after the run, except while paused or down', async () => {
-  const { history, virtual } = await simulate(planOf(BOTH));
-  const looks = history.filter(isLook);
+  const { history, virtual } = await simulate(planOf(BOTH_CHECKS_OVERRIDE));
+  const looks = history.filter(isStatusPoll);
   const rounds = new Map<number, Op[]>();
   for (const look of looks) rounds.set(look.time, [...(rounds.get(look.time) ?? []), look]);
   for (const round of rounds.values())
@@ -57,10 +57,10 @@ test('every node is sampled during and after the run, except while paused or dow
   expect(times.length).toBeGreaterThan(virtual / POLL_INTERVAL_MS - 2);
   for (const [at, time] of times.slice(1, -1).entries()) expect(time - times[at]!).toBe(POLL_INTERVAL_MS);
   const finalReads = history.findIndex(({ f }) => f === 'final-reads');
-  expect(history.findLastIndex(isLook)).toBeGreaterThan(
+  expect(history.findLastIndex(isStatusPoll)).toBeGreaterThan(
     history.findLastIndex(({ process }) => typeof process === 'number'),
   );
-  expect(history.findLastIndex(isLook)).toBeGreaterThan(finalReads);
+  expect(history.findLastIndex(isStatusPoll)).toBeGreaterThan(finalReads);
   const states = new Map<string, Set<boolean>>();
   for (const { value } of looks) {
     const { state, role } = value as { state: string; role?: string };
@@ -75,7 +75,7 @@ test('every node is sampled during and after the run, except while paused or dow
 
 test('a correct system violates no invariant', async () => {
   for (let seed = 1; seed <= 8; seed++) {
-    const { checks } = await simulate(planOf(`seed=${seed}`, BOTH));
+    const { checks } = await simulate(planOf(`seed=${seed}`, BOTH_CHECKS_OVERRIDE));
     const invariants = checks.find(({ checker }) => checker === 'invariants');
     expect(invariants?.verdict, JSON.stringify(invariants)).toBe('valid');
   }
@@ -83,13 +83,13 @@ test('a correct system violates no invariant', async () => {
 
 test('a violated invariant ends the run before any client observes an anomaly', async () => {
   const file = fileURLToPath(new URL('../../plans/bugs/raft-kv/two-leaders-one-term.yaml', import.meta.url));
-  const loaded = loadPlan(file, { host: 'sim', seed: 1, set: [BOTH] }, catalogue);
+  const loaded = loadPlan(file, { host: 'sim', seed: 1, set: [BOTH_CHECKS_OVERRIDE] }, catalogue);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
   const { verdict, seen, checks, history, virtual } = await simulate(loaded.plan);
   expect(verdict).toBe('invalid');
   expect(seen?.checker).toBe('invariants');
   expect(seen?.description).toMatch(/^one-leader-a-term: n\d and n\d both led term \d+$/);
-  expect(isLook(history[seen!.index]!)).toBe(true);
+  expect(isStatusPoll(history[seen!.index]!)).toBe(true);
   expect(virtual).toBeLessThan(loaded.plan.time);
   expect(checks.slice(0, 2).map(({ checker, verdict }) => [checker, verdict])).toEqual([
     ['linearizable', 'valid'],
@@ -116,5 +116,5 @@ test.each([
   const { seen, history } = await simulate(loaded.plan);
   expect(seen).toMatchObject({ checker: 'invariants' });
   expect(seen!.description.split(':')[0]).toBe(invariant);
-  expect(isLook(history[seen!.index]!)).toBe(true);
+  expect(isStatusPoll(history[seen!.index]!)).toBe(true);
 });

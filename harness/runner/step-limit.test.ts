@@ -7,7 +7,7 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 /** Watches a run whose count of steps is each of `counts` in turn. Returns what happened at each count. */
-function eventsAt(counts: readonly number[], stopsAfter = Infinity): string[] {
+function eventsForStepCounts(counts: readonly number[], stopsAfter = Infinity): string[] {
   const events: string[] = [];
   let count = 0;
   const note = (what: string): void => void events.push(`${count}: ${what}`);
@@ -27,7 +27,7 @@ function eventsAt(counts: readonly number[], stopsAfter = Infinity): string[] {
 }
 
 test('the step limit ends the workload once, and the run after half as many steps again', () => {
-  expect(eventsAt([999, 1000, 1499, 1500, 9000])).toEqual([
+  expect(eventsForStepCounts([999, 1000, 1499, 1500, 9000])).toEqual([
     '1000: limit',
     '1500: step-limit',
     '1500: overrun',
@@ -35,9 +35,9 @@ test('the step limit ends the workload once, and the run after half as many step
 });
 
 test('a run that passes the step limit by far still gets steps for its final operations', () => {
-  expect(eventsAt([5000, 5400])).toEqual(['5000: limit']);
+  expect(eventsForStepCounts([5000, 5400])).toEqual(['5000: limit']);
 });
 
 test('the step limit has no effect after the watch has stopped', () => {
-  expect(eventsAt([500, 2000, 9000], 500)).toEqual([]);
+  expect(eventsForStepCounts([500, 2000, 9000], 500)).toEqual([]);
 });

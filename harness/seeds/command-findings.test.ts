@@ -9,7 +9,7 @@ import { outcomeOf } from './command-findings.ts';
 const folder = mkdtempSync(join(tmpdir(), 'faultline-findings-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function signatures(end: TracerEnd | number, output: string, failOnCrash = false): string[] {
+function signaturesOf(end: TracerEnd | number, output: string, failOnCrash = false): string[] {
   const outputFile = join(folder, 'output.log');
   writeFileSync(outputFile, output);
   const run = {
@@ -20,14 +20,14 @@ function signatures(end: TracerEnd | number, output: string, failOnCrash = false
   return outcomeOf(run, 1000, failOnCrash).findings.map(signatureOf);
 }
 
-const PANIC =
+const GO_PANIC =
   'panic: index out of range [5]\n\ngoroutine 1 [running]:\npanic({0x1, 0x2})\n\t/src/main.go:9 +0x1\n';
-const TRACEBACK =
+const PYTHON_TRACEBACK =
   'Traceback (most recent call last):\n  File "a.py", line 3, in run\n    check()\nAssertionError: 8 != 9\n';
 
 test.each<[string, TracerEnd | number, string, string[]]>([
-  ['a traceback', 1, TRACEBACK, ['exit: exit code 1: AssertionError: # != #']],
-  ['a panic', 2, PANIC, ['exit: exit code 2: panic: index out of range [#]']],
+  ['a traceback', 1, PYTHON_TRACEBACK, ['exit: exit code 1: AssertionError: # != #']],
+  ['a panic', 2, GO_PANIC, ['exit: exit code 2: panic: index out of range [#]']],
   ['no output', 3, '', ['exit: exit code 3']],
   [
     'a signal after unrelated output',
@@ -38,7 +38,7 @@ test.each<[string, TracerEnd | number, string, string[]]>([
   [
     'an error long after the panic of a child',
     1,
-    `${PANIC}error: the sum is 7\n`,
+    `${GO_PANIC}error: the sum is 7\n`,
     ['exit: exit code 1: error: the sum is #', 'crash: panic: index out of range [#]'],
   ],
   [
@@ -62,7 +62,7 @@ test.each<[string, TracerEnd | number, string, string[]]>([
   [
     'unittest',
     1,
-    `FAIL: test_add (a.T.test_add)\n-----\n${TRACEBACK}\nFAILED (failures=1)\n`,
+    `FAIL: test_add (a.T.test_add)\n-----\n${PYTHON_TRACEBACK}\nFAILED (failures=1)\n`,
     ['test: test_add (a.T.test_add): AssertionError: # != #'],
   ],
   [
@@ -139,11 +139,11 @@ test.each<[string, TracerEnd | number, string, string[]]>([
     ['test: a::b', 'exit: killed by SIGBUS'],
   ],
 ])('a command that fails with %s has one finding for each cause', (_, end, output, expected) => {
-  expect(signatures(end, output)).toEqual(expected);
+  expect(signaturesOf(end, output)).toEqual(expected);
 });
 
 test('a command that passes has no finding, whatever it prints, unless printed crashes are set to fail it', () => {
-  const output = `${TRACEBACK}${PANIC}--- FAIL: TestExpected (0.00s)\nok\n`;
-  expect(signatures(0, output)).toEqual([]);
-  expect(signatures(0, output, true)).toEqual(['crash: panic: index out of range [#]']);
+  const output = `${PYTHON_TRACEBACK}${GO_PANIC}--- FAIL: TestExpected (0.00s)\nok\n`;
+  expect(signaturesOf(0, output)).toEqual([]);
+  expect(signaturesOf(0, output, true)).toEqual(['crash: panic: index out of range [#]']);
 });

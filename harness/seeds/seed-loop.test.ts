@@ -4,7 +4,7 @@ import { verdictOfSeeds } from '../findings/gate.ts';
 import type { Engine, SeedRun, TestCase } from './engine.ts';
 import { gateCounts, runSeeds, type LoopOptions } from './seed-loop.ts';
 
-async function loop(
+async function runSeedLoop(
   statusOf: (testCase: TestCase) => SeedRun['status'],
   options: Partial<LoopOptions<SeedRun>> = {},
 ) {
@@ -38,7 +38,7 @@ async function loop(
 }
 
 test('every test runs once with every seed, also with several jobs', async () => {
-  expect(await loop(({ seed }) => (seed === 6 ? 'failed' : 'passed'), { jobs: 4 })).toMatchObject({
+  expect(await runSeedLoop(({ seed }) => (seed === 6 ? 'failed' : 'passed'), { jobs: 4 })).toMatchObject({
     order: 'a5 b5 a6 b6 a7 b7',
     runs: 6,
     failed: 2,
@@ -47,12 +47,12 @@ test('every test runs once with every seed, also with several jobs', async () =>
 });
 
 test('with failFast, no run starts after a failure', async () => {
-  const { order } = await loop(({ seed }) => (seed === 6 ? 'failed' : 'passed'), { failFast: true });
+  const { order } = await runSeedLoop(({ seed }) => (seed === 6 ? 'failed' : 'passed'), { failFast: true });
   expect(order).toBe('a5 b5 a6');
 });
 
 test('a test that hangs is omitted from later seeds, and the others continue', async () => {
-  expect(await loop(({ test }) => (test === 'a' ? 'hung' : 'passed'))).toMatchObject({
+  expect(await runSeedLoop(({ test }) => (test === 'a' ? 'hung' : 'passed'))).toMatchObject({
     order: 'a5 b5 b6 b7',
     failed: 1,
     omitted: 2,
@@ -61,7 +61,7 @@ test('a test that hangs is omitted from later seeds, and the others continue', a
 
 test('a known finding stops neither the campaign nor its test', async () => {
   const options = { failFast: true, known: new Set(['test: a']) };
-  expect(await loop(({ test }) => (test === 'a' ? 'hung' : 'passed'), options)).toMatchObject({
+  expect(await runSeedLoop(({ test }) => (test === 'a' ? 'hung' : 'passed'), options)).toMatchObject({
     runs: 6,
     known: 3,
     failed: 0,
@@ -73,9 +73,9 @@ test('unknown runs stop the seed loop only when no other verdict is possible any
     (count: number) =>
     ({ seed }: TestCase) =>
       seed < 5 + count ? 'unknown' : 'passed';
-  expect(await loop(firstSeeds(2), { seeds: 10 })).toMatchObject({ runs: 20, unknown: 4 });
-  expect(await loop(firstSeeds(3), { seeds: 10 })).toMatchObject({ runs: 5, unknown: 5 });
-  expect(await loop(firstSeeds(1000), { seeds: 1000 })).toMatchObject({ runs: 10 });
+  expect(await runSeedLoop(firstSeeds(2), { seeds: 10 })).toMatchObject({ runs: 20, unknown: 4 });
+  expect(await runSeedLoop(firstSeeds(3), { seeds: 10 })).toMatchObject({ runs: 5, unknown: 5 });
+  expect(await runSeedLoop(firstSeeds(1000), { seeds: 1000 })).toMatchObject({ runs: 10 });
 });
 
 test('for any mix of results, a valid verdict means that every finding is known and enough runs were conclusive', async () => {
@@ -96,7 +96,7 @@ test('for any mix of results, a valid verdict means that every finding is known 
       share,
       async (statuses, known, maxUnknown) => {
         const statusOf = ({ test, seed }: TestCase) => statuses[2 * (seed - 5) + Number(test === 'b')]!;
-        const counts = await loop(statusOf, { known: new Set(known), maxUnknown });
+        const counts = await runSeedLoop(statusOf, { known: new Set(known), maxUnknown });
         const having = (wanted: string): number => statuses.filter((one) => one === wanted).length;
         const tested = statuses.length - having('skipped');
         const isNew = statuses.some(
@@ -111,7 +111,7 @@ test('for any mix of results, a valid verdict means that every finding is known 
 
 test('an error in the engine rejects the promise of the seed loop', async () => {
   await expect(
-    loop(() => {
+    runSeedLoop(() => {
       throw new Error('the tracer failed');
     }),
   ).rejects.toThrow('the tracer failed');

@@ -2,13 +2,13 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ddmin } from './ddmin.ts';
 
-const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
+const range = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 
 describe('keeps exactly the required items', () => {
   test('ddmin keeps exactly the required items, for any set of them', async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(60), fc.array(fc.nat(60)), async (count, needed) => {
-        const all = numbers(count);
+        const all = range(count);
         const must = [...new Set(needed.filter((n) => n < count))].sort((a, b) => a - b);
         const kept = await ddmin(all, (rest) => Promise.resolve(must.every((n) => rest.includes(n))));
         expect(kept).toEqual(must);
@@ -18,7 +18,7 @@ describe('keeps exactly the required items', () => {
 
   test('ddmin finds three required items among a thousand with far fewer attempts than items', async () => {
     let attempts = 0;
-    const kept = await ddmin(numbers(1000), (rest) => {
+    const kept = await ddmin(range(1000), (rest) => {
       attempts++;
       return Promise.resolve([17, 400, 999].every((n) => rest.includes(n)));
     });
@@ -39,7 +39,7 @@ test('the result of ddmin is 1-minimal if the test is monotonic', async () => {
         ) %
           3 ===
           0;
-      const kept = await ddmin(numbers(count), (rest) => Promise.resolve(fails(rest)));
+      const kept = await ddmin(range(count), (rest) => Promise.resolve(fails(rest)));
       expect(fails(kept)).toBe(true);
       if (kept.length < 2) return;
       for (const one of kept) expect(fails(kept.filter((other) => other !== one))).toBe(false);
@@ -51,13 +51,13 @@ test('ddmin removes an item that is needed only while a removable item remains',
   // 7 is needed only while 3 remains, and 3 is not needed.
   const fails = (rest: readonly number[]): boolean =>
     rest.includes(1) && (!rest.includes(3) || rest.includes(7));
-  expect(await ddmin(numbers(10), (rest) => Promise.resolve(fails(rest)))).toEqual([1]);
+  expect(await ddmin(range(10), (rest) => Promise.resolve(fails(rest)))).toEqual([1]);
 });
 
 test('ddmin removes no chunk smaller than `finest`', async () => {
   const removed: number[] = [];
   const kept = await ddmin(
-    numbers(16),
+    range(16),
     (rest) => {
       removed.push(16 - rest.length);
       return Promise.resolve(false);

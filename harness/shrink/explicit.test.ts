@@ -14,7 +14,7 @@ function planOf(text: string): Plan {
   return resolved.plan;
 }
 
-const drawn = (seed: number, nemesis: string): Plan =>
+const randomPlan = (seed: number, nemesis: string): Plan =>
   planOf(`name: drawn
 system: { name: raft-kv, nodes: 3 }
 host: sim
@@ -33,7 +33,7 @@ const clientOps = (history: readonly Op[]) =>
 const expectSame = async (nemesis: string): Promise<number> => {
   let renumbered = 0;
   for (const seed of [1, 2, 3]) {
-    const plan = drawn(seed, nemesis);
+    const plan = randomPlan(seed, nemesis);
     const run = await simulate(plan);
     const explicit = explicitPlan({ plan, run });
     expect(isExplicit(explicit)).toBe(true);
@@ -63,7 +63,7 @@ test('an explicit plan repeats faults that were triggered by a mark', () =>
   expectSame('{ fault: crash, target: trigger, on: leader, every: 1s, for: 100ms }'));
 
 test('an explicit plan round-trips through a file', async () => {
-  const plan = drawn(1, '{ fault: partition, every: 1s, for: 500ms }');
+  const plan = randomPlan(1, '{ fault: partition, every: 1s, for: 500ms }');
   const explicit = explicitPlan({ plan, run: await simulate(plan) });
   // `rate` and `ops` have no effect on listed operations, so they are not saved and come back as defaults.
   const { rate, ops } = planOf('system: { name: raft-kv }\nworkload: { name: kv }\n').workload;
@@ -74,7 +74,7 @@ test('an explicit plan round-trips through a file', async () => {
 });
 
 test('operations on streams stay generated, because a plan cannot list them', async () => {
-  const plan = drawn(1, '{ fault: pause, every: 2s, for: 200ms }');
+  const plan = randomPlan(1, '{ fault: pause, every: 2s, for: 200ms }');
   const run = await simulate(plan);
   const history = run.history.map((op) => (op.key === 'k2' ? { ...op, key: 's1' } : op));
   const explicit = explicitPlan({ plan, run: { ...run, history } });

@@ -20,7 +20,7 @@ const isNotLinearizable = (run: TrialRun): boolean =>
   findingNamed(run, 'linearizable: no order explains it') !== undefined;
 
 /** The starting plan: twenty operations by ten clients on ten keys, and three faults. */
-const start = planOf({
+const initialPlan = planOf({
   operations: Array.from({ length: 20 }, (_, i) => listedOperation(i * 100, i % 10, `k${(i % 10) + 1}`)),
   schedule: [
     pauseFault(100, 500, 'n1'),
@@ -29,16 +29,19 @@ const start = planOf({
   ],
 });
 
-const has = (plan: Plan, value: string): boolean =>
+const hasValue = (plan: Plan, value: string): boolean =>
   (plan.workload.operations ?? []).some((op) => op.value === value);
-const hasCut = (plan: Plan): boolean =>
+const hasPartition = (plan: Plan): boolean =>
   (plan.schedule ?? []).some(({ effect }) => effect.fault === 'partition');
 
 interface Options extends Partial<Omit<SearchOptions, 'run'>> {
   judge(plan: Plan): SimulationResult;
 }
 
-async function shrunk(from: Plan, { judge, ...options }: Options): Promise<SearchResult & { runs: number }> {
+async function runShrink(
+  from: Plan,
+  { judge, ...options }: Options,
+): Promise<SearchResult & { runs: number }> {
   let runs = 0;
   const found = await search(failingRun(from), isNotLinearizable, {
     passes: [fewerFaults, fewerOperations, removeUnusedIds],
@@ -54,11 +57,12 @@ async function shrunk(from: Plan, { judge, ...options }: Options): Promise<Searc
   return { ...found, runs };
 }
 
-const verdict = (plan: Plan, fails: boolean): SimulationResult => runOf(plan, fails ? 'invalid' : 'valid');
-const needsThree = (plan: Plan): boolean => has(plan, 'v300') && has(plan, 'v1700') && hasCut(plan);
+const resultOf = (plan: Plan, fails: boolean): SimulationResult => runOf(plan, fails ? 'invalid' : 'valid');
+const hasAllThreeCauses = (plan: Plan): boolean =>
+  hasValue(plan, 'v300') && hasValue(plan, 'v1700') && hasPartition(plan);
 
 test('shrinking leaves only the two operations and the fault that the failure needs', async () => {
-  const found = await shrunk(start, { judge: (plan) => verdict(plan, needsThree(plan)) });
+  const found = await runShrink(initialPlan, { judge: (plan) => resultOf(plan, hasAllThreeCauses(plan)) });
   const { plan } = found.smallest;
   expect(plan.workload.operations).toEqual([listedOperation(300, 0, 'k1'), listedOperation(1700, 1, 'k2')]);
   expect(plan.schedule).toEqual([partitionBetween(1000, 2000, 'n1-n2', 'n1-n3')]);
@@ -68,15 +72,15 @@ test('shrinking leaves only the two operations and the fault that the failure ne
 });
 
 test('the recorded shrinking steps lead from the original plan to the smallest, each with its cost', async () => {
-  const { steps, smallest, tried } = await shrunk(start, {
-    judge: (plan) => verdict(plan, needsThree(plan)),
+  const { steps, smallest, tried } = await runShrink(initialPlan, {
+    judge: (plan) => resultOf(plan, hasAllThreeCauses(plan)),
   });
   expect(steps.map(({ pass }) => pass)).toEqual([
     'fewer faults',
     'fewer operations',
     'unused clients and keys',
   ]);
-  expect(steps[0]!.from).toEqual(sizeOf(failingRun(start)));
+  expect(steps[0]!.from).toEqual(sizeOf(failingRun(initialPlan)));
   expect(steps.at(-1)!.to).toEqual(sizeOf(smallest));
   for (const [i, step] of steps.slice(1).entries()) expect(step.from).toEqual(steps[i]!.to);
   for (const step of steps) expect(step.failed).toBeGreaterThan(0);
@@ -86,13 +90,13 @@ test('the recorded shrinking steps lead from the original plan to the smallest, 
 test('shrinking repeats its passes until none makes progress', async () => {
   // The partition is needed only while the write of v0 remains, and that write only while the pause of n2 remains.
   const judge = (plan: Plan): SimulationResult =>
-    verdict(
+    resultOf(
       plan,
-      has(plan, 'v500') &&
-        (!has(plan, 'v0') || hasCut(plan)) &&
-        (has(plan, 'v0') || !JSON.stringify(plan.schedule).includes('"n9"')),
+      hasValue(plan, 'v500') &&
+        (!hasValue(plan, 'v0') || hasPartition(plan)) &&
+        (hasValue(plan, 'v0') || !JSON.stringify(plan.schedule).includes('"n9"')),
     );
-  const { smallest } = await shrunk(start, { judge });
+  const { smallest } = await runShrink(initialPlan, { judge });
   expect(smallest.plan.schedule).toEqual([]);
   expect(smallest.plan.workload.operations).toHaveLength(1);
 });
@@ -100,39 +104,39 @@ test('shrinking repeats its passes until none makes progress', async () => {
 describe('retrying with another network seed', () => {
   /** Returns a fake run that fails only with a `lucky` network seed, or if nothing has been removed yet. */
   const flaky = (lucky: (draw: number) => boolean) => (plan: Plan) =>
-    verdict(
+    resultOf(
       plan,
-      needsThree(plan) &&
+      hasAllThreeCauses(plan) &&
         ((plan.workload.operations?.length === 20 && plan.schedule?.length === 3) ||
           lucky(plan.seeds.network ?? 0)),
     );
 
   test('a candidate that fails only with another network seed is kept with that seed', async () => {
-    const { smallest } = await shrunk(start, { judge: flaky((draw) => draw === 7) });
+    const { smallest } = await runShrink(initialPlan, { judge: flaky((draw) => draw === 7) });
     expect(smallest.plan.workload.operations).toHaveLength(2);
     expect(smallest.plan.seeds.network).toBe(7);
   });
 
   test('no other network seed is tried if the first one fails', async () => {
-    const { smallest } = await shrunk(start, { judge: flaky((draw) => draw === 0) });
+    const { smallest } = await runShrink(initialPlan, { judge: flaky((draw) => draw === 0) });
     expect(smallest.plan.seeds).toEqual({});
   });
 
   test('the plan keeps its seeds if no other network seed helps', async () => {
-    const { smallest, minimal, steps } = await shrunk(start, { judge: flaky(() => false) });
-    expect(smallest.plan).toEqual(start);
+    const { smallest, minimal, steps } = await runShrink(initialPlan, { judge: flaky(() => false) });
+    expect(smallest.plan).toEqual(initialPlan);
     expect([minimal, steps]).toEqual([true, []]);
   });
 
   test('no candidate is run twice with the same seeds', async () => {
     const seen = new Set<string>();
-    await shrunk(start, {
+    await runShrink(initialPlan, {
       judge: (plan) => {
         const key = JSON.stringify(plan);
-        const fails = plan === start || (needsThree(plan) && plan.seeds.network === 3);
+        const fails = plan === initialPlan || (hasAllThreeCauses(plan) && plan.seeds.network === 3);
         if (!fails) expect(seen, 'tried before, and did not fail').not.toContain(key);
         seen.add(key);
-        return verdict(plan, fails);
+        return resultOf(plan, fails);
       },
     });
     expect(seen.size).toBeGreaterThan(10);
@@ -140,49 +144,49 @@ describe('retrying with another network seed', () => {
 });
 
 test('a candidate with a different violation or an unknown verdict is not accepted', async () => {
-  const { smallest } = await shrunk(start, {
+  const { smallest } = await runShrink(initialPlan, {
     judge: (plan) => {
-      if (needsThree(plan)) return runOf(plan, 'invalid');
+      if (hasAllThreeCauses(plan)) return runOf(plan, 'invalid');
       return (plan.workload.operations?.length ?? 0) % 2 === 0
         ? runOf(plan, 'invalid', 'stuck')
         : runOf(plan, 'unknown');
     },
   });
-  expect(needsThree(smallest.plan)).toBe(true);
+  expect(hasAllThreeCauses(smallest.plan)).toBe(true);
   expect(smallest.plan.workload.operations).toHaveLength(2);
 });
 
 test('when the time limit is reached, the smallest plan so far is kept and is not called minimal', async () => {
   let left = 6;
-  const { smallest, minimal, runs } = await shrunk(start, {
-    judge: (plan) => verdict(plan, needsThree(plan)),
+  const { smallest, minimal, runs } = await runShrink(initialPlan, {
+    judge: (plan) => resultOf(plan, hasAllThreeCauses(plan)),
     goOn: () => left-- > 0,
   });
   expect(minimal).toBe(false);
   expect(runs).toBeLessThanOrEqual(6);
-  expect(needsThree(smallest.plan)).toBe(true);
+  expect(hasAllThreeCauses(smallest.plan)).toBe(true);
   expect(smallest.plan.schedule!.length).toBeLessThan(3);
 });
 
 test('Ctrl-C during a run keeps the smallest plan so far, whatever the result of that run', async () => {
   const stop = new AbortController();
   let runs = 0;
-  const { smallest } = await shrunk(start, {
+  const { smallest } = await runShrink(initialPlan, {
     signal: stop.signal,
     judge: (plan) => {
       if (++runs === 5) stop.abort();
-      return verdict(plan, runs === 5 || needsThree(plan));
+      return resultOf(plan, runs === 5 || hasAllThreeCauses(plan));
     },
   });
   expect(runs).toBe(5);
-  expect(needsThree(smallest.plan)).toBe(true);
+  expect(hasAllThreeCauses(smallest.plan)).toBe(true);
 });
 
 test('shrinking the same plan twice gives the same result, and the reported size never grows', async () => {
   const once = async (): Promise<[Plan, Progress[]]> => {
     const progress: Progress[] = [];
-    const { smallest } = await shrunk(start, {
-      judge: (plan) => verdict(plan, needsThree(plan)),
+    const { smallest } = await runShrink(initialPlan, {
+      judge: (plan) => resultOf(plan, hasAllThreeCauses(plan)),
       onProgress: (one) => progress.push(one),
     });
     return [smallest.plan, progress];

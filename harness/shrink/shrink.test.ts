@@ -14,11 +14,11 @@ import { findingNamed } from './violation.ts';
 const catalogue = await loadCatalogue();
 const HOUR = 3_600_000;
 
-let out: string;
+let resultsFolder: string;
 beforeEach(() => {
-  out = mkdtempSync(join(tmpdir(), 'faultline-shrink-'));
+  resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-shrink-'));
 });
-afterEach(() => rmSync(out, { recursive: true }));
+afterEach(() => rmSync(resultsFolder, { recursive: true }));
 
 function planOf(file: string, seed: number): Plan {
   const loaded = loadPlan(file, { host: 'sim', seed, time: '5s' }, catalogue);
@@ -40,7 +40,7 @@ test(
     expect(size.faults).toBeLessThanOrEqual(2);
 
     const { folder, verdict, report } = await recordShrunk(shrunk!, {
-      out,
+      out: resultsFolder,
       reproduce: () => [],
       catalogue,
       confirmations: 0,

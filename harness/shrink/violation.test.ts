@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { matchingFinding, findingNamed } from './violation.ts';
 
-const run = (checker: string, ...kinds: string[]) => ({
+const runWithAnomalies = (checker: string, ...kinds: string[]) => ({
   checks: [
     {
       checker,
@@ -19,10 +19,17 @@ test('a check without a verdict does not count as reproducing a finding', () => 
 
 test('a finding counts as reproduced among other findings of its check, but not by another kind or check', () => {
   expect(
-    findingNamed(run('transactions', 'write skew', 'duplicate element'), 'transactions: duplicate element'),
+    findingNamed(
+      runWithAnomalies('transactions', 'write skew', 'duplicate element'),
+      'transactions: duplicate element',
+    ),
   ).toBeDefined();
-  expect(findingNamed(run('transactions', 'write skew'), 'transactions: duplicate element')).toBeUndefined();
-  expect(findingNamed(run('set', 'duplicate element'), 'transactions: duplicate element')).toBeUndefined();
+  expect(
+    findingNamed(runWithAnomalies('transactions', 'write skew'), 'transactions: duplicate element'),
+  ).toBeUndefined();
+  expect(
+    findingNamed(runWithAnomalies('set', 'duplicate element'), 'transactions: duplicate element'),
+  ).toBeUndefined();
 });
 
 test.each([
@@ -33,6 +40,6 @@ test.each([
 ])(
   'in real time, a %s finding of the kind "%s" is reproduced by one of the kind "%s": %s',
   (checker, kind, shown, expected) => {
-    expect(matchingFinding(run(checker, shown), { checker, kind }) !== undefined).toBe(expected);
+    expect(matchingFinding(runWithAnomalies(checker, shown), { checker, kind }) !== undefined).toBe(expected);
   },
 );

@@ -56,7 +56,10 @@ test('a script continues past a blocked statement, whose session resumes before 
 });
 
 /** Each step takes one unit of time, starting at `times[i]`; the commit starts at the last time. */
-function recorded(steps: RecordedTransaction['steps'], times: readonly number[]): RecordedTransaction {
+function recordedTransaction(
+  steps: RecordedTransaction['steps'],
+  times: readonly number[],
+): RecordedTransaction {
   const statements = times.map((sent, step): SentStatement => {
     const [f, key, value] = steps[step] ?? [];
     if (f === undefined) return { text: 'commit', sent, answered: sent + 1, commits: true };
@@ -70,28 +73,28 @@ function recorded(steps: RecordedTransaction['steps'], times: readonly number[])
   return { steps, session: ['set isolation weak', 'set other'], statements };
 }
 
-const shrunk = (...transactions: readonly RecordedTransaction[]) =>
+const reproducerOf = (...transactions: readonly RecordedTransaction[]) =>
   findReproducer(
     toyServer(),
     ['create unused when unique_violation'],
     { level: 'serializable', anomaly: 'non-repeatable read', isOfLists: true, transactions, budget: 60_000 },
     new AbortController().signal,
   );
-const READER: RecordedTransaction['steps'] = [
+const READER_STEPS: RecordedTransaction['steps'] = [
   ['r', 'x', null],
   ['append', 'y', 1],
   ['r', 'x', null],
 ];
-const WRITER: RecordedTransaction['steps'] = [
+const WRITER_STEPS: RecordedTransaction['steps'] = [
   ['append', 'x', 2],
   ['r', 'z', null],
 ];
 
 test('an SQL reproducer keeps only the statements that the anomaly needs', async () => {
-  const earlier = recorded([['append', 'x', 1]], [0, 2]);
-  const writer = recorded(WRITER, [20, 22, 24]);
-  const { script } = await shrunk(
-    recorded(READER, [10, 12, 30, 32]),
+  const earlier = recordedTransaction([['append', 'x', 1]], [0, 2]);
+  const writer = recordedTransaction(WRITER_STEPS, [20, 22, 24]);
+  const { script } = await reproducerOf(
+    recordedTransaction(READER_STEPS, [10, 12, 30, 32]),
     { ...writer, statements: [{ text: 'select 1', sent: 18, answered: 19 }, ...writer.statements] },
     earlier,
   );
@@ -107,6 +110,9 @@ test('an SQL reproducer keeps only the statements that the anomaly needs', async
 });
 
 test('there is no reproducer if no order within the recorded times shows the anomaly', async () => {
-  const result = await shrunk(recorded(READER, [10, 12, 14, 16]), recorded(WRITER, [20, 22, 24]));
+  const result = await reproducerOf(
+    recordedTransaction(READER_STEPS, [10, 12, 14, 16]),
+    recordedTransaction(WRITER_STEPS, [20, 22, 24]),
+  );
   expect(result).toEqual({ script: undefined, tries: 30 });
 });

@@ -6,17 +6,17 @@ import { metadataText } from './about-run.ts';
 import { findRunFolder, RunFolder } from './run-folder.ts';
 import { followUpCommands } from './follow-up-commands.ts';
 
-let out: string;
+let resultsFolder: string;
 beforeEach(() => {
-  out = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-again-')));
+  resultsFolder = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-again-')));
 });
-afterEach(() => rmSync(out, { recursive: true }));
+afterEach(() => rmSync(resultsFolder, { recursive: true }));
 
-const shown = (path: string): string => relative(process.cwd(), path);
+const relativePath = (path: string): string => relative(process.cwd(), path);
 
 /** Creates a folder with the files of a finished run. */
-function run(name: string, module?: Parameters<typeof metadataText>[1]): RunFolder {
-  const folder = new RunFolder(join(out, name));
+function createFinishedRun(name: string, module?: Parameters<typeof metadataText>[1]): RunFolder {
+  const folder = new RunFolder(join(resultsFolder, name));
   mkdirSync(folder.path);
   for (const file of [folder.plan, folder.history, folder.schedule]) writeFileSync(file, '');
   writeFileSync(folder.about, metadataText('0.1.0', module));
@@ -24,19 +24,19 @@ function run(name: string, module?: Parameters<typeof metadataText>[1]): RunFold
 }
 
 test('the suggested commands of a moved run folder use its new path', () => {
-  const before = shown(run('before').path);
-  const now = join(out, 'it is here');
-  renameSync(join(out, 'before'), now);
+  const before = relativePath(createFinishedRun('before').path);
+  const now = join(resultsFolder, 'it is here');
+  renameSync(join(resultsFolder, 'before'), now);
   const written = [`faultline run ${before}/plan.yaml`, `faultline replay ${before} --host process -n 10`];
   expect(followUpCommands(new RunFolder(now), written)).toEqual([
-    `faultline run '${shown(now)}/plan.yaml'`,
-    `faultline replay '${shown(now)}' --host process -n 10`,
+    `faultline run '${relativePath(now)}/plan.yaml'`,
+    `faultline replay '${relativePath(now)}' --host process -n 10`,
   ]);
 });
 
 test('suggested commands that cannot work on this machine are omitted', () => {
-  const folder = run('run');
-  const replay = `faultline replay ${shown(folder.path)}`;
+  const folder = createFinishedRun('run');
+  const replay = `faultline replay ${relativePath(folder.path)}`;
   const written = [replay, 'faultline run plans/that-went-away.yaml --seed 7'];
   expect(followUpCommands(folder, written)).toEqual([replay]);
   rmSync(folder.schedule); // as if the run had ended before its first fault
@@ -45,13 +45,17 @@ test('suggested commands that cannot work on this machine are omitted', () => {
 
 test('replay is not suggested for a run whose system is missing', () => {
   const replay = (folder: RunFolder): readonly string[] =>
-    followUpCommands(folder, [`faultline replay ${shown(folder.path)}`]);
-  expect(replay(run('gone', { fromFolder: '../system', fromProject: './no-system-here' }))).toEqual([]);
-  expect(replay(run('moved', { fromFolder: '../system', fromProject: './harness' }))).toHaveLength(1);
+    followUpCommands(folder, [`faultline replay ${relativePath(folder.path)}`]);
+  expect(
+    replay(createFinishedRun('gone', { fromFolder: '../system', fromProject: './no-system-here' })),
+  ).toEqual([]);
+  expect(
+    replay(createFinishedRun('moved', { fromFolder: '../system', fromProject: './harness' })),
+  ).toHaveLength(1);
 });
 
 test('a run folder of a newer format is rejected with a message, and one without a version is accepted', () => {
-  const folder = run('run');
+  const folder = createFinishedRun('run');
   writeFileSync(folder.about, '{"format":2}');
   expect(() => findRunFolder(folder.path)).toThrow(/newer Faultline: its format is 2, and this one reads 1/);
   rmSync(folder.about);
@@ -67,12 +71,14 @@ test.each([
   '\necho hello',
   " -n '\u001b[201~'",
 ])('a stored command with the unsafe suffix %j is not suggested', (ending) => {
-  const folder = run('run');
-  expect(followUpCommands(folder, [`faultline replay ${shown(folder.path)}${ending}`])).toEqual([]);
+  const folder = createFinishedRun('run');
+  expect(followUpCommands(folder, [`faultline replay ${relativePath(folder.path)}${ending}`])).toEqual([]);
 });
 
 test('only stored commands with a known subcommand are suggested, and their values stay quoted', () => {
-  const folder = run('run');
-  const command = `faultline run ${shown(folder.plan)} --set 'name=it'\\''s; $x' --seed 7`;
-  expect(followUpCommands(folder, [command, `faultline init ${shown(folder.path)}`])).toEqual([command]);
+  const folder = createFinishedRun('run');
+  const command = `faultline run ${relativePath(folder.plan)} --set 'name=it'\\''s; $x' --seed 7`;
+  expect(followUpCommands(folder, [command, `faultline init ${relativePath(folder.path)}`])).toEqual([
+    command,
+  ]);
 });

@@ -12,42 +12,42 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createRunFolder, findRunFolder } from './run-folder.ts';
 
-let out: string;
+let resultsFolder: string;
 beforeEach(() => {
-  out = mkdtempSync(join(tmpdir(), 'faultline-store-'));
+  resultsFolder = mkdtempSync(join(tmpdir(), 'faultline-store-'));
 });
-afterEach(() => rmSync(out, { recursive: true }));
+afterEach(() => rmSync(resultsFolder, { recursive: true }));
 
-const start = new Date('2026-01-02T03:04:05.678Z');
+const startTime = new Date('2026-01-02T03:04:05.678Z');
 
 test('a run is stored in <out>/<plan>/<time>-<seed>, and `latest` points to it', () => {
-  const folder = createRunFolder(out, 'raft-kv', 42, start);
-  expect(folder.path).toBe(join(out, 'raft-kv', '2026-01-02T030405Z-42'));
-  expect(readlinkSync(join(out, 'latest'))).toBe('raft-kv/2026-01-02T030405Z-42');
+  const folder = createRunFolder(resultsFolder, 'raft-kv', 42, startTime);
+  expect(folder.path).toBe(join(resultsFolder, 'raft-kv', '2026-01-02T030405Z-42'));
+  expect(readlinkSync(join(resultsFolder, 'latest'))).toBe('raft-kv/2026-01-02T030405Z-42');
 });
 
 test('a second run in the same second gets its own folder', () => {
-  const first = createRunFolder(out, 'raft-kv', 42, start);
+  const first = createRunFolder(resultsFolder, 'raft-kv', 42, startTime);
   first.write(first.verdict, 'the first');
-  const second = createRunFolder(out, 'raft-kv', 42, start);
+  const second = createRunFolder(resultsFolder, 'raft-kv', 42, startTime);
   expect(second.path).not.toBe(first.path);
   expect(readFileSync(first.verdict, 'utf8')).toBe('the first');
-  expect(readlinkSync(join(out, 'latest'))).toBe('raft-kv/2026-01-02T030405Z-42-2');
+  expect(readlinkSync(join(resultsFolder, 'latest'))).toBe('raft-kv/2026-01-02T030405Z-42-2');
 });
 
 test("a user's own folder named `latest` is left untouched, and the run continues", () => {
-  mkdirSync(join(out, 'latest'));
-  writeFileSync(join(out, 'latest', 'mine'), 'mine');
-  createRunFolder(out, 'raft-kv', 1, start);
-  expect(readFileSync(join(out, 'latest', 'mine'), 'utf8')).toBe('mine');
-  expect(readdirSync(out).sort()).toEqual(['latest', 'raft-kv']);
+  mkdirSync(join(resultsFolder, 'latest'));
+  writeFileSync(join(resultsFolder, 'latest', 'mine'), 'mine');
+  createRunFolder(resultsFolder, 'raft-kv', 1, startTime);
+  expect(readFileSync(join(resultsFolder, 'latest', 'mine'), 'utf8')).toBe('mine');
+  expect(readdirSync(resultsFolder).sort()).toEqual(['latest', 'raft-kv']);
 });
 
 test('a run is found by its folder and by a file in it', () => {
-  const folder = createRunFolder(out, 'raft-kv', 1, start);
+  const folder = createRunFolder(resultsFolder, 'raft-kv', 1, startTime);
   expect(findRunFolder(folder.path)).toBeUndefined();
   writeFileSync(folder.history, '');
   expect(findRunFolder(folder.path)?.path).toBe(folder.path);
   expect(findRunFolder(folder.history)?.path).toBe(folder.path);
-  expect(findRunFolder(join(out, 'nowhere'))).toBeUndefined();
+  expect(findRunFolder(join(resultsFolder, 'nowhere'))).toBeUndefined();
 });

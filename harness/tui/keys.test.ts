@@ -2,7 +2,7 @@ import type { Key } from 'ink';
 import { expect, test } from 'vitest';
 import { keyNames } from './keys.ts';
 
-const NONE: Key = {
+const NO_KEY: Key = {
   upArrow: false,
   downArrow: false,
   leftArrow: false,
@@ -34,5 +34,5 @@ test.each<readonly [string, string, Partial<Key>, readonly string[]]>([
   ['a key and ctrl-c', 'p\x03', {}, ['p', 'ctrl-c']],
   ['pasted text is ignored', 'every word of it', {}, []],
 ])('terminal input is decoded into key names: %s', (_, input, key, names) =>
-  expect(keyNames(input, { ...NONE, ...key })).toEqual(names),
+  expect(keyNames(input, { ...NO_KEY, ...key })).toEqual(names),
 );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Painter } from './painter.ts';
 
-function painted(): { readonly painter: Painter; readonly written: () => string[] } {
+function setUpPainter(): { readonly painter: Painter; readonly written: () => string[] } {
   let writes: string[] = [];
   const painter = new Painter({ write: (text) => writes.push(text) });
   return {
@@ -15,7 +15,7 @@ function painted(): { readonly painter: Painter; readonly written: () => string[
 }
 
 test('the painter writes only changed lines, in one write, and nothing if nothing changed', () => {
-  const { painter, written } = painted();
+  const { painter, written } = setUpPainter();
   painter.enter();
   written();
   painter.draw(['one', 'two', 'three']);
@@ -31,7 +31,7 @@ test('the painter writes only changed lines, in one write, and nothing if nothin
 });
 
 test('the terminal is restored once, also when the process exits, and nothing is drawn afterwards', () => {
-  const { painter, written } = painted();
+  const { painter, written } = setUpPainter();
   const before = process.listenerCount('exit');
   painter.enter();
   painter.enter();

@@ -1,26 +1,26 @@
 import { expect, test } from 'vitest';
 import { FOLLOW_END, applyScrollKey, AT_TOP, topOf, type Scroll } from './scroll.ts';
 
-const at = (top: number): Scroll => ({ kind: 'at', top });
+const scrollAt = (top: number): Scroll => ({ kind: 'at', top });
 
 test.each<readonly [string, Scroll, number, number, number]>([
   ['a list that follows its end', FOLLOW_END, 100, 10, 90],
   ['a short list', FOLLOW_END, 3, 10, 0],
-  ['a fixed position', at(20), 100, 10, 20],
-  ['a position beyond the end', at(99), 100, 10, 90],
+  ['a fixed position', scrollAt(20), 100, 10, 20],
+  ['a position beyond the end', scrollAt(99), 100, 10, 90],
 ])('the top row of a scrolled list is computed for %s', (_, scroll, length, height, top) =>
   expect(topOf(scroll, length, height)).toBe(top),
 );
 
 test.each<readonly [string, Scroll, Scroll | undefined]>([
-  ['up', FOLLOW_END, at(89)],
-  ['down', at(20), at(21)],
-  ['pageup', at(20), at(11)],
-  ['pagedown', at(20), at(29)],
-  ['pagedown', at(85), FOLLOW_END],
-  ['pageup', at(5), at(0)],
+  ['up', FOLLOW_END, scrollAt(89)],
+  ['down', scrollAt(20), scrollAt(21)],
+  ['pageup', scrollAt(20), scrollAt(11)],
+  ['pagedown', scrollAt(20), scrollAt(29)],
+  ['pagedown', scrollAt(85), FOLLOW_END],
+  ['pageup', scrollAt(5), scrollAt(0)],
   ['home', FOLLOW_END, AT_TOP],
-  ['end', at(3), FOLLOW_END],
+  ['end', scrollAt(3), FOLLOW_END],
   ['down', FOLLOW_END, FOLLOW_END],
   ['x', FOLLOW_END, undefined],
 ])('the key %s scrolls correctly from the position %o', (key, from, to) =>

@@ -12,7 +12,7 @@ import {
   type Line,
 } from './spans.ts';
 
-const text = (one: Line): string => one.map(({ text }) => text).join('');
+const plainTextOf = (one: Line): string => one.map(({ text }) => text).join('');
 
 test('control characters in displayed text are escaped', () => {
   expect(span('a\x1b[31mb\r\nc\u202ed\x9b').text).toBe('a\\x1b[31mb\\r\\nc\\u202ed\\x9b');
@@ -26,7 +26,7 @@ test.each([
   ['日本語', 4, '日… '],
   ['anything', 0, ''],
 ])('the text "%s" is padded or truncated to %i cells', (given, width, shown) => {
-  expect(text(fitToWidth(line(given), width))).toBe(shown);
+  expect(plainTextOf(fitToWidth(line(given), width))).toBe(shown);
 });
 
 test('any text is fitted to exactly the given width, without control characters', () => {
@@ -37,27 +37,27 @@ test('any text is fitted to exactly the given width, without control characters'
         width,
       );
       expect(widthOf(shown)).toBe(width);
-      expect(text(shown)).not.toMatch(/[\p{Cc}\p{Cf}]/u);
+      expect(plainTextOf(shown)).not.toMatch(/[\p{Cc}\p{Cf}]/u);
     }),
   );
 });
 
 test('table columns align text left and numbers right, each in its own width', () => {
-  expect(text([cell('n1', 4), numberCell('42', 5), cell('candidate', 5)])).toBe('n1     42cand…');
+  expect(plainTextOf([cell('n1', 4), numberCell('42', 5), cell('candidate', 5)])).toBe('n1     42cand…');
   const lines = sideBySide([
     { lines: [line('a'), line('bb')], width: 3 },
     { lines: [line('right')], width: 5 },
   ]);
-  expect(lines.map(text)).toEqual(['a  right', 'bb      ']);
+  expect(lines.map(plainTextOf)).toEqual(['a  right', 'bb      ']);
 });
 
 test('text wraps at spaces, and words longer than a line are split', () => {
-  expect(wrapText('the key could only have been "abcdefghijkl"', 10).map(text)).toEqual([
+  expect(wrapText('the key could only have been "abcdefghijkl"', 10).map(plainTextOf)).toEqual([
     'the key',
     'could only',
     'have been',
     '"abcdefghi',
     'jkl"',
   ]);
-  expect(wrapText('a\nb', 10).map(text)).toEqual(['a\\nb']);
+  expect(wrapText('a\nb', 10).map(plainTextOf)).toEqual(['a\\nb']);
 });

@@ -1,17 +1,20 @@
 import { expect, test } from 'vitest';
 import { sparkline, type SparklineColumn } from './sparkline.ts';
 
-const columns = (values: readonly (number | undefined)[]): SparklineColumn[] =>
+const columnsOf = (values: readonly (number | undefined)[]): SparklineColumn[] =>
   values.map((value) => ({ value, style: 'chart' }));
-const text = (lines: ReturnType<typeof sparkline>): string[] =>
+const plainTextOf = (lines: ReturnType<typeof sparkline>): string[] =>
   lines.map((line) => line.map((span) => span.text).join(''));
 
 test('a sparkline scales from zero to the maximum, shows unknown values as dots, and keeps small values visible', () => {
-  expect(text(sparkline(columns([0, 1, 25, 50, 100, undefined, 0.001]), 100))).toEqual([' ▁▂▄█·▁']);
+  expect(plainTextOf(sparkline(columnsOf([0, 1, 25, 50, 100, undefined, 0.001]), 100))).toEqual([' ▁▂▄█·▁']);
 });
 
 test('a sparkline of two lines has twice the resolution', () => {
-  expect(text(sparkline(columns([0, 25, 50, 75, 100, undefined]), 100, 2))).toEqual(['   ▄█ ', ' ▄███·']);
+  expect(plainTextOf(sparkline(columnsOf([0, 25, 50, 75, 100, undefined]), 100, 2))).toEqual([
+    '   ▄█ ',
+    ' ▄███·',
+  ]);
 });
 
 test('adjacent cells of the same style are merged into one span', () => {

@@ -11,7 +11,7 @@ interface Case extends Branchable {
   readonly parts: readonly string[];
 }
 
-interface Model {
+interface FailureModel {
   /** The probability of the failure, given the parts that are left and the time until which the recording is kept. */
   readonly chance: (parts: readonly string[], keptUntil: number) => number;
   readonly parts?: readonly string[];
@@ -27,22 +27,27 @@ interface Model {
   readonly runs?: number;
 }
 
-const END = 1000;
+const END_TIME = 1000;
 
-async function analyzed(model: Model): Promise<Why> {
+async function analyzeModel(model: FailureModel): Promise<Why> {
   const { chance, parts = [], partsAt = 0, disturbs = partsAt, keepsPrefix = true, isCheap = true } = model;
   const recorded: Case = { parts };
   let now = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => now);
   onTestFinished(() => clock.mockRestore());
   const observe = (run: Case): Observation => {
-    const changedAt = run.parts.length === parts.length ? END : disturbs;
-    const keptUntil = Math.min(run.branches?.[0]?.at ?? END, changedAt);
+    const changedAt = run.parts.length === parts.length ? END_TIME : disturbs;
+    const keptUntil = Math.min(run.branches?.[0]?.at ?? END_TIME, changedAt);
     const draw = randomOf(subSeed(1, JSON.stringify(run))).int(1000) / 1000;
-    const outcome = keptUntil >= END || draw < chance(run.parts, keptUntil) ? 'failed' : 'passed';
+    const outcome = keptUntil >= END_TIME || draw < chance(run.parts, keptUntil) ? 'failed' : 'passed';
     const prefixUntil = (at: number): string =>
       keepsPrefix && at <= keptUntil ? 'recorded' : JSON.stringify(run);
-    return { outcome, end: END, held: [], prefixUntil: (at) => (at > END ? 'whole' : prefixUntil(at)) };
+    return {
+      outcome,
+      end: END_TIME,
+      held: [],
+      prefixUntil: (at) => (at > END_TIME ? 'whole' : prefixUntil(at)),
+    };
   };
   const factors = parts.map((name): Factor<Case> => ({
     kind: 'fault',
@@ -56,7 +61,7 @@ async function analyzed(model: Model): Promise<Why> {
     isDeterministic: true,
     isCheap,
     recorded,
-    end: END,
+    end: END_TIME,
     hasStopped: false,
     faultTimes: model.faultTimes ?? [],
     reducers: [(from, attempt) => fewestFactors(from, factors, attempt)],
@@ -74,7 +79,7 @@ async function analyzed(model: Model): Promise<Why> {
   return (await analyze(subject, { budget: model.runs ?? 1e9, signal: new AbortController().signal }))!;
 }
 
-const conclusions = ({ factors }: Why): object =>
+const conclusionsOf = ({ factors }: Why): object =>
   Object.fromEntries(factors.map((one) => [one.id, one.conclusion]));
 
 test("Fisher's exact test gives the textbook values", () => {
@@ -86,7 +91,7 @@ test("Fisher's exact test gives the textbook values", () => {
 test.each([true, false])(
   '`why` narrows its interval to the time at which the failure probability jumps (cheap runs: %s)',
   async (isCheap) => {
-    const { timeline } = await analyzed({ isCheap, chance: (_, kept) => (kept > 400 ? 1 : 0.05) });
+    const { timeline } = await analyzeModel({ isCheap, chance: (_, kept) => (kept > 400 ? 1 : 0.05) });
     const { from, to } = timeline!.interval!;
     expect([from.at <= 400, to.at > 400, to.at - from.at < 10]).toEqual([true, true, true]);
     expect(to.failed).toBe(to.runs);
@@ -100,14 +105,15 @@ test.each([
   'with few runs, `why` still finds a narrow interval for a jump in the failure probability %s',
   async (_, faultTimes, runs, width) => {
     const chance = (_: unknown, kept: number): number => (kept > 400 ? 1 : 0);
-    const { from, to } = (await analyzed({ isCheap: false, faultTimes, runs, chance })).timeline!.interval!;
+    const { from, to } = (await analyzeModel({ isCheap: false, faultTimes, runs, chance })).timeline!
+      .interval!;
     expect([from.at <= 400, to.at > 400]).toEqual([true, true]);
     expect(to.at - from.at).toBeLessThanOrEqual(width);
   },
 );
 
 test('an earlier increase of the failure probability is reported separately from the interval that makes it certain', async () => {
-  const { timeline } = await analyzed({ chance: (_, kept) => (kept > 700 ? 1 : kept > 200 ? 0.6 : 0) });
+  const { timeline } = await analyzeModel({ chance: (_, kept) => (kept > 700 ? 1 : kept > 200 ? 0.6 : 0) });
   const contains = (at: number) => (span: { from: { at: number }; to: { at: number } }) =>
     span.from.at <= at && at < span.to.at;
   expect(timeline!.interval).toSatisfy(contains(700));
@@ -115,11 +121,11 @@ test('an earlier increase of the failure probability is reported separately from
 });
 
 test('`why` reports no interval for a failure that nearly every run has', async () => {
-  expect((await analyzed({ chance: () => 0.97 })).timeline!.interval).toBeNull();
+  expect((await analyzeModel({ chance: () => 0.97 })).timeline!.interval).toBeNull();
 });
 
 test('`why` reports no timeline if branched runs do not repeat their prefix', async () => {
-  const { timeline, notes } = await analyzed({
+  const { timeline, notes } = await analyzeModel({
     keepsPrefix: false,
     chance: (_, kept) => (kept > 400 ? 1 : 0),
   });
@@ -129,7 +135,7 @@ test('`why` reports no timeline if branched runs do not repeat their prefix', as
 
 test('`why` calls a factor necessary only if no run fails without it', async () => {
   const chance = (parts: readonly string[]): number => (parts.includes('a') && parts.includes('c') ? 0.5 : 0);
-  expect(conclusions(await analyzed({ parts: ['a', 'b', 'c'], chance }))).toEqual({
+  expect(conclusionsOf(await analyzeModel({ parts: ['a', 'b', 'c'], chance }))).toEqual({
     a: 'necessary',
     b: 'unnecessary',
     c: 'necessary',
@@ -138,12 +144,12 @@ test('`why` calls a factor necessary only if no run fails without it', async () 
 
 test('a factor is necessary even if one run of each pair is undecided', async () => {
   const isUndecided = ({ parts, branches }: Case): boolean => (branches?.[0]?.seed ?? 0) % 2 === parts.length;
-  const why = await analyzed({ parts: ['a'], chance: (parts) => parts.length, isUndecided });
-  expect(conclusions(why)).toEqual({ a: 'necessary' });
+  const why = await analyzeModel({ parts: ['a'], chance: (parts) => parts.length, isUndecided });
+  expect(conclusionsOf(why)).toEqual({ a: 'necessary' });
 });
 
 test('`why` leaves a factor undecided if removing it only changes the schedule', async () => {
   const chance = (_: unknown, kept: number): number => (kept > 100 ? 1 : 0);
-  const why = await analyzed({ parts: ['a'], partsAt: 500, disturbs: 0, isCheap: false, chance });
-  expect(conclusions(why)).toEqual({ a: 'undecided' });
+  const why = await analyzeModel({ parts: ['a'], partsAt: 500, disturbs: 0, isCheap: false, chance });
+  expect(conclusionsOf(why)).toEqual({ a: 'undecided' });
 });

@@ -1,22 +1,26 @@
 import { expect, test } from 'vitest';
 import { describeFailure, failureCause } from './failure-cause.ts';
 
-const goroutines = 'goroutine 7 [select]:\nmain.(*server).run(0xc000)\n\t/src/errors.go:12 +0x1d\n'.repeat(
+const goroutineDump = 'goroutine 7 [select]:\nmain.(*server).run(0xc000)\n\t/src/errors.go:12 +0x1d\n'.repeat(
   200,
 );
-const options =
+const usageText =
   '  -data string\n    \tfails with an error if not found\nSee the manual for unknown flags.\n'.repeat(30);
 
 test.each([
   [
     'Go',
-    `error: retrying\npanic: index out of range [3]\n\n${goroutines}exit status 2`,
+    `error: retrying\npanic: index out of range [3]\n\n${goroutineDump}exit status 2`,
     'panic: index out of range [3]',
   ],
-  ['Go runtime', `fatal error: concurrent map writes\n${goroutines}`, 'fatal error: concurrent map writes'],
+  [
+    'Go runtime',
+    `fatal error: concurrent map writes\n${goroutineDump}`,
+    'fatal error: concurrent map writes',
+  ],
   [
     'Go flags',
-    `flag provided but not defined: -log\nUsage of db:\n${options}`,
+    `flag provided but not defined: -log\nUsage of db:\n${usageText}`,
     'flag provided but not defined: -log',
   ],
   [

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { printableJson, printableLine, styledLine } from './printable.ts';
 
 /** Returns whether a GitHub or Azure runner would interpret the line as a command. */
-const isCommand = (line: string): boolean =>
+const isCiCommand = (line: string): boolean =>
   /^\s*::.*::/.test(line) || line.includes('##[') || /##\w+\[/.test(line);
-const nasty = fc
+const hostileTextArbitrary = fc
   .array(
     fc.constantFrom(
       '::',
@@ -31,10 +31,10 @@ test('sanitizing any text gives one line without terminal escapes or CI workflow
   expect(printableLine('::1 is an address')).toBe('::1 is an address');
   expect(printableLine('see ##[error]b')).toBe('see #\\x23[error]b');
   fc.assert(
-    fc.property(nasty, (text) => {
+    fc.property(hostileTextArbitrary, (text) => {
       for (const line of [printableLine(text), styledLine(text)]) {
         expect(line).not.toMatch(/[\p{Cc}\p{Cf}]/u);
-        expect(isCommand(line)).toBe(false);
+        expect(isCiCommand(line)).toBe(false);
       }
     }),
   );
@@ -48,11 +48,11 @@ test('sanitizing styled text keeps only the escape sequences for colour and weig
 
 test('sanitized JSON parses to the same value, and contains no terminal escapes or CI workflow commands', () => {
   fc.assert(
-    fc.property(fc.oneof(nasty, fc.string({ unit: 'binary' })), (text) => {
+    fc.property(fc.oneof(hostileTextArbitrary, fc.string({ unit: 'binary' })), (text) => {
       const json = printableJson(JSON.stringify({ [text]: [text] }, null, 2));
       expect(JSON.parse(json)).toEqual({ [text]: [text] });
       expect(json.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Cf}]/u);
-      expect(json.split('\n').some(isCommand)).toBe(false);
+      expect(json.split('\n').some(isCiCommand)).toBe(false);
     }),
   );
 });

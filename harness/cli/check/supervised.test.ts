@@ -9,38 +9,42 @@ import { reportAtLimit } from './cut-short.ts';
 import type { PartialReport } from './protocol.ts';
 import { reportLines } from './report.ts';
 
-const MAIN = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'supervised-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const check = (args: readonly string[], input: string | PassThrough = '') =>
-  execa(process.execPath, [MAIN, 'check', ...args], { cwd: folder, input, reject: false });
+const runCheck = (args: readonly string[], input: string | PassThrough = '') =>
+  execa(process.execPath, [CLI_PATH, 'check', ...args], { cwd: folder, input, reject: false });
 
-const operation = (f: string, value: number): string =>
+const operationLines = (f: string, value: number): string =>
   `{"process":0,"type":"invoke","f":"${f}","value":${f === 'read' ? null : value}}\n` +
   `{"process":0,"type":"ok","f":"${f}","value":${value}}\n`;
-const STALE = operation('write', 1) + operation('write', 2) + operation('read', 1);
-writeFileSync(join(folder, 'stale.jsonl'), STALE);
+const STALE_READ_HISTORY =
+  operationLines('write', 1) + operationLines('write', 2) + operationLines('read', 1);
+writeFileSync(join(folder, 'stale.jsonl'), STALE_READ_HISTORY);
 
 test('--timeout and --memory do not change the result if they are not reached, also for standard input', async () => {
   const [plain, limited] = await Promise.all([
-    check(['-'], STALE),
-    check(['-', '--timeout', '1m', '--memory', '1GB'], STALE),
+    runCheck(['-'], STALE_READ_HISTORY),
+    runCheck(['-', '--timeout', '1m', '--memory', '1GB'], STALE_READ_HISTORY),
   ]);
   expect(plain.stdout).toContain('stale read');
   expect([limited.exitCode, limited.stdout]).toEqual([1, plain.stdout]);
 });
 
 test('a malformed history is a usage error under a limit too', async () => {
-  const { exitCode, stderr } = await check(['-', '--timeout', '1m'], `${STALE}{"process":\n${STALE}`);
+  const { exitCode, stderr } = await runCheck(
+    ['-', '--timeout', '1m'],
+    `${STALE_READ_HISTORY}{"process":\n${STALE_READ_HISTORY}`,
+  );
   expect(exitCode).toBe(254);
   expect(stderr).toContain('/dev/stdin:7:');
 });
 
 test('--timeout ends a check whose input never ends', async () => {
   const input = new PassThrough();
-  input.write(STALE);
-  const { exitCode, stdout } = await check(['-', '--timeout', '50ms', '--json'], input);
+  input.write(STALE_READ_HISTORY);
+  const { exitCode, stdout } = await runCheck(['-', '--timeout', '50ms', '--json'], input);
   expect(exitCode).toBe(2);
   expect(JSON.parse(stdout)).toMatchObject({
     verdict: 'unknown',
@@ -52,7 +56,7 @@ test('--memory ends a check that exceeds the limit while reading', async () => {
   // Records of whole operations are held in memory for sorting, so reading this file exceeds the limit.
   const rows = Array.from({ length: 400_000 }, (_, at) => `0,${2 * at},${2 * at + 1},write,${at}`);
   writeFileSync(join(folder, 'large.csv'), `client,start,end,op,value\n${rows.join('\n')}`);
-  const { exitCode, stdout } = await check(['large.csv', '--memory', '64MB']);
+  const { exitCode, stdout } = await runCheck(['large.csv', '--memory', '64MB']);
   expect(exitCode).toBe(2);
   expect(stdout).toContain('no verdict within the memory limit of 64 MB');
 });

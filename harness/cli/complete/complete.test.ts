@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { HOSTS } from '../../hosts/registry.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
-const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 let folder: string;
 beforeEach(() => {
@@ -35,7 +35,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Returns the suggested completions, without their descriptions. */
-async function next(...words: string[]): Promise<readonly string[]> {
+async function completionsOf(...words: string[]): Promise<readonly string[]> {
   const { stdout } = await faultlineIn(folder, 'complete', '--', ...words);
   const lines = stdout.split('\n');
   expect(lines.at(-1)).toMatch(/^:[04]$/); // the directive says whether the shell should also complete file names
@@ -44,55 +44,61 @@ async function next(...words: string[]): Promise<readonly string[]> {
 
 describe('completions', () => {
   test('commands and options are completed', async () => {
-    expect(await next('')).toEqual(expect.arrayContaining(['run', 'check', 'explore', 'init', 'list']));
-    expect(await next('re')).toEqual(['replay', 'report', 'repeat']);
-    expect(await next('run', 'plan.yaml', '--re')).toEqual(['--repeat', '--reporter']);
-    expect(await next('run', '--jo')).toEqual(['--jobs']);
+    expect(await completionsOf('')).toEqual(
+      expect.arrayContaining(['run', 'check', 'explore', 'init', 'list']),
+    );
+    expect(await completionsOf('re')).toEqual(['replay', 'report', 'repeat']);
+    expect(await completionsOf('run', 'plan.yaml', '--re')).toEqual(['--repeat', '--reporter']);
+    expect(await completionsOf('run', '--jo')).toEqual(['--jobs']);
   });
 
   test('plan files are completed, also in folders, but not installed or unrelated files', async () => {
-    expect(await next('run', '')).toEqual(['plan.yaml', 'plans/a.yaml', 'plans/deep/b.yml']);
-    expect(await next('validate', 'plan.yaml', 'plans/d')).toEqual(['plans/deep/b.yml']);
+    expect(await completionsOf('run', '')).toEqual(['plan.yaml', 'plans/a.yaml', 'plans/deep/b.yml']);
+    expect(await completionsOf('validate', 'plan.yaml', 'plans/d')).toEqual(['plans/deep/b.yml']);
   });
 
   test('run folders are completed newest first, and history files are completed for check', async () => {
     const runs = ['results/b/2026-01-02T000000Z-1', 'results/a/2026-01-01T000000Z-1'];
-    expect(await next('replay', '')).toEqual(runs);
-    expect(await next('check', '')).toEqual([...runs, 'old.jsonl']);
+    expect(await completionsOf('replay', '')).toEqual(runs);
+    expect(await completionsOf('check', '')).toEqual([...runs, 'old.jsonl']);
   });
 
   test('names are completed for options and plan arguments', async () => {
-    expect(await next('check', 'old.jsonl', '--model', 'kv')).toEqual(['kv']);
-    expect(await next('run', 'plan.yaml', '--host', '')).toEqual(HOSTS);
-    expect(await next('run', 'plan.yaml', '--set', 'system.bugs')).toContain('system.bugs=[stale-read]');
-    expect(await next('run', 'plan.yaml', '--set', 'nemesis')).toContain('nemesis.0.fault=partition');
-    expect(await next('list', 'mo')).toEqual(['models']);
-    expect(await next('complete', '')).toEqual(['bash', 'zsh', 'fish', 'powershell']);
+    expect(await completionsOf('check', 'old.jsonl', '--model', 'kv')).toEqual(['kv']);
+    expect(await completionsOf('run', 'plan.yaml', '--host', '')).toEqual(HOSTS);
+    expect(await completionsOf('run', 'plan.yaml', '--set', 'system.bugs')).toContain(
+      'system.bugs=[stale-read]',
+    );
+    expect(await completionsOf('run', 'plan.yaml', '--set', 'nemesis')).toContain(
+      'nemesis.0.fault=partition',
+    );
+    expect(await completionsOf('list', 'mo')).toEqual(['models']);
+    expect(await completionsOf('complete', '')).toEqual(['bash', 'zsh', 'fish', 'powershell']);
   });
 
   test('a value is completed after --option=, and a file if the option takes one', async () => {
-    expect(await next('run', 'plan.yaml', '--host=s')).toEqual(['sim', 'stdio', 'ssh']);
-    expect(await next('check', '--out')).toEqual([]);
-    const { stdout } = await execa(process.execPath, [program, 'complete', '--', 'run', '--out', '']);
+    expect(await completionsOf('run', 'plan.yaml', '--host=s')).toEqual(['sim', 'stdio', 'ssh']);
+    expect(await completionsOf('check', '--out')).toEqual([]);
+    const { stdout } = await execa(process.execPath, [cliPath, 'complete', '--', 'run', '--out', '']);
     expect(stdout).toBe(':0');
   });
 
   test('options are completed after a redirection, and a built-in name if no file matches', async () => {
-    expect(await next('list', 'bugs', '>', 'notes.md', '--js')).toEqual(['--json']);
-    expect(await next('run', 'raft-kv-c')).toEqual(['raft-kv-clock', 'raft-kv-crash']);
+    expect(await completionsOf('list', 'bugs', '>', 'notes.md', '--js')).toEqual(['--json']);
+    expect(await completionsOf('run', 'raft-kv-c')).toEqual(['raft-kv-clock', 'raft-kv-crash']);
   });
 
   test('nothing is suggested for an unknown command or value', async () => {
-    expect(await next('init', '')).toEqual([]);
-    expect(await next('nonsense', '')).toEqual([]);
+    expect(await completionsOf('init', '')).toEqual([]);
+    expect(await completionsOf('nonsense', '')).toEqual([]);
   });
 });
 
 /** Returns the completions that bash offers on Tab after each line of `typed`. Uses one shell for all lines. */
-async function tabs(typed: readonly string[]): Promise<readonly string[]> {
+async function bashCompletionsOf(typed: readonly string[]): Promise<readonly string[]> {
   mkdirSync(join(folder, 'bin'));
   const shim = join(folder, 'bin', 'faultline');
-  writeFileSync(shim, `#!/bin/sh\nexec "${process.execPath}" "${program}" "$@"\n`);
+  writeFileSync(shim, `#!/bin/sh\nexec "${process.execPath}" "${cliPath}" "$@"\n`);
   chmodSync(shim, 0o755);
   const ask = `
 source <(faultline complete bash)
@@ -114,7 +120,7 @@ done`;
 
 test('the bash script completes without executing typed text or writing files', async () => {
   writeFileSync(join(folder, 'notes.md'), 'mine');
-  const answers = await tabs([
+  const answers = await bashCompletionsOf([
     'faultline run plans/',
     'faultline run plan.yaml --host=s',
     'faultline list bugs > notes.md --js',
@@ -136,7 +142,7 @@ test('the bash script completes without executing typed text or writing files', 
 test.each(['bash', 'zsh', 'fish', 'powershell'])(
   'complete prints a completion script for %s',
   async (shell) => {
-    const { stdout } = await execa(process.execPath, [program, 'complete', shell]);
+    const { stdout } = await execa(process.execPath, [cliPath, 'complete', shell]);
     expect(stdout).toMatch(/faultline complete -- /);
   },
 );

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runDiagnostic, type Section } from '../../doctor/finding.ts';
 import { HOSTS } from '../../hosts/registry.ts';
 
-const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 let folder: string;
 beforeEach(() => {
@@ -16,8 +16,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-function doctor(...args: string[]) {
-  return execa(process.execPath, [program, 'doctor', ...args], {
+function runDoctor(...args: string[]) {
+  return execa(process.execPath, [cliPath, 'doctor', ...args], {
     cwd: folder,
     reject: false,
     env: { NO_COLOR: '1' },
@@ -28,7 +28,7 @@ test(
   'doctor reports each item with a measurement or a reason, and leaves no files',
   { tags: ['deep'] },
   async () => {
-    const run = await doctor('--json');
+    const run = await runDoctor('--json');
     const { works, sections } = JSON.parse(run.stdout) as { works: boolean; sections: Section[] };
     expect(run.exitCode, run.stdout).toBe(0);
     expect(works).toBe(true);
@@ -64,7 +64,7 @@ test(
 );
 
 test('the text output of doctor ends with a summary line', { tags: ['deep'] }, async () => {
-  const run = await doctor();
+  const run = await runDoctor();
   expect(run.exitCode, run.stdout).toBe(0);
   expect(run.stdout).toMatch(/^ {2}✓ Node /m);
   expect(run.stdout.trimEnd().split('\n').at(-1)).toContain('process and sim work here');
@@ -75,7 +75,7 @@ test(
   { tags: ['deep'] },
   async () => {
     writeFileSync(join(folder, 'file'), '');
-    const run = await doctor('--out', join(folder, 'file', 'results'));
+    const run = await runDoctor('--out', join(folder, 'file', 'results'));
     expect(run.exitCode).toBe(255);
     expect(run.stdout).toContain('→ choose another directory with --out DIR');
     expect(run.stdout.trimEnd().split('\n').at(-1)).toBe(

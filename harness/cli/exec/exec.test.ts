@@ -11,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const exec = (...args: string[]) => faultlineIn(folder, 'exec', ...args);
 
 /** A script with a race: two processes increment a counter without a lock. */
-const RACE = `cd "$(mktemp -d)"; echo 0 >n
+const RACY_SCRIPT = `cd "$(mktemp -d)"; echo 0 >n
 add() { read -r n <n; echo $((n + 1)) >n; }
 add & add & wait
 read -r n <n; echo "count $n"; [ "$n" = 2 ]`;
@@ -21,7 +21,7 @@ describe.runIf(available)('faultline exec', () => {
     'exec lists the failing seeds, and rerunning one fails in the same way',
     { tags: ['deep'] },
     async () => {
-      const campaign = await exec('--seeds', '12', '--jobs', '2', '--json', '--', 'sh', '-c', RACE);
+      const campaign = await exec('--seeds', '12', '--jobs', '2', '--json', '--', 'sh', '-c', RACY_SCRIPT);
       expect(campaign.exitCode, campaign.stderr).toBe(1);
       const { runs, failures } = JSON.parse(campaign.stdout);
       expect(runs).toBe(12);
@@ -32,7 +32,7 @@ describe.runIf(available)('faultline exec', () => {
         failures.length,
       );
 
-      const again = await exec('--seed', String(failures[0].seed), '--', 'sh', '-c', RACE);
+      const again = await exec('--seed', String(failures[0].seed), '--', 'sh', '-c', RACY_SCRIPT);
       expect(again.stdout).toMatch(
         /^count 1\n\nFAILED seed \d+ · exit code 1 .*\nthe same \d+ steps and the same bytes/,
       );

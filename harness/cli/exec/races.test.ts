@@ -7,13 +7,13 @@ import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('cc');
-const SEARCH = ['--seeds', '300', '--fail-fast'];
-const WORKERS = 'cc -O2 -pthread -o workers workers.c counter.c';
+const SEARCH_ARGS = ['--seeds', '300', '--fail-fast'];
+const BUILD_WORKERS = 'cc -O2 -pthread -o workers workers.c counter.c';
 
 describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   test('exec names the line of a lost update, and the shrunk holds reproduce the failure', async () => {
-    const cwd = await buildFixtures(`${WORKERS} -g`);
-    const found = await faultlineIn(cwd, 'exec', ...SEARCH, '--json', '--', './workers', 'threads');
+    const cwd = await buildFixtures(`${BUILD_WORKERS} -g`);
+    const found = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--json', '--', './workers', 'threads');
     expect(found.stderr).toMatch(
       /The failure needs 1 hold:\n {2}thread [23] was held for [\d.]+ ms in increment \(counter\.c:7\), while thread/,
     );
@@ -21,7 +21,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
 
     const again = ['exec', '--seed', String(seed), '--holds-from', shrunk.file, '--', './workers', 'threads'];
     expect((await faultlineIn(cwd, ...again)).stdout).toMatch(/FAILED[^]*The run has 1 hold[^]*counter\.c:7/);
-    const rebuilt = await buildFixtures(`${WORKERS} -DFIXED`);
+    const rebuilt = await buildFixtures(`${BUILD_WORKERS} -DFIXED`);
     const stale = await faultlineIn(rebuilt, ...again.with(4, join(cwd, shrunk.file)));
     expect([stale.exitCode, stale.stderr]).toEqual([
       254,
@@ -32,21 +32,21 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   });
 
   test('exec names the file and address in a stripped program, and finds nothing with --no-holds', async () => {
-    const cwd = await buildFixtures(`${WORKERS} -s`);
-    const found = await faultlineIn(cwd, 'exec', ...SEARCH, '--', './workers', 'forks');
+    const cwd = await buildFixtures(`${BUILD_WORKERS} -s`);
+    const found = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--', './workers', 'forks');
     expect(found.stdout).toMatch(/ms at workers\+0x[\da-f]+, while (another process|other processes) ran/);
     const plain = await faultlineIn(cwd, 'exec', '--seeds', '30', '--no-holds', '--', './workers', 'forks');
     expect([found.exitCode, plain.exitCode]).toEqual([1, 0]);
   });
 
   test('exec passes the program once its race is fixed', async () => {
-    const cwd = await buildFixtures(`${WORKERS} -DFIXED`);
+    const cwd = await buildFixtures(`${BUILD_WORKERS} -DFIXED`);
     const { stdout } = await faultlineIn(cwd, 'exec', '--seeds', '60', '--', './workers', 'threads');
     expect(stdout).toMatch(/^PASSED 60 seeds[^\n]*$/);
   });
 
   test('exec holds threads only in the code that --holds-in names, and rejects a name that matches nothing', async () => {
-    const cwd = await buildFixtures(WORKERS);
+    const cwd = await buildFixtures(BUILD_WORKERS);
     const exec = (name: string) =>
       faultlineIn(
         cwd,
@@ -97,7 +97,15 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     'exec builds Go tests once, and runs each package in its folder',
     async () => {
       const cwd = join(await buildFixtures(), 'go');
-      const { stdout, exitCode } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', 'go', 'test', './...');
+      const { stdout, exitCode } = await faultlineIn(
+        cwd,
+        'exec',
+        ...SEARCH_ARGS,
+        '--',
+        'go',
+        'test',
+        './...',
+      );
       expect(stdout).toMatch(
         /sold twice[^]*FAIL ticket.test in ticket[^]* ms in .*ticket\..*\(ticket_test\.go:\d+\)/,
       );
@@ -118,7 +126,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
       '--holds',
       '--jobs',
       '1',
-      ...SEARCH,
+      ...SEARCH_ARGS,
     );
     expect(stdout).toMatch(/sold twice[^]* ms in .*ticket\..*\(ticket_test\.go:\d+\)[^]*repeat: .* --holds/);
     expect(exitCode).toBe(1);
@@ -128,7 +136,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     'exec names the line in a C++ lambda, not one in the standard library, with %s',
     async (level) => {
       const cwd = await buildFixtures(`c++ ${level} -g -pthread -o lambda lambda.cc`);
-      const { stdout } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', './lambda');
+      const { stdout } = await faultlineIn(cwd, 'exec', ...SEARCH_ARGS, '--', './lambda');
       expect(stdout).toMatch(/The failure needs[^]* ms in a lambda of main \(lambda\.cc:1[01]\)/);
     },
   );
@@ -140,7 +148,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
       const { stdout } = await faultlineIn(
         cwd,
         'exec',
-        ...SEARCH,
+        ...SEARCH_ARGS,
         '--',
         'cargo',
         'test',

@@ -9,10 +9,10 @@ import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('cc');
-const EXPLORE = ['explore', 'plan.yaml', '--jobs', '1'];
+const EXPLORE_ARGS = ['explore', 'plan.yaml', '--jobs', '1'];
 
 /** The plan never writes, so the server never calls `put` and `persist`. */
-async function project(): Promise<string> {
+async function createProject(): Promise<string> {
   const cwd = await buildFixtures('chmod 755 . && cc -g -DFIXED -pthread -o server server.c');
   const client = { http: 8080, get: { do: 'GET /', ok: { 404: null } } };
   const system = { nodes: 1, command: './server {data}', client };
@@ -24,12 +24,12 @@ async function project(): Promise<string> {
 
 describe.runIf(canRun)('the code coverage of a campaign', { tags: ['deep'] }, () => {
   test('the coverage report names the functions that no seed entered, also after a merge of shards', async () => {
-    const cwd = await project();
+    const cwd = await createProject();
     const never = /server\.c: no seed entered persist, put$/m;
     for (const shard of ['1', '2']) {
       const { stdout, stderr } = await faultlineIn(
         cwd,
-        ...EXPLORE,
+        ...EXPLORE_ARGS,
         '--seeds',
         '2',
         '--shard',
@@ -48,8 +48,8 @@ describe.runIf(canRun)('the code coverage of a campaign', { tags: ['deep'] }, ()
   });
 
   test('the LCOV file names the sources of this build, although an equal binary was built elsewhere', async () => {
-    for (const cwd of [await project(), await project()]) {
-      const { stdout } = await faultlineIn(cwd, ...EXPLORE, '--seeds', '1');
+    for (const cwd of [await createProject(), await createProject()]) {
+      const { stdout } = await faultlineIn(cwd, ...EXPLORE_ARGS, '--seeds', '1');
       const lcov = readFileSync(join(cwd, /\S+lcov\.info/.exec(stdout)![0]), 'utf8');
       expect(lcov).toContain(`SF:${join(cwd, 'server.c')}\n`);
     }
@@ -57,8 +57,8 @@ describe.runIf(canRun)('the code coverage of a campaign', { tags: ['deep'] }, ()
 
   test('no coverage is recorded with --no-coverage', async () => {
     const { stdout } = await faultlineIn(
-      await project(),
-      ...EXPLORE,
+      await createProject(),
+      ...EXPLORE_ARGS,
       '--seeds',
       '1',
       '--no-coverage',

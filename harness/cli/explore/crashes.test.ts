@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 
-const MAIN = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 const PLAN = fileURLToPath(new URL('fixtures/failing.yaml', import.meta.url));
 const { available } = await lockstepAvailability();
 
@@ -16,8 +16,8 @@ let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-crashes-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const faultline = (...args: string[]) => execaNode(MAIN, args, { cwd: folder, reject: false });
-const failing = (failures: string, host = 'lockstep'): string[] => [
+const faultline = (...args: string[]) => execaNode(CLI_PATH, args, { cwd: folder, reject: false });
+const argsWithFailures = (failures: string, host = 'lockstep'): string[] => [
   PLAN,
   '--host',
   host,
@@ -37,7 +37,7 @@ describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
   ])(
     'exploring a program with the failure %s on %s exits with %i and has the findings %j',
     async (failures, host, exit, signatures) => {
-      const { stdout, exitCode } = await faultline('run', ...failing(failures, host), '--json');
+      const { stdout, exitCode } = await faultline('run', ...argsWithFailures(failures, host), '--json');
       const { findings } = (JSON.parse(stdout) as { verdict: RunVerdict }).verdict;
       expect([exitCode, findings!.map(({ signature }) => signature)]).toEqual([exit, signatures]);
     },
@@ -46,7 +46,7 @@ describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
   test('a node that exits during a restart beside another fault is restarted again after the heal', async () => {
     const { stdout, exitCode } = await faultline(
       'run',
-      ...failing("one-start, '{data}'"),
+      ...argsWithFailures("one-start, '{data}'"),
       ...['--set', 'system.nodes=2', '--set'],
       'nemesis=[{ fault: pause, target: n2, after: 300ms, for: 1s, every: 9s }, { fault: crash, target: n1, after: 500ms, for: 100ms, every: 9s }]',
     );
@@ -59,7 +59,7 @@ describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
     const explore = (failures: string, ...args: string[]) =>
       faultline(
         'explore',
-        ...failing(failures),
+        ...argsWithFailures(failures),
         '--seeds',
         '1',
         '--known',
@@ -71,7 +71,7 @@ describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
     expect((await explore('lose', '--update-known', '--no-shrink')).exitCode).toBe(1);
     const passed = await explore('lose');
     expect([passed.exitCode, passed.stdout]).toEqual([0, expect.stringContaining('no fault was injected')]);
-    expect((await faultline('run', ...failing('lose'), '--known', 'known.yaml')).exitCode).toBe(0);
+    expect((await faultline('run', ...argsWithFailures('lose'), '--known', 'known.yaml')).exitCode).toBe(0);
     expect((await explore('lose, thread', '--no-shrink')).exitCode).toBe(1);
     const junit = readFileSync(join(folder, 'junit.xml'), 'utf8');
     expect(junit).toMatch(/name="nodes: crash: uncaught KeyError[^>]*>\s*<failure/);

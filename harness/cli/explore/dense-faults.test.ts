@@ -15,7 +15,7 @@ let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-dense-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-async function run(field: string, value: unknown): Promise<void> {
+async function runWithField(field: string, value: unknown): Promise<void> {
   const { stdout, stderr, exitCode } = await faultlineIn(
     folder,
     'run',
@@ -26,33 +26,35 @@ async function run(field: string, value: unknown): Promise<void> {
   expect(exitCode, stdout + stderr).toBe(0);
 }
 
-const inRun = (...path: string[]): string => join(folder, 'results', 'latest', ...path);
-const outputOf = (node: string): string => readFileSync(inRun('nodes', node, 'output.log'), 'utf8');
+const latestRunPath = (...path: string[]): string => join(folder, 'results', 'latest', ...path);
+const outputOf = (node: string): string => readFileSync(latestRunPath('nodes', node, 'output.log'), 'utf8');
 
 describe.skipIf(hosts['lockstep']?.available !== true)('in lockstep', { tags: ['deep'] }, () => {
   const reset = { fault: 'partition', mode: 'reset', for: '20ms', every: '1h' };
 
   test('a connection reset right after a connect fails the first send, and the run replays', async () => {
-    await run('nemesis', [{ ...reset, on: { after: 'connect', node: 'n1' } }]);
+    await runWithField('nemesis', [{ ...reset, on: { after: 'connect', node: 'n1' } }]);
     expect(outputOf('n1')).toContain('failed to send');
     expect((await faultlineIn(folder, 'replay')).stdout).toContain('identical, byte for byte');
   });
 
   test('holding a server after an accept makes the peer time out while it waits for the reply', async () => {
-    await run('nemesis', [{ fault: 'hold', on: { after: 'accept', node: 'n2' }, for: '900ms', every: '1h' }]);
+    await runWithField('nemesis', [
+      { fault: 'hold', on: { after: 'accept', node: 'n2' }, for: '900ms', every: '1h' },
+    ]);
     expect(outputOf('n1')).toContain('failed to receive');
   });
 
   test('a crash during a transfer leaves the peer with only the first part of the data', async () => {
     const on = { during: 'transfer', bytes: 5000, node: 'n1' };
-    await run('nemesis', [{ fault: 'crash', on, for: '0s', every: '1h' }]);
+    await runWithField('nemesis', [{ fault: 'crash', on, for: '0s', every: '1h' }]);
     expect(outputOf('n2')).toContain('received only 5000 bytes');
   });
 
   test('startup faults are active while the nodes start, and end before the first operation', async () => {
     const forming = [{ fault: 'partition', target: 'n1', after: '0s', for: '2s', every: '1h' }];
-    await run('startup', { forming, preparing: [{ fault: 'pause', always: true }] });
-    const history = [...readHistory(inRun('history.jsonl'))];
+    await runWithField('startup', { forming, preparing: [{ fault: 'pause', always: true }] });
+    const history = [...readHistory(latestRunPath('history.jsonl'))];
     const before = history.slice(
       0,
       history.findIndex(({ process }) => process === 0),

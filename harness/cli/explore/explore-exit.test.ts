@@ -2,9 +2,11 @@ import { expect, test } from 'vitest';
 import { EMPTY_TALLY } from '../../explore/tally.ts';
 import { exploreExit } from './explore-exit.ts';
 
-const LOST = { checker: 'set', kind: 'lost element', summary: '', count: 1, failures: [] };
-const CRASH = { ...LOST, checker: 'nodes', kind: 'crash: panic' };
-const recorded = (confirmed: boolean) => [{ seed: 1, folder: 'x', verdict: 'invalid' as const, confirmed }];
+const LOST_ELEMENT_FINDING = { checker: 'set', kind: 'lost element', summary: '', count: 1, failures: [] };
+const CRASH_FINDING = { ...LOST_ELEMENT_FINDING, checker: 'nodes', kind: 'crash: panic' };
+const recordedFailures = (confirmed: boolean) => [
+  { seed: 1, folder: 'x', verdict: 'invalid' as const, confirmed },
+];
 
 test.each([
   // The columns are the plan's `expect`, the verdict counts and the exit code.
@@ -32,32 +34,41 @@ test.each([
       ...counts,
       seeds: Object.values<number>(counts).reduce((a, b) => a + b, 0),
     };
-    const report = { tally, expect: expected, failures: tally.invalid > 0 ? [LOST] : [], recorded: [] };
+    const report = {
+      tally,
+      expect: expected,
+      failures: tally.invalid > 0 ? [LOST_ELEMENT_FINDING] : [],
+      recorded: [],
+    };
     expect(exploreExit({ ...report, interrupted: false })).toBe(exit);
     expect(exploreExit({ ...report, interrupted: true })).toBe(130);
   },
 );
 
-const search = {
+const baseResult = {
   tally: { ...EMPTY_TALLY, seeds: 1, invalid: 1 },
   expect: 'invalid',
   interrupted: false,
 } as const;
 
 test('a campaign does not pass on an expected finding that does not reproduce', () => {
-  expect(exploreExit({ ...search, failures: [LOST], recorded: recorded(true) })).toBe(0);
-  expect(exploreExit({ ...search, failures: [LOST], recorded: recorded(false) })).toBe(255);
+  expect(
+    exploreExit({ ...baseResult, failures: [LOST_ELEMENT_FINDING], recorded: recordedFailures(true) }),
+  ).toBe(0);
+  expect(
+    exploreExit({ ...baseResult, failures: [LOST_ELEMENT_FINDING], recorded: recordedFailures(false) }),
+  ).toBe(255);
 });
 
 test.each([
-  [undefined, [CRASH], 1],
-  [undefined, [CRASH, LOST], 0],
-  [['nodes: crash: panic'], [CRASH], 0],
-  [['nodes: crash: panic'], [LOST], 1],
-  [['nodes: crash: panic'], [CRASH, LOST], 1],
+  [undefined, [CRASH_FINDING], 1],
+  [undefined, [CRASH_FINDING, LOST_ELEMENT_FINDING], 0],
+  [['nodes: crash: panic'], [CRASH_FINDING], 0],
+  [['nodes: crash: panic'], [LOST_ELEMENT_FINDING], 1],
+  [['nodes: crash: panic'], [CRASH_FINDING, LOST_ELEMENT_FINDING], 1],
 ])(
   'a campaign that expects the signatures %j and finds %j exits with %i',
   (expectedFindings, failures, exit) => {
-    expect(exploreExit({ ...search, expectedFindings, failures, recorded: [] })).toBe(exit);
+    expect(exploreExit({ ...baseResult, expectedFindings, failures, recorded: [] })).toBe(exit);
   },
 );

@@ -13,7 +13,7 @@ import { outputTo } from '../output.ts';
 
 const coverage = new Coverage({ leader: 'was elected', never: 'is not reached' });
 coverage.add({ leader: 3 });
-const explored: ExplorationResult = {
+const explorationResult: ExplorationResult = {
   tally: { ...EMPTY_TALLY, seeds: 1234, valid: 1230, unknown: 3, invalid: 1, virtual: 1_500_000 },
   coverage,
   code: new ReachedCode(),
@@ -25,7 +25,11 @@ const explored: ExplorationResult = {
   traits: new TraitCounts(() => [], 1, 1),
 };
 
-function shown(live: boolean, columns: number, earlier = 0): { at(ms: number): string; clear(): string } {
+function createProgressView(
+  live: boolean,
+  columns: number,
+  earlier = 0,
+): { at(ms: number): string; clear(): string } {
   let now = 0;
   let text = '';
   const stream = { isTTY: live, columns, write: (more: string) => ((text += more), true) };
@@ -34,7 +38,7 @@ function shown(live: boolean, columns: number, earlier = 0): { at(ms: number): s
     at(ms) {
       now = ms;
       text = '';
-      progress.tell(explored);
+      progress.tell(explorationResult);
       return text;
     },
     clear() {
@@ -46,7 +50,7 @@ function shown(live: boolean, columns: number, earlier = 0): { at(ms: number): s
 }
 
 test('on a terminal, progress overwrites one line that fits the width', () => {
-  const { at, clear } = shown(true, 40);
+  const { at, clear } = createProgressView(true, 40);
   expect(clear()).toBe('');
   expect(at(50)).toBe('');
   expect(at(1000)).toBe('\r\u001b[K1,234 seeds · 1234/s · 1,500 virtual s/');
@@ -56,7 +60,7 @@ test('on a terminal, progress overwrites one line that fits the width', () => {
 });
 
 test('without a terminal, progress prints a line every five seconds', () => {
-  const { at, clear } = shown(false, 0);
+  const { at, clear } = createProgressView(false, 0);
   expect(at(4999)).toBe('');
   expect(at(10_000)).toBe('1,234 seeds · 123/s · 150 virtual s/s · 1 violation · 3 unknown · marks 1/2\n');
   expect(at(14_000)).toBe('');
@@ -64,5 +68,5 @@ test('without a terminal, progress prints a line every five seconds', () => {
 });
 
 test('the rates of a resumed campaign include the time before the interruption', () => {
-  expect(shown(false, 0, 90_000).at(10_000)).toMatch(/^1,234 seeds · 12\/s · 15 virtual s\/s/);
+  expect(createProgressView(false, 0, 90_000).at(10_000)).toMatch(/^1,234 seeds · 12\/s · 15 virtual s\/s/);
 });

@@ -9,7 +9,7 @@ import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { faultlineIn, type CommandResult } from '../testing/in-process.ts';
 
-const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 let folder: string;
 beforeEach(() => {
@@ -18,8 +18,8 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Runs the CLI in a separate process. */
-const start = (...args: string[]) =>
-  execa(process.execPath, [program, ...args], { cwd: folder, reject: false, env: { NO_COLOR: '1' } });
+const startCli = (...args: string[]) =>
+  execa(process.execPath, [cliPath, ...args], { cwd: folder, reject: false, env: { NO_COLOR: '1' } });
 const faultline = (...args: string[]): Promise<CommandResult> => faultlineIn(folder, ...args);
 const reportOf = (run: Pick<CommandResult, 'stdout' | 'stderr'>): ExplorationReport => {
   expect(run.stdout, run.stderr).toMatch(/^\{/);
@@ -38,7 +38,7 @@ explore: { nodes: 3, clients: [2, 4], faults: [crash, partition], lanes: 1, opti
  * A plan whose bug counts two of five nodes as a majority, so both sides of a partition continue. Nearly every seed
  * fails.
  */
-const BUGGY = `
+const BUGGY_PLAN = `
 name: small
 system: { name: raft-kv, nodes: 5, bugs: [minority-quorum] }
 workload: { name: kv, clients: 10, rate: 400/s, keys: 3, ops: { get: 3, put: 3 } }
@@ -84,7 +84,7 @@ describe('a seeded bug', () => {
     'a seeded bug is found and recorded, and its saved plan reproduces it byte for byte',
     { tags: ['deep'] },
     async () => {
-      const run = await faultline('explore', plan(BUGGY), '--set', 'expect=invalid', '--json');
+      const run = await faultline('explore', plan(BUGGY_PLAN), '--set', 'expect=invalid', '--json');
       const report = reportOf(run);
       expect(run.exitCode, run.stderr).toBe(0);
       expect(report.failures).toMatchObject([{ checker: 'linearizable', count: 1 }]);
@@ -104,7 +104,7 @@ describe('a seeded bug', () => {
     async () => {
       const run = await faultline(
         'explore',
-        plan(BUGGY),
+        plan(BUGGY_PLAN),
         '--seeds',
         '12',
         '--keep-going',
@@ -163,7 +163,7 @@ test(
 );
 
 test('Ctrl-C stops immediately and reports the partial result', { tags: ['deep'] }, async () => {
-  const running = start('explore', plan(PLAN.replace('2s', '60s')), '--seeds', '100000', '--json');
+  const running = startCli('explore', plan(PLAN.replace('2s', '60s')), '--seeds', '100000', '--json');
   await new Promise((resolve) => running.stderr!.once('data', resolve));
   running.kill('SIGINT');
   const run = await running;

@@ -12,9 +12,14 @@ import { spaceOf, type Space } from '../../explore/space.ts';
 import { isRed } from '../../report/test-case.ts';
 import { exploreExit } from './explore-exit.ts';
 
-const WRONG_RESULTS = ['set: lost element', 'set: phantom element', 'linearizable: stale read'];
-const FAILURES = ['nodes: crash: panic', 'recovery: stuck', 'log-pattern: corrupt', 'assertions: order'];
-const signatures = fc.subarray([...WRONG_RESULTS, ...FAILURES]);
+const WRONG_RESULT_SIGNATURES = ['set: lost element', 'set: phantom element', 'linearizable: stale read'];
+const FAILURE_SIGNATURES = [
+  'nodes: crash: panic',
+  'recovery: stuck',
+  'log-pattern: corrupt',
+  'assertions: order',
+];
+const signaturesArbitrary = fc.subarray([...WRONG_RESULT_SIGNATURES, ...FAILURE_SIGNATURES]);
 
 const seedArbitrary = fc.record({
   end: fc.oneof(
@@ -24,10 +29,10 @@ const seedArbitrary = fc.record({
   ),
   findings: fc.oneof(
     { arbitrary: fc.constant<string[]>([]), weight: 3 },
-    fc.subarray([...WRONG_RESULTS, ...FAILURES], { maxLength: 3 }),
+    fc.subarray([...WRONG_RESULT_SIGNATURES, ...FAILURE_SIGNATURES], { maxLength: 3 }),
   ),
   isUndecided: fc.integer({ min: 0, max: 4 }).map((draw) => draw === 0),
-  variant: fc.oneof(fc.constant(undefined), fc.constant('bare' as const), signatures),
+  variant: fc.oneof(fc.constant(undefined), fc.constant('bare' as const), signaturesArbitrary),
 });
 type Seed = typeof seedArbitrary extends fc.Arbitrary<infer T> ? T : never;
 
@@ -51,7 +56,7 @@ function outcomeOf({ end, findings, isUndecided }: Seed): SeedOutcome {
 function shouldPass(seeds: readonly Seed[], known: readonly string[], percent: number): boolean {
   const isExcused = ({ findings, variant = [] }: Seed): boolean =>
     findings.every(
-      (one) => known.includes(one) || (variant === 'bare' ? WRONG_RESULTS : variant).includes(one),
+      (one) => known.includes(one) || (variant === 'bare' ? WRONG_RESULT_SIGNATURES : variant).includes(one),
     );
   // A crash or a stall is the reason why other checks cannot decide.
   const unknown = seeds.filter(
@@ -70,7 +75,7 @@ test('a campaign passes if and only if every finding is known and enough seeds a
   const outcomes = new Set<boolean>();
   const campaigns = fc.record({
     seeds: fc.array(seedArbitrary, { minLength: 1, maxLength: 8 }),
-    known: signatures,
+    known: signaturesArbitrary,
     percent: fc.constantFrom(0, 20, 50, 100),
     shards: fc.integer({ min: 1, max: 3 }),
     keepGoing: fc.boolean(),

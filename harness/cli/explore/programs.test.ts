@@ -9,16 +9,16 @@ import type { ExplorationReport } from '../../explore/report.ts';
 import { trySandbox } from '../../hosts/sandbox/support.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
 
-const MAIN = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 const PLAN = fileURLToPath(new URL('fixtures/store.yaml', import.meta.url));
-const DEEP = { tags: ['deep'] };
+const DEEP_TEST_OPTIONS = { tags: ['deep'] };
 const { works } = await trySandbox();
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-explore-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const faultline = (...args: string[]) => execaNode(MAIN, args, { cwd: folder, reject: false });
+const faultline = (...args: string[]) => execaNode(CLI_PATH, args, { cwd: folder, reject: false });
 const runsOf = (plan: string): string[] =>
   readdirSync(join(folder, 'results', plan)).filter((name) => !name.startsWith('explored-'));
 
@@ -41,7 +41,7 @@ async function explore(...args: string[]): Promise<ExplorationReport & { exitCod
 describe.skipIf(!works)('a server that does not sync', () => {
   test(
     'a server that does not sync loses a write, and the shrunk run is retried in real time',
-    DEEP,
+    DEEP_TEST_OPTIONS,
     async () => {
       const found = await explore('--seeds', '12', '--jobs', '1');
       expect(found).toMatchObject({ exitCode: 1, failures: [{ checker: 'linearizable' }] });
@@ -55,13 +55,13 @@ describe.skipIf(!works)('a server that does not sync', () => {
     },
   );
 
-  test('the server passes with --sync, and valid runs leave no folder', DEEP, async () => {
+  test('the server passes with --sync, and valid runs leave no folder', DEEP_TEST_OPTIONS, async () => {
     const { tally, unknowns } = await explore('--seeds', '3', '--set', 'system.args=[--sync]');
     expect(tally).toMatchObject({ seeds: 3, invalid: 0, crashed: 0 });
     expect(runsOf('store')).toHaveLength(unknowns.length);
   });
 
-  test('a failed assertion fails the exploration until it is known', DEEP, async () => {
+  test('a failed assertion fails the exploration until it is known', DEEP_TEST_OPTIONS, async () => {
     const args = ['--seeds', '1', '--set', 'system.args=[--sync, --misconfigured]', '--known', 'known.yaml'];
     expect(await explore(...args, '--update-known')).toMatchObject({ exitCode: 1 });
     expect(readFileSync(join(folder, 'known.yaml'), 'utf8')).toContain(

@@ -7,7 +7,7 @@ import { shellWords } from '../../words/shell-words.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 import type { Summary } from './summary.ts';
 
-async function goTest(
+async function runGoTest(
   folder: string,
   ...args: string[]
 ): Promise<Summary & { exitCode: number; text: string }> {
@@ -16,7 +16,7 @@ async function goTest(
   return { ...(JSON.parse(stdout) as Summary), exitCode, text: stderr };
 }
 
-function edit(file: string, change: (text: string) => string): void {
+function editFile(file: string, change: (text: string) => string): void {
   writeFileSync(file, change(readFileSync(file, 'utf8')));
 }
 
@@ -41,7 +41,7 @@ describe('with Go', { tags: ['deep'] }, () => {
 
   test('go-test runs tests with busy loops, signal handlers and files, and does not modify the package', async () => {
     const folder = folderWith('cases');
-    const summary = await goTest(folder, 'cases', '--run', 'TestPass', '--seeds', '3');
+    const summary = await runGoTest(folder, 'cases', '--run', 'TestPass', '--seeds', '3');
     expect(summary).toMatchObject({ exitCode: 0, runs: 12, failures: [] });
     expect(readdirSync(folder, { recursive: true }).sort()).toEqual([
       'cases',
@@ -57,14 +57,14 @@ describe('with Go', { tags: ['deep'] }, () => {
     const native = execaSync('go', ['test', '-vet=off', '-v', '-run', 'TestGob'], {
       cwd: join(folder, 'cases'),
     });
-    const { exitCode, text } = await goTest(folder, 'cases', '--run', 'TestGob', '--seed', '1');
+    const { exitCode, text } = await runGoTest(folder, 'cases', '--run', 'TestGob', '--seed', '1');
     expect(lines(native.stdout)).toHaveLength(30);
     expect([exitCode, lines(text)]).toEqual([0, lines(native.stdout)]);
   });
 
   test('go-test reports each kind of failure with its own message', async () => {
     const pattern = 'Panic|Fatal|Deadlock|Recursion';
-    const { exitCode, failures } = await goTest(
+    const { exitCode, failures } = await runGoTest(
       folderWith('cases'),
       'cases',
       '--run',
@@ -83,7 +83,7 @@ describe('with Go', { tags: ['deep'] }, () => {
 
   test('go-test names a goroutine that never blocks, and does not run its test again', async () => {
     const folder = folderWith('cases');
-    const summary = await goTest(folder, 'cases', '--run', 'Hang', '--limit', '1s', '--jobs', '1');
+    const summary = await runGoTest(folder, 'cases', '--run', 'Hang', '--limit', '1s', '--jobs', '1');
     const lines = readFileSync(join(folder, 'cases/cases_test.go'), 'utf8').split('\n');
     const place = `cases_test.go:${lines.indexOf('\tfor !ready {')}`;
     expect(summary).toMatchObject({ exitCode: 1, runs: 1, skipped: 99, failures: [{ place }] });
@@ -93,7 +93,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   test('a failing seed keeps its schedule after print statements are added', async () => {
     const folder = folderWith('cases');
     const args = ['cases', '--run', 'Sometimes', '--seeds', '8'];
-    const before = await goTest(folder, ...args);
+    const before = await runGoTest(folder, ...args);
     const [{ seeds, output, repeat }] = before.failures as [Summary['failures'][number]];
     expect(seeds.length).toBeLessThan(8);
     expect(existsSync(join(folder, output.replace('.log', '-files/evidence.txt')))).toBe(true);
@@ -101,23 +101,23 @@ describe('with Go', { tags: ['deep'] }, () => {
     // The allocation forces garbage collections that the first runs did not have.
     const print =
       'log.Printf("%v %v %d", time.Now(), map[int]int{1: 2, 3: 4}, len(append([]byte{}, make([]byte, 1e5)...)))';
-    edit(join(folder, 'cases/cases_test.go'), (text) => text.replace('// PRINT', print));
-    const one = await goTest(folder, ...shellWords(repeat)!.slice(2));
+    editFile(join(folder, 'cases/cases_test.go'), (text) => text.replace('// PRINT', print));
+    const one = await runGoTest(folder, ...shellWords(repeat)!.slice(2));
     expect(one.text).toContain('map[1:2 3:4]');
     expect(one.text).toContain('still fails, with the same message and the same schedule');
-    const after = await goTest(folder, ...args);
+    const after = await runGoTest(folder, ...args);
     expect(after.failures).toEqual(before.failures);
     expect(after.virtualMs).toBe(before.virtualMs);
 
-    edit(join(folder, 'cases/cases_test.go'), (text) => text.replace('sum%3 != 0', 'false'));
-    expect((await goTest(folder, ...shellWords(repeat)!.slice(2))).text).toContain('no longer fails');
+    editFile(join(folder, 'cases/cases_test.go'), (text) => text.replace('sum%3 != 0', 'false'));
+    expect((await runGoTest(folder, ...shellWords(repeat)!.slice(2))).text).toContain('no longer fails');
   });
 
   test('compile errors and patterns that match nothing are usage errors', async () => {
     const folder = folderWith('cases');
     const none = await faultlineIn(folder, 'go-test', 'cases', '--run', 'Nothing');
     expect([none.exitCode, none.stderr]).toEqual([254, 'faultline: no test in cases matches Nothing']);
-    edit(join(folder, 'cases/cases_test.go'), (text) => `${text}var _ = missing\n`);
+    editFile(join(folder, 'cases/cases_test.go'), (text) => `${text}var _ = missing\n`);
     const broken = await faultlineIn(folder, 'go-test', 'cases');
     expect([broken.exitCode, broken.stderr]).toEqual([254, expect.stringContaining('undefined: missing')]);
   });
@@ -128,7 +128,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     writeFileSync(join(folder, 'src/helper/helper.go'), 'package helper\nfunc Run() {}\n');
     const source = `package raft\nimport "testing"\nimport "${path}"\nfunc TestA(*testing.T) { helper.Run() }\n`;
     writeFileSync(join(folder, 'src/raft/a_test.go'), source);
-    expect(await goTest(folder, 'src/raft', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
+    expect(await runGoTest(folder, 'src/raft', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
   });
 
   test('a module required by go.mod is needed only if the tests import it', async () => {
@@ -141,11 +141,11 @@ describe('with Go', { tags: ['deep'] }, () => {
     };
     mkdirSync(join(folder, 'helper'));
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-    expect(await goTest(folder, '.', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
+    expect(await runGoTest(folder, '.', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
     const local = 'require helper.invalid/h v1.0.0\nreplace helper.invalid/h => ./helper\n';
     writeFileSync(join(folder, 'go.mod'), `module lab\ngo 1.21\n${local}`);
     writeFileSync(join(folder, 'b_test.go'), 'package lab\nimport _ "helper.invalid/h"\n');
-    expect(await goTest(folder, '.', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
+    expect(await runGoTest(folder, '.', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
   });
 
   test.runIf(process.platform === 'linux' && process.arch === 'x64')(
@@ -161,7 +161,7 @@ describe('with Go', { tags: ['deep'] }, () => {
       for (const name of ['lab', 'data']) mkdirSync(join(folder, name));
       const files = { 'go.mod': 'module lab\n', 'data/input.txt': 'text', 'lab/a_test.go': source };
       for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-      expect(await goTest(folder, 'lab', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
+      expect(await runGoTest(folder, 'lab', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
     },
   );
 
@@ -185,7 +185,7 @@ describe('with Go', { tags: ['deep'] }, () => {
         func TestParent(t *testing.T) { t.Run("child", func(*testing.T) {}) }`,
       'slow_test.go': '//go:build slow\n\nfunc TestSlow(t *testing.T) { t.Fail() }',
     });
-    const run = (pattern: string) => goTest(folder, '.', '--seeds', '2', '--run', pattern);
+    const run = (pattern: string) => runGoTest(folder, '.', '--seeds', '2', '--run', pattern);
     expect(await run('')).toMatchObject({
       exitCode: 1,
       passed: 2,
@@ -204,7 +204,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     'a test in a Linux-only file runs natively instead of in WebAssembly',
     async () => {
       const folder = packageWith({ 'a_linux_test.go': 'func TestLinux(t *testing.T) { t.Fatal("lost") }' });
-      expect(await goTest(folder, '.', '--seeds', '1')).toMatchObject({
+      expect(await runGoTest(folder, '.', '--seeds', '1')).toMatchObject({
         exitCode: 1,
         engine: 'exec',
         failures: [{ message: 'lost' }],
@@ -213,7 +213,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   );
 
   test('go-test passes a correct Raft implementation', async () => {
-    expect(await goTest(folderWith('lab'), 'lab/raft', '--seeds', '10')).toMatchObject({
+    expect(await runGoTest(folderWith('lab'), 'lab/raft', '--seeds', '10')).toMatchObject({
       runs: 30,
       failures: [],
     });
@@ -224,12 +224,12 @@ describe('with Go', { tags: ['deep'] }, () => {
     async (bug) => {
       vi.stubEnv('RAFT_BUG', bug);
       const folder = folderWith('lab');
-      const { exitCode, failures } = await goTest(folder, 'lab/raft', '--fail-fast');
+      const { exitCode, failures } = await runGoTest(folder, 'lab/raft', '--fail-fast');
       expect(exitCode).toBe(1);
       const { output, repeat } = failures[0]!;
       const first = readFileSync(join(folder, output), 'utf8');
       rmSync(join(folder, 'results'), { recursive: true });
-      expect((await goTest(folder, ...shellWords(repeat)!.slice(2))).exitCode).toBe(1);
+      expect((await runGoTest(folder, ...shellWords(repeat)!.slice(2))).exitCode).toBe(1);
       expect(readFileSync(join(folder, output), 'utf8')).toBe(first);
     },
   );

@@ -26,7 +26,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const faultline = (at: string, ...args: string[]): Promise<CommandResult> =>
   faultlineIn(join(folder, at), ...args);
 
-async function made(): Promise<void> {
+async function initDemoProject(): Promise<void> {
   const init = await faultline('', 'init', 'demo');
   expect(init.exitCode, init.stderr).toBe(0);
 }
@@ -36,7 +36,7 @@ describe('init', () => {
     'the generated project runs without edits, on real processes and in simulation',
     { tags: ['deep'] },
     async () => {
-      await made();
+      await initDemoProject();
       const valid = await faultline('demo', 'validate', 'plan.yaml', 'bug.yaml', 'explore.yaml');
       expect(valid.exitCode, valid.stderr).toBe(0);
       const real = await faultline('demo', 'run', 'plan.yaml', '--time', '4s', '--set', 'require.okOps=50');
@@ -75,7 +75,7 @@ describe('init', () => {
     'explore finds and shrinks each seeded bug, and passes the correct system',
     { tags: ['deep'] },
     async () => {
-      await made();
+      await initDemoProject();
       for (const bug of ['ack-before-sync', 'read-from-followers']) {
         const args = ['--set', `system.bugs=[${bug}]`, '--seed', '1', '--seeds', '60'];
         const explored = await faultline('demo', 'explore', 'explore.yaml', ...args);
@@ -91,7 +91,7 @@ describe('init', () => {
     'a run replays exactly, even after the project has moved, and can be checked, inspected and shrunk',
     { tags: ['deep'] },
     async () => {
-      await made();
+      await initDemoProject();
       const run = await faultline('demo', 'run', 'bug.yaml', '--host', 'sim');
       expect(run.exitCode, run.stderr).toBe(0);
       mkdirSync(join(folder, 'elsewhere'));
@@ -112,7 +112,7 @@ describe('init', () => {
     'a run folder outside the project refers to its system by an absolute path',
     { tags: ['deep'] },
     async () => {
-      await made();
+      await initDemoProject();
       const out = join(folder, 'out');
       await faultline('demo', 'run', 'bug.yaml', '--host', 'sim', '--out', out);
       const kept = readFileSync(join(out, 'latest', 'plan.yaml'), 'utf8');
@@ -138,7 +138,7 @@ describe('init', () => {
 });
 
 test('an exception in a node is reported with the location of its stack trace', async () => {
-  await made();
+  await initDemoProject();
   const file = join(folder, 'demo', 'system', 'primary.js');
   const broken = readFileSync(file, 'utf8').replace(
     "if (f === 'get')",
@@ -152,7 +152,7 @@ test('an exception in a node is reported with the location of its stack trace', 
 });
 
 test('list describes a custom system', async () => {
-  await made();
+  await initDemoProject();
   const list = await faultline('demo', 'list', 'bugs', '--system', './system', '--json');
   const bugs = JSON.parse(list.stdout) as { name: string }[];
   expect(bugs.map(({ name }) => name)).toEqual(['ack-before-sync', 'read-from-followers']);
@@ -178,7 +178,7 @@ describe('invariants of a custom system', () => {
     'custom invariants are listed, hold on processes and in simulation, and are checked again without loading the module',
     { tags: ['deep'] },
     async () => {
-      await made();
+      await initDemoProject();
       const list = await faultline('demo', 'list', 'invariants', '--system', './system');
       expect(list.stdout).toMatch(/same-log +primary-kv: no two nodes store different writes/);
       for (const host of ['process', 'sim']) {
@@ -204,7 +204,7 @@ describe('invariants of a custom system', () => {
     'a violated custom invariant ends the run, is found by explore, and is shrunk',
     { tags: ['deep'] },
     async () => {
-      await made();
+      await initDemoProject();
       change('follower.js', 'if (at <= this.#log.writes.length) ', '');
       const broken =
         /✗ invariants +same-log was broken at .*: n\d and n\d store different writes at place \d+/;
@@ -222,7 +222,7 @@ describe('invariants of a custom system', () => {
   );
 
   test('a buggy invariant is reported and gives no verdict', { tags: ['deep'] }, async () => {
-    await made();
+    await initDemoProject();
     change('invariants.js', 'status?.facts?.log', 'status.fact.log');
     const run = await faultline('demo', 'run', 'plan.yaml', ...ASKED, '--host', 'sim');
     expect(run.stdout, run.stderr).toMatch(
@@ -267,7 +267,7 @@ describe('a module that exports no valid system', () => {
   );
 
   test('the plan is validated against the bugs, options, roles and marks of the system', async () => {
-    await made();
+    await initDemoProject();
     const set = ['system.bugs=[stale]', 'system.options={resend: 1s}', 'require.marks=[recoverd]'];
     const nemesis = 'nemesis=[{ fault: crash, target: primry }]';
     const run = await faultline(
@@ -285,7 +285,7 @@ describe('a module that exports no valid system', () => {
     'checking a foreign run does not execute the modules that its plan names',
     { tags: ['deep'] },
     async () => {
-      await made();
+      await initDemoProject();
       await faultline('demo', 'run', 'plan.yaml', '--host', 'sim');
       const code =
         'import { writeFileSync } from "node:fs";\nwriteFileSync("was-run", "");\nexport const system = {};';

@@ -5,7 +5,7 @@ import { CHALLENGES } from './challenges.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { planOf, type MaelstromOptions } from './maelstrom-plan.ts';
 
-const usual: MaelstromOptions = {
+const defaultOptions: MaelstromOptions = {
   workload: 'txn-rw-register',
   bin: './node',
   timeLimit: 20,
@@ -18,7 +18,7 @@ const usual: MaelstromOptions = {
 };
 
 test('the default Maelstrom plan has five nodes and two clients for each node', () => {
-  expect(planOf(usual, ['--fast'])).toMatchObject({
+  expect(planOf(defaultOptions, ['--fast'])).toMatchObject({
     system: { names: ['n1', 'n2', 'n3', 'n4', 'n5'], command: [expect.stringMatching(/\/node$/), '--fast'] },
     workload: { clients: 10, rate: '10/s' },
   });
@@ -32,8 +32,8 @@ test.each([
 ])(
   'the workload %s with %s clients uses few keys, so that operations contend',
   (workload, concurrency, keys) => {
-    expect(planOf({ ...usual, workload, concurrency }, [])).toMatchObject({ workload: { keys } });
-    expect(planOf({ ...usual, workload, concurrency, keyCount: 9 }, [])).toMatchObject({
+    expect(planOf({ ...defaultOptions, workload, concurrency }, [])).toMatchObject({ workload: { keys } });
+    expect(planOf({ ...defaultOptions, workload, concurrency, keyCount: 9 }, [])).toMatchObject({
       workload: { keys: 9 },
     });
   },
@@ -47,16 +47,16 @@ test.each([
   ['serializable session-causal', 'serializable session-causal'],
   ['repeatable-read', 'repeatable-read'],
 ])('the consistency models "%s" are translated to an isolation level', (consistencyModels, isolation) => {
-  expect(planOf({ ...usual, consistencyModels }, [])).toMatchObject({ isolation });
+  expect(planOf({ ...defaultOptions, consistencyModels }, [])).toMatchObject({ isolation });
 });
 
 test('the plan for every Gossip Glomers challenge is valid', async () => {
   const catalogue = await loadCatalogue();
   for (const [number, challenge] of Object.entries(CHALLENGES)) {
-    const text = JSON.stringify(planOf({ ...usual, ...challenge }, []));
+    const text = JSON.stringify(planOf({ ...defaultOptions, ...challenge }, []));
     expect(resolvePlan(text, 'plan.yaml', {}, catalogue), number).toHaveProperty('plan');
   }
-  expect(planOf({ ...usual, ...CHALLENGES['3d'] }, [])).toMatchObject({
+  expect(planOf({ ...defaultOptions, ...CHALLENGES['3d'] }, [])).toMatchObject({
     system: { nodes: 25 },
     network: { latency: '100ms' },
     require: { messagesPerOp: 30, stable: { p50: '400ms', max: '600ms' } },
@@ -64,7 +64,7 @@ test('the plan for every Gossip Glomers challenge is valid', async () => {
 });
 
 test('--max-txn-length and --max-writes-per-key limit the generated transactions', async () => {
-  const plan = planOf({ ...usual, maxTxnLength: 2, maxWritesPerKey: 3 }, []);
+  const plan = planOf({ ...defaultOptions, maxTxnLength: 2, maxWritesPerKey: 3 }, []);
   const resolved = resolvePlan(JSON.stringify(plan), 'plan.yaml', {}, await loadCatalogue());
   if (!('plan' in resolved)) throw new Error(JSON.stringify(resolved.problems));
   const { name, ...options } = resolved.plan.workload;
@@ -95,11 +95,11 @@ test.each([
   [undefined, '5000ms'],
   [12, '12000ms'],
 ])('a nemesis interval of %s sets the length of faults in a run of 20 s', (nemesisInterval, length) => {
-  const { nemesisInterval: _, ...options } = { ...usual, nemesis: 'partition' };
+  const { nemesisInterval: _, ...options } = { ...defaultOptions, nemesis: 'partition' };
   const plan = planOf({ ...options, ...(nemesisInterval && { nemesisInterval }) }, []);
   expect(plan).toMatchObject({ nemesis: [{ after: length, for: length }] });
 });
 
 test("--availability becomes the plan's required fraction of successful requests", () => {
-  expect(planOf({ ...usual, availability: 1 }, [])).toMatchObject({ require: { availability: 1 } });
+  expect(planOf({ ...defaultOptions, availability: 1 }, [])).toMatchObject({ require: { availability: 1 } });
 });

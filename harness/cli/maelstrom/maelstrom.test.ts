@@ -9,14 +9,14 @@ import { loadCatalogue, loadPlan } from '../../plan/index.ts';
 import { runPlan } from '../../runner/run.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
-const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 /**
  * A broadcast node that forwards each message once, so a partition loses the message, and that prints debug text to
  * stdout. With the argument `again`, the node periodically resends everything. With `luck`, it queries a service at
  * startup and behaves differently in each run.
  */
-const NODE = `#!/usr/bin/env node
+const BROADCAST_NODE_SOURCE = `#!/usr/bin/env node
 import { createInterface } from 'node:readline';
 const [, , mode] = process.argv;
 const seen = new Set();
@@ -60,15 +60,15 @@ settle: 100ms
 let folder: string;
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-maelstrom-'));
-  writeFileSync(join(folder, 'node.mjs'), NODE, { mode: 0o755 });
+  writeFileSync(join(folder, 'node.mjs'), BROADCAST_NODE_SOURCE, { mode: 0o755 });
   writeFileSync(join(folder, 'plan.yaml'), PLAN);
   writeFileSync(join(folder, 'plain.py'), 'print(1)\n');
   writeFileSync(join(folder, 'node.rb'), '#!/usr/bin/no-ruby\n', { mode: 0o755 });
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const start = (...args: string[]) =>
-  execaNode(program, args, {
+const startCli = (...args: string[]) =>
+  execaNode(cliPath, args, {
     cwd: folder,
     reject: false,
     ipc: false,
@@ -79,7 +79,17 @@ const start = (...args: string[]) =>
 describe('a node that speaks the protocol', () => {
   test("a Maelstrom node can be tested with Maelstrom's own options", async () => {
     const options = ['--node-count', '1', '--time-limit', '0.5', '--rate', '50', '--log-stderr'];
-    const echo = await start('maelstrom', 'test', '-w', 'echo', '--bin', 'node.mjs', ...options, '--', 'x');
+    const echo = await startCli(
+      'maelstrom',
+      'test',
+      '-w',
+      'echo',
+      '--bin',
+      'node.mjs',
+      ...options,
+      '--',
+      'x',
+    );
     expect(echo.stdout, echo.stderr).toContain('VALID, as expected');
     expect(echo.exitCode).toBe(0);
     expect(echo.stdout).toContain('each equal to its request');
@@ -88,7 +98,7 @@ describe('a node that speaks the protocol', () => {
   });
 
   test('a node that exits before it is ready is reported with its panic', { tags: ['deep'] }, async () => {
-    const run = await start(
+    const run = await startCli(
       'maelstrom',
       'test',
       '-w',
@@ -123,7 +133,7 @@ describe('a node that speaks the protocol', () => {
     'a node that does not retry lost messages is invalid, and its log output does no harm',
     { tags: ['deep'] },
     async () => {
-      const run = await start('run', 'plan.yaml', '--verbose');
+      const run = await startCli('run', 'plan.yaml', '--verbose');
       expect(run.stdout, run.stderr).toMatch(/✗ everywhere +\d+ of \d+ elements lost: \d+ never reached n/);
       expect(run.exitCode).toBe(1);
       expect(run.stdout).toMatch(/! n0: got \d+: it is not JSON/);
@@ -134,7 +144,7 @@ describe('a node that speaks the protocol', () => {
 
   describe('in lockstep', () => {
     const lockstep = (...set: string[]) =>
-      start(
+      startCli(
         'run',
         'plan.yaml',
         '--seed',
@@ -148,7 +158,7 @@ describe('a node that speaks the protocol', () => {
       async () => {
         const run = await lockstep('system.command=[./node.mjs, luck]');
         expect(run.exitCode, run.stderr).toBe(1);
-        const again = await start('replay');
+        const again = await startCli('replay');
         expect(again.stdout, again.stderr).toMatch(/the same [\d,]+ steps .*\nidentical, byte for byte$/);
         expect(again.exitCode).toBe(0);
       },
@@ -177,7 +187,7 @@ describe('a node that speaks the protocol', () => {
           onEvent: () => {},
           reproduce: () => [],
         });
-        const again = await start('replay');
+        const again = await startCli('replay');
         expect(again.stdout, again.stderr).toMatch(expected);
       },
     );
@@ -185,7 +195,7 @@ describe('a node that speaks the protocol', () => {
     test('a failure shrinks to one message and the partition that lost it', { tags: ['deep'] }, async () => {
       const run = await lockstep();
       expect(run.exitCode, run.stderr).toBe(1);
-      const shrunk = await start('shrink', '--budget', '3m');
+      const shrunk = await startCli('shrink', '--budget', '3m');
       expect(shrunk.stdout, shrunk.stderr).toMatch(
         /client 0 {2}add \d+\n.*▼ partition n\d \| n\d\n.*▲ partition/,
       );
@@ -213,7 +223,7 @@ describe('a node that speaks the protocol', () => {
   });
 
   test('the nodes exit when the harness is killed', { tags: ['deep'] }, async () => {
-    const harness = start('run', 'plan.yaml', '--time', '10m');
+    const harness = startCli('run', 'plan.yaml', '--time', '10m');
     const nodes = (): readonly string[] =>
       readdirSync('/proc').filter((pid) => {
         try {

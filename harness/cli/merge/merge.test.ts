@@ -18,7 +18,7 @@ let folder: string;
 const faultline = (...args: string[]): Promise<CommandResult> => faultlineIn(folder, ...args);
 
 /** A plan whose bug counts two of five nodes as a majority. About every second seed fails. */
-const BUGGY = `
+const BUGGY_PLAN = `
 name: small
 system: { name: raft-kv, nodes: 5, bugs: [minority-quorum] }
 workload: { name: kv, clients: 10, rate: 400/s, keys: 3, ops: { get: 3, put: 3 } }
@@ -26,7 +26,7 @@ nemesis: [{ fault: partition, shape: majority-minority, every: 1500ms, for: 1s, 
 time: 2s
 explore: { nodes: 5, clients: [8, 10], rate: 400/s, ops: { get: 3, put: 3 }, keys: 3, opTimeout: 1s }
 `;
-const EXPLORE = [
+const EXPLORE_ARGS = [
   'explore',
   'small.yaml',
   '--seed',
@@ -38,14 +38,25 @@ const EXPLORE = [
   '--jobs',
   '1',
 ];
-const RUN = ['run', 'small.yaml', '--host', 'sim', '--seed', '5', '--repeat', '3', '--set', 'system.bugs=[]'];
+const RUN_ARGS = [
+  'run',
+  'small.yaml',
+  '--host',
+  'sim',
+  '--seed',
+  '5',
+  '--repeat',
+  '3',
+  '--set',
+  'system.bugs=[]',
+];
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-merge-'));
-  writeFileSync(join(folder, 'small.yaml'), BUGGY);
+  writeFileSync(join(folder, 'small.yaml'), BUGGY_PLAN);
   // Disable shrinking: these tests examine only the merge, and shrinking each failure takes a minute.
   const shards = ['1/2', '2/2'].map((shard) => [
-    ...EXPLORE,
+    ...EXPLORE_ARGS,
     '--no-shrink',
     '--shard',
     shard,
@@ -53,19 +64,19 @@ beforeAll(async () => {
     `e${shard[0]}`,
   ]);
   for (const shard of shards) await faultline(...shard);
-  for (const shard of ['1', '2']) await faultline(...RUN, '--shard', `${shard}/2`, '--out', `r${shard}`);
+  for (const shard of ['1', '2']) await faultline(...RUN_ARGS, '--shard', `${shard}/2`, '--out', `r${shard}`);
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-interface Merged {
+interface MergeOutput {
   readonly missing: readonly number[];
   readonly exit: number;
   readonly exploration?: ExplorationReport;
   readonly runs?: readonly ReportedRun[];
 }
-const answer = (run: CommandResult): Merged => {
+const mergeOutputOf = (run: CommandResult): MergeOutput => {
   expect(run.stdout, run.stderr).toMatch(/^\[/);
-  return (JSON.parse(run.stdout) as Merged[])[0]!;
+  return (JSON.parse(run.stdout) as MergeOutput[])[0]!;
 };
 
 describe('an exploration', () => {
@@ -80,8 +91,8 @@ describe('an exploration', () => {
       '--reporter',
       'junit=j.xml',
     );
-    const { exploration, missing } = answer(merged);
-    const alone = await faultline(...EXPLORE, '--no-shrink', '--json');
+    const { exploration, missing } = mergeOutputOf(merged);
+    const alone = await faultline(...EXPLORE_ARGS, '--no-shrink', '--json');
     const whole = JSON.parse(alone.stdout) as ExplorationReport;
     expect(missing).toEqual([]);
     expect(exploration!.tally).toEqual(whole.tally);
@@ -106,14 +117,14 @@ describe('an exploration', () => {
   });
 
   test('merge rejects --trend at once for a file that cannot be written, and for shards of plain runs', async () => {
-    const blocked = await faultline(...EXPLORE, '--trend', 'small.yaml/trend.jsonl');
+    const blocked = await faultline(...EXPLORE_ARGS, '--trend', 'small.yaml/trend.jsonl');
     expect([blocked.exitCode, blocked.stdout]).toEqual([254, '']);
     const runs = await faultline('merge', 'r1', 'r2', '--trend', 'runs.jsonl');
     expect([runs.exitCode, runs.stderr]).toEqual([254, expect.stringMatching(/records no coverage/)]);
   });
 
   test('a merge keeps the best advice on reaching a mark, and gives it only if no shard reached the mark', async () => {
-    const report = answer(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
+    const report = mergeOutputOf(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
     const shard = (reached: number, reach: readonly MarkSearchResult[]): ExplorationReport => ({
       ...report,
       marks: [
@@ -128,7 +139,7 @@ describe('an exploration', () => {
   });
 
   test("a merge keeps a failure's example seed first in its list, even if another shard has a lower seed", async () => {
-    const report = answer(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
+    const report = mergeOutputOf(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
     const failingAt = (...seeds: number[]): ExplorationReport => {
       const group = { checker: 'linearizable', kind: 'stale read', summary: `of seed ${seeds[0]}` };
       const failures = seeds.map((seed) => ({ seed }));
@@ -143,7 +154,7 @@ describe('an exploration', () => {
 describe('runs', () => {
   test('sharded repetitions each run once, and the merge passes when all shards are present', async () => {
     const merged = await faultline('merge', 'r1', 'r2', '--json');
-    const { runs, exit } = answer(merged);
+    const { runs, exit } = mergeOutputOf(merged);
     expect(runs!.map(({ seed }) => seed).sort()).toEqual([5, 6, 7]);
     expect([merged.exitCode, exit]).toEqual([0, 0]);
   });
@@ -158,7 +169,7 @@ describe('runs', () => {
   });
 
   test('a shard of another campaign is reported with the difference', async () => {
-    await faultline(...RUN, '--seed', '6', '--shard', '1/2', '--out', 'other');
+    await faultline(...RUN_ARGS, '--seed', '6', '--shard', '1/2', '--out', 'other');
     const merged = await faultline('merge', 'other', 'r2');
     expect(merged.exitCode).toBe(2);
     expect(merged.stdout).toMatch(/from a different campaign than the others: seed \d instead of \d/);

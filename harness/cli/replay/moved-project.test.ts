@@ -17,11 +17,11 @@ import { expect, onTestFinished, test } from 'vitest';
 import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
 
 const { available } = await lockstepAvailability();
-const MAIN = join(import.meta.dirname, '../../../dist/harness/cli/main.js');
+const CLI_PATH = join(import.meta.dirname, '../../../dist/harness/cli/main.js');
 const SECRET = 'a-token-that-no-file-may-hold';
 
 /** The server's first line of output enters the hash. */
-const SERVER = `
+const SERVER_SOURCE = `
 console.log(__filename, process.env.LANG, process.env.TZ, process.env.INHERITED, process.env.ONLY_ON_LAPTOP);
 console.log(process.env.ANTITHESIS_SDK_LOCAL_OUTPUT);
 const values = new Map();
@@ -45,7 +45,7 @@ require: { okOps: 5 }`;
 
 async function faultline(cwd: string, env: Record<string, string>, ...args: string[]): Promise<string> {
   const options = { cwd, env: { PATH: process.env['PATH'], INHERITED: 'inherited', ...env } };
-  return (await promisify(execFile)(process.execPath, [MAIN, ...args], options)).stdout;
+  return (await promisify(execFile)(process.execPath, [CLI_PATH, ...args], options)).stdout;
 }
 
 test.runIf(available)(
@@ -60,7 +60,7 @@ test.runIf(available)(
       join(scratch, 'artifact'),
     ];
     mkdirSync(ci, { recursive: true });
-    writeFileSync(join(ci, 'server.cjs'), SERVER);
+    writeFileSync(join(ci, 'server.cjs'), SERVER_SOURCE);
     writeFileSync(join(ci, 'plan.yaml'), PLAN);
     await faultline(ci, { LANG: 'C', TZ: 'Asia/Tokyo', TOKEN: SECRET }, 'run', 'plan.yaml', '--seed', '1');
     const recorded = realpathSync(join(ci, 'results/latest'));

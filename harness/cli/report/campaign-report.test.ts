@@ -50,12 +50,12 @@ explore:
 `;
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-campaign-')));
-const ONE_JOB = ['--keep-going', '--no-steer', '--jobs', '1'];
+const SINGLE_JOB_ARGS = ['--keep-going', '--no-steer', '--jobs', '1'];
 /** The campaign's folder, relative to `root`, as the output of `explore` names it. */
-let campaign: string;
+let campaignFolder: string;
 let report: ExplorationReport;
 
-const folderIn = (output: string): string => /full report: .* report (\S+) --open/.exec(output)![1]!;
+const campaignFolderOf = (output: string): string => /full report: .* report (\S+) --open/.exec(output)![1]!;
 const textOf = (html: string): string =>
   html.replaceAll(/<(script|style).*?<\/\1>|<[^>]+>/gs, ' ').replaceAll(/\s+/g, ' ');
 
@@ -66,23 +66,25 @@ async function pageOf(folder: string): Promise<string> {
 }
 
 /** Copies the results to `out`, changes the report there, and returns the campaign's new folder. */
-function copyTo(out: string, changes: object = {}): string {
+function copyResultsTo(out: string, changes: object = {}): string {
   cpSync(join(root, 'results'), join(root, out), { recursive: true });
-  const folder = campaign.replace('results', out);
+  const folder = campaignFolder.replace('results', out);
   writeFileSync(join(root, folder, 'report.json'), JSON.stringify({ ...report, ...changes }));
   return folder;
 }
 
 beforeAll(async () => {
   writeFileSync(join(root, 'small.yaml'), PLAN);
-  campaign = folderIn((await faultlineIn(root, 'explore', 'small.yaml', '--seeds', '90', ...ONE_JOB)).stdout);
-  report = JSON.parse(readFileSync(join(root, campaign, 'report.json'), 'utf8')) as ExplorationReport;
+  campaignFolder = campaignFolderOf(
+    (await faultlineIn(root, 'explore', 'small.yaml', '--seeds', '90', ...SINGLE_JOB_ARGS)).stdout,
+  );
+  report = JSON.parse(readFileSync(join(root, campaignFolder, 'report.json'), 'utf8')) as ExplorationReport;
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
 test("a campaign's page shows each finding's count, first seed, explanation, traits, shrunk case and commands", async () => {
   const [{ count, failures }] = report.failures as [ExplorationReport['failures'][number]];
-  const section = textOf(/<section id="finding-1">.*?<\/section>/s.exec(await pageOf(campaign))![0]);
+  const section = textOf(/<section id="finding-1">.*?<\/section>/s.exec(await pageOf(campaignFolder))![0]);
   expect(section).toContain(`${count} of 90 seeds · first seed ${failures[0]!.seed} (build=buggy)`);
   expect(section).toMatch(/stale read key .*: process \d+ read /);
   expect(section).toMatch(
@@ -95,14 +97,14 @@ test("a campaign's page shows each finding's count, first seed, explanation, tra
 });
 
 test('the commands on the page of a moved campaign use the new paths of its files', async () => {
-  const text = textOf(await pageOf(copyTo('downloads/results')));
+  const text = textOf(await pageOf(copyResultsTo('downloads/results')));
   expect(text).toContain(`replay downloads/${report.recorded[0]!.folder} `);
   expect(text).toContain(`run downloads/${report.failures[0]!.failures[0]!.plan} `);
   expect(text).toContain('run downloads/results/small-shrunk/');
 });
 
 test('a campaign without traits or run folders has a page that says what is missing', async () => {
-  const folder = join('alone', basename(campaign));
+  const folder = join('alone', basename(campaignFolder));
   mkdirSync(join(root, folder), { recursive: true });
   expect((await faultlineIn(root, 'report', folder)).stderr).toContain('still running, or was killed');
   writeFileSync(join(root, folder, 'report.json'), JSON.stringify({ ...report, traits: undefined }));
@@ -111,9 +113,9 @@ test('a campaign without traits or run folders has a page that says what is miss
 
 test('the page of a merge that lacks a shard shows the campaign as incomplete, although its seeds passed', async () => {
   const shard = ['--seeds', '4', '--shard', '1/2', '--variant', 'build=correct', '--out', 'shard'];
-  await faultlineIn(root, 'explore', 'small.yaml', ...shard, ...ONE_JOB);
+  await faultlineIn(root, 'explore', 'small.yaml', ...shard, ...SINGLE_JOB_ARGS);
   const text = textOf(
-    await pageOf(folderIn((await faultlineIn(root, 'merge', 'shard', '--out', 'merged')).stdout)),
+    await pageOf(campaignFolderOf((await faultlineIn(root, 'merge', 'shard', '--out', 'merged')).stdout)),
   );
   expect(text).toMatch(/small incomplete .*Shard 2\/2 is missing/);
 });
@@ -123,8 +125,8 @@ describe.runIf(hasBrowser)('in a browser', () => {
   const urlOf = (folder: string): string => pathToFileURL(join(root, folder, 'report.html')).href;
 
   test("a campaign's page charts the coverage, and links to the run of a finding and from there to its history", async () => {
-    await pageOf(campaign);
-    const page = await open(urlOf(campaign));
+    await pageOf(campaignFolder);
+    const page = await open(urlOf(campaignFolder));
     await page.locator('#growth').press('End');
     const marks = report.marks.filter(({ seeds }) => seeds > 0).length;
     expect(await page.locator('#growth .readout').textContent()).toContain(`After 90 seeds: marks ${marks},`);
@@ -141,7 +143,7 @@ describe.runIf(hasBrowser)('in a browser', () => {
       failures: [{ seed, folder: `results/small/run-${seed}`, variants: [HOSTILE_MARKUP] }],
     }));
     const marks = [{ mark: HOSTILE_MARKUP, about: HOSTILE_MARKUP, hits: 0, seeds: 0 }];
-    const folder = copyTo('grouped', {
+    const folder = copyResultsTo('grouped', {
       failures: groups,
       unknowns: groups,
       recorded: [],
@@ -188,7 +190,7 @@ describe.runIf(hasBrowser)('in a browser', () => {
     expect(await page.locator('tbody tr:visible .badge.invalid').count()).toBe(0);
     await page.selectOption('[name=result]', '');
     await page.fill('[name=q]', 'STALE explored');
-    expect(await names()).toEqual([campaign.replace('results/', '')]);
+    expect(await names()).toEqual([campaignFolder.replace('results/', '')]);
     await page.click('tbody tr:visible a');
     await page.click('text=Open the shrunk run');
     await page.click('text=All results');

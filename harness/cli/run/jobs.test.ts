@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { faultlineIn } from '../testing/in-process.ts';
 
-const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 let folder: string;
 beforeEach(() => {
@@ -27,8 +27,8 @@ ${changes}`;
   return `${name}.yaml`;
 }
 
-function start(...args: string[]) {
-  return execa(process.execPath, [program, 'run', ...args], {
+function startRun(...args: string[]) {
+  return execa(process.execPath, [cliPath, 'run', ...args], {
     cwd: folder,
     reject: false,
     env: { NO_COLOR: '1' },
@@ -44,7 +44,7 @@ test(
       plan('short', 'host: sim'),
       plan('odd', 'host: sim\nexpect: invalid'),
     ];
-    const run = await start(
+    const run = await startRun(
       ...files,
       '--jobs',
       '3',
@@ -74,7 +74,7 @@ test(
   { tags: ['deep'] },
   async () => {
     const files = [plan('a', 'host: sim'), plan('b', '', '2h')];
-    const run = await start(
+    const run = await startRun(
       ...files,
       '--jobs',
       '2',
@@ -95,7 +95,7 @@ test(
 );
 
 /** Processes whose command line names this test's folder. */
-function left(): readonly string[] {
+function remainingProcesses(): readonly string[] {
   return readdirSync('/proc')
     .filter((pid) => /^\d+$/.test(pid) && pid !== String(process.pid))
     .filter((pid) => {
@@ -108,9 +108,9 @@ function left(): readonly string[] {
     });
 }
 
-async function endsAll(signal: 'SIGINT' | 'SIGKILL', code: number | undefined): Promise<void> {
+async function expectSignalEndsAll(signal: 'SIGINT' | 'SIGKILL', code: number | undefined): Promise<void> {
   const files = [plan('one'), plan('two')];
-  const run = start(
+  const run = startRun(
     ...files.flatMap((file) => join(folder, file)),
     '--jobs',
     '2',
@@ -124,17 +124,19 @@ async function endsAll(signal: 'SIGINT' | 'SIGKILL', code: number | undefined): 
     const [, name] = /^\[(\w+)\].*first operation answered/.exec(line) ?? [];
     if (name !== undefined && driven.add(name).size === 2) break;
   }
-  expect(left().length).toBeGreaterThanOrEqual(2 + 6);
+  expect(remainingProcesses().length).toBeGreaterThanOrEqual(2 + 6);
   run.kill(signal);
   const ended = await run;
   expect(ended.exitCode).toBe(code);
-  await expect.poll(left).toEqual([]);
+  await expect.poll(remainingProcesses).toEqual([]);
 }
 
 describe.runIf(process.platform === 'linux')('ending parallel jobs', () => {
-  test('Ctrl-C ends all jobs and their child processes', { tags: ['deep'] }, () => endsAll('SIGINT', 130));
+  test('Ctrl-C ends all jobs and their child processes', { tags: ['deep'] }, () =>
+    expectSignalEndsAll('SIGINT', 130),
+  );
   test('SIGKILL of the command ends all jobs and their child processes', { tags: ['deep'] }, () =>
-    endsAll('SIGKILL', undefined),
+    expectSignalEndsAll('SIGKILL', undefined),
   );
 });
 

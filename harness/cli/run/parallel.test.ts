@@ -3,13 +3,13 @@ import { planFrom, SMALL } from '../../explore/fixtures/plans.ts';
 import { runInParallel } from './parallel.ts';
 import { scheduleRuns } from './turns.ts';
 
-const turns = scheduleRuns([{ file: 'p.yaml', plan: planFrom(SMALL) }], 4);
+const scheduledRuns = scheduleRuns([{ file: 'p.yaml', plan: planFrom(SMALL) }], 4);
 const nameOf = ({ round }: { round: number }): string => `run ${round}`;
 
 test('parallel runs respect the job limit, and their outcomes are returned in input order', async () => {
   const ends: (() => void)[] = [];
   let running = 0;
-  const done = runInParallel(turns, {
+  const done = runInParallel(scheduledRuns, {
     jobs: 2,
     refusal: () => undefined,
     run: async (turn) => {
@@ -21,7 +21,7 @@ test('parallel runs respect the job limit, and their outcomes are returned in in
     notRun: (turn) => `not ${nameOf(turn)}`,
   });
   // Finish the runs in reverse order of their start.
-  for (let over = 0; over < turns.length; over++) {
+  for (let over = 0; over < scheduledRuns.length; over++) {
     await expect.poll(() => ends.length).toBeGreaterThan(0);
     ends.pop()!();
   }
@@ -30,7 +30,7 @@ test('parallel runs respect the job limit, and their outcomes are returned in in
 
 test('whether a queued run starts is decided only when a job becomes free', async () => {
   let over = 0;
-  const outcomes = await runInParallel(turns, {
+  const outcomes = await runInParallel(scheduledRuns, {
     jobs: 1,
     refusal: () => (over >= 2 ? 'no time' : undefined),
     run: async (turn) => {

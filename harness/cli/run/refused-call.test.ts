@@ -7,10 +7,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
 
 const { available } = await lockstepAvailability();
-const MAIN = join(import.meta.dirname, '../../../dist/harness/cli/main.js');
+const CLI_PATH = join(import.meta.dirname, '../../../dist/harness/cli/main.js');
 
 /** The server is ready, and dies during the run. */
-const SERVER = `
+const SERVER_SOURCE = `
 use IO::Socket::INET;
 my $listener = IO::Socket::INET->new(LocalPort => 8080, Listen => 9);
 sleep 1;
@@ -30,10 +30,10 @@ test.runIf(available)(
   async () => {
     const cwd = mkdtempSync(join(tmpdir(), 'faultline-refused-'));
     onTestFinished(() => rmSync(cwd, { recursive: true }));
-    writeFileSync(join(cwd, 'server.pl'), SERVER);
+    writeFileSync(join(cwd, 'server.pl'), SERVER_SOURCE);
     writeFileSync(join(cwd, 'plan.yaml'), PLAN);
     await expect(
-      promisify(execFile)(process.execPath, [MAIN, 'run', 'plan.yaml', '--seed', '1'], { cwd }),
+      promisify(execFile)(process.execPath, [CLI_PATH, 'run', 'plan.yaml', '--seed', '1'], { cwd }),
     ).rejects.toMatchObject({
       code: 2,
       stdout: expect.stringMatching(

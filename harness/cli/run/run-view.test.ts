@@ -13,12 +13,12 @@ import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
 import { Terminal } from '../../tui/testing/terminal.ts';
 import { canDashboard } from './run-view.ts';
 
-const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
-const plans = fileURLToPath(new URL('../../../plans/', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const plansFolder = fileURLToPath(new URL('../../../plans/', import.meta.url));
 
-const BUG = join(plans, 'bugs/raft-kv/stale-read.yaml');
+const BUGGY_PLAN_PATH = join(plansFolder, 'bugs/raft-kv/stale-read.yaml');
 /** The run ends at the violation, however long the machine takes to produce it. */
-const UNTIL_FOUND = [BUG, '--time', '10m'];
+const UNTIL_VIOLATION_ARGS = [BUGGY_PLAN_PATH, '--time', '10m'];
 
 const PLAN = `
 name: small
@@ -32,36 +32,36 @@ require: { okOps: 20 }
 `;
 
 let folder: string;
-const open: Terminal[] = [];
+const openTerminals: Terminal[] = [];
 beforeEach(() => {
   folder = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-view-')));
   writeFileSync(join(folder, 'small.yaml'), PLAN);
 });
 afterEach(() => {
-  for (const terminal of open.splice(0)) terminal.close();
+  for (const terminal of openTerminals.splice(0)) terminal.close();
   rmSync(folder, { recursive: true });
 });
 
 function faultline(...args: string[]): Terminal {
   const terminal = new Terminal(
     process.execPath,
-    [program, 'run', ...args, '--out', join(folder, 'results')],
+    [cliPath, 'run', ...args, '--out', join(folder, 'results')],
     {
       columns: 80,
       rows: 24,
       cwd: folder,
     },
   );
-  open.push(terminal);
+  openTerminals.push(terminal);
   return terminal;
 }
 
-const latest = (name: string): string => join(folder, 'results', 'latest', name);
+const latestRunPath = (name: string): string => join(folder, 'results', 'latest', name);
 const verdictOf = (): RunVerdict =>
-  runVerdictSchema.parse(JSON.parse(readFileSync(latest('verdict.json'), 'utf8')));
+  runVerdictSchema.parse(JSON.parse(readFileSync(latestRunPath('verdict.json'), 'utf8')));
 
-function history(): Op[] {
-  const lines = readFileSync(latest('history.jsonl'), 'utf8').split('\n');
+function readLatestHistory(): Op[] {
+  const lines = readFileSync(latestRunPath('history.jsonl'), 'utf8').split('\n');
   return lines.slice(0, -1).map((line) => JSON.parse(line) as Op);
 }
 
@@ -112,7 +112,7 @@ test('manual interventions are recorded as shown, and the verdict is valid', { t
   await terminal.until('to reproduce');
   expect(await terminal.exited, terminal.text()).toBe(0);
 
-  const ops = history();
+  const ops = readLatestHistory();
   const started = ops.find(({ f, type }) => f === 'partition.start' && type === 'ok')!;
   expect(cutLinks(cut)).toEqual([...(started.value as { links: string[] }).links].sort());
   const marks = ops.filter(({ process }) => process === 'runner').map(({ f }) => f);
@@ -127,13 +127,13 @@ test('manual interventions are recorded as shown, and the verdict is valid', { t
   const summaries = verdict.checks.map(({ summary }) => summary).join('\n');
   expect(summaries).toMatch(/the workload was paused for \d+\.\d s; ended early, at \d+\.\d s/);
   expect(summaries).toContain('all 3 final reads answered');
-  const schedule = JSON.parse(readFileSync(latest('schedule.json'), 'utf8')) as { lane: unknown }[];
+  const schedule = JSON.parse(readFileSync(latestRunPath('schedule.json'), 'utf8')) as { lane: unknown }[];
   expect(schedule.map(({ lane }) => lane)).toEqual([0, 'hand']);
   expect(withArgument(folder)).toEqual([]);
 
   // Replay in virtual time, where the plan's two minutes pass quickly.
-  const again = ['replay', latest(''), '--host', 'sim', '--out', join(folder, 'again')];
-  await execa(process.execPath, [program, ...again], { cwd: folder, reject: false });
+  const again = ['replay', latestRunPath(''), '--host', 'sim', '--out', join(folder, 'again')];
+  await execa(process.execPath, [cliPath, ...again], { cwd: folder, reject: false });
   const replayed = readFileSync(join(folder, 'again', 'latest', 'history.jsonl'), 'utf8');
   expect(replayed).toMatch(/"process":"nemesis-hand","type":"ok","f":"pause.start","value":\{"about":"n2"/);
 });
@@ -142,7 +142,7 @@ test(
   'a violation is shown with its explanation, and the user continues or stops the run',
   { tags: ['deep'] },
   async () => {
-    const terminal = faultline(...UNTIL_FOUND);
+    const terminal = faultline(...UNTIL_VIOLATION_ARGS);
     const found = await terminal.until(/the run ends in \d+ s/);
     expect(found).toContain('✗ VIOLATION');
     expect(found).toMatch(/violation on key "k\d": no valid order allows get k\d → /);
@@ -150,8 +150,8 @@ test(
     await terminal.until('the run continues; e ends it');
     // Every form of the explanation begins by saying which process read which value.
     await terminal.until(/key "k\d": process \d+ read /);
-    const before = history().length;
-    await terminal.until(() => history().length > before + 1000);
+    const before = readLatestHistory().length;
+    await terminal.until(() => readLatestHistory().length > before + 1000);
     terminal.type('e');
     await terminal.until('end the run now');
     terminal.type('y');
@@ -165,7 +165,7 @@ test(
   "with several plans, the dashboard shows the plan's number, never waits for input, and keeps every verdict on screen",
   { tags: ['deep'] },
   async () => {
-    const terminal = faultline(BUG, ...UNTIL_FOUND);
+    const terminal = faultline(BUGGY_PLAN_PATH, ...UNTIL_VIOLATION_ARGS);
     await terminal.until('plan 1 of 2');
     await terminal.until('plan 2 of 2');
     await terminal.until('2 of 2 as expected');
@@ -179,7 +179,7 @@ test(
   '`i` stops the run, opens the inspector, and then prints the command that reopens it',
   { tags: ['deep'] },
   async () => {
-    const terminal = faultline(...UNTIL_FOUND);
+    const terminal = faultline(...UNTIL_VIOLATION_ARGS);
     await terminal.until(/the run ends in \d+ s/);
     terminal.type('i');
     await terminal.frame(/✗ invalid bug-stale-read[^]*q quit/);

@@ -9,7 +9,7 @@ import { withArgument } from '../../hosts/os/testing/proc.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 import { watchedFiles } from './watched-files.ts';
 
-const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 let folder: string;
 beforeEach(() => {
@@ -26,7 +26,7 @@ test(
     const plan = join(at, 'plan.yaml');
     const text = readFileSync(plan, 'utf8');
     const args = ['run', plan, '--watch', '--host', 'sim', '--time', '7s', '--out', join(folder, 'results')];
-    const watching = execa(process.execPath, [program, ...args], {
+    const watching = execa(process.execPath, [cliPath, ...args], {
       cwd: at,
       reject: false,
       all: true,
@@ -62,7 +62,7 @@ test(
     const text = 'system: { name: raft-kv, nodes: 3 }\nworkload: { name: kv, rate: 50/s }\ntime: 10m\n';
     writeFileSync(plan, text);
     const args = ['run', plan, '--watch', '--out', join(folder, 'results')];
-    const watching = execa(process.execPath, [program, ...args], { reject: false, all: true });
+    const watching = execa(process.execPath, [cliPath, ...args], { reject: false, all: true });
     let runs = 0;
     for await (const line of watching.iterable({ from: 'all' })) {
       if (!line.includes('first operation answered')) continue;

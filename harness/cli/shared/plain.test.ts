@@ -147,19 +147,19 @@ test('by default only the first start of each fault and every problem is printed
   expect(printed(true)).toHaveLength(5);
 });
 
-const ESCAPE = '\u001b[2J\u001b]0;owned\u0007';
+const ESCAPE_SEQUENCES = '\u001b[2J\u001b]0;owned\u0007';
 
 test('escape sequences from the system under test never reach the terminal', () => {
   const lines: string[] = [];
   const print = plainPrinter((line) => lines.push(line));
   const events: RunEvent[] = [
-    { kind: 'host', ms: 1, event: { node: 'n1', state: 'exited', reason: ESCAPE } },
-    { kind: 'fault', op: op({ value: { about: ESCAPE } }) },
-    { kind: 'fault', op: op({ type: 'info', error: ESCAPE }) },
+    { kind: 'host', ms: 1, event: { node: 'n1', state: 'exited', reason: ESCAPE_SEQUENCES } },
+    { kind: 'fault', op: op({ value: { about: ESCAPE_SEQUENCES } }) },
+    { kind: 'fault', op: op({ type: 'info', error: ESCAPE_SEQUENCES }) },
   ];
   events.forEach(print);
   const details: KeyDetails = {
-    key: ESCAPE,
+    key: ESCAPE_SEQUENCES,
     verdict: 'invalid',
     operations: 1,
     algorithm: { name: 'jit', why: 'applies to every history' },
@@ -172,16 +172,16 @@ test('escape sequences from the system under test never reach the terminal', () 
           process: 0,
           f: 'get',
           value: null,
-          result: ESCAPE,
+          result: ESCAPE_SEQUENCES,
           outcome: 'known',
-          description: `get → ${ESCAPE}`,
+          description: `get → ${ESCAPE_SEQUENCES}`,
           invoked: 0,
           completed: 1,
-          node: ESCAPE,
+          node: ESCAPE_SEQUENCES,
         },
       ],
       blocked: 1,
-      configurations: [{ state: ESCAPE, linearized: [], pending: [1] }],
+      configurations: [{ state: ESCAPE_SEQUENCES, linearized: [], pending: [1] }],
       more: false,
       minimal: true,
       confirmed: true,

@@ -6,7 +6,7 @@ import { spaceOf } from '../../explore/space.ts';
 import { formatProblems, loadCatalogue, loadPlan } from '../../plan/index.ts';
 import { beyondCourseLines } from './beyond-course.ts';
 
-async function load(protocol: string, fault: string) {
+async function loadPlanWith(protocol: string, fault: string) {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-course-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'plan.yaml');
@@ -36,7 +36,7 @@ test.each([
 ])(
   "for the protocol %s with %s, shrink notes what the course's own tester would never do: %s",
   async (protocol, fault, note) => {
-    const { plan } = await load(protocol, fault);
+    const { plan } = await loadPlanWith(protocol, fault);
     expect(beyondCourseLines(plan, true)).toEqual(note === undefined ? [] : [expect.stringContaining(note)]);
   },
 );
@@ -48,7 +48,7 @@ test.each([
 ])(
   'for the protocol %s with %s, explore generates partitions with the modes %j',
   async (protocol, fault, modes) => {
-    const { plan, catalogue } = await load(protocol, fault);
+    const { plan, catalogue } = await loadPlanWith(protocol, fault);
     expect(spaceOf(plan, catalogue, plan.host).faults?.modes).toEqual(modes);
   },
 );

@@ -18,9 +18,9 @@ function plan(text: string, name = 'small.yaml'): string {
   return name;
 }
 
-const latest = (...path: string[]): string => join(folder, 'results', 'latest', ...path);
+const latestRunPath = (...path: string[]): string => join(folder, 'results', 'latest', ...path);
 
-const DRAWN = `
+const RANDOM_PLAN = `
 name: drawn
 system: { name: raft-kv, nodes: 3, bugs: [ack-before-commit] }
 host: sim
@@ -33,7 +33,7 @@ expect: invalid
 `;
 
 /** A plan in which a crash always loses an acknowledged but unsynced write, regardless of timing. */
-const LISTED = `
+const SCRIPTED_PLAN = `
 name: listed
 system: { name: raft-kv, nodes: 3, bugs: [log-not-fsynced] }
 host: sim
@@ -53,14 +53,14 @@ describe('shrink', () => {
     'a failing run shrinks to a self-contained failing plan, and both replay exactly',
     { tags: ['deep'] },
     async () => {
-      expect((await faultline('run', plan(DRAWN))).exitCode).toBe(0);
+      expect((await faultline('run', plan(RANDOM_PLAN))).exitCode).toBe(0);
       const first = readlinkSync(join(folder, 'results', 'latest'));
 
       const shrunk = await faultline('shrink', join('results', first), '--verbose');
       expect(shrunk.stdout, shrunk.stderr).toContain('still linearizable (stale read)');
       expect(shrunk.exitCode).toBe(0);
       expect(readlinkSync(join(folder, 'results', 'latest'))).toMatch(/^drawn-shrunk\//);
-      const report = JSON.parse(readFileSync(latest('shrink.json'), 'utf8')) as {
+      const report = JSON.parse(readFileSync(latestRunPath('shrink.json'), 'utf8')) as {
         from: { ops: number };
         to: { ops: number };
       };
@@ -72,14 +72,14 @@ describe('shrink', () => {
         expect(replayed.stdout, replayed.stderr).toContain('identical, byte for byte');
         expect(replayed.exitCode).toBe(0);
       }
-      const byItself = await faultline('run', latest('plan.yaml'));
+      const byItself = await faultline('run', latestRunPath('plan.yaml'));
       expect(byItself.stdout).toContain('INVALID, as expected');
       expect(byItself.exitCode).toBe(0);
     },
   );
 
   test('shrink --json prints only the report and the verdict on stdout', { tags: ['deep'] }, async () => {
-    const shrunk = await faultline('shrink', plan(LISTED), '--json', '--out', 'elsewhere');
+    const shrunk = await faultline('shrink', plan(SCRIPTED_PLAN), '--json', '--out', 'elsewhere');
     const answer = JSON.parse(shrunk.stdout!) as { folder: string; report: { violation: string } };
     expect(answer.report.violation).toBe('linearizable (lost write)');
     expect(existsSync(join(answer.folder, 'shrink.json'))).toBe(true);
@@ -87,7 +87,10 @@ describe('shrink', () => {
   });
 
   test('shrinking a plan that does not fail exits with 2 and creates no folder', async () => {
-    const correct = await faultline('shrink', plan(DRAWN.replace('bugs: [ack-before-commit]', 'bugs: []')));
+    const correct = await faultline(
+      'shrink',
+      plan(RANDOM_PLAN.replace('bugs: [ack-before-commit]', 'bugs: []')),
+    );
     expect(correct.stderr).toContain('does not fail in simulation with seed 1');
     expect(correct.exitCode).toBe(2);
     expect(existsSync(join(folder, 'results'))).toBe(false);
@@ -98,7 +101,7 @@ describe('shrink', () => {
     ['a budget without a unit', ['shrink', 'small.yaml', '--budget', '60'], 'did you mean `60s`?'],
     ['an invalid plan', ['shrink', 'small.yaml', '--seed', 'x'], '--seed x'],
   ])('shrink exits with 254 for %s', async (_, args, said) => {
-    plan(DRAWN);
+    plan(RANDOM_PLAN);
     const run = await faultline(...args);
     expect(run.stderr).toContain(said);
     expect(run.exitCode).toBe(254);
@@ -107,8 +110,8 @@ describe('shrink', () => {
 
 describe('replay', () => {
   test('a replay whose history diverges exits with 255 and prints the first differing line', async () => {
-    await faultline('run', plan(LISTED));
-    const recorded = latest();
+    await faultline('run', plan(SCRIPTED_PLAN));
+    const recorded = latestRunPath();
     const run = join(folder, 'results', readlinkSync(join(folder, 'results', 'latest')));
     const history = readFileSync(join(recorded, 'history.jsonl'), 'utf8').split('\n');
     history[1] = history[1]!.replace('"time":', '"time":9');
@@ -131,7 +134,7 @@ describe('replay', () => {
     'a simulated failure can be replayed on real processes, with the rate at which it recurs',
     { tags: ['deep'] },
     async () => {
-      await faultline('run', plan(LISTED));
+      await faultline('run', plan(SCRIPTED_PLAN));
       const run = join('results', readlinkSync(join(folder, 'results', 'latest')));
       const shown = await faultline('replay', run, '--host', 'process', '-n', '2');
       expect(shown.stdout, shown.stderr).toContain(
@@ -143,7 +146,7 @@ describe('replay', () => {
   );
 
   test('replay exits with 1 if the failure is never reproduced', { tags: ['deep'] }, async () => {
-    await faultline('run', plan(LISTED));
+    await faultline('run', plan(SCRIPTED_PLAN));
     const run = join(folder, 'results', readlinkSync(join(folder, 'results', 'latest')));
     // Replay the same operations and faults on the system without the bug.
     const text = readFileSync(join(run, 'plan.yaml'), 'utf8');
@@ -161,9 +164,9 @@ describe('replay', () => {
     ['an unknown host', ['--host', 'netns'], 'netns'],
     ['an invalid number of repetitions', ['-n', '0'], 'expected an integer from 1'],
   ])('replay rejects %s before anything starts', async (_, args, said) => {
-    await faultline('run', plan(LISTED));
+    await faultline('run', plan(SCRIPTED_PLAN));
     const before = readlinkSync(join(folder, 'results', 'latest'));
-    const refused = await faultline('replay', latest(), ...args);
+    const refused = await faultline('replay', latestRunPath(), ...args);
     expect(refused.stderr).toContain(said);
     expect(refused.exitCode).toBe(254);
     expect(readlinkSync(join(folder, 'results', 'latest'))).toBe(before);

@@ -9,7 +9,7 @@ import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
 import { readWhy, type Why } from '../../store/why.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
-const MAIN = join(import.meta.dirname, '../../../dist/harness/cli/main.js');
+const CLI_PATH = join(import.meta.dirname, '../../../dist/harness/cli/main.js');
 const canHold = (await lockstepAvailability()).available && isInstalled('cc');
 
 const PLAN = `
@@ -22,7 +22,7 @@ schedule:
   - { at: 200ms, for: 10ms, fault: crash, nodes: [n1] }
 time: 400ms`;
 
-function project(): string {
+function createProject(): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-why-test-')));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   cpSync(new URL('../../../templates/primary-kv/system', import.meta.url), join(folder, 'system'), {
@@ -34,7 +34,7 @@ function project(): string {
 }
 
 /** Records the first seed that fails, and returns its folder. */
-async function failingRun(folder: string): Promise<string> {
+async function recordFailingRun(folder: string): Promise<string> {
   for (
     let seed = 1;
     (await faultlineIn(folder, 'run', 'plan.yaml', '--seed', String(seed))).exitCode !== 1;
@@ -44,23 +44,26 @@ async function failingRun(folder: string): Promise<string> {
   return realpathSync(join(folder, 'results/latest'));
 }
 
-const named = ({ factors }: Why, conclusion: string): readonly string[] =>
+const factorsWithConclusion = ({ factors }: Why, conclusion: string): readonly string[] =>
   factors.filter((factor) => factor.conclusion === conclusion).map(({ id }) => id);
 
 test(
   '`why` names the crash and the seeded bug as causes of a lost write, but not an unrelated pause',
   { tags: ['deep'] },
   async () => {
-    const folder = project();
-    const run = await failingRun(folder);
+    const folder = createProject();
+    const run = await recordFailingRun(folder);
     const { exitCode, stdout } = await faultlineIn(folder, 'why', '--budget', '1h');
     expect([exitCode, stdout]).toEqual([
       0,
       expect.stringMatching(/necessary +crash n1 at 0.200 s.* 0 of \d+ without/),
     ]);
     const why = readWhy(run)!;
-    expect(named(why, 'necessary')).toEqual(['fault: crash', 'setting: the seeded bug ack-before-sync']);
-    expect(named(why, 'unnecessary')).toEqual(['fault: pause']);
+    expect(factorsWithConclusion(why, 'necessary')).toEqual([
+      'fault: crash',
+      'setting: the seeded bug ack-before-sync',
+    ]);
+    expect(factorsWithConclusion(why, 'unnecessary')).toEqual(['fault: pause']);
     expect(why.timeline!.interval!.to.at).toBeGreaterThan(200);
     expect(why.timeline!.points.filter(({ at, failed }) => at <= 200 && failed > 0)).toEqual([]);
     expect(why.functions!.neighbours).toBeGreaterThan(0);
@@ -71,14 +74,14 @@ test(
   'after the code is fixed, replay names the changed module, and `why` rejects the run',
   { tags: ['deep'] },
   async () => {
-    const folder = project();
-    const run = await failingRun(folder);
+    const folder = createProject();
+    const run = await recordFailingRun(folder);
     expect((await faultlineIn(folder, 'replay', run, '--nearby', '10')).exitCode).toBe(1);
     const file = join(folder, 'system/index.js');
     writeFileSync(file, readFileSync(file, 'utf8').replace("bugs.includes('ack-before-sync')", 'false'));
     // This process has the old modules in its cache.
     const faultline = (...args: string[]) =>
-      execa(process.execPath, [MAIN, ...args], { cwd: folder, reject: false });
+      execa(process.execPath, [CLI_PATH, ...args], { cwd: folder, reject: false });
     expect(await faultline('replay', run)).toMatchObject({
       exitCode: 2,
       stdout: expect.stringMatching(
@@ -115,7 +118,7 @@ test.runIf(canHold)(
     const why = JSON.parse(
       (await faultlineIn(folder, 'why', seed, '--budget', '1h', '--json')).stdout,
     ) as Why;
-    expect(named(why, 'necessary')).toContainEqual(
+    expect(factorsWithConclusion(why, 'necessary')).toContainEqual(
       expect.stringMatching(/^hold: in increment \(counter.c:\d+\)/),
     );
     expect(why.timeline!.interval).not.toBeNull();
@@ -123,7 +126,7 @@ test.runIf(canHold)(
 );
 
 test('`why` rejects a run without a finding', async () => {
-  const folder = project();
+  const folder = createProject();
   await faultlineIn(folder, 'run', 'plan.yaml', '--seed', '1', '--set', 'system.bugs=[]');
   expect(await faultlineIn(folder, 'why')).toMatchObject({
     exitCode: 254,

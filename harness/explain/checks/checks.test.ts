@@ -4,7 +4,7 @@ import type { Op } from '../../../history/op.ts';
 import { historyOf } from '../testing/explained.ts';
 import { CheckExplainer } from './index.ts';
 
-const CRASH: readonly Partial<Op>[] = [
+const CRASH_OPS: readonly Partial<Op>[] = [
   { type: 'invoke', f: 'crash.start' },
   { type: 'ok', f: 'crash.start', value: { targets: ['n1'] } },
   { type: 'invoke', f: 'crash.stop' },
@@ -12,10 +12,10 @@ const CRASH: readonly Partial<Op>[] = [
 ].map((op) => ({ ...op, process: 'nemesis-0' }) as Partial<Op>);
 
 /** Joins two parts of a history with a crash of n1 and the mark of the final reads. */
-async function judged(name: CheckerName, before: string, after: string): Promise<string> {
+async function judgeAroundCrash(name: CheckerName, before: string, after: string): Promise<string> {
   const [first, second] = [before, after].map((text) => historyOf(text.split('; ')));
   const mark = { process: 'runner', type: 'info', f: 'final-reads' };
-  const ops = [...first!, ...CRASH, mark, ...second!].map(
+  const ops = [...first!, ...CRASH_OPS, mark, ...second!].map(
     (op, index) => ({ ...op, index, time: index * 1e7, ...(op.type === 'ok' && { node: 'n1' }) }) as Op,
   );
   const checker = checkersByName[name].make({ model: undefined, timeout: 60_000 });
@@ -28,14 +28,16 @@ async function judged(name: CheckerName, before: string, after: string): Promise
   return [pattern, ...sentences].join('\n');
 }
 
-const APPEND = '0 txn [["append","x",1]]; 0 ok [["append","x",1]]';
-const read = (list: string): string => `1 txn [["r","x",null]]; 1 ok [["r","x",${list}]]`;
+const APPEND_TRANSACTION = '0 txn [["append","x",1]]; 0 ok [["append","x",1]]';
+const readTransaction = (list: string): string => `1 txn [["r","x",null]]; 1 ok [["r","x",${list}]]`;
 
 test.each(['set', 'set-full'] as const)(
   'the explanation of the check %s lists the lost elements',
   async (name) => {
     expect(
-      (await judged(name, '0 add 1; 0 ok; 0 add 2; 0 ok; 0 add 3; 0 ok', '1 read; 1 ok [1]')).split('\n'),
+      (await judgeAroundCrash(name, '0 add 1; 0 ok; 0 add 2; 0 ok; 0 add 3; 0 ok', '1 read; 1 ok [1]')).split(
+        '\n',
+      ),
     ).toEqual([
       'lost element',
       '2 acknowledged elements are lost: 2 and 3.',
@@ -75,15 +77,15 @@ test.each<[CheckerName, string, string, RegExp]>([
   ],
   [
     'durability',
-    APPEND,
-    read('[]'),
+    APPEND_TRANSACTION,
+    readTransaction('[]'),
     /^lost append\n1 acknowledged append is lost: 1 in x\.[^]*n1 had been killed/,
   ],
-  ['durability', APPEND, `${read('[]')}; ${read('[1]')}`, /^valid$/],
-  ['durability', '0 txn [["append","x",1]]; 0 info', read('[]'), /^valid$/],
+  ['durability', APPEND_TRANSACTION, `${readTransaction('[]')}; ${readTransaction('[1]')}`, /^valid$/],
+  ['durability', '0 txn [["append","x",1]]; 0 info', readTransaction('[]'), /^valid$/],
 ])(
   'the explanation of the check %s names the anomaly for the operations "%s" and "%s"',
   async (name, before, after, expected) => {
-    expect(await judged(name, before, after)).toMatch(expected);
+    expect(await judgeAroundCrash(name, before, after)).toMatch(expected);
   },
 );

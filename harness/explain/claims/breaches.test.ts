@@ -13,11 +13,11 @@ import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
 import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
 
-type Int = (bound: number) => number;
+type RandomInt = (bound: number) => number;
 /** Performs an operation. Returns undefined if the operation fails. */
 type Server = (invocation: Invocation) => Json | undefined;
 
-function brokenStore(int: Int): Server {
+function brokenStore(int: RandomInt): Server {
   const log: ChangeEvent[][] = [];
   const cursors = new Map<string, number>();
   const damage = [
@@ -47,7 +47,7 @@ function brokenStore(int: Int): Server {
 }
 
 /** Grants a lock that is held only now and then. */
-function brokenLocks(int: Int): Server {
+function brokenLocks(int: RandomInt): Server {
   let [token, owner]: [number, Json] = [0, null];
   return ({ f, value }) => {
     const { holder } = value as { holder: string };
@@ -91,11 +91,11 @@ function randomHistory(name: 'watch' | 'lease', seed: number): readonly Op[] {
   );
 }
 
-interface Context extends FaultContext {
+interface ClaimContext extends FaultContext {
   readonly records: readonly Record[];
 }
 
-const at = (op: string | number | undefined, { records }: Context): Record =>
+const recordAt = (op: string | number | undefined, { records }: ClaimContext): Record =>
   records.find((one) => one.op === Number(op))!;
 const itemsOf = ({ f, type, result }: Record): readonly Json[] =>
   f === 'poll' && type === 'ok' ? (result as Json[]) : [];
@@ -119,12 +119,17 @@ function changesAt(record: Record, position: string | undefined): string[] {
 }
 
 /** Returns whether the operation shows any change of the write that makes `change`, at this position. */
-function shows(record: Record, change: string, position: string | undefined, { records }: Context): boolean {
+function showsChange(
+  record: Record,
+  change: string,
+  position: string | undefined,
+  { records }: ClaimContext,
+): boolean {
   const siblings = records.map(writesOf).find((changes) => changes.includes(change)) ?? [];
   return changesAt(record, position).some((one) => siblings.includes(one));
 }
 
-function didOnStream(record: Record, what: string): boolean {
+function matchesStreamAction(record: Record, what: string): boolean {
   const number = Number(/\d+$/.exec(what)![0]);
   if (what.startsWith('was opened')) return (record.value as { from?: number }).from === number;
   if (what.startsWith('received position')) return changesAt(record, String(number)).length > 0;
@@ -132,45 +137,47 @@ function didOnStream(record: Record, what: string): boolean {
   return itemsOf(record).some((one) => JSON.stringify(one) === JSON.stringify(item));
 }
 
-const CHANGE = String.raw`((?:the deletion of \w+)|\w+="\w+")`;
-const RECEIVED = String.raw`^Op (\d+) received ${CHANGE} at position (\d+), `;
-const pattern = (...parts: readonly string[]): RegExp => new RegExp(parts.join(''));
+const CHANGE_PATTERN = String.raw`((?:the deletion of \w+)|\w+="\w+")`;
+const RECEIVED_PATTERN = String.raw`^Op (\d+) received ${CHANGE_PATTERN} at position (\d+), `;
+const joinPatterns = (...parts: readonly string[]): RegExp => new RegExp(parts.join(''));
 
-const WATCH_CLAIMS: readonly SentenceCheck<Context>[] = [
+const WATCH_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   [
     /^Op (\d+) got (?:position|token) (\d+), although op (\d+) had already got (\d+)\.$/,
     ([late, low, early, high], context) =>
-      at(late, context).result === Number(low) &&
-      at(early, context).result === Number(high) &&
-      at(early, context).end < Number(late) &&
+      recordAt(late, context).result === Number(low) &&
+      recordAt(early, context).result === Number(high) &&
+      recordAt(early, context).end < Number(late) &&
       Number(low) <= Number(high),
   ],
   [
     /^Op (\d+) and op (\d+) both got (?:position|token) (\d+)\.$/,
     ([one, other, got], context) =>
-      one !== other && [one, other].every((op) => at(op, context).result === Number(got)),
+      one !== other && [one, other].every((op) => recordAt(op, context).result === Number(got)),
   ],
   [
-    pattern(RECEIVED),
-    ([poll, change, position], context) => changesAt(at(poll, context), position).includes(change!),
+    joinPatterns(RECEIVED_PATTERN),
+    ([poll, change, position], context) => changesAt(recordAt(poll, context), position).includes(change!),
   ],
   [
-    pattern(RECEIVED, String.raw`where op (\d+) has ${CHANGE}\.$`),
+    joinPatterns(RECEIVED_PATTERN, String.raw`where op (\d+) has ${CHANGE_PATTERN}\.$`),
     ([, change, position, op, other], context) =>
-      change !== other && shows(at(op, context), other!, position, context),
+      change !== other && showsChange(recordAt(op, context), other!, position, context),
   ],
   [
-    pattern(RECEIVED, String.raw`which op (\d+) has at position (\d+)\.$`),
+    joinPatterns(RECEIVED_PATTERN, String.raw`which op (\d+) has at position (\d+)\.$`),
     ([, change, position, op, other], context) =>
-      position !== other && shows(at(op, context), change!, other, context),
+      position !== other && showsChange(recordAt(op, context), change!, other, context),
   ],
   [
-    pattern(RECEIVED, 'which no operation can have written there'),
+    joinPatterns(RECEIVED_PATTERN, 'which no operation can have written there'),
     ([poll, change, position], context) => {
       const writes = context.records.filter((one) => writesOf(one).includes(change!));
       // Each deletion of unknown outcome can account for one further position.
       const placed = new Set(writes.map(({ result }) => result));
-      const events = context.records.filter(({ end }) => end <= at(poll, context).end).flatMap(eventsOf);
+      const events = context.records
+        .filter(({ end }) => end <= recordAt(poll, context).end)
+        .flatMap(eventsOf);
       const unplaced = events.filter(
         (one) => textOf(one.key, one.value) === change && !placed.has(one.position),
       );
@@ -182,31 +189,33 @@ const WATCH_CLAIMS: readonly SentenceCheck<Context>[] = [
     },
   ],
   [
-    pattern(RECEIVED, String.raw`(although|before) op (\d+) (?:failed|was invoked)\.$`),
+    joinPatterns(RECEIVED_PATTERN, String.raw`(although|before) op (\d+) (?:failed|was invoked)\.$`),
     ([poll, change, , word, op], context) =>
-      writesOf(at(op, context)).includes(change!) &&
-      (word === 'although' ? at(op, context).type === 'fail' : at(poll, context).end < Number(op)),
+      writesOf(recordAt(op, context)).includes(change!) &&
+      (word === 'although'
+        ? recordAt(op, context).type === 'fail'
+        : recordAt(poll, context).end < Number(op)),
   ],
   [
     /^Stream (\w+) (.*?\d) in op (\d+), and then (.*?\d) in op (\d+)/,
     ([stream, before, first, after, second], context) =>
       Number(first) <= Number(second) &&
-      [first, second].every((op) => at(op, context).key === stream) &&
-      didOnStream(at(first, context), before!) &&
-      didOnStream(at(second, context), after!),
+      [first, second].every((op) => recordAt(op, context).key === stream) &&
+      matchesStreamAction(recordAt(first, context), before!) &&
+      matchesStreamAction(recordAt(second, context), after!),
   ],
   [
     /^Stream \w+ (was opened|received) .*?(\d+) in op \d+, and then received position (\d+) in op \d+\.$/,
     ([how, before, after]) => Number(after) < Number(before) + (how === 'received' ? 1 : 0),
   ],
   [
-    pattern(
-      String.raw`(\d+) in op \d+, and then .*?(\d+) in op \d+, skipping ${CHANGE} at position (\d+) \(op (\d+)\)\.$`,
+    joinPatterns(
+      String.raw`(\d+) in op \d+, and then .*?(\d+) in op \d+, skipping ${CHANGE_PATTERN} at position (\d+) \(op (\d+)\)\.$`,
     ),
     ([low, high, change, position, op], context) =>
       Number(low) <= Number(position) &&
       Number(position) <= Number(high) &&
-      shows(at(op, context), change!, position, context),
+      showsChange(recordAt(op, context), change!, position, context),
   ],
   [
     /(\d+) in op \d+, and then was told that the oldest position is (\d+) in op \d+, although it needs nothing older/,
@@ -217,26 +226,29 @@ const WATCH_CLAIMS: readonly SentenceCheck<Context>[] = [
     ([oldest, poll], context) =>
       !context.records.some(
         ({ f, type, op, value }) =>
-          f === 'trim' && type !== 'fail' && op < at(poll, context).end && Number(value) >= Number(oldest),
+          f === 'trim' &&
+          type !== 'fail' &&
+          op < recordAt(poll, context).end &&
+          Number(value) >= Number(oldest),
       ),
   ],
   [
     /^Stream \w+ received position (\d+) in op (\d+) with a key twice\.$/,
     ([position, poll], context) => {
-      const keys = eventsOf(at(poll, context)).flatMap((one) =>
+      const keys = eventsOf(recordAt(poll, context)).flatMap((one) =>
         one.position === Number(position) ? one.key : [],
       );
       return new Set(keys).size < keys.length;
     },
   ],
   [
-    pattern(
-      String.raw`^Stream \w+ received position (\d+) in op (\d+) without ${CHANGE}, which op (\d+) wrote in the same batch\.$`,
+    joinPatterns(
+      String.raw`^Stream \w+ received position (\d+) in op (\d+) without ${CHANGE_PATTERN}, which op (\d+) wrote in the same batch\.$`,
     ),
     ([position, poll, change, op], context) =>
-      writesOf(at(op, context)).includes(change!) &&
-      itemsOf(at(poll, context)).some((batch) => {
-        const changes = changesAt({ ...at(poll, context), result: [batch] }, position);
+      writesOf(recordAt(op, context)).includes(change!) &&
+      itemsOf(recordAt(poll, context)).some((batch) => {
+        const changes = changesAt({ ...recordAt(poll, context), result: [batch] }, position);
         return changes.length > 0 && !changes.includes(change!);
       }),
   ],
@@ -245,14 +257,14 @@ const WATCH_CLAIMS: readonly SentenceCheck<Context>[] = [
 const holderOf = ({ value }: Record): string => (value as { holder: string }).holder;
 const isOk = (record: Record, f: string, holder: string | undefined): boolean =>
   record.f === f && record.type === 'ok' && holderOf(record) === holder;
-const acquireOf = (holder: string | undefined, { records }: Context): Record =>
+const acquireOf = (holder: string | undefined, { records }: ClaimContext): Record =>
   records.find((one) => isOk(one, 'acquire', holder))!;
 
-const LEASE_CLAIMS: readonly SentenceCheck<Context>[] = [
+const LEASE_CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   [
     /^(h\d+) got (\w+) by (\S+) s \(op (\d+)\), but .*?(h\d+)(?: lasted| then)/,
     ([holder, key, time, op, old], context) => {
-      const acquire = at(op, context);
+      const acquire = recordAt(op, context);
       const isLater = Number(acquireOf(old, context).result) < Number(acquire.result);
       return isOk(acquire, 'acquire', holder) && acquire.key === key && acquire.completed === time && isLater;
     },
@@ -260,7 +272,7 @@ const LEASE_CLAIMS: readonly SentenceCheck<Context>[] = [
   [
     /by (\S+) s \(op \d+\), (?:but|and) the (?:earlier )?lease of (h\d+)(?:, which has a lower token,)? lasted at least until (\S+) s \(op (\d+)\)\.$/,
     ([before, holder, until, op], context) => {
-      const renewal = at(op, context);
+      const renewal = recordAt(op, context);
       const ends = context.records.filter(
         (one) =>
           holderOf(one) === holder && (one.f === 'release' || (one.f === 'revoke' && one.type !== 'fail')),
@@ -276,38 +288,40 @@ const LEASE_CLAIMS: readonly SentenceCheck<Context>[] = [
   [
     /\(op (\d+)\), but (h\d+) then renewed its earlier lease \(op (\d+)\)\.$/,
     ([acquire, holder, op], context) =>
-      isOk(at(op, context), 'renew', holder) && at(acquire, context).end < Number(op),
+      isOk(recordAt(op, context), 'renew', holder) && recordAt(acquire, context).end < Number(op),
   ],
   [
     /^(h\d+) got .* the lease of (h\d+) had been revoked by (\S+) s \(op (\d+)\)/,
     ([holder, same, time, op], context) =>
-      holder === same && isOk(at(op, context), 'revoke', holder) && at(op, context).completed === time,
+      holder === same &&
+      isOk(recordAt(op, context), 'revoke', holder) &&
+      recordAt(op, context).completed === time,
   ],
   [
     /^(h\d+) read the resource after op (\d+) and wrote it back at op (\d+), which undid the write of (h\d+) at op (\d+)\.$/,
     ([holder, read, write, other, lost], context) =>
-      isOk(at(read, context), 'acquire', holder) &&
-      [at(write, context), at(lost, context)].map((one) => `${one.f} ${holderOf(one)}`).join() ===
+      isOk(recordAt(read, context), 'acquire', holder) &&
+      [recordAt(write, context), recordAt(lost, context)].map((one) => `${one.f} ${holderOf(one)}`).join() ===
         `release ${holder},release ${other}` &&
-      at(read, context).end < Number(lost) &&
+      recordAt(read, context).end < Number(lost) &&
       Number(lost) < Number(write),
   ],
 ];
 
-const ENDINGS = { ok: 'was answered', fail: 'failed', info: 'ended with an unknown outcome' };
+const OUTCOME_PHRASES = { ok: 'was answered', fail: 'failed', info: 'ended with an unknown outcome' };
 
-const CLAIMS: readonly SentenceCheck<Context>[] = [
+const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   ...FAULT_CLAIMS.filter(([claim]) => !claim.source.startsWith(String.raw`^(n\d), which`)),
   ...WATCH_CLAIMS,
   ...LEASE_CLAIMS,
   [
     /^Op (\d+) is process (\d+)'s (\w+)(?: of (\w+))?, invoked at (\S+) s; it (.*?)(?: on (n\d))?(?: at (\S+) s)?\.$/,
     ([op, process, f, key, invoked, ending, node, completed], context) => {
-      const one = at(op, context);
+      const one = recordAt(op, context);
       return (
         [one.process, one.f, one.key, one.invoked, one.node].join() ===
           [process, f, key, invoked, node].join() &&
-        ENDINGS[one.type as keyof typeof ENDINGS] === ending &&
+        OUTCOME_PHRASES[one.type as keyof typeof OUTCOME_PHRASES] === ending &&
         (completed ?? one.completed) === one.completed
       );
     },

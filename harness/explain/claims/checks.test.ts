@@ -9,11 +9,11 @@ import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
 import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
 
-type Int = (bound: number) => number;
+type RandomInt = (bound: number) => number;
 /** Returns an operation, and a function that performs it on the server and returns the result. */
 type Server = () => { f: string; key?: string; value?: Json; perform(): Json | undefined };
 
-function counterServer(int: Int): Server {
+function counterServer(int: RandomInt): Server {
   let sum = 0;
   return () => {
     if (int(3) === 0) return { f: 'read', perform: () => sum };
@@ -59,7 +59,7 @@ const SERVERS = {
       return { f: 'read', key, perform: () => (int(30) === 0 ? 99 : (written[key].at(-1 - int(3)) ?? null)) };
     };
   },
-} satisfies { [name in CheckerName]?: (int: Int) => Server };
+} satisfies { [name in CheckerName]?: (int: RandomInt) => Server };
 
 function randomHistory(name: keyof typeof SERVERS, seed: number): readonly Op[] {
   const { int } = randomOf(seed);
@@ -91,28 +91,28 @@ function randomHistory(name: keyof typeof SERVERS, seed: number): readonly Op[] 
   return ops.map((op, index) => ({ ...op, index, time: index }));
 }
 
-interface Context extends FaultContext {
+interface ClaimContext extends FaultContext {
   readonly records: readonly Record[];
   /** The operation that the latest sentence about a result cites, and the first such operation. */
   readonly subject: Record;
   readonly first: Record;
 }
 
-const at = (op: string | undefined, { records }: Context): Record =>
+const recordAt = (op: string | undefined, { records }: ClaimContext): Record =>
   records.find((one) => one.op === Number(op))!;
 const sum = (numbers: readonly Json[]): number =>
   numbers.reduce<number>((total, one) => total + Number(one), 0);
-const total = ({ result }: Record): number => sum(Object.values(result as object));
-const text = (value: Json): string => (value === null ? 'nothing' : JSON.stringify(value));
-const okReads = ({ records }: Context): Record[] =>
+const totalBalanceOf = ({ result }: Record): number => sum(Object.values(result as object));
+const formatValue = (value: Json): string => (value === null ? 'nothing' : JSON.stringify(value));
+const okReads = ({ records }: ClaimContext): Record[] =>
   records.filter(({ f, type }) => f === 'read' && type === 'ok').sort((a, b) => a.end - b.end);
-const writersOf = (value: string, key: string, { records }: Context): number[] =>
+const writersOf = (value: string, key: string, { records }: ClaimContext): number[] =>
   records.flatMap((one) =>
     one.f === 'write' && one.type !== 'fail' && one.key === key && one.value === Number(value) ? one.op : [],
   );
 
 /** Returns the additions that were acknowledged before the read began, and the others that may count. */
-function additions({ records, first: read }: Context): readonly [Record[], Record[]] {
+function additionsAroundRead({ records, first: read }: ClaimContext): readonly [Record[], Record[]] {
   const all = records.filter(({ f, type, op }) => f === 'add' && type !== 'fail' && op < read.end);
   return [
     all.filter(({ end }) => end < read.op).sort((a, b) => a.end - b.end),
@@ -121,7 +121,7 @@ function additions({ records, first: read }: Context): readonly [Record[], Recor
 }
 
 /** Returns the least and greatest value that the counter can have just after op `index`. */
-function boundsAt(index: number, { records }: Context): readonly number[] {
+function boundsAt(index: number, { records }: ClaimContext): readonly number[] {
   const begun = records.filter(({ f, type, op }) => f === 'add' && type !== 'fail' && op <= index);
   return [Math.min, Math.max].map((pick) =>
     sum(begun.map(({ value, end }) => (end <= index ? value : pick(0, Number(value))))),
@@ -129,7 +129,7 @@ function boundsAt(index: number, { records }: Context): readonly number[] {
 }
 
 /** Tries every order of the writes and `reads` that keeps each process's order. */
-function hasOrder(records: readonly Record[], reads: readonly Record[]): boolean {
+function hasSequentialOrder(records: readonly Record[], reads: readonly Record[]): boolean {
   const search = (left: readonly Record[], state: { [key: string]: Json }): boolean =>
     left.every(({ type }) => type === 'info') ||
     left.some((next, index) => {
@@ -144,20 +144,25 @@ function hasOrder(records: readonly Record[], reads: readonly Record[]): boolean
   );
 }
 
-const CLAIMS: readonly SentenceCheck<Context & { readonly cited: readonly Record[] }>[] = [
+const CLAIMS: readonly SentenceCheck<ClaimContext & { readonly cited: readonly Record[] }>[] = [
   ...FAULT_CLAIMS,
   [
     /\(op (\d+)\) returned (\S+) on (n\d) at (\S+) s\.$/,
     ([op, ...said], context) =>
-      [text(at(op, context).result), at(op, context).node, at(op, context).completed].join() === said.join(),
+      [
+        formatValue(recordAt(op, context).result),
+        recordAt(op, context).node,
+        recordAt(op, context).completed,
+      ].join() === said.join(),
   ],
   [
     /\(op (\d+)\), answered by (n\d) at (\S+) s/,
-    ([op, node, time], context) => at(op, context).node === node && at(op, context).completed === time,
+    ([op, node, time], context) =>
+      recordAt(op, context).node === node && recordAt(op, context).completed === time,
   ],
   [
     / s, returned (\S+?)(?: instead of its argument)?\.$/,
-    ([result], { subject }) => text(subject.result) === result,
+    ([result], { subject }) => formatValue(subject.result) === result,
   ],
   [/instead of its argument/, (_, { subject }) => subject.result !== subject.value],
   [
@@ -165,16 +170,18 @@ const CLAIMS: readonly SentenceCheck<Context & { readonly cited: readonly Record
     (_, { subject }) => subject.result === '7',
   ],
   [/^Key "(\w)": /, ([key], { subject }) => subject.key === key],
-  [/returned a total of (\S+): /, ([said], { subject }) => total(subject) === Number(said)],
+  [/returned a total of (\S+): /, ([said], { subject }) => totalBalanceOf(subject) === Number(said)],
   [
     /^Transfers never change the total, which was (\S+) in .*?\(op (\d+)\)/,
-    ([said, op], context) => total(at(op, context)) === Number(said) && total(context.first) !== Number(said),
+    ([said, op], context) =>
+      totalBalanceOf(recordAt(op, context)) === Number(said) &&
+      totalBalanceOf(context.first) !== Number(said),
   ],
   [
     /^The difference is the amount of .*\(op (\d+)\), which had not been acknowledged when the read began\.$/,
     ([op], context) => {
-      const { value, end, type } = at(op, context);
-      const difference = Math.abs(total(context.first) - total(okReads(context)[0]!));
+      const { value, end, type } = recordAt(op, context);
+      const difference = Math.abs(totalBalanceOf(context.first) - totalBalanceOf(okReads(context)[0]!));
       return type !== 'fail' && end > context.first.op && (value as { amount: number }).amount === difference;
     },
   ],
@@ -182,23 +189,23 @@ const CLAIMS: readonly SentenceCheck<Context & { readonly cited: readonly Record
     /^The total is wrong in (\d+) reads?, and is (\S+) in the last read \(op (\d+)\)\.$/,
     (said, context) => {
       const reads = okReads(context);
-      const wrong = reads.filter((read) => total(read) !== total(reads[0]!));
-      return [wrong.length, total(reads.at(-1)!), reads.at(-1)!.op].join() === said.join();
+      const wrong = reads.filter((read) => totalBalanceOf(read) !== totalBalanceOf(reads[0]!));
+      return [wrong.length, totalBalanceOf(reads.at(-1)!), reads.at(-1)!.op].join() === said.join();
     },
   ],
-  [/^No addition was acknowledged/, (_, context) => additions(context)[0].length === 0],
-  [/^No other addition can/, (_, context) => additions(context)[1].length === 0],
+  [/^No addition was acknowledged/, (_, context) => additionsAroundRead(context)[0].length === 0],
+  [/^No other addition can/, (_, context) => additionsAroundRead(context)[1].length === 0],
   [
     /^The (\d+) additions? acknowledged .* totaled (\S+); the last was .*\(op (\d+)\)\.$/,
     (said, context) => {
-      const [sure] = additions(context);
+      const [sure] = additionsAroundRead(context);
       return [sure.length, sum(sure.map(({ value }) => value)), sure.at(-1)!.op].join() === said.join();
     },
   ],
   [
     /^The (\d+) other additions? that may .* add at most (\d+) and subtract at most (\d+)\.$/,
     (said, context) => {
-      const amounts = additions(context)[1].map(({ value }) => Number(value));
+      const amounts = additionsAroundRead(context)[1].map(({ value }) => Number(value));
       const limits = [1, -1].map((sign) => sum(amounts.map((amount) => Math.max(0, sign * amount))));
       return [amounts.length, ...limits].join() === said.join();
     },
@@ -214,7 +221,7 @@ const CLAIMS: readonly SentenceCheck<Context & { readonly cited: readonly Record
   ],
   [
     /^Op (\d+) was invoked after op (\d+) had completed/,
-    ([later, earlier], context) => at(earlier, context).end < Number(later),
+    ([later, earlier], context) => recordAt(earlier, context).end < Number(later),
   ],
   [
     /earlier by (\d+)\.$/,
@@ -222,7 +229,8 @@ const CLAIMS: readonly SentenceCheck<Context & { readonly cited: readonly Record
   ],
   [
     /^Op (\d+) and op (\d+) were concurrent\.$/,
-    ([one, other], context) => at(one, context).end > Number(other) && at(other, context).end > Number(one),
+    ([one, other], context) =>
+      recordAt(one, context).end > Number(other) && recordAt(other, context).end > Number(one),
   ],
   [
     /^Every id must be unique, but (\d+) was returned (\d+) times\.$/,
@@ -240,7 +248,7 @@ const CLAIMS: readonly SentenceCheck<Context & { readonly cited: readonly Record
   [
     /^It comes after .*?op (\d+)(?:\) to key "(\w)")?/,
     ([op, key], context) => {
-      const earlier = at(op, context);
+      const earlier = recordAt(op, context);
       return (
         earlier.process === context.subject.process &&
         earlier.op < context.subject.op &&
@@ -248,11 +256,11 @@ const CLAIMS: readonly SentenceCheck<Context & { readonly cited: readonly Record
       );
     },
   ],
-  [/^No order of the operations preserves/, (_, { records, cited }) => !hasOrder(records, cited)],
+  [/^No order of the operations preserves/, (_, { records, cited }) => !hasSequentialOrder(records, cited)],
   [/^A (?:final )?read must /, () => true],
 ];
 
-const RESULT = /\(op (\d+)\)(?:, answered by n\d at \S+ s,)? returned /;
+const RESULT_PATTERN = /\(op (\d+)\)(?:, answered by n\d at \S+ s,)? returned /;
 
 test.for(Object.keys(SERVERS) as (keyof typeof SERVERS)[])(
   'explanations of %s say only what the history shows',
@@ -274,7 +282,7 @@ test.for(Object.keys(SERVERS) as (keyof typeof SERVERS)[])(
       const records = recordsOf(ops);
       const cited: Record[] = [];
       const wrong = sentences.flatMap((sentence) => {
-        cited.push(...records.filter(({ op }) => op === Number(RESULT.exec(sentence)?.[1])));
+        cited.push(...records.filter(({ op }) => op === Number(RESULT_PATTERN.exec(sentence)?.[1])));
         const revealed = Math.max(...cited.map(({ end }) => end));
         return unverifiedSentences([sentence], CLAIMS, {
           ops,

@@ -8,7 +8,7 @@ import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
 import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from './records.ts';
 
-const OPERATIONS = 10;
+const OPERATION_COUNT = 10;
 
 /** A set that sometimes drops an acknowledged add, applies a failed one, or returns an extra element. */
 function randomSet(seed: number): readonly Op[] {
@@ -17,13 +17,13 @@ function randomSet(seed: number): readonly Op[] {
   const held = new Set<number>();
   const open = new Map<number, number | 'read'>();
   const processes = [0, 1, 2];
-  for (let started = 0; started < OPERATIONS || open.size > 0;) {
+  for (let started = 0; started < OPERATION_COUNT || open.size > 0;) {
     const slot = int(processes.length);
     const process = processes[slot]!;
     const value = open.get(process);
     open.delete(process);
     if (value === undefined) {
-      if (started === OPERATIONS) continue;
+      if (started === OPERATION_COUNT) continue;
       const next = int(4) === 0 ? 'read' : started;
       started++;
       open.set(process, next);
@@ -33,7 +33,7 @@ function randomSet(seed: number): readonly Op[] {
     const type = (['fail', 'info'] as const)[int(8)] ?? 'ok';
     if (type === 'info') processes[slot] = process + processes.length;
     if (value === 'read') {
-      const elements = [...held, ...(int(3) === 0 ? [int(OPERATIONS + 1)] : [])];
+      const elements = [...held, ...(int(3) === 0 ? [int(OPERATION_COUNT + 1)] : [])];
       ops.push({ process, type, f: 'read', ...(type === 'ok' && { value: elements }) });
       continue;
     }
@@ -47,19 +47,19 @@ function randomSet(seed: number): readonly Op[] {
   return ops.map((op, index) => ({ ...op, index, time: index }));
 }
 
-interface Context extends FaultContext {
+interface ClaimContext extends FaultContext {
   readonly records: readonly Record[];
   readonly lost: readonly Record[];
   /** The first read that the explanation cites. */
   readonly read: Record | undefined;
 }
 
-const copies = ({ result }: Record, element: Json): number =>
+const countCopies = ({ result }: Record, element: Json): number =>
   (result as readonly Json[]).filter((one) => one === element).length;
-const addsOf = (element: string | undefined, { records }: Context): readonly Record[] =>
+const addsOf = (element: string | undefined, { records }: ClaimContext): readonly Record[] =>
   records.filter(({ f, value }) => f === 'add' && value === Number(element));
 
-const CLAIMS: readonly SentenceCheck<Context>[] = [
+const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   ...FAULT_CLAIMS,
   [
     /^(\d+) acknowledged elements? (?:is|are) lost: (.*?)(?: and \d+ more)?\.$/,
@@ -85,7 +85,9 @@ const CLAIMS: readonly SentenceCheck<Context>[] = [
     ([what], { lost, read, records }) => {
       const last = records.at(-1)!;
       if (lost.length === 0)
-        return read!.end < last.op && copies(read!, Number(what)) > 0 && copies(last, Number(what)) === 0;
+        return (
+          read!.end < last.op && countCopies(read!, Number(what)) > 0 && countCopies(last, Number(what)) === 0
+        );
       return read === last && what === (lost.length === 1 ? String(lost[0]!.value) : 'all of them');
     },
   ],
@@ -97,8 +99,8 @@ const CLAIMS: readonly SentenceCheck<Context>[] = [
         (one) => one.op === Number(op) && one.type === 'ok' && one.node === node && one.completed === time,
       ),
   ],
-  [/^(\d+) was returned to /, ([element], { read }) => copies(read!, Number(element)) > 0],
-  [/contains (\d+) twice, but a set/, ([element], { read }) => copies(read!, Number(element)) === 2],
+  [/^(\d+) was returned to /, ([element], { read }) => countCopies(read!, Number(element)) > 0],
+  [/contains (\d+) twice, but a set/, ([element], { read }) => countCopies(read!, Number(element)) === 2],
   [
     /^(\d+) was never added\.$/,
     ([element], context) => addsOf(element, context).every(({ type }) => type === 'fail'),
@@ -146,7 +148,7 @@ test.for(['set', 'set-full'] as const)(
       const cited = /'s read \(op (\d+)\)/.exec(sentences.join('\n'))?.[1];
       const read = records.find(({ op }) => op === Number(cited));
       const lost = records.filter(
-        ({ f, type, value }) => f === 'add' && type === 'ok' && copies(records.at(-1)!, value) === 0,
+        ({ f, type, value }) => f === 'add' && type === 'ok' && countCopies(records.at(-1)!, value) === 0,
       );
       // A failed add may end after the read that returned its element.
       const failed = records.filter(({ op }) =>

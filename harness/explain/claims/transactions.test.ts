@@ -13,7 +13,7 @@ import { recordsOf, unverifiedSentences, type SentenceCheck, type Record } from 
 type Step = readonly [f: string, key: string, value: number | readonly number[] | null];
 
 /** Damages some reads, and turns some commits into failures. */
-function damaged(ops: readonly Op[], seed: number): readonly Op[] {
+function corruptHistory(ops: readonly Op[], seed: number): readonly Op[] {
   const { int } = randomOf(seed);
   const damage = (value: Step[2]): Step[2] => {
     if (typeof value === 'number' || value === null) return [null, 1, 2, 3][int(4)]!;
@@ -37,7 +37,7 @@ function damaged(ops: readonly Op[], seed: number): readonly Op[] {
   });
 }
 
-interface Context extends FaultContext {
+interface ClaimContext extends FaultContext {
   readonly records: readonly Record[];
   /** The transaction with a label such as `T2`. */
   of(label: string | undefined): Record;
@@ -46,46 +46,46 @@ interface Context extends FaultContext {
 const stepsOf = ({ type, value, result }: Record): readonly Step[] =>
   (type === 'ok' ? result : value) as readonly Step[];
 const listOf = (value: Step[2]): readonly string[] => [value ?? []].flat().map(String);
-const reads = (one: Record, key: string | undefined): readonly (readonly string[])[] =>
+const readsOf = (one: Record, key: string | undefined): readonly (readonly string[])[] =>
   one.type === 'ok'
     ? stepsOf(one).flatMap(([f, k, value]) => (f === 'r' && k === key ? [listOf(value)] : []))
     : [];
-const writes = (one: Record, key: string | undefined): readonly string[] =>
+const writesOf = (one: Record, key: string | undefined): readonly string[] =>
   stepsOf(one).flatMap(([f, k, value]) => (f !== 'r' && k === key ? listOf(value) : []));
-const saw = (one: Record, key: string | undefined, value: string | undefined): boolean =>
-  reads(one, key).some((list) => (value === 'null' ? list.length === 0 : list.includes(value!)));
-const lacked = (one: Record, key: string | undefined, value: string | undefined): boolean =>
-  reads(one, key).some((list) => !list.includes(value!));
-const wrote = (one: Record, key: string | undefined, value: string | undefined): boolean =>
-  writes(one, key).includes(value!);
+const sawValue = (one: Record, key: string | undefined, value: string | undefined): boolean =>
+  readsOf(one, key).some((list) => (value === 'null' ? list.length === 0 : list.includes(value!)));
+const missedValue = (one: Record, key: string | undefined, value: string | undefined): boolean =>
+  readsOf(one, key).some((list) => !list.includes(value!));
+const wroteValue = (one: Record, key: string | undefined, value: string | undefined): boolean =>
+  writesOf(one, key).includes(value!);
 
 /** The steps on one key as text, `w1 r1,2 r`, to match against a pattern. */
-const trace = (one: Record, key: string | undefined): string =>
+const stepsTextOf = (one: Record, key: string | undefined): string =>
   stepsOf(one)
     .flatMap(([f, k, value]) => (k === key ? [`${f === 'r' ? 'r' : 'w'}${listOf(value).join()} `] : []))
     .join('');
-const follows = (one: Record, key: string | undefined, pattern: string): boolean =>
-  new RegExp(pattern.replaceAll('null', '')).test(trace(one, key));
+const matchesSteps = (one: Record, key: string | undefined, pattern: string): boolean =>
+  new RegExp(pattern.replaceAll('null', '')).test(stepsTextOf(one, key));
 
-function lastRead({ records }: Context, key: string | undefined): Record {
-  return records.findLast((one) => reads(one, key).length > 0)!;
+function lastRead({ records }: ClaimContext, key: string | undefined): Record {
+  return records.findLast((one) => readsOf(one, key).length > 0)!;
 }
 
-function lostIn(context: Context, key: string | undefined): readonly string[] {
+function lostValuesOf(context: ClaimContext, key: string | undefined): readonly string[] {
   const last = lastRead(context, key);
   return context.records
     .filter(({ type, end }) => type === 'ok' && end < last.op)
-    .flatMap((one) => writes(one, key))
-    .filter((value) => !reads(last, key).at(-1)!.includes(value));
+    .flatMap((one) => writesOf(one, key))
+    .filter((value) => !readsOf(last, key).at(-1)!.includes(value));
 }
 
-const CLAIMS: readonly SentenceCheck<Context>[] = [
+const CLAIMS: readonly SentenceCheck<ClaimContext>[] = [
   ...FAULT_CLAIMS,
   [
     /^If these keys had values before the first transaction, pass --init '(.*)'\.$/,
     ([init], { records }) =>
       Object.entries(JSON.parse(init!) as object).every(([key, held]) =>
-        [held].flat().every((value) => records.some((one) => saw(one, key, String(value)))),
+        [held].flat().every((value) => records.some((one) => sawValue(one, key, String(value)))),
       ),
   ],
   [
@@ -94,59 +94,61 @@ const CLAIMS: readonly SentenceCheck<Context>[] = [
       values!
         .split(',')
         .every((value) =>
-          records.some((one) => stepsOf(one).some(([, key]) => saw(one, String(key), value))),
+          records.some((one) => stepsOf(one).some(([, key]) => sawValue(one, String(key), value))),
         ),
   ],
   [/^No order of these|^If a transaction that timed out|^Suppose |^… and \d+ more steps/, () => true],
   [
     /^(T\d+) read (\d) from (\w), and no transaction \w+ that value/,
     ([t, value, key], { of, records }) =>
-      saw(of(t), key, value) && !records.some((one) => wrote(one, key, value)),
+      sawValue(of(t), key, value) && !records.some((one) => wroteValue(one, key, value)),
   ],
   [
     /^(T\d+) read (\d) from (\w) (twice|\d times), and (?:(T\d+) appended it once|no transaction)/,
     ([t, value, key, often, writer], { of, records }) =>
-      reads(of(t), key).some(
+      readsOf(of(t), key).some(
         (list) => list.filter((one) => one === value).length === (often === 'twice' ? 2 : parseInt(often!)),
-      ) && records.find((one) => wrote(one, key, value)) === (writer && of(writer)),
+      ) && records.find((one) => wroteValue(one, key, value)) === (writer && of(writer)),
   ],
   [
     /^(T\d+) read (\d) from (\w), which (T\d+) (?:wrote|appended)/,
-    ([t, value, key, writer], { of }) => saw(of(t), key, value) && wrote(of(writer), key, value),
+    ([t, value, key, writer], { of }) => sawValue(of(t), key, value) && wroteValue(of(writer), key, value),
   ],
   [/, and (T\d+) failed\.$/, ([t], { of }) => of(t).type === 'fail'],
   [
     /^T\d+ read (\d) from (\w), which (T\d+) wrote and then replaced with (\d)/,
-    ([value, key, t, next], { of }) => follows(of(t), key, `w${value} .*w${next} `),
+    ([value, key, t, next], { of }) => matchesSteps(of(t), key, `w${value} .*w${next} `),
   ],
   [
     /^(T\d+) read (\d) from (\w) without (\d) next to it, although (T\d+) appended both/,
     ([t, value, key, next, writer], { of }) =>
-      reads(of(t), key).some((list) => list.some((one, at) => one === value && list[at + 1] !== next)) &&
-      follows(of(writer), key, `w${value} .*w${next} `),
+      readsOf(of(t), key).some((list) => list.some((one, at) => one === value && list[at + 1] !== next)) &&
+      matchesSteps(of(writer), key, `w${value} .*w${next} `),
   ],
   [
     /^(T\d+) read (\d) from (\w) before it \w+ that value itself/,
-    ([t, value, key], { of }) => follows(of(t), key, `r\\S*${value}\\S* .*w${value} `),
+    ([t, value, key], { of }) => matchesSteps(of(t), key, `r\\S*${value}\\S* .*w${value} `),
   ],
   [
     /^(T\d+) read (\w) without (\d), which (T\d+) appended/,
-    ([t, key, value, writer], { of }) => lacked(of(t), key, value) && wrote(of(writer), key, value),
+    ([t, key, value, writer], { of }) => missedValue(of(t), key, value) && wroteValue(of(writer), key, value),
   ],
   [
     /^(T\d+) and (T\d+) both read (?:the same|(\w+) from) (\w), and both/,
     ([a, b, value, key], { of }) =>
-      [a, b].every((t) => writes(of(t), key).length > 0 && (value === undefined || saw(of(t), key, value))) &&
-      reads(of(a), key).some((list) => reads(of(b), key).some((other) => other.join() === list.join())),
+      [a, b].every(
+        (t) => writesOf(of(t), key).length > 0 && (value === undefined || sawValue(of(t), key, value)),
+      ) &&
+      readsOf(of(a), key).some((list) => readsOf(of(b), key).some((other) => other.join() === list.join())),
   ],
   [
     /^(T\d+) appended (\d) and then (\d) to (\w)\.$/,
-    ([t, a, b, key], { of }) => follows(of(t), key, `w${a} .*w${b} `),
+    ([t, a, b, key], { of }) => matchesSteps(of(t), key, `w${a} .*w${b} `),
   ],
   [
     /^(T\d+) read (\w) with (?:T\d+'s )?(\d) (before|without|and without) (?:T\d+'s )?(\d)/,
     ([t, key, a, how, b], { of }) =>
-      reads(of(t), key).some(
+      readsOf(of(t), key).some(
         (list) =>
           list.includes(a!) &&
           (how === 'before' ? list.lastIndexOf(b!) > list.indexOf(a!) : !list.includes(b!)),
@@ -154,15 +156,15 @@ const CLAIMS: readonly SentenceCheck<Context>[] = [
   ],
   [
     /with (T\d+)'s (\d) .* (T\d+)'s (\d), so \1 appended to (\w) before \3\./,
-    ([one, a, other, b, key], { of }) => wrote(of(one), key, a) && wrote(of(other), key, b),
+    ([one, a, other, b, key], { of }) => wroteValue(of(one), key, a) && wroteValue(of(other), key, b),
   ],
   [
     /^(T\d+) read (\d) at the position in (\w) where (T\d+) read (\d)\./,
     ([t, a, key, other, b], { of, records }) => {
       const kept = (list: readonly string[]): readonly string[] =>
-        list.filter((value) => !records.some((one) => one.type === 'fail' && wrote(one, key, value)));
-      return reads(of(t), key).some((list) =>
-        reads(of(other), key).some((theirs) =>
+        list.filter((value) => !records.some((one) => one.type === 'fail' && wroteValue(one, key, value)));
+      return readsOf(of(t), key).some((list) =>
+        readsOf(of(other), key).some((theirs) =>
           kept(list).some((value, at) => value === a && kept(theirs)[at] === b),
         ),
       );
@@ -170,39 +172,39 @@ const CLAIMS: readonly SentenceCheck<Context>[] = [
   ],
   [
     /^(T\d+) read (\w+) from (\w) and then (\w+), without writing/,
-    ([t, a, key, b], { of }) => a !== b && follows(of(t), key, `r${a} r${b} `),
+    ([t, a, key, b], { of }) => a !== b && matchesSteps(of(t), key, `r${a} r${b} `),
   ],
   [
     /^(T\d+) wrote (\d) to (\w) and then read (\w+) from it/,
-    ([t, a, key, b], { of }) => a !== b && follows(of(t), key, `w${a} (r\\S* )*r${b} `),
+    ([t, a, key, b], { of }) => a !== b && matchesSteps(of(t), key, `w${a} (r\\S* )*r${b} `),
   ],
   [
     /^(T\d+) appended (\d) to (\w) and then read \3 without it/,
-    ([t, value, key], { of }) => follows(of(t), key, `w${value} .*r[^${value} ]* `),
+    ([t, value, key], { of }) => matchesSteps(of(t), key, `w${value} .*r[^${value} ]* `),
   ],
   [
     /^(T\d+) read (\w) twice, and (\d) (appeared|disappeared) between/,
     ([t, key, value, how], { of }) => {
       const [lacks, has] = [`r[^${value} ]* `, `r\\S*${value}\\S* `];
       const between = `(w[^${value}] )*`;
-      return follows(of(t), key, how === 'appeared' ? lacks + between + has : has + between + lacks);
+      return matchesSteps(of(t), key, how === 'appeared' ? lacks + between + has : has + between + lacks);
     },
   ],
   [
     /^(T\d+) read (\w) twice, and the second read has the elements in/,
-    ([t, key], { of }) => reads(of(t), key).length > 1,
+    ([t, key], { of }) => readsOf(of(t), key).length > 1,
   ],
   [
     /^(T\d+) appended (.+) to (\w), and then read a list that does not end that way/,
     ([t, values, key], { of }) => {
       const own = values!.split(' and then ');
       return (
-        own.every((value) => wrote(of(t), key, value)) &&
-        reads(of(t), key).some((list) => !list.join().endsWith(own.join()))
+        own.every((value) => wroteValue(of(t), key, value)) &&
+        readsOf(of(t), key).some((list) => !list.join().endsWith(own.join()))
       );
     },
   ],
-  [/^(T\d+) (?:wrote|appended) (\d) to (\w)\.$/, ([t, value, key], { of }) => wrote(of(t), key, value)],
+  [/^(T\d+) (?:wrote|appended) (\d) to (\w)\.$/, ([t, value, key], { of }) => wroteValue(of(t), key, value)],
   [
     /^(T\d+) came after (T\d+) in the same session/,
     ([b, a], { of }) => of(a).process === of(b).process && of(a).end < of(b).op,
@@ -215,7 +217,7 @@ const CLAIMS: readonly SentenceCheck<Context>[] = [
   [
     /^(\d+) acknowledged appends? to (\w) (?:is|are) lost: (\d)/,
     ([count, key, first], context) =>
-      lostIn(context, key).length === Number(count) && lostIn(context, key).includes(first!),
+      lostValuesOf(context, key).length === Number(count) && lostValuesOf(context, key).includes(first!),
   ],
   [
     /^(T\d+)'s append of (\d) was acknowledged by (n\d) at (\S+) s/,
@@ -223,11 +225,12 @@ const CLAIMS: readonly SentenceCheck<Context>[] = [
       of(t).type === 'ok' &&
       of(t).node === node &&
       of(t).completed === time &&
-      ['x', 'y'].some((key) => wrote(of(t), key, value)),
+      ['x', 'y'].some((key) => wroteValue(of(t), key, value)),
   ],
   [
     /^(T\d+) read (\d).* from (n\d)\.$/,
-    ([t, value, node], { of }) => of(t).node === node && ['x', 'y'].some((key) => saw(of(t), key, value)),
+    ([t, value, node], { of }) =>
+      of(t).node === node && ['x', 'y'].some((key) => sawValue(of(t), key, value)),
   ],
   [
     /^(T\d+), the last read of (\w), answered by (n\d),/,
@@ -235,23 +238,24 @@ const CLAIMS: readonly SentenceCheck<Context>[] = [
   ],
   [
     /^(T\d+) came after T\d+ and read (\d) from (\w), which (T\d+) wrote/,
-    ([t, value, key, writer], { of }) => saw(of(t), key, value) && wrote(of(writer), key, value),
+    ([t, value, key, writer], { of }) => sawValue(of(t), key, value) && wroteValue(of(writer), key, value),
   ],
   [
     /^(T\d+) replaced (\w+) from (\w), which it had read/,
-    ([t, value, key], { of }) => follows(of(t), key, `r${value} .*w`),
+    ([t, value, key], { of }) => matchesSteps(of(t), key, `r${value} .*w`),
   ],
   [
     /so (T\d+) wrote to (\w) before (T\d+)\.$/,
-    ([a, key, b], { of }) => writes(of(a), key).length > 0 && writes(of(b), key).length > 0,
+    ([a, key, b], { of }) => writesOf(of(a), key).length > 0 && writesOf(of(b), key).length > 0,
   ],
   [
     /^(T\d+) read null from (\w), to which (T\d+) wrote/,
-    ([t, key, writer], { of }) => saw(of(t), key, 'null') && writes(of(writer), key).length > 0,
+    ([t, key, writer], { of }) => sawValue(of(t), key, 'null') && writesOf(of(writer), key).length > 0,
   ],
   [
     /^(T\d+) read (\d) from (\w), and (T\d+) wrote (\d) there later/,
-    ([t, value, key, writer, next], { of }) => saw(of(t), key, value) && wrote(of(writer), key, next),
+    ([t, value, key, writer, next], { of }) =>
+      sawValue(of(t), key, value) && wroteValue(of(writer), key, next),
   ],
 ];
 
@@ -263,7 +267,7 @@ test.for(['lists', 'registers'] as const)(
   (on) => {
     const titles = new Set<string>();
     for (let seed = 1; seed <= HISTORIES[on]; seed++) {
-      const ops = withFaults(damaged(randomTransactions(seed, on, 6), seed), seed);
+      const ops = withFaults(corruptHistory(randomTransactions(seed, on, 6), seed), seed);
       const level = LEVELS[seed % 2 === 0 ? LEVELS.length - 1 : (seed >> 1) % LEVELS.length]!;
       const checker = new Transactions(level);
       for (const op of ops) checker.push(op);

@@ -21,7 +21,9 @@ const HISTORY = ops(`
   102 1      ok     read 2 @n0`);
 
 /** Returns the explanation for these messages, each given as time in ms, sender, receiver and body. */
-async function explained(messages: readonly (readonly [number, string, string, object])[]): Promise<unknown> {
+async function explainMessages(
+  messages: readonly (readonly [number, string, string, object])[],
+): Promise<unknown> {
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
   const lines = messages.map(([ms, src, dest, body]) =>
@@ -33,7 +35,7 @@ async function explained(messages: readonly (readonly [number, string, string, o
 
 test('a counter that is too low is explained by an update that another node overwrote without reading it', async () => {
   expect(
-    await explained([
+    await explainMessages([
       [11, 'n0', 'seq-kv', { type: 'read', key: 'all', msg_id: 1 }],
       [11, 'seq-kv', 'n0', { type: 'read_ok', value: 0, in_reply_to: 1 }],
       [12, 'n1', 'seq-kv', { type: 'read', key: 'all', msg_id: 1 }],
@@ -51,7 +53,7 @@ test('a counter that is too low is explained by an update that another node over
 
 test('no lost update is reported for a node that writes only its own key or has read what it replaces', async () => {
   expect(
-    await explained([
+    await explainMessages([
       [11, 'n0', 'seq-kv', { type: 'read', key: 'n0', msg_id: 1 }],
       [11, 'seq-kv', 'n0', { type: 'read_ok', value: 0, in_reply_to: 1 }],
       [12, 'n0', 'seq-kv', { type: 'write', key: 'n0', value: 1, msg_id: 2 }],

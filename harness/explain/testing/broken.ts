@@ -5,7 +5,7 @@ import { randomOf } from '../../../nemesis/random.ts';
 import { modelDomains, type DomainAnswer, type DomainStep } from './model-domains.ts';
 
 const PROCESS_COUNT = 3;
-const OPERATIONS = 9;
+const OPERATION_COUNT = 9;
 const COMPLETION_ANSWERS: readonly DomainAnswer[] = [{}, {}, {}, { ok: false }];
 
 interface PendingStep {
@@ -34,7 +34,7 @@ export function randomOps(name: string, seed: number): readonly Op[] {
     const next = model.step(state, asked, one.answer);
     if (next !== ILLEGAL) state = next;
   };
-  for (let started = 0; started < OPERATIONS || doing.size > 0;) {
+  for (let started = 0; started < OPERATION_COUNT || doing.size > 0;) {
     const process = int(PROCESS_COUNT);
     if (gone.has(process)) {
       if (gone.size === PROCESS_COUNT) break;
@@ -42,7 +42,7 @@ export function randomOps(name: string, seed: number): readonly Op[] {
     }
     const one = doing.get(process);
     if (one === undefined) {
-      if (started >= OPERATIONS) continue;
+      if (started >= OPERATION_COUNT) continue;
       started++;
       const { f, value } = world.steps[int(world.steps.length)]!;
       doing.set(process, { input: { f, ...(value !== undefined && { value }) }, answer: undefined });

@@ -34,9 +34,9 @@ time: 20s`;
 
 const plans = plansOf();
 const entriesOf = (some: readonly Plan[]): NemesisEntry[] => some.flatMap(({ nemesis }) => nemesis);
-const distinct = (values: readonly string[]): string => [...new Set(values)].sort().join(' ');
+const distinctText = (values: readonly string[]): string => [...new Set(values)].sort().join(' ');
 const momentsOf = (some: readonly Plan[]): string =>
-  distinct(
+  distinctText(
     entriesOf(some).flatMap(({ timing }) => (timing.kind === 'moment' ? timing.moment.operation : [])),
   );
 
@@ -49,16 +49,16 @@ test('generated seeds range from one fault to more than one a second, and all en
   );
   expect(Math.min(...counts)).toBeLessThanOrEqual(1);
   expect(Math.max(...counts)).toBeGreaterThan(15);
-  expect(distinct(entriesOf(plans).map(({ timing }) => String(timing.until)))).toBe('15000');
+  expect(distinctText(entriesOf(plans).map(({ timing }) => String(timing.until)))).toBe('15000');
 });
 
 test('generated seeds include every kind of moment, constant jitter, bursts, startup faults and varied timeouts', () => {
   expect(momentsOf(plans)).toBe('accept action connect reply role-change term-change transfer');
   const constant = entriesOf(plans).filter(({ timing }) => timing.kind === 'always');
-  expect(distinct(constant.map(({ fault }) => fault))).toBe('delay packet');
+  expect(distinctText(constant.map(({ fault }) => fault))).toBe('delay packet');
   expect(plans.some(({ workload }) => (workload.burst?.rate ?? 0) >= 200)).toBe(true);
-  expect(distinct(plans.flatMap(({ startup = {} }) => Object.keys(startup)))).toBe('forming preparing');
-  expect(distinct(plans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000 3000 400 6000');
+  expect(distinctText(plans.flatMap(({ startup = {} }) => Object.keys(startup)))).toBe('forming preparing');
+  expect(distinctText(plans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000 3000 400 6000');
 });
 
 test('every generated plan is valid, also on the host that it falls back to', { tags: ['deep'] }, () => {
@@ -69,7 +69,7 @@ test('every generated plan is valid, also on the host that it falls back to', { 
 
 test('generated disk faults are only slowdowns, and clock jumps are small, unless the plan names those faults', () => {
   const troublesOf = (some: readonly Plan[]): string =>
-    distinct(entriesOf(some).flatMap((entry) => (entry.fault === 'disk' ? entry.trouble : [])));
+    distinctText(entriesOf(some).flatMap((entry) => (entry.fault === 'disk' ? entry.trouble : [])));
   expect(troublesOf(plans)).toBe('slow');
   expect(troublesOf(plansOf(['explore.faults=[disk]'], 20))).toBe('fail full slow');
   const clocks = entriesOf(plans).filter((entry) => entry.fault === 'clock');
@@ -80,18 +80,18 @@ test('generated disk faults are only slowdowns, and clock jumps are small, unles
 test('a plan whose check depends on time gets no clock faults, and keeps its timeout', () => {
   const some = plansOf(['system={ name: redis }', 'workload={ name: set }', 'durableAfter=1s']);
   expect(entriesOf(some).filter(({ fault }) => fault === 'clock')).toEqual([]);
-  expect(distinct(some.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
+  expect(distinctText(some.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
 });
 
 test('a plan that names its faults gets no other faults, not even at moments or during startup', () => {
   const some = plansOf(['explore.faults=[pause]'], 60);
   const entries = [...entriesOf(some), ...some.flatMap(({ startup }) => startup?.forming ?? [])];
-  expect(distinct(entries.map(({ fault }) => fault))).toBe('pause');
+  expect(distinctText(entries.map(({ fault }) => fault))).toBe('pause');
 });
 
 test('with `dense: false`, seeds have only a few faults, of the kinds that a durable server must survive', () => {
   const some = plansOf(['explore.dense=false'], 60);
-  expect(distinct(entriesOf(some).map(({ fault }) => fault))).toBe(
+  expect(distinctText(entriesOf(some).map(({ fault }) => fault))).toBe(
     'crash partition pause power-loss shutdown',
   );
   expect(momentsOf(some)).toBe('reply');

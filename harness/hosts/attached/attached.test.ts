@@ -10,24 +10,27 @@ import { withArgument } from '../os/testing/proc.ts';
 import { TEST_SECRET, Site, untilListening, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
 
-const STORE = join(import.meta.dirname, 'fixtures', 'store.mjs');
-const sh = (script: string): string[] => ['sh', '-c', script];
-const once = (fault: string, fields: object = {}) => ({
+const STORE_PATH = join(import.meta.dirname, 'fixtures', 'store.mjs');
+const shellCommand = (script: string): string[] => ['sh', '-c', script];
+const singleFault = (fault: string, fields: object = {}) => ({
   fault,
   after: '300ms',
   for: '200ms',
   every: '1m',
   ...fields,
 });
-const PAUSE = { start: sh('kill -STOP $(cat pid)'), stop: sh('kill -CONT $(cat pid)') };
+const PAUSE_COMMANDS = {
+  start: shellCommand('kill -STOP $(cat pid)'),
+  stop: shellCommand('kill -CONT $(cat pid)'),
+};
 
-async function store() {
+async function startStore() {
   const site = new Site();
   const port = await freePort();
-  const start = `'${process.execPath}' '${STORE}' '${site.folder}' ${port} "$SECRET" >/dev/null 2>&1 &`;
+  const start = `'${process.execPath}' '${STORE_PATH}' '${site.folder}' ${port} "$SECRET" >/dev/null 2>&1 &`;
   execaSync('sh', ['-c', start], { env: { SECRET: TEST_SECRET } });
   onTestFinished(() =>
-    withArgument(`${STORE}\0${site.folder}`).forEach((pid) => process.kill(pid, 'SIGKILL')),
+    withArgument(`${STORE_PATH}\0${site.folder}`).forEach((pid) => process.kill(pid, 'SIGKILL')),
   );
   await untilListening(port);
   const system = {
@@ -48,7 +51,7 @@ test(
   'on running servers, a second run ignores old data, no secret is recorded, and a replay needs confirmation',
   { tags: ['deep'] },
   async () => {
-    const { site, system } = await store();
+    const { site, system } = await startStore();
     const first = await site.run(system);
     expect(first.exitCode, first.all).toBe(0);
     const [, prefix = ''] = /"prefix":"(\w+)"/.exec(site.recorded()) ?? [];
@@ -74,7 +77,7 @@ test(
   'a wrong token, a missing variable and an untrusted certificate are reported without printing the secret',
   { tags: ['deep'] },
   async () => {
-    const { site, system } = await store();
+    const { site, system } = await startStore();
     const wrong = await site.run(system, {}, { SECRET: 'wrong-secret' });
     expect(wrong.all).toMatch(/cannot use db at .*401: unknown: Bearer \*\*\*/);
     const unchecked = await site.run(
@@ -94,21 +97,21 @@ test(
 );
 
 test('a fault on running servers counts only if its effect is observed', { tags: ['deep'] }, async () => {
-  const { site, system, start } = await store();
+  const { site, system, start } = await startStore();
   const partition = {
     start: 'touch cut-{from}-{to}',
     stop: 'rm -f cut-{from}-{to}',
     seen: 'test -e cut-{from}-{to}',
   };
   const working = [
-    ['pause', PAUSE, {}],
-    ['crash', { start: sh('kill -KILL $(cat pid)'), stop: sh(start) }, {}],
+    ['pause', PAUSE_COMMANDS, {}],
+    ['crash', { start: shellCommand('kill -KILL $(cat pid)'), stop: shellCommand(start) }, {}],
     ['partition', partition, { shape: 'clients' }],
   ] as const;
   for (const [fault, commands, fields] of working) {
     const { exitCode, all } = await site.run(
       { ...system, faults: { [fault]: commands } },
-      { nemesis: [once(fault, fields)], time: '3s' },
+      { nemesis: [singleFault(fault, fields)], time: '3s' },
     );
     expect(exitCode, all).toBe(0);
     expect(all).toContain('1 fault observed');
@@ -117,7 +120,7 @@ test('a fault on running servers counts only if its effect is observed', { tags:
 
   const idle = await site.run(
     { ...system, faults: { crash: { start: 'true', stop: 'touch undone' } } },
-    { nemesis: [once('crash')] },
+    { nemesis: [singleFault('crash')] },
   );
   expect(idle.exitCode, idle.all).toBe(2);
   expect(site.recorded()).toContain('the effect of the crash of db did not appear');
@@ -128,8 +131,8 @@ test(
   "a fault's start time is when its command ran, not when its effect was confirmed",
   { tags: ['deep'] },
   async () => {
-    const { site, system } = await store();
-    await site.run({ ...system, faults: { pause: PAUSE } }, { nemesis: [once('pause')] });
+    const { site, system } = await startStore();
+    await site.run({ ...system, faults: { pause: PAUSE_COMMANDS } }, { nemesis: [singleFault('pause')] });
     const ops = site
       .read('out/latest/history.jsonl')
       .trim()
@@ -151,10 +154,10 @@ test(
   'a fault on running servers is undone even if the harness is killed with SIGKILL',
   { tags: ['deep'] },
   async () => {
-    const { site, system } = await store();
+    const { site, system } = await startStore();
     const running = site.run(
-      { ...system, faults: { pause: PAUSE } },
-      { nemesis: [once('pause', { for: '5m', every: '10m' })], time: '10m' },
+      { ...system, faults: { pause: PAUSE_COMMANDS } },
+      { nemesis: [singleFault('pause', { for: '5m', every: '10m' })], time: '10m' },
     );
     const state = (): string | undefined => stateOf(Number(site.read('pid')));
     await vi.waitUntil(() => state() === 'T', POLL_OPTIONS).finally(() => running.kill('SIGKILL'));
@@ -187,7 +190,7 @@ test.for(['ends', 'is killed'])(
 );
 
 test('explore runs one seed at a time on running servers', { tags: ['deep'] }, async () => {
-  const { site, system } = await store();
+  const { site, system } = await startStore();
   await site.run(system);
   const { all } = await site.faultline([
     'explore',

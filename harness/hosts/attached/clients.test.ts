@@ -11,10 +11,10 @@ import { TEST_SECRET, Site, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
 
 const isInstalled = (name: string): boolean => findExecutable(name, process.env['PATH'] ?? '') !== undefined;
-const POSTGRES = '/usr/lib/postgresql';
+const POSTGRES_FOLDER = '/usr/lib/postgresql';
 
 /** Runs the workload twice, so that the second run meets the data of the first. Then tries a wrong password. */
-async function check(
+async function checkClient(
   site: Site,
   name: string,
   port: number,
@@ -65,7 +65,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
         POLL_OPTIONS,
       );
     }
-    await check(site, 'etcd', port, 'root', 'list-append', /authentication failed/);
+    await checkClient(site, 'etcd', port, 'root', 'list-append', /authentication failed/);
   });
 
   test.runIf(isInstalled('redis-server'))(
@@ -75,16 +75,16 @@ describe('built-in clients', { tags: ['deep'] }, () => {
       const port = await freePort();
       const flags = `--bind 127.0.0.1 --port 0 --tls-port ${port} --tls-cert-file cert.pem --tls-key-file key.pem --tls-auth-clients no --requirepass ${TEST_SECRET}`;
       await site.serve(port, ['redis-server', ...flags.split(' ')]);
-      await check(site, 'redis', port, 'default', 'bank', /WRONGPASS/);
+      await checkClient(site, 'redis', port, 'default', 'bank', /WRONGPASS/);
     },
   );
 
-  test.runIf(existsSync(POSTGRES))(
+  test.runIf(existsSync(POSTGRES_FOLDER))(
     'the built-in PostgreSQL client works against a running server, also with the documented plan',
     async () => {
       const site = new Site();
       const port = await freePort();
-      const bin = join(POSTGRES, readdirSync(POSTGRES)[0]!, 'bin');
+      const bin = join(POSTGRES_FOLDER, readdirSync(POSTGRES_FOLDER)[0]!, 'bin');
       writeFileSync(join(site.folder, 'password'), TEST_SECRET);
       const user = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : {};
       if (user.uid !== undefined) execaSync('chown', ['-hR', '65534', site.folder]);
@@ -111,7 +111,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
         [`${bin}/postgres`, '-D', 'pg', ...settings.flatMap((one) => ['-c', one])],
         user,
       );
-      await check(site, 'postgres', port, 'tester', 'list-append', /password authentication failed/);
+      await checkClient(site, 'postgres', port, 'tester', 'list-append', /password authentication failed/);
 
       writeFileSync(join(site.folder, 'ca.pem'), site.read('cert.pem'));
       const documented = blockWith('docs/guides/running-systems.md', 'database: scratch');
@@ -152,7 +152,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
         `--port=${port}`,
         ...files.map(([flag, file]) => `--${flag}=${site.folder}/${file}`),
       ]);
-      await check(site, 'mysql', port, 'tester', 'list-append', /Access denied/);
+      await checkClient(site, 'mysql', port, 'tester', 'list-append', /Access denied/);
     },
   );
 });

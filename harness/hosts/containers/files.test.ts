@@ -23,13 +23,13 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-function write(path: string, text = ''): void {
+function writeTestFile(path: string, text = ''): void {
   mkdirSync(dirname(join(folder, path)), { recursive: true });
   writeFileSync(join(folder, path), text);
 }
 
 test('symbolic links in an image never resolve to a path outside it', () => {
-  write('var/file');
+  writeTestFile('var/file');
   symlinkSync('/run', join(folder, 'var/run'));
   symlinkSync('../../../../etc', join(folder, 'var/up'));
   symlinkSync('loop', join(folder, 'loop'));
@@ -41,8 +41,8 @@ test('symbolic links in an image never resolve to a path outside it', () => {
 
 test("users and groups are resolved from the image's files, as Docker does", () => {
   expect(accountOf(folder, '', [])).toEqual({ uid: 0, gid: 0, groups: [], home: '/' });
-  write('etc/passwd', 'root:x:0:0::/root:/bin/sh\ndb:x:70:71::/var/db:/bin/sh\n');
-  write('etc/group', 'db:x:71:\nssl:x:101:other,db\nstaff:x:50:\n');
+  writeTestFile('etc/passwd', 'root:x:0:0::/root:/bin/sh\ndb:x:70:71::/var/db:/bin/sh\n');
+  writeTestFile('etc/group', 'db:x:71:\nssl:x:101:other,db\nstaff:x:50:\n');
   expect(accountOf(folder, 'db', ['staff'])).toEqual({
     uid: 70,
     gid: 71,
@@ -60,14 +60,14 @@ function userOf(name: string, mounts: readonly Mount[], isJob = false): StorageU
   const container = { ...settings, root: join(folder, 'image'), workingDir: '/', mounts };
   return { name, container, data: isJob ? undefined : join(folder, name) };
 }
-const volume = (name?: string): Mount => ({
+const volumeMount = (name?: string): Mount => ({
   type: 'volume',
   name,
   target: '/data',
   isReadOnly: false,
   startsEmpty: false,
 });
-const bind = (path: string, isReadOnly = false): Mount => ({
+const bindMount = (path: string, isReadOnly = false): Mount => ({
   type: 'bind',
   source: join(folder, path),
   target: '/b',
@@ -83,14 +83,14 @@ async function sourcesOf(users: readonly StorageUser[], results: readonly string
 }
 
 test("a volume is on a node's disk unless several nodes share it, and starts with the image's files", async () => {
-  write('image/data/seed', 'from the image');
+  writeTestFile('image/data/seed', 'from the image');
   const users = [
-    userOf('job', [volume('own')], true),
-    userOf('a', [volume('own')]),
-    userOf('b', [volume('common')]),
-    userOf('c', [volume('common')]),
-    userOf('d', [volume()]),
-    userOf('e', [volume()]),
+    userOf('job', [volumeMount('own')], true),
+    userOf('a', [volumeMount('own')]),
+    userOf('b', [volumeMount('common')]),
+    userOf('c', [volumeMount('common')]),
+    userOf('d', [volumeMount()]),
+    userOf('e', [volumeMount()]),
   ];
   expect(await sourcesOf(users)).toEqual({
     sources: [
@@ -107,13 +107,13 @@ test("a volume is on a node's disk unless several nodes share it, and starts wit
 });
 
 test('a writable bind mount is copied without the results folder, and a missing one is not created', async () => {
-  write('project/app.py', 'code');
-  write('project/results/plan/run/history.jsonl');
-  write('conf/a.conf');
+  writeTestFile('project/app.py', 'code');
+  writeTestFile('project/results/plan/run/history.jsonl');
+  writeTestFile('conf/a.conf');
   const users = [
-    userOf('a', [bind('project')]),
-    userOf('b', [bind('conf', true)]),
-    userOf('c', [bind('absent')]),
+    userOf('a', [bindMount('project')]),
+    userOf('b', [bindMount('conf', true)]),
+    userOf('c', [bindMount('absent')]),
   ];
   const { sources } = await sourcesOf(users, [join(folder, 'project/results')]);
   expect(sources).toEqual(['a/volumes/project', 'conf', 'c/volumes/absent']);
@@ -125,9 +125,9 @@ test('a writable bind mount is copied without the results folder, and a missing 
 
 test("a job's bind mount and the nodes' mounts of its subfolders share one copy", async () => {
   const users = [
-    userOf('job', [bind('certs')], true),
-    userOf('a', [bind('certs/a', true)]),
-    userOf('b', [bind('certs/b')]),
+    userOf('job', [bindMount('certs')], true),
+    userOf('a', [bindMount('certs/a', true)]),
+    userOf('b', [bindMount('certs/b')]),
   ];
   expect((await sourcesOf(users)).sources).toEqual(
     ['', '/a', '/b'].map((part) => `shared/volumes/certs${part}`),
@@ -136,10 +136,11 @@ test("a job's bind mount and the nodes' mounts of its subfolders share one copy"
 
 test("after a run, a bind mount's copy keeps only the files that the run wrote, except those named like secrets", () => {
   const unchanged = ['.env', 'config/settings.yaml', 'certs/server'];
-  for (const path of [...unchanged, 'prod.env', 'key.pem', 'data/log']) write(`project/${path}`, 'before');
-  for (const path of unchanged) write(`copy/${path}`, 'before');
-  for (const path of ['prod.env', 'key.pem', 'data/log', 'data/new']) write(`copy/${path}`, 'after!');
-  write('project/linked/file', 'before');
+  for (const path of [...unchanged, 'prod.env', 'key.pem', 'data/log'])
+    writeTestFile(`project/${path}`, 'before');
+  for (const path of unchanged) writeTestFile(`copy/${path}`, 'before');
+  for (const path of ['prod.env', 'key.pem', 'data/log', 'data/new']) writeTestFile(`copy/${path}`, 'after!');
+  writeTestFile('project/linked/file', 'before');
   symlinkSync(join(folder, 'project/linked'), join(folder, 'copy/linked'));
   removeOriginals({ source: join(folder, 'project'), copy: join(folder, 'copy') });
   expect(readdirSync(join(folder, 'copy')).sort()).toEqual(['data', 'linked']);

@@ -3,7 +3,7 @@ import { variablesMatching, tracedEnvironment } from './environment.ts';
 
 const sizesOf = (env: object): string[] =>
   Object.entries(env).map(([name, value]) => `${name} ${String(value).length}`);
-const IN_CI = {
+const CI_ENV = {
   PATH: '/bin',
   USER: 'runner',
   JAVA_HOME: '/opt/hosted/java',
@@ -11,7 +11,7 @@ const IN_CI = {
   JOB: 'short',
   LC_ALL: 'fr_FR',
 };
-const ON_LAPTOP = {
+const LAPTOP_ENV = {
   PATH: '/opt/bin:/bin',
   USER: 'me',
   JAVA_HOME: '/opt/java',
@@ -21,35 +21,35 @@ const ON_LAPTOP = {
 };
 
 test('a traced plan gets a fixed locale, and its recorded environment has no value that may be a secret', () => {
-  const { env, record } = tracedEnvironment(IN_CI);
+  const { env, record } = tracedEnvironment(CI_ENV);
   expect(env).toMatchObject({ TOKEN: 'secret', LANG: 'C.UTF-8', TZ: 'UTC' });
   expect(Object.keys(env)).not.toContain('LC_ALL');
   expect(JSON.stringify(record)).not.toContain('secret');
 });
 
 test("a replay gets environment variables of the recorded names and lengths, even if the machine's differ", () => {
-  const { env, record } = tracedEnvironment(IN_CI);
-  const replayed = tracedEnvironment(ON_LAPTOP, { recorded: record }).env;
+  const { env, record } = tracedEnvironment(CI_ENV);
+  const replayed = tracedEnvironment(LAPTOP_ENV, { recorded: record }).env;
   expect(replayed).toMatchObject({ USER: 'runner', TZ: 'UTC', JAVA_HOME: '////////opt/java' });
   expect(replayed['PATH']).toMatch(/^\/opt\/bin:\/bin:\/+$/);
   expect(sizesOf(replayed)).toEqual(sizesOf(env));
 });
 
 test('a replay in an unchanged environment needs no placeholder values, and can itself be replayed', () => {
-  const recorded = tracedEnvironment(IN_CI).record;
-  const { env, record } = tracedEnvironment(ON_LAPTOP, { recorded, usesOwnVariables: true });
+  const recorded = tracedEnvironment(CI_ENV).record;
+  const { env, record } = tracedEnvironment(LAPTOP_ENV, { recorded, usesOwnVariables: true });
   expect(env['JOB']).toBe('a longer value');
   expect(Object.keys(env)).not.toContain('TOKEN');
-  expect(tracedEnvironment(ON_LAPTOP, { recorded: record }).env).toEqual(env);
+  expect(tracedEnvironment(LAPTOP_ENV, { recorded: record }).env).toEqual(env);
 });
 
 test('the replay of a command gets the recorded locale', () => {
-  const { record } = tracedEnvironment(IN_CI, { isCommand: true });
-  const { env } = tracedEnvironment({ ...ON_LAPTOP, LANG: 'de_DE' }, { recorded: record, isCommand: true });
+  const { record } = tracedEnvironment(CI_ENV, { isCommand: true });
+  const { env } = tracedEnvironment({ ...LAPTOP_ENV, LANG: 'de_DE' }, { recorded: record, isCommand: true });
   expect(env['LC_ALL']).toBe('fr_FR');
   expect(Object.keys(env)).not.toContain('LANG');
 });
 
 test('a traced program inherits only the environment variables that the plan names or that every run needs', () => {
-  expect(Object.keys(variablesMatching(ON_LAPTOP, ['JAVA_*']))).toEqual(['PATH', 'USER', 'JAVA_HOME', 'TZ']);
+  expect(Object.keys(variablesMatching(LAPTOP_ENV, ['JAVA_*']))).toEqual(['PATH', 'USER', 'JAVA_HOME', 'TZ']);
 });

@@ -12,7 +12,7 @@ const canShape = worksInSandbox(
   '[ -c /dev/net/tun ]; exec 3<>/dev/net/tun; nft list tables; ip link; perl -e 1',
 );
 
-const NETWORK = `
+const NETWORK_SETUP_SCRIPT = `
   mount -t tmpfs run /run; mkdir /run/netns; echo 1 > /proc/sys/net/ipv4/ip_forward
   ip link set lo up; ip addr add 10.9.0.254/32 dev lo
   for i in 1 2; do
@@ -27,7 +27,7 @@ const NETWORK = `
  * A program that sends numbered packets to each address that it reads, and prints the send and arrival time of each
  * packet that it receives.
  */
-const PROGRAM = `
+const UDP_PROGRAM_SOURCE = `
   const socket = require('dgram').createSocket({ type: 'udp4', recvBufferSize: 200_000 }); // the buffer holds 400 packets
   const now = () => performance.timeOrigin + performance.now();
   socket.bind(7000, process.argv[1], () => console.log('[]'));
@@ -49,7 +49,7 @@ describe.runIf(canShape)('packets of a link', () => {
 
   beforeAll(async () => {
     sandbox = await TestSandbox.open();
-    await sandbox.run(NETWORK);
+    await sandbox.run(NETWORK_SETUP_SCRIPT);
     for (const [node, address] of Object.entries(ADDRESSES)) {
       const inNode = node === 'clients' ? [] : ['ip', 'netns', 'exec', node];
       const [command = '', ...args] = [
@@ -57,7 +57,7 @@ describe.runIf(canShape)('packets of a link', () => {
         ...inNode,
         process.execPath,
         '-e',
-        PROGRAM,
+        UDP_PROGRAM_SOURCE,
         address,
       ];
       const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] });

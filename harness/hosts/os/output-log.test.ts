@@ -5,9 +5,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { KEPT_OUTPUT, MAX_OUTPUT } from './output-limit.ts';
 import { OutputLog } from './output-log.ts';
 
-const NOISE = `${'x'.repeat(99)}\n`;
+const FILLER_LINE = `${'x'.repeat(99)}\n`;
 
-function follow(
+function followOutput(
   output: string,
   onLine: (line: string) => void,
 ): { file: string; log: string; follower: OutputLog } {
@@ -25,7 +25,7 @@ function follow(
 test('the output log reads a burst completely, and yields to other work meanwhile', async () => {
   let lines = 0;
   const linesAtFirstYield = await new Promise<number>((resolve) => {
-    follow(NOISE.repeat(5000), () => lines++ === 0 && setImmediate(() => resolve(lines)));
+    followOutput(FILLER_LINE.repeat(5000), () => lines++ === 0 && setImmediate(() => resolve(lines)));
   });
   expect(linesAtFirstYield).toBeLessThan(1000);
   await expect.poll(() => lines).toBe(5000);
@@ -33,11 +33,11 @@ test('the output log reads a burst completely, and yields to other work meanwhil
 
 test('the output log drops the middle of excessive output, limits the file size, and records later output', async () => {
   const lines = new Set<string>();
-  const flood = NOISE.repeat(MAX_OUTPUT / NOISE.length + 1000);
-  const { file, log, follower } = follow(`first\n${flood}last\n`, (line) => lines.add(line));
+  const flood = FILLER_LINE.repeat(MAX_OUTPUT / FILLER_LINE.length + 1000);
+  const { file, log, follower } = followOutput(`first\n${flood}last\n`, (line) => lines.add(line));
   await expect.poll(() => statSync(file).size).toBe(KEPT_OUTPUT);
   appendFileSync(file, 'later\n');
-  await expect.poll(() => [...lines]).toEqual(['first', NOISE.trim(), 'last', 'later']);
+  await expect.poll(() => [...lines]).toEqual(['first', FILLER_LINE.trim(), 'last', 'later']);
   follower.close();
   expect(readFileSync(file, 'utf8').slice(-100)).toMatch(/was removed]\nlater\n$/);
   expect(readFileSync(log, 'utf8')).toMatch(/skipped [\d,]+ bytes of output/);

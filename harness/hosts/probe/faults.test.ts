@@ -10,7 +10,7 @@ import { availableHosts, PROBED_HOSTS } from './testing/probe-run.ts';
 import { checkDuring, type Row } from './testing/row.ts';
 import { runRows, type TableRun } from './testing/run-rows.ts';
 
-const available = await availableHosts();
+const hostAvailability = await availableHosts();
 
 function rowsOf(name: HostName): readonly Row[] {
   const host = hosts[name];
@@ -20,15 +20,16 @@ function rowsOf(name: HostName): readonly Row[] {
 }
 
 /** Makes one run per host, all at the same time, and tests each row against the run of its host. */
-function table(plans: readonly (readonly [HostName, readonly Row[]])[]): void {
+function defineRowTests(plans: readonly (readonly [HostName, readonly Row[]])[]): void {
   const runs = new Map<HostName, Promise<TableRun>>();
   beforeAll(async () => {
-    for (const [host, rows] of plans) if (available.includes(host)) runs.set(host, runRows(host, rows));
+    for (const [host, rows] of plans)
+      if (hostAvailability.includes(host)) runs.set(host, runRows(host, rows));
     await Promise.allSettled(runs.values());
   }, 900_000);
   for (const [host, rows] of plans) {
     for (const row of rows) {
-      test.skipIf(!available.includes(host))(
+      test.skipIf(!hostAvailability.includes(host))(
         `on host ${host}, nodes observe the documented effect of the fault: ${row.name}`,
         async () => {
           const { errors, control } = await runs.get(host)!;
@@ -40,18 +41,18 @@ function table(plans: readonly (readonly [HostName, readonly Row[]])[]): void {
   }
 }
 
-const SHORT = ['partition, reset, out', 'power-loss, unsynced'];
+const NETNS_ROW_NAMES = ['partition, reset, out', 'power-loss, unsynced'];
 
 describe('a few faults', () =>
-  table([
+  defineRowTests([
     ['sim', rowsOf('sim')],
-    ['netns', rowsOf('netns').filter(({ name }) => SHORT.includes(name))],
+    ['netns', rowsOf('netns').filter(({ name }) => NETNS_ROW_NAMES.includes(name))],
   ]));
 
 describe('every fault', { tags: ['deep'] }, () => {
   // PROBE_HOSTS=netns,stdio selects hosts.
   const selected = process.env['PROBE_HOSTS']?.split(',') ?? HOSTS;
-  table(
+  defineRowTests(
     PROBED_HOSTS.filter((host) => selected.includes(host) && !isSimulator(host)).map((host) => [
       host,
       rowsOf(host),

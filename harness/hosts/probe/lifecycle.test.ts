@@ -8,10 +8,10 @@ import { childrenOf, isAlive, withArgument } from '../os/testing/proc.ts';
 import { hosts, type HostName } from '../registry.ts';
 import { availableHosts, PROBED_HOSTS, ProbeRun } from './testing/probe-run.ts';
 
-const available = await availableHosts();
+const hostAvailability = await availableHosts();
 
 /** Crashes n1 while it is paused, and lets n3 exit by itself. In real time, interrupts the run while n2 is paused. */
-async function exercise(probe: ProbeRun): Promise<void> {
+async function exerciseLifecycle(probe: ProbeRun): Promise<void> {
   const { runs, isVirtual } = hosts[probe.host];
   const time = isVirtual ? '4s' : '10m';
   const nemesis = [
@@ -43,12 +43,12 @@ async function exercise(probe: ProbeRun): Promise<void> {
 
 describe.each(PROBED_HOSTS)('host %s', (host: HostName) => {
   const tags = host === 'sim' || host === 'netns' ? [] : ['deep'];
-  describe.runIf(available.includes(host))('in a run', { tags }, () => {
+  describe.runIf(hostAvailability.includes(host))('in a run', { tags }, () => {
     let probe: ProbeRun;
     const entries = (f: string): Op[] => probe.history().filter((op) => op.f === f && op.type !== 'invoke');
     const starts = (node: string) =>
       probe.observations().filter((seen) => seen.node === node && seen.kind === 'start');
-    beforeAll(() => exercise((probe = new ProbeRun(host))));
+    beforeAll(() => exerciseLifecycle((probe = new ProbeRun(host))));
     afterAll(() => probe.remove());
 
     test('the host starts each node once and delivers the requests of clients', () => {
@@ -89,7 +89,7 @@ describe.each(PROBED_HOSTS)('host %s', (host: HostName) => {
     test.runIf(hosts[host].isDeterministic)('a deterministic host repeats the history exactly', async () => {
       const again = new ProbeRun(host);
       try {
-        await exercise(again);
+        await exerciseLifecycle(again);
         const withoutPaths = ({ folder }: ProbeRun, history: readonly Op[]): string =>
           JSON.stringify(history).replaceAll(folder, '');
         expect(withoutPaths(again, again.history())).toBe(withoutPaths(probe, probe.history()));

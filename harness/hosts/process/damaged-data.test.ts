@@ -9,52 +9,52 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { raftTrio } from './testing/raft-trio.ts';
 
-const trio = raftTrio();
+const cluster = raftTrio();
 /** The number of writes, enough to have records before and after the damaged one. */
-const ENOUGH = 20;
+const WRITE_COUNT = 20;
 
 /** Returns the path of the node's log, which is its largest file. */
 function logOf(node: string): string {
-  const data = join(trio.directory, node, 'data');
+  const data = join(cluster.directory, node, 'data');
   const files = readdirSync(data).map((name) => join(data, name));
   return files.sort((a, b) => statSync(b).size - statSync(a).size)[0]!;
 }
 
 test('a node discards an incomplete last record of its log and keeps serving', async () => {
-  await trio.write(ENOUGH);
-  await trio.replicated(ENOUGH);
-  await trio.host.crash('n1');
+  await cluster.write(WRITE_COUNT);
+  await cluster.replicated(WRITE_COUNT);
+  await cluster.host.crash('n1');
   const log = logOf('n1');
   const whole = statSync(log).size;
   // Append a torn record: the first 11 of the 12 bytes of a record header.
   appendFileSync(log, readFileSync(log).subarray(0, 11));
-  await trio.host.restart('n1');
-  expect(trio.host.state('n1')).toBe('up');
+  await cluster.host.restart('n1');
+  expect(cluster.host.state('n1')).toBe('up');
   await expect
-    .poll(() => readFileSync(join(trio.directory, 'n1', 'node.log'), 'utf8'))
+    .poll(() => readFileSync(join(cluster.directory, 'n1', 'node.log'), 'utf8'))
     .toMatch(/incomplete end/);
-  await trio.write(ENOUGH);
-  await expect.poll(async () => (await trio.host.status('n1'))?.commit).toBeGreaterThanOrEqual(40);
+  await cluster.write(WRITE_COUNT);
+  await expect.poll(async () => (await cluster.host.status('n1'))?.commit).toBeGreaterThanOrEqual(40);
   expect(statSync(log).size).toBeGreaterThan(whole - 1);
-  expect(trio.events).toEqual([]);
+  expect(cluster.events).toEqual([]);
 });
 
 test('a node with a flipped bit in its log halts with the file and offset, and the others keep serving', async () => {
-  await trio.write(ENOUGH);
-  await trio.replicated(ENOUGH);
-  await trio.host.crash('n1');
+  await cluster.write(WRITE_COUNT);
+  await cluster.replicated(WRITE_COUNT);
+  await cluster.host.crash('n1');
   const log = logOf('n1');
   const bytes = readFileSync(log);
   const middle = bytes.length >> 1;
   bytes[middle] = bytes[middle]! ^ 0x10;
   writeFileSync(log, bytes);
-  await trio.host.restart('n1').catch(() => undefined); // the restart may or may not reject, depending on how soon the node exits
-  await expect.poll(() => trio.host.state('n1')).toBe('halted');
-  expect(trio.events).toHaveLength(1);
-  expect(trio.events[0]).toMatchObject({ node: 'n1', state: 'halted' });
-  const offset = Number(/\b(?:byte|offset) (\d+)/.exec(trio.events[0]!.reason)?.[1]);
-  expect(trio.events[0]!.reason).toContain(log.split('/').at(-1)!);
+  await cluster.host.restart('n1').catch(() => undefined); // the restart may or may not reject, depending on how soon the node exits
+  await expect.poll(() => cluster.host.state('n1')).toBe('halted');
+  expect(cluster.events).toHaveLength(1);
+  expect(cluster.events[0]).toMatchObject({ node: 'n1', state: 'halted' });
+  const offset = Number(/\b(?:byte|offset) (\d+)/.exec(cluster.events[0]!.reason)?.[1]);
+  expect(cluster.events[0]!.reason).toContain(log.split('/').at(-1)!);
   expect(offset).toBeGreaterThan(0);
   expect(offset).toBeLessThanOrEqual(middle);
-  expect(await trio.invoke({ f: 'get', key: 'k3' })).toMatchObject({ type: 'ok', value: 'x'.repeat(50) });
+  expect(await cluster.invoke({ f: 'get', key: 'k3' })).toMatchObject({ type: 'ok', value: 'x'.repeat(50) });
 });

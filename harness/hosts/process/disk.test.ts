@@ -23,17 +23,17 @@ let directory: string;
 beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'faultline-disk-'))));
 afterEach(() => rmSync(directory, { recursive: true }));
 
-const bytes = (text: string) => new TextEncoder().encode(text);
-const onDisk = (file: string) => readFileSync(join(directory, file), 'utf8');
+const bytesOf = (text: string) => new TextEncoder().encode(text);
+const readFromDisk = (file: string) => readFileSync(join(directory, file), 'utf8');
 
 /** Syncs another file, which gives a write that must not happen enough time to happen. */
-async function elsewhere(disk: FileDisk, done: (token: DiskToken) => Promise<DiskCompletion>) {
-  disk.append('elsewhere', bytes('x'));
+async function syncOtherFile(disk: FileDisk, done: (token: DiskToken) => Promise<DiskCompletion>) {
+  disk.append('elsewhere', bytesOf('x'));
   await done(disk.sync('elsewhere'));
 }
 
 /** Opens a disk in `directory` whose completions can be awaited. */
-function open() {
+function openDisk() {
   const completed: DiskCompletion[] = [];
   const waiting = new Map<DiskToken, (completion: DiskCompletion) => void>();
   const health = new DiskHealth(() => undefined);
@@ -56,50 +56,50 @@ function open() {
 
 describe('append and sync', () => {
   test('unsynced data is readable, but not yet in the file', async () => {
-    const { disk, done, text } = open();
-    disk.append('log', bytes('one;'));
-    disk.append('log', bytes('two;'));
-    await elsewhere(disk, done);
+    const { disk, done, text } = openDisk();
+    disk.append('log', bytesOf('one;'));
+    disk.append('log', bytesOf('two;'));
+    await syncOtherFile(disk, done);
     expect(text('log')).toBe('one;two;');
     expect(disk.list()).toEqual(['elsewhere', 'log']);
     expect(readdirSync(directory)).toEqual(['elsewhere']);
   });
 
   test('a sync completes asynchronously, and the data is then in the file', async () => {
-    const { disk, completed, done } = open();
-    disk.append('log', bytes('one;'));
+    const { disk, completed, done } = openDisk();
+    disk.append('log', bytesOf('one;'));
     const token = disk.sync('log');
     expect(completed).toEqual([]);
     expect(await done(token)).toEqual({ token });
-    expect(onDisk('log')).toBe('one;');
+    expect(readFromDisk('log')).toBe('one;');
   });
 
   test('syncs that are requested in one turn of the event loop complete in order', async () => {
-    const { disk, completed, done } = open();
+    const { disk, completed, done } = openDisk();
     const tokens = ['a', 'b', 'c'].map((letter) => {
-      disk.append('log', bytes(letter));
+      disk.append('log', bytesOf(letter));
       return disk.sync('log');
     });
     await done(tokens[2]!);
     expect(completed).toEqual(tokens.map((token) => ({ token })));
-    expect(onDisk('log')).toBe('abc');
+    expect(readFromDisk('log')).toBe('abc');
   });
 
   test('data appended during a sync needs another sync', async () => {
-    const { disk, done, text } = open();
-    disk.append('log', bytes('a'));
+    const { disk, done, text } = openDisk();
+    disk.append('log', bytesOf('a'));
     const first = disk.sync('log');
     await new Promise(setImmediate); // the sync starts at the end of this event loop turn
-    disk.append('log', bytes('b'));
+    disk.append('log', bytesOf('b'));
     await done(first);
-    await elsewhere(disk, done);
-    expect([onDisk('log'), text('log')]).toEqual(['a', 'ab']);
+    await syncOtherFile(disk, done);
+    expect([readFromDisk('log'), text('log')]).toEqual(['a', 'ab']);
     await done(disk.sync('log'));
-    expect([onDisk('log'), text('log')]).toEqual(['ab', 'ab']);
+    expect([readFromDisk('log'), text('log')]).toEqual(['ab', 'ab']);
   });
 
   test('a sync of a missing file completes without creating it', async () => {
-    const { disk, done } = open();
+    const { disk, done } = openDisk();
     const token = disk.sync('nothing');
     expect(await done(token)).toEqual({ token });
     expect(disk.list()).toEqual([]);
@@ -107,7 +107,7 @@ describe('append and sync', () => {
   });
 
   test('long and short writes keep their order, however they are batched', async () => {
-    const { disk, done } = open();
+    const { disk, done } = openDisk();
     const pieces = [3, 70_000, 5, 7, 16_384, 16_383, 200_000, 300_000, 0, 1].map((length, at) =>
       Buffer.alloc(length, `${at}`),
     );
@@ -120,40 +120,42 @@ describe('append and sync', () => {
   });
 
   test('unsynced data beyond the buffer limit is written to the file', async () => {
-    const { disk, done } = open();
+    const { disk, done } = openDisk();
     disk.append('big', new Uint8Array(5 * 1024 * 1024));
-    await elsewhere(disk, done);
-    await expect.poll(() => existsSync(join(directory, 'big')) && onDisk('big').length).toBe(5 * 1024 * 1024);
+    await syncOtherFile(disk, done);
+    await expect
+      .poll(() => existsSync(join(directory, 'big')) && readFromDisk('big').length)
+      .toBe(5 * 1024 * 1024);
   });
 });
 
 describe('replace', () => {
   test('a replace is readable at once, and replaces the whole file when it completes', async () => {
     writeFileSync(join(directory, 'meta'), 'old and long');
-    const { disk, done, text } = open();
-    const token = disk.replace('meta', bytes('new'));
+    const { disk, done, text } = openDisk();
+    const token = disk.replace('meta', bytesOf('new'));
     expect(text('meta')).toBe('new');
-    expect(onDisk('meta')).toBe('old and long');
+    expect(readFromDisk('meta')).toBe('old and long');
     await done(token);
-    expect(onDisk('meta')).toBe('new');
+    expect(readFromDisk('meta')).toBe('new');
     expect(readdirSync(directory)).toEqual(['meta']);
   });
 
   test('consecutive replaces complete in order, the last content stays, and appends follow it', async () => {
-    const { disk, completed, done } = open();
-    const first = disk.replace('meta', bytes('1'));
-    const second = disk.replace('meta', bytes('2'));
-    disk.append('meta', bytes('+'));
+    const { disk, completed, done } = openDisk();
+    const first = disk.replace('meta', bytesOf('1'));
+    const second = disk.replace('meta', bytesOf('2'));
+    disk.append('meta', bytesOf('+'));
     const third = disk.sync('meta');
     await done(third);
     expect(completed).toEqual([{ token: first }, { token: second }, { token: third }]);
-    expect(onDisk('meta')).toBe('2+');
+    expect(readFromDisk('meta')).toBe('2+');
   });
 
   test('a temporary file that a killed process left is removed at the next start', () => {
     writeFileSync(join(directory, 'meta'), 'whole');
     writeFileSync(join(directory, '.meta.new'), 'ha');
-    const { disk, text } = open();
+    const { disk, text } = openDisk();
     expect(disk.list()).toEqual(['meta']);
     expect(text('meta')).toBe('whole');
     expect(readdirSync(directory)).toEqual(['meta']);
@@ -165,8 +167,8 @@ describe('errors', () => {
     'on a full disk, a sync and all later syncs report the error',
     async () => {
       symlinkSync('/dev/full', join(directory, 'log'));
-      const { disk, done } = open();
-      disk.append('log', bytes('lost'));
+      const { disk, done } = openDisk();
+      disk.append('log', bytesOf('lost'));
       expect(await done(disk.sync('log'))).toMatchObject({ error: expect.stringContaining('ENOSPC') });
       expect(await done(disk.sync('log'))).toMatchObject({ error: expect.stringContaining('ENOSPC') });
     },
@@ -174,23 +176,23 @@ describe('errors', () => {
 
   test.runIf(process.platform === 'linux')('a replace that fails leaves the old content', async () => {
     writeFileSync(join(directory, 'meta'), 'old');
-    const { disk, done, text } = open();
+    const { disk, done, text } = openDisk();
     symlinkSync('/dev/full', join(directory, '.meta.new'));
-    expect(await done(disk.replace('meta', bytes('new')))).toMatchObject({
+    expect(await done(disk.replace('meta', bytesOf('new')))).toMatchObject({
       error: expect.stringContaining('ENOSPC'),
     });
-    expect([onDisk('meta'), text('meta')]).toEqual(['old', 'old']);
+    expect([readFromDisk('meta'), text('meta')]).toEqual(['old', 'old']);
     expect(readdirSync(directory)).toEqual(['meta']);
-    const again = disk.replace('meta', bytes('new'));
+    const again = disk.replace('meta', bytesOf('new'));
     expect(await done(again)).toEqual({ token: again });
-    expect(onDisk('meta')).toBe('new');
+    expect(readFromDisk('meta')).toBe('new');
   });
 
   test("if a file's path is a directory, only the sync of that file fails", async () => {
-    const { disk, done } = open();
+    const { disk, done } = openDisk();
     mkdirSync(join(directory, 'log'));
-    disk.append('log', bytes('x'));
-    disk.append('other', bytes('y'));
+    disk.append('log', bytesOf('x'));
+    disk.append('other', bytesOf('y'));
     const [bad, good] = [disk.sync('log'), disk.sync('other')];
     expect(await done(bad)).toMatchObject({ error: expect.stringContaining('EISDIR') });
     expect(await done(good)).toEqual({ token: good });
@@ -199,8 +201,8 @@ describe('errors', () => {
   test.each(['', '.', '..', '.hidden', 'a/b', '../x', 'a\0b', 'a b', 'x'.repeat(101)])(
     'the disk rejects the invalid file name %j',
     (name) => {
-      const { disk } = open();
-      expect(() => disk.append(name, bytes('x'))).toThrow('invalid file name');
+      const { disk } = openDisk();
+      expect(() => disk.append(name, bytesOf('x'))).toThrow('invalid file name');
     },
   );
 });
@@ -210,83 +212,83 @@ describe('disk faults', () => {
   const ENOSPC = { error: 'ENOSPC: no space left on device, write' };
 
   test('on a failing disk nothing becomes durable, all data stays readable, and the first healthy sync writes it', async () => {
-    const { disk, health, done, text } = open();
-    disk.append('log', bytes('one;'));
+    const { disk, health, done, text } = openDisk();
+    disk.append('log', bytesOf('one;'));
     await done(disk.sync('log'));
     health.set({ kind: 'fail' });
-    disk.append('log', bytes('two;'));
+    disk.append('log', bytesOf('two;'));
     expect(await done(disk.sync('log'))).toMatchObject(EIO);
     expect(await done(disk.sync('log'))).toMatchObject(EIO);
-    expect([onDisk('log'), text('log')]).toEqual(['one;', 'one;two;']);
-    disk.append('log', bytes('three;'));
+    expect([readFromDisk('log'), text('log')]).toEqual(['one;', 'one;two;']);
+    disk.append('log', bytesOf('three;'));
     health.set(null);
     const token = disk.sync('log');
     expect(await done(token)).toEqual({ token });
-    expect(onDisk('log')).toBe('one;two;three;');
+    expect(readFromDisk('log')).toBe('one;two;three;');
     expect(health.counters).toEqual({ syncs: 4, slowed: 0, failed: 2 });
   });
 
   test.each(['fail', 'full'] as const)(
     'with the disk fault %s, a failed replace leaves the old content or no file',
     async (kind) => {
-      const { disk, health, done, text } = open();
-      await done(disk.replace('meta', bytes('old')));
+      const { disk, health, done, text } = openDisk();
+      await done(disk.replace('meta', bytesOf('old')));
       health.set({ kind });
       const error = kind === 'fail' ? EIO : ENOSPC;
-      expect(await done(disk.replace('meta', bytes('new')))).toMatchObject(error);
-      expect(await done(disk.replace('other', bytes('new')))).toMatchObject(error);
-      expect([onDisk('meta'), text('meta'), text('other')]).toEqual(['old', 'old', undefined]);
+      expect(await done(disk.replace('meta', bytesOf('new')))).toMatchObject(error);
+      expect(await done(disk.replace('other', bytesOf('new')))).toMatchObject(error);
+      expect([readFromDisk('meta'), text('meta'), text('other')]).toEqual(['old', 'old', undefined]);
       expect(disk.list()).toEqual(['meta']);
     },
   );
 
   test('on a full disk, reads and operations that add no data still work', async () => {
-    const { disk, health, done, text } = open();
-    disk.append('log', bytes('one;two;'));
+    const { disk, health, done, text } = openDisk();
+    disk.append('log', bytesOf('one;two;'));
     await done(disk.sync('log'));
     health.set({ kind: 'full' });
     disk.truncate('log', 4);
     const cut = disk.sync('log');
     expect(await done(cut)).toEqual({ token: cut });
-    expect(onDisk('log')).toBe('one;');
-    disk.append('log', bytes('x'));
+    expect(readFromDisk('log')).toBe('one;');
+    disk.append('log', bytesOf('x'));
     expect(await done(disk.sync('log'))).toMatchObject(ENOSPC);
-    expect([onDisk('log'), text('log')]).toEqual(['one;', 'one;x']);
+    expect([readFromDisk('log'), text('log')]).toEqual(['one;', 'one;x']);
   });
 
   test('operations queued behind a failure fail too, once each and in order', async () => {
-    const { disk, health, completed, done } = open();
+    const { disk, health, completed, done } = openDisk();
     health.set({ kind: 'fail' });
-    disk.append('log', bytes('a'));
-    const tokens = [disk.sync('log'), disk.replace('log', bytes('b'))];
-    disk.append('log', bytes('c'));
+    disk.append('log', bytesOf('a'));
+    const tokens = [disk.sync('log'), disk.replace('log', bytesOf('b'))];
+    disk.append('log', bytesOf('c'));
     tokens.push(disk.sync('log'));
     await done(tokens[2]!);
     expect(completed).toEqual(tokens.map((token) => ({ token, ...EIO })));
     expect(health.counters).toEqual({ syncs: 3, slowed: 0, failed: 3 });
     health.set(null);
     await done(disk.sync('log'));
-    expect(onDisk('log')).toBe('ac');
+    expect(readFromDisk('log')).toBe('ac');
   });
 
   test('a disk failure is reported in the same turn as its request, before any later event', async () => {
-    const { disk, health, completed } = open();
+    const { disk, health, completed } = openDisk();
     health.set({ kind: 'fail' });
-    disk.append('log', bytes('a'));
+    disk.append('log', bytesOf('a'));
     disk.sync('log');
     await new Promise(setImmediate);
     expect(completed).toMatchObject([EIO]);
   });
 
   test('on a slow disk a sync is delayed, and continues at once when the fault ends', async () => {
-    const { disk, health, completed, done } = open();
+    const { disk, health, completed, done } = openDisk();
     health.set({ kind: 'slow', delay: 30 });
     const begin = performance.now();
-    disk.append('log', bytes('a'));
+    disk.append('log', bytesOf('a'));
     await done(disk.sync('log'));
     expect(performance.now() - begin).toBeGreaterThanOrEqual(29); // a timer may fire slightly early
     health.set({ kind: 'slow', delay: 3_600_000 });
-    disk.append('log', bytes('b'));
+    disk.append('log', bytesOf('b'));
     const token = disk.sync('log');
     await elsewhereIsWell();
     expect(completed.map((each) => each.token)).not.toContain(token);
@@ -296,18 +298,18 @@ describe('disk faults', () => {
 
     /** Completes a sync on another disk, which gives a sync that must still be pending enough time to finish. */
     async function elsewhereIsWell(): Promise<void> {
-      const other = open();
-      await elsewhere(other.disk, other.done);
+      const other = openDisk();
+      await syncOtherFile(other.disk, other.done);
     }
   });
 
   test('the pending writes of a slow disk are lost with the process', async () => {
-    const { disk, health, done } = open();
-    await done(disk.replace('meta', bytes('old')));
+    const { disk, health, done } = openDisk();
+    await done(disk.replace('meta', bytesOf('old')));
     health.set({ kind: 'slow', delay: 3_600_000 });
-    const late = disk.replace('meta', bytes('new'));
+    const late = disk.replace('meta', bytesOf('new'));
     await new Promise(setImmediate);
-    expect(open().text('meta')).toBe('old');
+    expect(openDisk().text('meta')).toBe('old');
     health.set(null);
     await done(late); // wait for the sync, or it would write into a folder that is being removed
   });
@@ -366,17 +368,17 @@ describe('against a model', () => {
       let runs = 0;
       const property = fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
         const file = `f${++runs}`;
-        const { disk, done, text } = open();
+        const { disk, done, text } = openDisk();
         let model: string | undefined;
         for (const [kind, argument] of steps) {
           if (kind === 'append') {
-            disk.append(file, bytes(String(argument)));
+            disk.append(file, bytesOf(String(argument)));
             model = (model ?? '') + String(argument);
           } else if (kind === 'truncate') {
             disk.truncate(file, Number(argument));
             model = model?.slice(0, Number(argument));
           } else if (kind === 'replace') {
-            disk.replace(file, bytes(String(argument)));
+            disk.replace(file, bytesOf(String(argument)));
             model = String(argument);
           } else if (kind === 'remove') {
             disk.remove(file);
@@ -384,13 +386,13 @@ describe('against a model', () => {
           } else if (kind === 'sync') {
             await done(disk.sync(file));
             const path = join(directory, file);
-            expect(existsSync(path) ? onDisk(file) : undefined).toBe(model);
+            expect(existsSync(path) ? readFromDisk(file) : undefined).toBe(model);
           } else await new Promise(setImmediate);
           expect(text(file)).toBe(model);
           expect(disk.list().includes(file)).toBe(model !== undefined);
         }
         await done(disk.sync(file));
-        expect(open().text(file)).toBe(model);
+        expect(openDisk().text(file)).toBe(model);
       });
       await fc.assert(property, { numRuns: draws(200) });
     },
@@ -404,18 +406,18 @@ describe('against a model', () => {
       const steps = fc.array(fc.tuple(step, fc.constantFrom('fail', 'full', 'well')), { maxLength: 20 });
       const property = fc.asyncProperty(steps, async (steps) => {
         const file = `f${++runs}`;
-        const { disk, health, done, text } = open();
+        const { disk, health, done, text } = openDisk();
         let model: string | undefined;
         for (const [[kind, argument], state] of steps) {
           health.set(state === 'well' ? null : { kind: state as 'fail' | 'full' });
           if (kind === 'append') {
-            disk.append(file, bytes(String(argument)));
+            disk.append(file, bytesOf(String(argument)));
             model = (model ?? '') + String(argument);
           } else if (kind === 'truncate') {
             disk.truncate(file, Number(argument));
             model = model?.slice(0, Number(argument));
           } else if (kind === 'replace') {
-            const { error } = await done(disk.replace(file, bytes(String(argument))));
+            const { error } = await done(disk.replace(file, bytesOf(String(argument))));
             expect(error === undefined).toBe(state === 'well');
             if (error === undefined) model = String(argument);
           } else if (kind === 'remove') {
@@ -431,7 +433,7 @@ describe('against a model', () => {
         health.set(null);
         const token = disk.sync(file);
         expect(await done(token)).toEqual({ token });
-        expect(open().text(file)).toBe(model);
+        expect(openDisk().text(file)).toBe(model);
       });
       await fc.assert(property, { numRuns: draws(200) });
     },

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { childrenOf, isAlive, listeningAt, stillListening, withArgument } from '../os/testing/proc.ts';
 import { readFolder, readRegistration, writeFolder, writeRegistration } from '../os/registration.ts';
 
-const built = (path: string) =>
+const builtPathOf = (path: string) =>
   fileURLToPath(new URL(`../../../dist/harness/hosts/process/${path}`, import.meta.url));
 
 let directory: string;
@@ -16,8 +16,8 @@ beforeEach(() => (directory = mkdtempSync(join(tmpdir(), 'faultline-orphans-')))
 afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Starts a harness, waits until it is ready, and records its child processes and open ports. */
-async function doomed(end: string) {
-  const harness = spawn(process.execPath, [built('fixtures/doomed-harness.js'), directory, end], {
+async function startDoomedHarness(end: string) {
+  const harness = spawn(process.execPath, [builtPathOf('fixtures/doomed-harness.js'), directory, end], {
     detached: true, // use a separate process group, as a terminal does
     stdio: ['pipe', 'pipe', 'ignore'],
   });
@@ -29,7 +29,7 @@ async function doomed(end: string) {
   return { harness, pid, children, ports, ended };
 }
 
-const alive = (pids: readonly number[]) => pids.filter(isAlive);
+const alivePids = (pids: readonly number[]) => pids.filter(isAlive);
 
 describe.runIf(process.platform === 'linux')('cleanup', () => {
   const ends: readonly [string, string, (harness: { pid: number; tell: () => void }) => void][] = [
@@ -46,12 +46,12 @@ describe.runIf(process.platform === 'linux')('cleanup', () => {
     how: string,
     finish: (harness: { pid: number; tell: () => void }) => void,
   ): Promise<void> => {
-    const { harness, pid, children, ports, ended } = await doomed(how);
-    expect(alive(children)).toHaveLength(6); // five nodes and the supervisor
+    const { harness, pid, children, ports, ended } = await startDoomedHarness(how);
+    expect(alivePids(children)).toHaveLength(6); // five nodes and the supervisor
     expect(stillListening(ports)).toHaveLength(5 + 5 * 5); // one port per node, and one proxy port per link
     finish({ pid, tell: () => harness.stdin.write('now\n') });
     await ended;
-    await expect.poll(() => [alive(children), stillListening(ports)]).toEqual([[], []]);
+    await expect.poll(() => [alivePids(children), stillListening(ports)]).toEqual([[], []]);
     expect(withArgument(directory)).toEqual([]);
   };
   test.each(ends.slice(0, 2))('no process remains after %s', leavesNothing);
@@ -61,29 +61,35 @@ describe.runIf(process.platform === 'linux')('cleanup', () => {
     'no process remains after a SIGKILL, even if the supervisor was killed first',
     { tags: ['deep'] },
     async () => {
-      const { pid, children, ports, ended } = await doomed('wait');
+      const { pid, children, ports, ended } = await startDoomedHarness('wait');
       const nodes = children.filter((child) => withArgument(directory).includes(child));
       const [supervisor] = children.filter((child) => !nodes.includes(child));
       process.kill(supervisor!, 'SIGKILL');
-      await expect.poll(() => alive(childrenOf(pid)).filter((child) => child !== supervisor).length).toBe(6);
+      await expect
+        .poll(() => alivePids(childrenOf(pid)).filter((child) => child !== supervisor).length)
+        .toBe(6);
       process.kill(pid, 'SIGKILL');
       await ended;
-      await expect.poll(() => [alive(nodes), stillListening(ports)]).toEqual([[], []]);
+      await expect.poll(() => [alivePids(nodes), stillListening(ports)]).toEqual([[], []]);
     },
   );
 
   test('no process remains after a SIGKILL during start-up', async () => {
     for (const delay of [50, 100, 150, 200, 250]) {
-      const harness = spawn(process.execPath, [built('fixtures/doomed-harness.js'), directory, 'wait'], {
-        detached: true,
-        stdio: 'ignore',
-      });
+      const harness = spawn(
+        process.execPath,
+        [builtPathOf('fixtures/doomed-harness.js'), directory, 'wait'],
+        {
+          detached: true,
+          stdio: 'ignore',
+        },
+      );
       const ended = new Promise((resolve) => harness.once('exit', resolve));
       await new Promise((resolve) => setTimeout(resolve, delay)); // an arbitrary delay: the test must pass at any point of the startup
       const children = childrenOf(harness.pid!);
       harness.kill('SIGKILL');
       await ended;
-      await expect.poll(() => [...alive(children), ...withArgument(directory)]).toEqual([]);
+      await expect.poll(() => [...alivePids(children), ...withArgument(directory)]).toEqual([]);
     }
   });
 });

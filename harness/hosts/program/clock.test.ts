@@ -10,17 +10,17 @@ import { ProgramClock } from './clock.ts';
 
 const isSupported = process.platform === 'linux' && process.arch === 'x64';
 
-const started: ChildProcess[] = [];
+const childProcesses: ChildProcess[] = [];
 const clocks: ProgramClock[] = [];
 afterEach(() => {
   for (const clock of clocks.splice(0)) clock.stop();
-  for (const { pid } of started.splice(0)) process.kill(-pid!, 'SIGKILL');
+  for (const { pid } of childProcesses.splice(0)) process.kill(-pid!, 'SIGKILL');
 });
 
 /** Starts a program that prints its time for each line that it reads. */
-function program(command: string, ...args: string[]) {
+function startProgram(command: string, ...args: string[]) {
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'], detached: true });
-  started.push(child);
+  childProcesses.push(child);
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   /** Returns a lower and an upper bound, in ms, on how far the program's clock is ahead of the true time. */
   const error = async (): Promise<readonly [number, number]> => {
@@ -36,10 +36,10 @@ function program(command: string, ...args: string[]) {
  * `$EPOCHREALTIME` calls `gettimeofday`, and `%(%s)T` calls `time`. Without `--norc`, bash runs the user's `.bashrc`,
  * because its standard input is a socket.
  */
-const bash = (print = 'echo $EPOCHREALTIME') =>
-  program('bash', '--norc', '-c', `while read; do ${print}; done`);
-const node = () =>
-  program(process.execPath, '-e', 'process.stdin.on("data", () => console.log(Date.now() / 1000))');
+const startBash = (print = 'echo $EPOCHREALTIME') =>
+  startProgram('bash', '--norc', '-c', `while read; do ${print}; done`);
+const startNode = () =>
+  startProgram(process.execPath, '-e', 'process.stdin.on("data", () => console.log(Date.now() / 1000))');
 
 function clockOf(processes: () => readonly number[]): ProgramClock {
   const clock = new ProgramClock(processes);
@@ -47,36 +47,36 @@ function clockOf(processes: () => readonly number[]): ProgramClock {
   return clock;
 }
 
-const about = ([least, most]: readonly [number, number], wanted: number): void => {
+const expectInRange = ([least, most]: readonly [number, number], wanted: number): void => {
   expect(least).toBeLessThanOrEqual(wanted);
   expect(most).toBeGreaterThanOrEqual(wanted);
 };
 
 describe.runIf(isSupported)('a program’s clock', () => {
   test('a clock fault applies the requested offset to a fraction of a second, and can be reset', async () => {
-    const programs = [bash(), node()];
+    const programs = [startBash(), startNode()];
     const clock = clockOf(() => programs.map(({ pid }) => pid));
-    for (const { error } of programs) about(await error(), 0);
+    for (const { error } of programs) expectInRange(await error(), 0);
     expect(await clock.error()).toBe(0);
     for (const offset of [-7500, 250, 90_000.5, -1]) {
       await clock.set({ offset, rate: 1 });
-      for (const { error } of programs) about(await error(), offset);
+      for (const { error } of programs) expectInRange(await error(), offset);
       expect(await clock.error()).toBe(offset);
     }
     await clock.set(null);
-    for (const { error } of programs) about(await error(), 0);
+    for (const { error } of programs) expectInRange(await error(), 0);
     expect(await clock.error()).toBe(0);
   });
 
   test('a clock fault also affects programs that read whole seconds', async () => {
-    const { pid, error } = bash("printf '%(%s)T\\n' -1");
+    const { pid, error } = startBash("printf '%(%s)T\\n' -1");
     await clockOf(() => [pid]).set({ offset: -100_000, rate: 1 });
     const [least, most] = await error();
-    about([least, most + 1000], -100_000);
+    expectInRange([least, most + 1000], -100_000);
   });
 
   test('a clock drift starts at the moment of the request', async () => {
-    const { pid, error } = bash();
+    const { pid, error } = startBash();
     const clock = clockOf(() => [pid]);
     for (const rate of [3, 0.25]) {
       const before = Date.now();
@@ -92,7 +92,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
   });
 
   test('a clock fault does not affect timers or the monotonic clock', async () => {
-    const { pid, error } = program(
+    const { pid, error } = startProgram(
       process.execPath,
       '-e',
       'process.stdin.on("data", () => console.log(Number(process.hrtime.bigint()) / 1e9))',
@@ -101,12 +101,12 @@ describe.runIf(isSupported)('a program’s clock', () => {
     const now = (): number => Number(process.hrtime.bigint()) / 1e6;
     const [before, wall, after] = [now(), Date.now(), now()];
     const [least, most] = await error();
-    about([least - (after - wall) - 5, most - (before - wall) + 5], 0);
+    expectInRange([least - (after - wall) - 5, most - (before - wall) + 5], 0);
   });
 
   test('a clock fault also applies to forked processes and to programs started later', async () => {
-    const forks = bash('(echo $EPOCHREALTIME)');
-    const executes = program(
+    const forks = startBash('(echo $EPOCHREALTIME)');
+    const executes = startProgram(
       'bash',
       '--norc',
       '-c',
@@ -114,7 +114,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
     );
     const clock = clockOf(() => [forks.pid, executes.pid]);
     await clock.set({ offset: -3_600_000, rate: 1 });
-    about(await forks.error(), -3_600_000);
+    expectInRange(await forks.error(), -3_600_000);
     await executes.error();
     await expect.poll(async () => (await executes.error())[1]).toBeLessThan(-3_500_000);
     expect(await clock.error()).toBe(-3_600_000);
@@ -123,7 +123,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
   test('the clock can be changed while a program reads it continuously', async () => {
     const busy = Array.from(
       { length: 12 },
-      () => program('bash', '--norc', '-c', 'while :; do : $EPOCHREALTIME; done').pid,
+      () => startProgram('bash', '--norc', '-c', 'while :; do : $EPOCHREALTIME; done').pid,
     );
     const clock = clockOf(() => busy);
     await clock.set({ offset: 1, rate: 1 });

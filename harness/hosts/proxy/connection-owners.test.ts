@@ -21,15 +21,15 @@ afterEach(() => {
   server.close();
 });
 
-async function accepted(): Promise<Socket> {
+async function acceptConnection(): Promise<Socket> {
   const [socket] = (await once(server, 'connection')) as [Socket];
   return socket;
 }
 
-const DIAL = 'exec 3<>/dev/tcp/127.0.0.1/$PORT; cat <&3';
+const CONNECT_SCRIPT = 'exec 3<>/dev/tcp/127.0.0.1/$PORT; cat <&3';
 
 /** Runs `script` in a shell that exits when its connection closes. */
-const shell = (script: string, env: NodeJS.ProcessEnv = {}): void =>
+const runShell = (script: string, env: NodeJS.ProcessEnv = {}): void =>
   void spawn('bash', ['-c', script], {
     env: { ...process.env, PORT: String(port), ...env },
     stdio: 'ignore',
@@ -40,7 +40,7 @@ const isLinux = process.platform === 'linux';
 test.runIf(isLinux).each(['127.0.0.1', '::ffff:127.0.0.1'])(
   'a connection from the harness to %s is attributed to the clients',
   async (host) => {
-    const near = accepted();
+    const near = acceptConnection();
     sockets.push(connect({ host, port }));
     expect(new ConnectionOwners({}).whoDialled(await near)).toBe(CLIENTS);
   },
@@ -52,14 +52,14 @@ test.runIf(isLinux)(
     const mark = newSecret();
     const diallers = new ConnectionOwners({ n1: `OF_NODE=${mark}` });
     const dialled = async (script: string, env?: NodeJS.ProcessEnv): Promise<string | undefined> => {
-      const near = accepted();
-      shell(script, env);
+      const near = acceptConnection();
+      runShell(script, env);
       return diallers.whoDialled(await near);
     };
-    expect(await dialled(DIAL, { OF_NODE: mark })).toBe('n1');
-    expect(await dialled(DIAL)).toBe(CLIENTS);
+    expect(await dialled(CONNECT_SCRIPT, { OF_NODE: mark })).toBe('n1');
+    expect(await dialled(CONNECT_SCRIPT)).toBe(CLIENTS);
     // This process connects only after its parent has exited, so it no longer descends from a node or the harness.
-    const orphan = `(while kill -0 $$ 2>/dev/null; do sleep 0.01; done; ${DIAL}) &`;
+    const orphan = `(while kill -0 $$ 2>/dev/null; do sleep 0.01; done; ${CONNECT_SCRIPT}) &`;
     expect(await dialled(orphan)).toBe(FOREIGN_PEER);
   },
 );

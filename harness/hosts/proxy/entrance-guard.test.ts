@@ -9,18 +9,18 @@ import { helloFrame, messageFrame } from './wire.ts';
 const secret = newSecret();
 let proxy: LinkProxy;
 let server: Server;
-let strangers: string[];
+let foreignConnections: string[];
 /** All bytes that node b has received. */
-let arrived: Buffer;
+let receivedBytes: Buffer;
 let sockets: Socket[];
 
 beforeEach(async () => {
-  [strangers, sockets, arrived] = [[], [], Buffer.alloc(0)];
-  proxy = new LinkProxy({ nodes: ['a', 'b'], seed: 1, secret }, (node) => strangers.push(node));
+  [foreignConnections, sockets, receivedBytes] = [[], [], Buffer.alloc(0)];
+  proxy = new LinkProxy({ nodes: ['a', 'b'], seed: 1, secret }, (node) => foreignConnections.push(node));
   await proxy.ready();
   server = createServer((socket) => {
     sockets.push(socket);
-    socket.on('data', (chunk) => (arrived = Buffer.concat([arrived, chunk])));
+    socket.on('data', (chunk) => (receivedBytes = Buffer.concat([receivedBytes, chunk])));
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
@@ -32,7 +32,7 @@ afterEach(async () => {
   await proxy.stop();
 });
 
-const frames = (...payloads: readonly Payload[]): Buffer => {
+const encodeFrames = (...payloads: readonly Payload[]): Buffer => {
   const writer = new FrameWriter();
   for (const payload of payloads) writer.push(payload);
   return Buffer.concat(writer.take());
@@ -46,45 +46,45 @@ function dial(): Socket {
 }
 
 test('a connection that presents the secret is forwarded with all its data, however it is chunked', async () => {
-  const said = frames(helloFrame('a', secret), messageFrame('one'), messageFrame('two'));
+  const said = encodeFrames(helloFrame('a', secret), messageFrame('one'), messageFrame('two'));
   const socket = dial();
   for (const byte of said.subarray(0, 12)) {
     socket.write(Buffer.from([byte]));
     await new Promise((resolve) => setImmediate(resolve));
   }
   socket.write(said.subarray(12));
-  await expect.poll(() => arrived.equals(said)).toBe(true);
-  expect(strangers).toEqual([]);
+  await expect.poll(() => receivedBytes.equals(said)).toBe(true);
+  expect(foreignConnections).toEqual([]);
 });
 
 test.each([
-  ['a hello with another secret', frames(helloFrame('a', newSecret()), messageFrame('one'))],
-  ['a hello without a secret', frames('["hello","a"]')],
-  ['a message', frames(messageFrame('one'))],
+  ['a hello with another secret', encodeFrames(helloFrame('a', newSecret()), messageFrame('one'))],
+  ['a hello without a secret', encodeFrames('["hello","a"]')],
+  ['a message', encodeFrames(messageFrame('one'))],
   ['an HTTP request', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
 ])('a connection that sends %s is closed and counted, and belongs to no link', async (_, said) => {
   const socket = dial();
   const closed = new Promise((resolve) => socket.once('close', resolve));
   socket.write(said);
   await closed;
-  await expect.poll(() => strangers).toEqual(['b']);
+  await expect.poll(() => foreignConnections).toEqual(['b']);
   const [link] = await proxy.sendCommand({ kind: 'counters', links: [{ from: 'a', to: 'b' }] });
   expect(link).toEqual({ offered: 0, delivered: 0, mangled: 0 });
-  expect(arrived.length).toBe(0);
+  expect(receivedBytes.length).toBe(0);
 });
 
 test('idle connections are closed once there are too many, and do not block nodes', async () => {
   const silent = Array.from({ length: 80 }, dial);
   await expect.poll(() => silent.filter(({ closed }) => closed).length).toBeGreaterThanOrEqual(16);
-  dial().write(frames(helloFrame('a', secret)));
-  await expect.poll(() => arrived.length).toBeGreaterThan(0);
+  dial().write(encodeFrames(helloFrame('a', secret)));
+  await expect.poll(() => receivedBytes.length).toBeGreaterThan(0);
 });
 
 test('messages to a node that is down are recorded as undelivered', async () => {
   await proxy.sendCommand({ kind: 'address', node: 'b', address: null });
   const socket = dial();
   const closed = new Promise((resolve) => socket.once('close', resolve));
-  socket.write(frames(helloFrame('a', secret), messageFrame('one')));
+  socket.write(encodeFrames(helloFrame('a', secret), messageFrame('one')));
   await closed;
   const said = [...(await proxy.messages())].map(({ fate, message }) => [
     fate,

@@ -13,14 +13,14 @@ import {
 import type { Json } from '../../../systems/contract.ts';
 import type { Frame } from './wire.ts';
 
-const frames = (...payloads: readonly Payload[]): Buffer => {
+const encodeFrames = (...payloads: readonly Payload[]): Buffer => {
   const writer = new FrameWriter();
   for (const payload of payloads) expect(writer.push(payload)).toBe(true);
   return Buffer.concat(writer.take());
 };
 
 /** Splits `bytes` at the given offsets. */
-const pieces = (bytes: Buffer, cuts: readonly number[]): Buffer[] => {
+const splitAt = (bytes: Buffer, cuts: readonly number[]): Buffer[] => {
   const ends = [...new Set(cuts.map((cut) => cut % (bytes.length + 1)))].sort((a, b) => a - b);
   return [...ends, bytes.length].map((end, i) => bytes.subarray(ends[i - 1] ?? 0, end));
 };
@@ -30,7 +30,7 @@ test('frames round-trip, however they are chunked', { tags: ['deep'] }, () => {
     fc.property(fc.array(fc.string({ unit: 'binary', maxLength: 40 })), fc.array(fc.nat()), (texts, cuts) => {
       const assembler = new FrameAssembler();
       const seen: string[] = [];
-      for (const piece of pieces(frames(...texts), cuts)) {
+      for (const piece of splitAt(encodeFrames(...texts), cuts)) {
         const run = assembler.push(piece);
         for (let start = 0; start < run.length; start = frameEnd(run, start)) {
           seen.push(run.toString('utf8', start + HEADER_SIZE, frameEnd(run, start)));
@@ -67,7 +67,7 @@ test('a frame of exactly the maximum length is written, and a longer one is not'
 });
 
 test('an oversized frame length stops the parsing, after the earlier frames are returned, and the remaining bytes are kept', () => {
-  const good = frames('a', 'b');
+  const good = encodeFrames('a', 'b');
   const garbage = Buffer.from('GET / HTTP/1.1\r\n');
   const assembler = new FrameAssembler();
   expect(assembler.push(Buffer.concat([good, garbage])).equals(good)).toBe(true);
@@ -85,7 +85,7 @@ test('every kind of frame is read as it was written', () => {
     requestFrame(7, null),
     replyFrame(7, 'x'),
   ];
-  new FrameReader().push(frames(...texts), (frame) => read.push(frame) > 0);
+  new FrameReader().push(encodeFrames(...texts), (frame) => read.push(frame) > 0);
   expect(read).toEqual([
     { kind: 'hello', from: 'n1', secret: 's' },
     { kind: 'welcome' },
@@ -105,8 +105,8 @@ test("a message's binary data is delivered with its JSON, however it is chunked"
         const body = { ...(rest as { [key: string]: Json }), bytes };
         const read: Frame[] = [];
         const reader = new FrameReader();
-        for (const piece of pieces(
-          frames(messageFrame(body), requestFrame(1, body), replyFrame(2, body), messageFrame('after')),
+        for (const piece of splitAt(
+          encodeFrames(messageFrame(body), requestFrame(1, body), replyFrame(2, body), messageFrame('after')),
           cuts,
         )) {
           reader.push(piece, (frame) => read.push(frame) > 0);
@@ -155,7 +155,7 @@ test.each([
 ])('the frame reader rejects %s', (_name, text, why) => {
   const seen: Frame[] = [];
   const read = () =>
-    new FrameReader().push(frames(WELCOME_FRAME, text, WELCOME_FRAME), (frame) => seen.push(frame) > 0);
+    new FrameReader().push(encodeFrames(WELCOME_FRAME, text, WELCOME_FRAME), (frame) => seen.push(frame) > 0);
   expect(read).toThrow(WireError);
   expect(read).toThrow(why);
   expect(seen).toEqual([{ kind: 'welcome' }, { kind: 'welcome' }]); // the valid frame before the error was delivered, once per call
@@ -163,6 +163,6 @@ test.each([
 
 test('the frame reader returns no frame after it is stopped', () => {
   let count = 0;
-  new FrameReader().push(frames(WELCOME_FRAME, WELCOME_FRAME, '{'), () => ++count < 2);
+  new FrameReader().push(encodeFrames(WELCOME_FRAME, WELCOME_FRAME, '{'), () => ++count < 2);
   expect(count).toBe(2);
 });

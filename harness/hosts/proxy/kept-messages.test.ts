@@ -4,14 +4,14 @@ import { FrameWriter, type Payload } from './frames.ts';
 import { KeptMessages, messagesIn } from './kept-messages.ts';
 import * as wire from './wire.ts';
 
-const frames = (...payloads: readonly Payload[]): Buffer => {
+const encodeFrames = (...payloads: readonly Payload[]): Buffer => {
   const writer = new FrameWriter();
   for (const payload of payloads) writer.push(payload);
   return Buffer.concat(writer.take());
 };
-const inPieces = (run: Buffer, size: number): Buffer[] =>
+const splitIntoChunks = (run: Buffer, size: number): Buffer[] =>
   Array.from({ length: Math.ceil(run.length / size) }, (_, at) => run.subarray(at * size, (at + 1) * size));
-const said = (kept: KeptMessages): unknown[] =>
+const takeMessages = (kept: KeptMessages): unknown[] =>
   [...messagesIn(kept.take())].map(({ message }) => JSON.parse(message) as unknown);
 
 test('messages are recorded with their endpoints, delivery status and times, but handshakes are not', () => {
@@ -22,11 +22,11 @@ test('messages are recorded with their endpoints, delivery status and times, but
     { from: 'n1', to: 'n2' },
   ].map((link) => kept.add(link)) as [number, number, number];
   kept.record(there, 'ok', 1, 2, [
-    frames(wire.helloFrame('clients', 'x'), wire.requestFrame(wire.requestId(5, 3), 'a')),
+    encodeFrames(wire.helloFrame('clients', 'x'), wire.requestFrame(wire.requestId(5, 3), 'a')),
   ]);
-  kept.record(between, 'cut', 3, 4, [frames(wire.messageFrame({ f: 'é' }), wire.messageFrame(null))]);
+  kept.record(between, 'cut', 3, 4, [encodeFrames(wire.messageFrame({ f: 'é' }), wire.messageFrame(null))]);
   kept.record(back, 'ok', 5, 6, [
-    frames(wire.WELCOME_FRAME, wire.replyFrame(wire.requestId(5, 3), ['b', 1])),
+    encodeFrames(wire.WELCOME_FRAME, wire.replyFrame(wire.requestId(5, 3), ['b', 1])),
   ]);
   const all = [...messagesIn(kept.take())].map(({ sent, at, message, ...rest }) => ({
     ...rest,
@@ -54,15 +54,15 @@ test.each([1_000_000, 70_000, 6])(
     ];
     const kept = new KeptMessages();
     const link = kept.add({ from: 'n1', to: 'n2' });
-    const [large, ...others] = bodies.map((body) => frames(wire.messageFrame(body)));
+    const [large, ...others] = bodies.map((body) => encodeFrames(wire.messageFrame(body)));
     // Pass the frames as the proxy does: only the first frame spans several buffers.
-    const pieces = inPieces(large!, size);
+    const pieces = splitIntoChunks(large!, size);
     kept.record(link, 'ok', 0, 0, [...pieces.slice(0, -1), Buffer.concat([pieces.at(-1)!, ...others])]);
     const lengths = bodies.map((body) => {
       const { bytes, ...rest } = body as { bytes?: Uint8Array };
       return { src: 'n1', dest: 'n2', body: { ...rest, ...(bytes && { bytes: bytes.length }) } };
     });
-    expect(said(kept)).toEqual(lengths);
+    expect(takeMessages(kept)).toEqual(lengths);
   },
 );
 
@@ -71,10 +71,10 @@ test('the message log keeps only the latest messages, up to its limit', () => {
   const link = kept.add({ from: 'n1', to: 'n2' });
   const text = 'x'.repeat(100_000);
   for (let number = 0; number < 400; number++)
-    kept.record(link, 'ok', 0, 0, [frames(wire.messageFrame([number, text]))]);
-  const numbers = said(kept).map((message) => (message as { body: [number, string] }).body[0]);
+    kept.record(link, 'ok', 0, 0, [encodeFrames(wire.messageFrame([number, text]))]);
+  const numbers = takeMessages(kept).map((message) => (message as { body: [number, string] }).body[0]);
   expect(numbers.length).toBeGreaterThan(80);
   expect(numbers.length).toBeLessThan(170);
   expect(numbers).toEqual(numbers.map((_, at) => 400 - numbers.length + at));
-  expect(said(kept)).toEqual([]);
+  expect(takeMessages(kept)).toEqual([]);
 });

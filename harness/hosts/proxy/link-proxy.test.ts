@@ -11,11 +11,11 @@ import { LinkProxy } from './link-proxy.ts';
 import { FrameAssembler, FrameWriter, HEADER_SIZE, frameEnd } from './frames.ts';
 import { closedPort } from '../../../testing/ports.ts';
 
-const ab: Link = { from: 'a', to: 'b' };
-const ba: Link = { from: 'b', to: 'a' };
+const linkAToB: Link = { from: 'a', to: 'b' };
+const linkBToA: Link = { from: 'b', to: 'a' };
 
 /** One end of a connection. Records the received data and how the connection ended. */
-class End {
+class ConnectionEnd {
   readonly frames: string[] = [];
   bytes = 0;
   ended: 'no' | 'fin' | 'reset' = 'no';
@@ -41,29 +41,29 @@ class End {
   }
 
   send(...texts: string[]): void {
-    this.socket.write(frames(...texts));
+    this.socket.write(encodeFrames(...texts));
   }
 }
 
-const frames = (...texts: string[]): Buffer => {
+const encodeFrames = (...texts: string[]): Buffer => {
   const writer = new FrameWriter();
   for (const text of texts) writer.push(text);
   return Buffer.concat(writer.take());
 };
-const sizeOf = (...texts: string[]) => frames(...texts).length;
+const sizeOf = (...texts: string[]) => encodeFrames(...texts).length;
 
 let proxy: LinkProxy;
 let servers: Server[];
-let ends: End[];
+let connectionEnds: ConnectionEnd[];
 /** The connections that each node has accepted, in order. */
-let accepted: { [node: string]: End[] };
+let acceptedByNode: { [node: string]: ConnectionEnd[] };
 
 async function listen(node: string): Promise<void> {
-  accepted[node] = [];
+  acceptedByNode[node] = [];
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
-    const end = new End(socket);
-    ends.push(end);
-    accepted[node]?.push(end);
+    const end = new ConnectionEnd(socket);
+    connectionEnds.push(end);
+    acceptedByNode[node]?.push(end);
   });
   servers.push(server);
   const address = await new Promise<Address>((resolve) => {
@@ -75,64 +75,64 @@ async function listen(node: string): Promise<void> {
   await proxy.sendCommand({ kind: 'address', node, address });
 }
 
-async function dial(from: string, to: string): Promise<End> {
+async function dial(from: string, to: string): Promise<ConnectionEnd> {
   const address = proxy.entrances(from)[to];
   const socket = connect({ ...address!, noDelay: true, allowHalfOpen: true });
-  const end = new End(socket);
-  ends.push(end);
+  const end = new ConnectionEnd(socket);
+  connectionEnds.push(end);
   await new Promise((resolve) => socket.once('connect', resolve).once('close', resolve));
   return end;
 }
 
 /** Opens a connection and sends one frame in each direction. */
-async function connected(from = 'a', to = 'b'): Promise<{ near: End; far: End }> {
-  const before = accepted[to]!.length;
+async function openConnection(from = 'a', to = 'b'): Promise<{ near: ConnectionEnd; far: ConnectionEnd }> {
+  const before = acceptedByNode[to]!.length;
   const near = await dial(from, to);
   near.send('hello');
-  await expect.poll(() => accepted[to]![before]?.frames).toEqual(['hello']);
-  const far = accepted[to]![before]!;
+  await expect.poll(() => acceptedByNode[to]![before]?.frames).toEqual(['hello']);
+  const far = acceptedByNode[to]![before]!;
   far.send('welcome');
   await expect.poll(() => near.frames).toEqual(['welcome']);
   return { near, far };
 }
 
-const cut = (links: readonly Link[], mode: CutMode) => proxy.sendCommand({ kind: 'cut', links, mode });
-const heal = (links: readonly Link[]) => proxy.sendCommand({ kind: 'heal', links });
-const counters = async (link: Link) => (await proxy.sendCommand({ kind: 'counters', links: [link] }))[0]!;
+const cutLinks = (links: readonly Link[], mode: CutMode) => proxy.sendCommand({ kind: 'cut', links, mode });
+const healLinks = (links: readonly Link[]) => proxy.sendCommand({ kind: 'heal', links });
+const countersOf = async (link: Link) => (await proxy.sendCommand({ kind: 'counters', links: [link] }))[0]!;
 /** Waits until the proxy has read, and therefore handled, at least `bytes` on the link. */
-const offered = (link: Link, bytes: number) =>
-  expect.poll(async () => (await counters(link)).offered).toBeGreaterThanOrEqual(bytes);
+const waitForBytesRead = (link: Link, bytes: number) =>
+  expect.poll(async () => (await countersOf(link)).offered).toBeGreaterThanOrEqual(bytes);
 
 beforeEach(async () => {
   servers = [];
-  ends = [];
-  accepted = {};
+  connectionEnds = [];
+  acceptedByNode = {};
   proxy = new LinkProxy({ nodes: ['a', 'b', 'c'], seed: 1 });
   await proxy.ready();
   await Promise.all(['a', 'b', 'c'].map(listen));
 });
 afterEach(async () => {
-  for (const { socket } of ends) socket.destroy();
+  for (const { socket } of connectionEnds) socket.destroy();
   for (const server of servers) server.close();
   await proxy.stop();
 });
 
 test('an open link forwards and counts traffic in both directions', async () => {
-  const { near, far } = await connected();
+  const { near, far } = await openConnection();
   near.send('one', 'two');
   far.send('back');
   await expect.poll(() => far.frames).toEqual(['hello', 'one', 'two']);
   await expect.poll(() => near.frames).toEqual(['welcome', 'back']);
   const forth = sizeOf('hello', 'one', 'two');
   const back = sizeOf('welcome', 'back');
-  expect(await counters(ab)).toEqual({ offered: forth, delivered: forth, mangled: 0 });
-  expect(await counters(ba)).toEqual({ offered: back, delivered: back, mangled: 0 });
-  expect(await counters({ from: 'a', to: 'c' })).toEqual({ offered: 0, delivered: 0, mangled: 0 });
+  expect(await countersOf(linkAToB)).toEqual({ offered: forth, delivered: forth, mangled: 0 });
+  expect(await countersOf(linkBToA)).toEqual({ offered: back, delivered: back, mangled: 0 });
+  expect(await countersOf({ from: 'a', to: 'c' })).toEqual({ offered: 0, delivered: 0, mangled: 0 });
 });
 
 test('a frame that is sent in pieces arrives whole', async () => {
-  const { near, far } = await connected();
-  const bytes = frames('x'.repeat(300_000));
+  const { near, far } = await openConnection();
+  const bytes = encodeFrames('x'.repeat(300_000));
   for (let at = 0; at < bytes.length; at += 70_001) {
     near.socket.write(bytes.subarray(at, at + 70_001));
     await new Promise(setImmediate);
@@ -144,17 +144,17 @@ test('a frame that is sent in pieces arrives whole', async () => {
 test('an unframed stream is forwarded unchanged', async () => {
   const near = await dial('a', 'b');
   near.socket.write('GET / HTTP/1.1\r\n');
-  await expect.poll(() => accepted['b']![0]?.bytes).toBe(16);
+  await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(16);
   near.socket.write('\r\n');
-  await expect.poll(() => accepted['b']![0]?.bytes).toBe(18);
+  await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(18);
 });
 
 test('a FIN is forwarded, and the other direction stays open', async () => {
-  const { near, far } = await connected();
-  near.socket.end(frames('last'));
+  const { near, far } = await openConnection();
+  near.socket.end(encodeFrames('last'));
   await expect.poll(() => far.ended).toBe('fin');
   expect(far.frames).toEqual(['hello', 'last']);
-  far.socket.end(frames('really'));
+  far.socket.end(encodeFrames('really'));
   await expect.poll(() => near.ended).toBe('fin');
   expect(near.frames).toEqual(['welcome', 'really']);
 });
@@ -164,7 +164,7 @@ describe('a node that is down', () => {
     await proxy.sendCommand({ kind: 'address', node: 'b', address: null });
     const near = await dial('a', 'b');
     await expect.poll(() => near.ended).toBe('reset');
-    expect(accepted['b']).toEqual([]);
+    expect(acceptedByNode['b']).toEqual([]);
   });
 
   test("a connection is reset if no process listens at the node's address", async () => {
@@ -180,38 +180,38 @@ describe('a node that is down', () => {
   test('a restarted node is reached at its new address', async () => {
     await proxy.sendCommand({ kind: 'address', node: 'b', address: null });
     await listen('b');
-    const { far } = await connected();
+    const { far } = await openConnection();
     expect(far.frames).toEqual(['hello']);
   });
 
   test('the connection reset for a node that is down is not delivered over a cut link', async () => {
     await proxy.sendCommand({ kind: 'address', node: 'b', address: null });
-    await cut([ba], 'stall');
+    await cutLinks([linkBToA], 'stall');
     const near = await dial('a', 'b');
     near.send('hello');
-    await connected('a', 'c'); // once this later exchange is over, the proxy thread has handled the first connection
+    await openConnection('a', 'c'); // once this later exchange is over, the proxy thread has handled the first connection
     expect(near.ended).toBe('no');
-    await heal([ba]);
+    await healLinks([linkBToA]);
     await expect.poll(() => near.ended).toBe('reset');
   });
 });
 
 test('the proxy records whether each message was delivered', async () => {
-  const { near, far } = await connected();
+  const { near, far } = await openConnection();
   const say = (text: string): string => JSON.stringify(['message', text]);
   near.send(say('one'));
   await expect.poll(() => far.frames.length).toBe(2);
-  await cut([ab], 'stall');
-  const { offered: before } = await counters(ab);
+  await cutLinks([linkAToB], 'stall');
+  const { offered: before } = await countersOf(linkAToB);
   near.send(say('held'), say('too'));
-  await offered(ab, before + sizeOf(say('held'), say('too')));
-  await cut([ab], 'discard');
+  await waitForBytesRead(linkAToB, before + sizeOf(say('held'), say('too')));
+  await cutLinks([linkAToB], 'discard');
   near.send(say('cut'));
-  await offered(ab, before + sizeOf(say('held'), say('too'), say('cut')));
-  await heal([ab]);
-  await proxy.sendCommand({ kind: 'shape', links: [ab], shape: { delay: 0, jitter: 0, loss: 1 } });
+  await waitForBytesRead(linkAToB, before + sizeOf(say('held'), say('too'), say('cut')));
+  await healLinks([linkAToB]);
+  await proxy.sendCommand({ kind: 'shape', links: [linkAToB], shape: { delay: 0, jitter: 0, loss: 1 } });
   near.send(say('lost'));
-  await offered(ab, before + sizeOf(say('held'), say('too'), say('cut'), say('lost')));
+  await waitForBytesRead(linkAToB, before + sizeOf(say('held'), say('too'), say('cut'), say('lost')));
   const told = [...(await proxy.messages())].map(({ fate, message, sent, at }) => {
     expect(sent).toBeLessThanOrEqual(at);
     expect(at).toBeLessThanOrEqual(performance.now());
@@ -228,84 +228,84 @@ test('the proxy records whether each message was delivered', async () => {
 
 describe('the cut mode stall', () => {
   test('a one-way stall holds only that direction, and the heal delivers everything in order', async () => {
-    const { near, far } = await connected();
-    await cut([ab], 'stall');
-    const before = await counters(ab);
+    const { near, far } = await openConnection();
+    await cutLinks([linkAToB], 'stall');
+    const before = await countersOf(linkAToB);
     const numbers = Array.from({ length: 100 }, (_, i) => `${i}`);
     for (const number of numbers) near.send(number);
-    await offered(ab, before.offered + sizeOf(...numbers));
+    await waitForBytesRead(linkAToB, before.offered + sizeOf(...numbers));
     far.send('against the cut');
     await expect.poll(() => near.frames).toEqual(['welcome', 'against the cut']);
-    expect((await counters(ab)).delivered).toBe(before.delivered);
+    expect((await countersOf(linkAToB)).delivered).toBe(before.delivered);
     expect(far.frames).toEqual(['hello']);
-    await heal([ab]);
+    await healLinks([linkAToB]);
     await expect.poll(() => far.frames).toEqual(['hello', ...numbers]);
   });
 
   test('a stall holds data that flows towards the connecting side', async () => {
-    const { near, far } = await connected();
-    await cut([ba], 'stall');
-    const before = await counters(ba);
+    const { near, far } = await openConnection();
+    await cutLinks([linkBToA], 'stall');
+    const before = await countersOf(linkBToA);
     far.send('answer');
-    await offered(ba, before.offered + sizeOf('answer'));
+    await waitForBytesRead(linkBToA, before.offered + sizeOf('answer'));
     near.send('question');
     await expect.poll(() => far.frames).toEqual(['hello', 'question']);
-    expect((await counters(ba)).delivered).toBe(before.delivered);
+    expect((await countersOf(linkBToA)).delivered).toBe(before.delivered);
     expect(near.frames).toEqual(['welcome']);
-    await heal([ba]);
+    await healLinks([linkBToA]);
     await expect.poll(() => near.frames).toEqual(['welcome', 'answer']);
   });
 
   test('a stall between two nodes does not affect other links', async () => {
-    await cut([ab, ba], 'stall');
-    const { far } = await connected('a', 'c');
+    await cutLinks([linkAToB, linkBToA], 'stall');
+    const { far } = await openConnection('a', 'c');
     expect(far.frames).toEqual(['hello']);
-    expect((await connected(CLIENTS, 'b')).far.frames).toEqual(['hello']);
+    expect((await openConnection(CLIENTS, 'b')).far.frames).toEqual(['hello']);
   });
 
   test('a stall holds new connections and their data until the heal', async () => {
-    await cut([ab], 'stall');
+    await cutLinks([linkAToB], 'stall');
     const near = await dial('a', 'b');
     near.send('hello', 'one');
-    await offered(ab, sizeOf('hello', 'one'));
-    expect(accepted['b']).toEqual([]);
-    await heal([ab]);
-    await expect.poll(() => accepted['b']![0]?.frames).toEqual(['hello', 'one']);
+    await waitForBytesRead(linkAToB, sizeOf('hello', 'one'));
+    expect(acceptedByNode['b']).toEqual([]);
+    await healLinks([linkAToB]);
+    await expect.poll(() => acceptedByNode['b']![0]?.frames).toEqual(['hello', 'one']);
   });
 
   test('data from a client that gave up is still delivered after the heal', async () => {
-    await cut([ab], 'stall');
+    await cutLinks([linkAToB], 'stall');
     const near = await dial('a', 'b');
-    near.socket.end(frames('hello', 'last words'));
-    await offered(ab, sizeOf('hello', 'last words'));
-    await heal([ab]);
-    await expect.poll(() => accepted['b']![0]?.ended).toBe('fin');
-    expect(accepted['b']![0]?.frames).toEqual(['hello', 'last words']);
+    near.socket.end(encodeFrames('hello', 'last words'));
+    await waitForBytesRead(linkAToB, sizeOf('hello', 'last words'));
+    await healLinks([linkAToB]);
+    await expect.poll(() => acceptedByNode['b']![0]?.ended).toBe('fin');
+    expect(acceptedByNode['b']![0]?.frames).toEqual(['hello', 'last words']);
   });
 
   test('a stall holds the end of a connection until the heal', async () => {
-    const { near, far } = await connected();
-    await cut([ab], 'stall');
-    near.socket.end(frames('last'));
-    await offered(ab, sizeOf('hello', 'last'));
+    const { near, far } = await openConnection();
+    await cutLinks([linkAToB], 'stall');
+    near.socket.end(encodeFrames('last'));
+    await waitForBytesRead(linkAToB, sizeOf('hello', 'last'));
     far.send('ping');
     await expect.poll(() => near.frames).toEqual(['welcome', 'ping']);
     expect([far.ended, far.frames]).toEqual(['no', ['hello']]);
-    await heal([ab]);
+    await healLinks([linkAToB]);
     await expect.poll(() => far.ended).toBe('fin');
     expect(far.frames).toEqual(['hello', 'last']);
   });
 
   test('a stall also holds back a partially sent frame', async () => {
-    const { near, far } = await connected();
-    const bytes = frames('in two halves');
+    const { near, far } = await openConnection();
+    const bytes = encodeFrames('in two halves');
     near.socket.write(bytes.subarray(0, 7));
-    await offered(ab, sizeOf('hello') + 7);
-    await cut([ab], 'stall');
+    await waitForBytesRead(linkAToB, sizeOf('hello') + 7);
+    await cutLinks([linkAToB], 'stall');
     near.socket.write(bytes.subarray(7));
-    await offered(ab, sizeOf('hello', 'in two halves'));
+    await waitForBytesRead(linkAToB, sizeOf('hello', 'in two halves'));
     expect(far.frames).toEqual(['hello']);
-    await heal([ab]);
+    await healLinks([linkAToB]);
     await expect.poll(() => far.frames).toEqual(['hello', 'in two halves']);
   });
 
@@ -313,55 +313,55 @@ describe('the cut mode stall', () => {
     'a full stall buffer applies backpressure to the sender and loses nothing',
     { tags: ['deep'] },
     async () => {
-      const { near, far } = await connected();
-      await cut([ab], 'stall');
+      const { near, far } = await openConnection();
+      await cutLinks([linkAToB], 'stall');
       const count = 400;
       const chunk = 'x'.repeat(100_000);
       for (let i = 0; i < count; i++) near.send(`${i} ${chunk}`);
-      await offered(ab, 256 * 1024);
+      await waitForBytesRead(linkAToB, 256 * 1024);
       await expect.poll(() => near.socket.writableLength).toBeGreaterThan(count * 50_000);
-      expect((await counters(ab)).offered).toBeLessThan(1024 * 1024);
-      await heal([ab]);
+      expect((await countersOf(linkAToB)).offered).toBeLessThan(1024 * 1024);
+      await healLinks([linkAToB]);
       await expect.poll(() => far.frames.length).toBe(count + 1);
       expect(far.frames.slice(1).map((frame) => parseInt(frame))).toEqual([...Array(count).keys()]);
     },
   );
 
   test('the proxy keeps working if both ends of a stalled connection close', async () => {
-    const { near, far } = await connected();
-    await cut([ab, ba], 'stall');
+    const { near, far } = await openConnection();
+    await cutLinks([linkAToB, linkBToA], 'stall');
     near.send('x');
-    await offered(ab, sizeOf('hello', 'x'));
+    await waitForBytesRead(linkAToB, sizeOf('hello', 'x'));
     near.socket.resetAndDestroy();
     far.socket.resetAndDestroy();
-    await heal([ab, ba]);
-    const again = await connected();
+    await healLinks([linkAToB, linkBToA]);
+    const again = await openConnection();
     expect(again.far.frames).toEqual(['hello']);
   });
 });
 
 describe('the cut mode reset', () => {
   test("a reset ends the link's connections and refuses new ones", async () => {
-    const { near, far } = await connected();
-    await cut([ab], 'reset');
+    const { near, far } = await openConnection();
+    await cutLinks([linkAToB], 'reset');
     await expect.poll(() => [near.ended, far.ended]).toEqual(['reset', 'reset']);
     const late = await dial('a', 'b');
     await expect.poll(() => late.ended).toBe('reset');
-    expect(accepted['b']).toHaveLength(1);
-    await heal([ab]);
-    expect((await connected()).far.frames).toEqual(['hello']);
+    expect(acceptedByNode['b']).toHaveLength(1);
+    await healLinks([linkAToB]);
+    expect((await openConnection()).far.frames).toEqual(['hello']);
   });
 
   test('after a one-way reset, a connection from the other side survives until data flows in the cut direction', async () => {
     const near = await dial('b', 'a');
     near.send('hello');
-    await expect.poll(() => accepted['a']![0]?.frames).toEqual(['hello']);
-    await cut([ab], 'reset');
+    await expect.poll(() => acceptedByNode['a']![0]?.frames).toEqual(['hello']);
+    await cutLinks([linkAToB], 'reset');
     near.send('still here');
-    await expect.poll(() => accepted['a']![0]?.frames).toEqual(['hello', 'still here']);
-    accepted['a']![0]!.send('back');
+    await expect.poll(() => acceptedByNode['a']![0]?.frames).toEqual(['hello', 'still here']);
+    acceptedByNode['a']![0]!.send('back');
     await expect.poll(() => near.ended).toBe('reset');
-    expect((await counters(ab)).delivered).toBe(0);
+    expect((await countersOf(linkAToB)).delivered).toBe(0);
   });
 
   test(
@@ -369,92 +369,92 @@ describe('the cut mode reset', () => {
     { tags: ['deep'] },
     async () => {
       for (let i = 0; i < 40; i++) {
-        const { near, far } = await connected();
+        const { near, far } = await openConnection();
         near.socket.end();
         far.socket.end();
         if (i % 2 === 0) await new Promise(setImmediate);
-        await cut([ab], 'reset');
-        await heal([ab]);
+        await cutLinks([linkAToB], 'reset');
+        await healLinks([linkAToB]);
       }
       await proxy.stop(); // the proxy must stop even with connections in this state
     },
   );
 
   test('a reset closes stalled connections', async () => {
-    const { near, far } = await connected();
-    await cut([ab], 'stall');
+    const { near, far } = await openConnection();
+    await cutLinks([linkAToB], 'stall');
     const held = await dial('a', 'b');
-    await cut([ab], 'reset');
+    await cutLinks([linkAToB], 'reset');
     await expect.poll(() => [near.ended, far.ended, held.ended]).toEqual(['reset', 'reset', 'reset']);
   });
 });
 
 describe('the cut mode discard', () => {
   test('a discard permanently drops whole messages in one direction', async () => {
-    const { near, far } = await connected();
-    await cut([ab], 'discard');
-    const before = await counters(ab);
+    const { near, far } = await openConnection();
+    await cutLinks([linkAToB], 'discard');
+    const before = await countersOf(linkAToB);
     near.send('lost', 'lost too');
-    await offered(ab, before.offered + sizeOf('lost', 'lost too'));
-    expect((await counters(ab)).delivered).toBe(before.delivered);
+    await waitForBytesRead(linkAToB, before.offered + sizeOf('lost', 'lost too'));
+    expect((await countersOf(linkAToB)).delivered).toBe(before.delivered);
     far.send('back');
     await expect.poll(() => near.frames).toEqual(['welcome', 'back']);
-    await heal([ab]);
+    await healLinks([linkAToB]);
     near.send('kept');
     await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
   });
 
   test('a discard keeps the handshake of a new connection, so that it works after the heal', async () => {
-    await cut([ab, ba], 'discard');
+    await cutLinks([linkAToB, linkBToA], 'discard');
     const near = await dial('a', 'b');
     near.send('hello', 'lost');
-    await offered(ab, sizeOf('hello', 'lost'));
-    expect((await counters(ab)).delivered).toBe(0);
-    await heal([ab, ba]);
+    await waitForBytesRead(linkAToB, sizeOf('hello', 'lost'));
+    expect((await countersOf(linkAToB)).delivered).toBe(0);
+    await healLinks([linkAToB, linkBToA]);
     near.send('kept');
-    await expect.poll(() => accepted['b']![0]?.frames).toEqual(['hello', 'kept']);
+    await expect.poll(() => acceptedByNode['b']![0]?.frames).toEqual(['hello', 'kept']);
   });
 
   test('a discard holds the end of a connection until the heal', async () => {
-    const { near, far } = await connected();
-    await cut([ab], 'discard');
-    near.socket.end(frames('lost'));
-    await offered(ab, sizeOf('hello', 'lost'));
+    const { near, far } = await openConnection();
+    await cutLinks([linkAToB], 'discard');
+    near.socket.end(encodeFrames('lost'));
+    await waitForBytesRead(linkAToB, sizeOf('hello', 'lost'));
     far.send('ping');
     await expect.poll(() => near.frames).toEqual(['welcome', 'ping']);
     expect(far.ended).toBe('no');
-    await heal([ab]);
+    await healLinks([linkAToB]);
     await expect.poll(() => far.ended).toBe('fin');
     expect(far.frames).toEqual(['hello']);
   });
 
   test('a discard drops what a stall or a delay had buffered', async () => {
-    const { near, far } = await connected();
-    await cut([ab], 'stall');
+    const { near, far } = await openConnection();
+    await cutLinks([linkAToB], 'stall');
     near.send('held');
-    await offered(ab, sizeOf('hello', 'held'));
-    await cut([ab], 'discard');
-    await heal([ab]);
+    await waitForBytesRead(linkAToB, sizeOf('hello', 'held'));
+    await cutLinks([linkAToB], 'discard');
+    await healLinks([linkAToB]);
     near.send('kept');
     await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
   });
 
   test('a discard keeps the stream aligned to frames, wherever cuts and heals occur', async () => {
-    const { near, far } = await connected();
+    const { near, far } = await openConnection();
     const sent = Array.from({ length: 200 }, (_, i) => `${i}:${'y'.repeat((i * 37) % 90)}`);
-    const bytes = frames(...sent);
-    let before = (await counters(ab)).offered;
+    const bytes = encodeFrames(...sent);
+    let before = (await countersOf(linkAToB)).offered;
     let lossy = false;
     for (let at = 0; at < bytes.length;) {
       const piece = bytes.subarray(at, at + 1 + ((at * 31) % 400));
       near.socket.write(piece);
       at += piece.length;
       before += piece.length;
-      await offered(ab, before);
+      await waitForBytesRead(linkAToB, before);
       lossy = !lossy;
-      await (lossy ? cut([ab], 'discard') : heal([ab]));
+      await (lossy ? cutLinks([linkAToB], 'discard') : healLinks([linkAToB]));
     }
-    await heal([ab]);
+    await healLinks([linkAToB]);
     near.send('end');
     await expect.poll(() => far.frames.at(-1)).toBe('end');
     const arrived = far.frames.slice(1, -1);
@@ -467,11 +467,11 @@ describe('the cut mode discard', () => {
   test('a discard resets an unframed stream, because dropping bytes would corrupt it', async () => {
     const near = await dial('a', 'b');
     near.socket.write('GET / HTTP/1.1\r\n');
-    await expect.poll(() => accepted['b']![0]?.bytes).toBe(16);
-    await cut([ab], 'discard');
+    await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(16);
+    await cutLinks([linkAToB], 'discard');
     near.socket.write('\r\n');
     await expect.poll(() => near.ended).toBe('reset');
-    expect(accepted['b']![0]?.bytes).toBe(16);
+    expect(acceptedByNode['b']![0]?.bytes).toBe(16);
   });
 });
 
@@ -480,8 +480,8 @@ describe('delays', () => {
     proxy.sendCommand({ kind: 'shape', links: [link], shape: { delay, jitter } });
 
   test('a delay slows each message in one direction by at least its length, and keeps the order', async () => {
-    const { near, far } = await connected();
-    await shape(ab, 60, 40);
+    const { near, far } = await openConnection();
+    await shape(linkAToB, 60, 40);
     const arrivals: number[] = [];
     far.socket.on('data', () => arrivals.push(performance.now()));
     const start = performance.now();
@@ -503,20 +503,20 @@ describe('delays', () => {
   test('a delayed link delivers an unframed stream while the fault is active', async () => {
     const near = await dial('a', 'b');
     near.socket.write('GET / HTTP/1.1\r\n');
-    await expect.poll(() => accepted['b']![0]?.bytes).toBe(16);
-    await shape(ab, 60, 0);
+    await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(16);
+    await shape(linkAToB, 60, 0);
     const start = performance.now();
     near.socket.write('\r\n');
-    await expect.poll(() => accepted['b']![0]?.bytes).toBe(18);
+    await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(18);
     expect(performance.now() - start).toBeGreaterThanOrEqual(60);
   });
 
   test('ending the delay flushes the messages in transit', async () => {
-    const { near, far } = await connected();
-    await shape(ab, 3_600_000, 0);
+    const { near, far } = await openConnection();
+    await shape(linkAToB, 3_600_000, 0);
     near.send('slow');
-    await offered(ab, sizeOf('hello', 'slow'));
-    await proxy.sendCommand({ kind: 'shape', links: [ab], shape: null });
+    await waitForBytesRead(linkAToB, sizeOf('hello', 'slow'));
+    await proxy.sendCommand({ kind: 'shape', links: [linkAToB], shape: null });
     near.send('fast');
     await expect.poll(() => far.frames).toEqual(['hello', 'slow', 'fast']);
   });
@@ -534,19 +534,19 @@ describe('delays', () => {
   });
 
   test('a delayed link that is cut delivers nothing until the heal, even after the delay has passed', async () => {
-    const { near, far } = await connected();
-    const other = await connected('a', 'c');
-    await shape(ab, 3_600_000, 0);
+    const { near, far } = await openConnection();
+    const other = await openConnection('a', 'c');
+    await shape(linkAToB, 3_600_000, 0);
     near.send('x');
-    await offered(ab, sizeOf('hello', 'x'));
-    await cut([ab], 'stall');
+    await waitForBytesRead(linkAToB, sizeOf('hello', 'x'));
+    await cutLinks([linkAToB], 'stall');
     // Ending the delay makes the message due at once; a later message on another link shows that its time has passed.
-    await proxy.sendCommand({ kind: 'shape', links: [ab], shape: null });
+    await proxy.sendCommand({ kind: 'shape', links: [linkAToB], shape: null });
     await shape({ from: 'a', to: 'c' }, 20, 0);
     other.near.send('later');
     await expect.poll(() => other.far.frames).toEqual(['hello', 'later']);
-    expect((await counters(ab)).delivered).toBe(sizeOf('hello'));
-    await heal([ab]);
+    expect((await countersOf(linkAToB)).delivered).toBe(sizeOf('hello'));
+    await healLinks([linkAToB]);
     await expect.poll(() => far.frames).toEqual(['hello', 'x']);
   });
 });
@@ -589,33 +589,33 @@ describe('packet faults', { tags: ['deep'] }, () => {
   });
 
   test('lost messages are dropped, and the connection stays open', async () => {
-    const { near, far } = await connected();
-    await mangle(ab, { loss: 1 });
+    const { near, far } = await openConnection();
+    await mangle(linkAToB, { loss: 1 });
     near.send(...sent);
-    await offered(ab, sizeOf('hello', ...sent));
-    expect((await counters(ab)).mangled).toBe(200);
-    await proxy.sendCommand({ kind: 'shape', links: [ab], shape: null });
+    await waitForBytesRead(linkAToB, sizeOf('hello', ...sent));
+    expect((await countersOf(linkAToB)).mangled).toBe(200);
+    await proxy.sendCommand({ kind: 'shape', links: [linkAToB], shape: null });
     near.send('kept');
     await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
   });
 
   test('packet loss never drops a handshake', async () => {
-    await mangle(ab, { loss: 1 });
+    await mangle(linkAToB, { loss: 1 });
     const near = await dial('a', 'b');
     near.send('hello', 'lost');
-    await expect.poll(() => accepted['b']![0]?.frames).toEqual(['hello']);
+    await expect.poll(() => acceptedByNode['b']![0]?.frames).toEqual(['hello']);
   });
 
   test('packet loss drops about the requested fraction of messages', async () => {
-    const { near, far } = await connected();
-    await mangle(ab, { loss: 0.3 });
+    const { near, far } = await openConnection();
+    await mangle(linkAToB, { loss: 0.3 });
     near.send(...sent);
-    await offered(ab, sizeOf('hello', ...sent));
-    const { mangled = 0 } = await counters(ab);
+    await waitForBytesRead(linkAToB, sizeOf('hello', ...sent));
+    const { mangled = 0 } = await countersOf(linkAToB);
     // 200 messages at a probability of 0.3, with a margin of five standard deviations. The seed is fixed.
     expect(mangled).toBeGreaterThan(28);
     expect(mangled).toBeLessThan(92);
-    await proxy.sendCommand({ kind: 'shape', links: [ab], shape: null });
+    await proxy.sendCommand({ kind: 'shape', links: [linkAToB], shape: null });
     near.send('last');
     await expect.poll(() => far.frames.at(-1)).toBe('last');
     expect(far.frames.length).toBe(202 - mangled);
@@ -623,13 +623,13 @@ describe('packet faults', { tags: ['deep'] }, () => {
   });
 
   test('packet duplication delivers messages twice, except client requests', async () => {
-    const { near, far } = await connected();
-    await mangle(ab, { duplicate: 1 });
+    const { near, far } = await openConnection();
+    await mangle(linkAToB, { duplicate: 1 });
     near.send('one', 'two');
     await expect.poll(() => far.frames).toEqual(['hello', 'one', 'one', 'two', 'two']);
-    expect(await counters(ab)).toMatchObject({ mangled: 2, delivered: sizeOf(...far.frames) });
+    expect(await countersOf(linkAToB)).toMatchObject({ mangled: 2, delivered: sizeOf(...far.frames) });
 
-    const client = await connected(CLIENTS, 'a');
+    const client = await openConnection(CLIENTS, 'a');
     await mangle({ from: CLIENTS, to: 'a' }, { duplicate: 1 });
     await mangle({ from: 'a', to: CLIENTS }, { duplicate: 1 });
     client.near.send('request');
@@ -640,8 +640,8 @@ describe('packet faults', { tags: ['deep'] }, () => {
   });
 
   test('packet reordering loses no message, and the FIN comes last', async () => {
-    const { near, far } = await connected();
-    await mangle(ab, { reorder: 0.2 });
+    const { near, far } = await openConnection();
+    await mangle(linkAToB, { reorder: 0.2 });
     near.send(...sent);
     near.socket.end();
     await expect.poll(() => far.ended).toBe('fin');
@@ -649,31 +649,33 @@ describe('packet faults', { tags: ['deep'] }, () => {
     expect(arrived).not.toEqual(sent);
     expect([...arrived].sort((a, b) => Number(a) - Number(b))).toEqual(sent);
     // The messages that were not held back stay in order.
-    const { mangled = 0 } = await counters(ab);
+    const { mangled = 0 } = await countersOf(linkAToB);
     const first = arrived.slice(0, 200 - mangled);
     expect(first).toEqual([...first].sort((a, b) => Number(a) - Number(b)));
   });
 
   test('packet faults do not affect an unframed stream', async () => {
-    await mangle(ab, { loss: 1, duplicate: 1, reorder: 1 });
+    await mangle(linkAToB, { loss: 1, duplicate: 1, reorder: 1 });
     const near = await dial('a', 'b');
     near.socket.write('GET / HTTP/1.1\r\n');
     near.socket.write('Host: x\r\n');
-    await expect.poll(() => accepted['b']![0]?.bytes).toBe(25);
+    await expect.poll(() => acceptedByNode['b']![0]?.bytes).toBe(25);
   });
 });
 
 describe('control commands', { tags: ['deep'] }, () => {
   test('a command for an unknown link or node is rejected and changes nothing', async () => {
-    const { near, far } = await connected();
-    await expect(cut([ab, { from: 'a', to: 'z' }], 'stall')).rejects.toThrow('no link from a to z');
-    await expect(cut([{ from: 'a', to: 'a' }], 'stall')).rejects.toThrow('no link from a to a');
+    const { near, far } = await openConnection();
+    await expect(cutLinks([linkAToB, { from: 'a', to: 'z' }], 'stall')).rejects.toThrow(
+      'no link from a to z',
+    );
+    await expect(cutLinks([{ from: 'a', to: 'a' }], 'stall')).rejects.toThrow('no link from a to a');
     near.send('through');
     await expect.poll(() => far.frames).toEqual(['hello', 'through']);
   });
 
   test('a control command is acknowledged promptly while traffic flows', async () => {
-    const { near, far } = await connected();
+    const { near, far } = await openConnection();
     let flowing = true;
     const flood = () => {
       if (!flowing) return;
@@ -684,9 +686,9 @@ describe('control commands', { tags: ['deep'] }, () => {
     await expect.poll(() => far.frames.length).toBeGreaterThan(100);
     const timeToCut = async (): Promise<number> => {
       const start = performance.now();
-      await cut([ab], 'stall');
+      await cutLinks([linkAToB], 'stall');
       const time = performance.now() - start;
-      await heal([ab]);
+      await healLinks([linkAToB]);
       return time;
     };
     // A busy machine delays some commands, but not all.
@@ -697,7 +699,7 @@ describe('control commands', { tags: ['deep'] }, () => {
   test('a stopped proxy rejects every command and closes its ports', async () => {
     const entrance = proxy.entrances('a')['b']!;
     await proxy.stop();
-    await expect(heal([ab])).rejects.toThrow('stopped');
+    await expect(healLinks([linkAToB])).rejects.toThrow('stopped');
     const refused = await new Promise((resolve) => {
       connect(entrance).on('error', (error) => resolve('code' in error ? error.code : error));
     });
@@ -729,16 +731,16 @@ describe('proxy addresses', { tags: ['deep'] }, () => {
     // The first bytes of a PostgreSQL client. Its length field includes itself, so the data would never form a complete
     // frame.
     near.write(Buffer.from([0, 0, 0, 8, 4, 210, 22, 47]));
-    await expect.poll(() => accepted['b']?.[0]?.bytes).toBe(8);
-    await cut([clients], 'stall');
+    await expect.poll(() => acceptedByNode['b']?.[0]?.bytes).toBe(8);
+    await cutLinks([clients], 'stall');
     near.write('more');
-    await offered(clients, 12);
-    expect(accepted['b']?.[0]?.bytes).toBe(8);
+    await waitForBytesRead(clients, 12);
+    expect(acceptedByNode['b']?.[0]?.bytes).toBe(8);
     const watch = connect({ host: front, port, localAddress: '127.99.0.99' });
     watch.write('watch');
-    await expect.poll(() => accepted['b']?.[1]?.bytes).toBe(5);
-    await heal([clients]);
-    await expect.poll(() => accepted['b']?.[0]?.bytes).toBe(12);
+    await expect.poll(() => acceptedByNode['b']?.[1]?.bytes).toBe(5);
+    await healLinks([clients]);
+    await expect.poll(() => acceptedByNode['b']?.[0]?.bytes).toBe(12);
     near.destroy();
     watch.destroy();
   });
@@ -750,8 +752,8 @@ describe('proxy addresses', { tags: ['deep'] }, () => {
       stdio: 'ignore',
       detached: true,
     });
-    await offered(ab, 6);
-    await expect.poll(() => accepted['b']?.[0]?.bytes).toBe(6);
+    await waitForBytesRead(linkAToB, 6);
+    await expect.poll(() => acceptedByNode['b']?.[0]?.bytes).toBe(6);
     started.kill('SIGKILL');
   });
 });

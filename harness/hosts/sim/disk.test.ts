@@ -3,9 +3,9 @@ import type { DiskCompletion } from '../../../systems/contract.ts';
 import { LOSE_ALL, SimDisk } from './disk.ts';
 import { EventQueue } from './event-queue.ts';
 
-const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-function rig(duration = 10) {
+function setUpDisk(duration = 10) {
   const queue = new EventQueue();
   const completions: DiskCompletion[] = [];
   const disk = new SimDisk({
@@ -23,11 +23,11 @@ function rig(duration = 10) {
 }
 
 test('written data on a simulated disk is readable immediately, and durable only after a sync', () => {
-  const { queue, completions, disk, text } = rig();
-  disk.append('log', bytes('one'));
+  const { queue, completions, disk, text } = setUpDisk();
+  disk.append('log', bytesOf('one'));
   expect(text('log')).toBe('one');
   const token = disk.sync('log');
-  disk.append('log', bytes(' two'));
+  disk.append('log', bytesOf(' two'));
   queue.run(9);
   expect(completions).toEqual([]);
   queue.run(1);
@@ -37,8 +37,8 @@ test('written data on a simulated disk is readable immediately, and durable only
 });
 
 test('a crash before a sync completes loses the unsynced data and a newly created file', () => {
-  const { queue, disk, text } = rig();
-  disk.append('log', bytes('one'));
+  const { queue, disk, text } = setUpDisk();
+  disk.append('log', bytesOf('one'));
   disk.sync('log');
   queue.run(5);
   disk.crash(LOSE_ALL);
@@ -47,35 +47,35 @@ test('a crash before a sync completes loses the unsynced data and a newly create
 });
 
 test('a crash may keep a prefix of the unsynced appends and tear the next one', () => {
-  const { disk, text } = rig();
-  disk.append('log', bytes('one'));
-  disk.append('log', bytes('two'));
-  disk.append('log', bytes('three'));
+  const { disk, text } = setUpDisk();
+  disk.append('log', bytesOf('one'));
+  disk.append('log', bytesOf('two'));
+  disk.append('log', bytesOf('three'));
   disk.crash(() => ({ operations: 1, torn: 2 }));
   expect(text('log')).toBe('onetw');
 });
 
 test('replace is atomic, even with torn writes', () => {
-  const { queue, disk, text } = rig();
-  disk.replace('vote', bytes('old'));
+  const { queue, disk, text } = setUpDisk();
+  disk.replace('vote', bytesOf('old'));
   queue.run(10);
-  disk.replace('vote', bytes('new'));
+  disk.replace('vote', bytesOf('new'));
   disk.crash(() => ({ operations: 0, torn: 2 }));
   expect(text('vote')).toBe('old');
-  disk.replace('vote', bytes('new'));
+  disk.replace('vote', bytesOf('new'));
   disk.crash(() => ({ operations: 1, torn: 0 }));
   expect(text('vote')).toBe('new');
 });
 
 test('disk operations take effect in the order in which they were requested', () => {
-  const { queue, disk, text } = rig();
-  disk.append('log', bytes('abcdef'));
+  const { queue, disk, text } = setUpDisk();
+  disk.append('log', bytesOf('abcdef'));
   disk.truncate('log', 3);
-  disk.append('log', bytes('X'));
+  disk.append('log', bytesOf('X'));
   expect(text('log')).toBe('abcX');
-  disk.replace('log', bytes('new file'));
+  disk.replace('log', bytesOf('new file'));
   disk.truncate('log', 3);
-  disk.append('log', bytes('!'));
+  disk.append('log', bytesOf('!'));
   disk.remove('gone');
   disk.sync('log');
   queue.run(20); // the two syncs run one after the other
@@ -88,11 +88,11 @@ test('disk operations take effect in the order in which they were requested', ()
 });
 
 test('the simulated disk never modifies the buffers that a node passes in', () => {
-  const { queue, disk, text } = rig();
-  const given = bytes('given');
+  const { queue, disk, text } = setUpDisk();
+  const given = bytesOf('given');
   disk.replace('file', given);
   disk.truncate('file', 2);
-  disk.append('file', bytes('+++'));
+  disk.append('file', bytesOf('+++'));
   queue.run(10);
   expect(text('file')).toBe('gi+++');
   expect(new TextDecoder().decode(given)).toBe('given');
@@ -115,7 +115,7 @@ test('syncs of one file complete in the order in which they were requested', () 
 });
 
 test('a slow disk delays and counts every sync', () => {
-  const { queue, completions, disk } = rig();
+  const { queue, completions, disk } = setUpDisk();
   disk.trouble = { kind: 'slow', delay: 100 };
   disk.sync('log');
   queue.run(109);
@@ -126,9 +126,9 @@ test('a slow disk delays and counts every sync', () => {
 });
 
 test('a failing disk reports an error for each sync, and nothing becomes durable', () => {
-  const { queue, completions, disk, text } = rig();
+  const { queue, completions, disk, text } = setUpDisk();
   disk.trouble = { kind: 'fail' };
-  disk.append('log', bytes('one'));
+  disk.append('log', bytesOf('one'));
   disk.sync('log');
   queue.run(10);
   expect(completions[0]?.error).toMatch(/EIO/);
@@ -138,17 +138,17 @@ test('a failing disk reports an error for each sync, and nothing becomes durable
 });
 
 test('on a full disk, growing a file fails and shortening it works', () => {
-  const { queue, completions, disk } = rig();
-  disk.append('log', bytes('one'));
+  const { queue, completions, disk } = setUpDisk();
+  disk.append('log', bytesOf('one'));
   disk.sync('log');
   queue.run(10);
   completions.length = 0;
   disk.trouble = { kind: 'full' };
   disk.truncate('log', 1);
   const shortened = disk.sync('log');
-  disk.append('log', bytes('two'));
+  disk.append('log', bytesOf('two'));
   const grown = disk.sync('log');
-  const replaced = disk.replace('vote', bytes('x'));
+  const replaced = disk.replace('vote', bytesOf('x'));
   queue.run(30);
   const errorOf = (token: number): string | undefined =>
     completions.find((completion) => completion.token === token)!.error;
@@ -158,7 +158,7 @@ test('on a full disk, growing a file fails and shortening it works', () => {
 });
 
 test('a bit flip changes one bit at the sampled position', () => {
-  const { queue, disk } = rig();
+  const { queue, disk } = setUpDisk();
   disk.append('a', new Uint8Array(10));
   disk.append('b', new Uint8Array(30));
   disk.sync('a');
@@ -172,7 +172,7 @@ test('a bit flip changes one bit at the sampled position', () => {
 });
 
 test('a bit flip at a given byte applies only if that byte is durable', () => {
-  const { queue, disk } = rig();
+  const { queue, disk } = setUpDisk();
   disk.append('log', new Uint8Array(10));
   disk.sync('log');
   queue.run(10);
@@ -184,7 +184,7 @@ test('a bit flip at a given byte applies only if that byte is durable', () => {
 });
 
 test('a bit flip on an empty disk has no effect', () => {
-  const { disk } = rig();
-  disk.append('log', bytes('not durable'));
+  const { disk } = setUpDisk();
+  disk.append('log', bytesOf('not durable'));
   expect(disk.flip(0.5)).toBeUndefined();
 });

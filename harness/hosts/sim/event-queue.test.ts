@@ -4,7 +4,7 @@ import { draws } from '../../../testing/same-draws.ts';
 import type { SimEvent } from './event.ts';
 import { EventQueue } from './event-queue.ts';
 
-interface Planned {
+interface ScheduledEvent {
   readonly number: number;
   readonly due: number;
   readonly event: SimEvent;
@@ -24,9 +24,9 @@ test('events run in order of time, then of scheduling; cancelled events never ru
       const queue = new EventQueue();
       const happened: number[] = [];
       const expected: number[] = [];
-      let planned: Planned[] = [];
+      let planned: ScheduledEvent[] = [];
       const letHappen = (): boolean => {
-        const next = planned.reduce<Planned | undefined>(
+        const next = planned.reduce<ScheduledEvent | undefined>(
           (first, one) => (first === undefined || one.due < first.due ? one : first),
           undefined,
         );

@@ -6,7 +6,7 @@ import { asNode, NondeterminismError } from './guard.ts';
 import { SimHost } from './index.ts';
 import { HEALTHY_SETTINGS } from './settings.ts';
 
-const escapes: readonly [what: string, code: () => unknown][] = [
+const forbiddenCalls: readonly [what: string, code: () => unknown][] = [
   ['Date.now', () => Date.now()],
   ['new Date', () => new Date()],
   ['performance.now', () => performance.now()],
@@ -25,20 +25,23 @@ const escapes: readonly [what: string, code: () => unknown][] = [
   ['an async handler', async () => undefined],
 ];
 
-test.each(escapes)('node code that uses %s throws a NondeterminismError', (_, code) => {
+test.each(forbiddenCalls)('node code that uses %s throws a NondeterminismError', (_, code) => {
   expect(() => asNode('n1', code, undefined)).toThrow(NondeterminismError);
 });
 
-test.each(escapes.slice(0, -1))('the use of %s is reported even if the node catches the error', (_, code) => {
-  const deaf = (): void => {
-    try {
-      void code();
-    } catch {
-      // the node swallows the error
-    }
-  };
-  expect(() => asNode('n1', deaf, undefined)).toThrow(NondeterminismError);
-});
+test.each(forbiddenCalls.slice(0, -1))(
+  'the use of %s is reported even if the node catches the error',
+  (_, code) => {
+    const deaf = (): void => {
+      try {
+        void code();
+      } catch {
+        // the node swallows the error
+      }
+    };
+    expect(() => asNode('n1', deaf, undefined)).toThrow(NondeterminismError);
+  },
+);
 
 test('a guarded global function stays guarded after it is replaced or restored', () => {
   asNode('n1', () => undefined, undefined);
@@ -64,7 +67,7 @@ test('globals behave normally outside node code', () => {
 });
 
 /** Returns a system whose node calls `escape` in its first handler. */
-function systemThat(escape: (env: Env) => void): System {
+function systemCalling(escape: (env: Env) => void): System {
   const node = (env: Env): Node => ({
     onStart: () => escape(env),
     onMessage: () => undefined,
@@ -76,9 +79,9 @@ function systemThat(escape: (env: Env) => void): System {
   return { createNode: node } as unknown as System;
 }
 
-function start(escape: (env: Env) => void): SimHost {
+function startHost(escape: (env: Env) => void): SimHost {
   const host = new SimHost({
-    system: systemThat(escape),
+    system: systemCalling(escape),
     config: { bugs: [], options: {} },
     nodes: ['n1'],
     settings: HEALTHY_SETTINGS,
@@ -90,12 +93,12 @@ function start(escape: (env: Env) => void): SimHost {
 }
 
 test('a node that reads the real clock ends the run and is not reported as crashed', () => {
-  expect(() => start(() => void Date.now())).toThrow(/n1 used Date\.now\(\).*env\.now\(\)/);
+  expect(() => startHost(() => void Date.now())).toThrow(/n1 used Date\.now\(\).*env\.now\(\)/);
 });
 
 test("using a node's env outside of a handler ends the run with an error", () => {
   let kept: Env | undefined;
-  start((env) => (kept = env));
+  startHost((env) => (kept = env));
   expect(() => kept!.setTimer(5)).toThrow(/outside of a handler/);
   expect(() => kept!.random('x')).toThrow(/outside of a handler/);
 });
@@ -103,7 +106,7 @@ test("using a node's env outside of a handler ends the run with an error", () =>
 test('a node that throws exits like a process, without local paths in its reason', () => {
   const ends: string[] = [];
   const host = new SimHost({
-    system: systemThat(() => {
+    system: systemCalling(() => {
       throw new TypeError('its own fault');
     }),
     config: { bugs: [], options: {} },

@@ -15,7 +15,7 @@ import { SimHost } from './index.ts';
 import { HEALTHY_SETTINGS } from './settings.ts';
 
 /** A node that records its events. It echoes requests, has a timer every 10 ms, and appends and syncs on `save`. */
-class Witness implements Node {
+class RecordingNode implements Node {
   readonly seen: string[] = [];
   readonly #env: Env;
 
@@ -60,12 +60,12 @@ class Witness implements Node {
   }
 }
 
-function rig(nodes = ['n1', 'n2']) {
-  const witnesses = new Map<string, Witness[]>();
+function setUpHost(nodes = ['n1', 'n2']) {
+  const witnesses = new Map<string, RecordingNode[]>();
   const events: HostEvent[] = [];
   const system = {
     createNode: (env: Env) => {
-      const witness = new Witness(env);
+      const witness = new RecordingNode(env);
       witnesses.set(env.id, [...(witnesses.get(env.id) ?? []), witness]);
       return witness;
     },
@@ -91,13 +91,13 @@ function rig(nodes = ['n1', 'n2']) {
   return { host, events, ask, run, seen };
 }
 
-const toAndFrom = (node: string) => [
+const clientLinksOf = (node: string) => [
   { from: CLIENTS, to: node },
   { from: node, to: CLIENTS },
 ];
 
 test('a simulated node answers requests, receives messages and runs timers', () => {
-  const { ask, run, seen } = rig();
+  const { ask, run, seen } = setUpHost();
   const answers = ask('tell');
   expect(answers).toEqual([]); // the callback never runs before `request` has returned
   run(25);
@@ -107,7 +107,7 @@ test('a simulated node answers requests, receives messages and runs timers', () 
 });
 
 test('a paused node does nothing, and resumes where it stopped', async () => {
-  const { host, ask, run, seen } = rig();
+  const { host, ask, run, seen } = setUpHost();
   ask('save');
   run(4);
   await host.pause('n1');
@@ -124,7 +124,7 @@ test('a paused node does nothing, and resumes where it stopped', async () => {
 });
 
 test('pending disk writes become durable while a node is paused', async () => {
-  const { host, ask, run, seen } = rig();
+  const { host, ask, run, seen } = setUpHost();
   ask('save');
   run(3.5);
   await host.pause('n1');
@@ -135,7 +135,7 @@ test('pending disk writes become durable while a node is paused', async () => {
 });
 
 test("a crash loses a node's state, timers and pending operations, but keeps its disk", async () => {
-  const { host, ask, run, seen } = rig();
+  const { host, ask, run, seen } = setUpHost();
   ask('save');
   run(30);
   const cut = ask('no answer', 1000);
@@ -153,7 +153,7 @@ test("a crash loses a node's state, timers and pending operations, but keeps its
 });
 
 test('a request in transit to a crashing node never reaches its next incarnation', async () => {
-  const { host, ask, run, seen } = rig();
+  const { host, ask, run, seen } = setUpHost();
   const answers = ask('x', 50);
   await host.crash('n1');
   await host.restart('n1');
@@ -163,21 +163,21 @@ test('a request in transit to a crashing node never reaches its next incarnation
 });
 
 test('a request to a node that is cut off times out, and may still arrive after the heal', async () => {
-  const { host, ask, run, seen } = rig();
-  await host.cut(toAndFrom('n1'), 'stall');
+  const { host, ask, run, seen } = setUpHost();
+  await host.cut(clientLinksOf('n1'), 'stall');
   const answers = ask('late', 50);
   run(100);
   expect(answers).toEqual([{ kind: 'no-answer', why: 'timeout' }]);
-  await host.heal(toAndFrom('n1'));
+  await host.heal(clientLinksOf('n1'));
   run(10);
   expect(seen()).toContain('asked "late"');
   expect(answers).toHaveLength(1);
 });
 
 test('a reset connection gives an unknown outcome, and a refused one does not', async () => {
-  const { host, ask, run } = rig();
+  const { host, ask, run } = setUpHost();
   const before = ask('x', 500);
-  await host.cut(toAndFrom('n1'), 'reset');
+  await host.cut(clientLinksOf('n1'), 'reset');
   const after = ask('y', 500);
   run(10);
   expect(before).toEqual([{ kind: 'no-answer', why: 'closed' }]);
@@ -185,7 +185,7 @@ test('a reset connection gives an unknown outcome, and a refused one does not', 
 });
 
 test('a node that halts or throws is reported, and answers no request', async () => {
-  const { host, events, ask, run } = rig();
+  const { host, events, ask, run } = setUpHost();
   const [halted, thrown] = [ask('halt', 50, 'n1'), ask('throw', 50, 'n2')];
   run(100);
   expect(events).toEqual(
@@ -202,7 +202,7 @@ test('a node that halts or throws is reported, and answers no request', async ()
 });
 
 test('a disk failure reaches the node before any other event, including a simultaneous pause', async () => {
-  const { host, ask, run, seen } = rig();
+  const { host, ask, run, seen } = setUpHost();
   await host.trouble('n1', { kind: 'fail' });
   ask('save');
   run(0.999);
@@ -218,7 +218,7 @@ test('a disk failure reaches the node before any other event, including a simult
 });
 
 test('a clock fault affects env.now and nothing else', async () => {
-  const { host, run, seen } = rig();
+  const { host, run, seen } = setUpHost();
   await host.skew('n1', { offset: 1000, rate: 2 });
   run(20);
   expect(seen()).toEqual(['start', 'tick 1020', 'tick 1040']);
@@ -230,7 +230,7 @@ test('a clock fault affects env.now and nothing else', async () => {
 });
 
 test('waiting for a mark returns the first node that reaches it, and can be aborted', async () => {
-  const { host, ask, run } = rig();
+  const { host, ask, run } = setUpHost();
   const never = new AbortController().signal;
   const waiting = host.reached('marked', never);
   ask('mark');

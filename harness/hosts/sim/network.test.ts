@@ -5,11 +5,17 @@ import type { Serialised } from './serialise.ts';
 import { HEALTHY_SETTINGS, type NetworkSettings } from './settings.ts';
 
 const LINK = { from: 'n1', to: 'n2' };
-const BACK = { from: 'n2', to: 'n1' };
+const REVERSE_LINK = { from: 'n2', to: 'n1' };
 
-function rig(settings: Partial<NetworkSettings> = {}, seed = 1) {
+function setUpNetwork(settings: Partial<NetworkSettings> = {}, seed = 1) {
   const queue = new EventQueue();
-  const network = new Network(queue, { ...HEALTHY_SETTINGS, ...settings }, [LINK, BACK], seed, undefined);
+  const network = new Network(
+    queue,
+    { ...HEALTHY_SETTINGS, ...settings },
+    [LINK, REVERSE_LINK],
+    seed,
+    undefined,
+  );
   const arrived: number[] = [];
   const times: number[] = [];
   const link = network.link('n1', 'n2');
@@ -26,19 +32,19 @@ function rig(settings: Partial<NetworkSettings> = {}, seed = 1) {
 
 const message = (size: number): Serialised => ({ json: null, size });
 
-const upTo = (n: number): number[] => Array.from({ length: n }, (_, i) => i + 1);
+const numbersUpTo = (n: number): number[] => Array.from({ length: n }, (_, i) => i + 1);
 
 test('messages of a link arrive in order, each after its latency', () => {
-  const { queue, arrived, times, send } = rig({ latency: { min: 1, max: 50 } });
+  const { queue, arrived, times, send } = setUpNetwork({ latency: { min: 1, max: 50 } });
   for (let i = 0; i < 100; i++) send();
   queue.run(1000);
-  expect(arrived).toEqual(upTo(100));
+  expect(arrived).toEqual(numbersUpTo(100));
   expect(Math.min(...times)).toBeGreaterThanOrEqual(1);
   expect(Math.max(...times)).toBeLessThan(50);
 });
 
 test('stall holds messages, and the heal delivers them in order, before newer ones', () => {
-  const { queue, network, arrived, send } = rig();
+  const { queue, network, arrived, send } = setUpNetwork();
   send();
   network.cut([LINK], 'stall');
   send();
@@ -55,7 +61,7 @@ test('stall holds messages, and the heal delivers them in order, before newer on
 test.each(['discard', 'reset'] as const)(
   'a cut in the mode %s loses only the messages that would arrive during it',
   (mode) => {
-    const { queue, network, arrived, send } = rig();
+    const { queue, network, arrived, send } = setUpNetwork();
     network.cut([LINK], mode);
     send();
     queue.run(100);
@@ -67,7 +73,7 @@ test.each(['discard', 'reset'] as const)(
 );
 
 test('a held message arrives when it is released, unless its link is cut by then', () => {
-  const { queue, network, arrived, send } = rig();
+  const { queue, network, arrived, send } = setUpNetwork();
   const waiting: (() => void)[] = [];
   network.gate = (link, parcel) => waiting.push(() => network.admit(link, parcel));
   for (let i = 0; i < 3; i++) send();
@@ -82,15 +88,15 @@ test('a held message arrives when it is released, unless its link is cut by then
 });
 
 test('a cut affects only one direction of a link', () => {
-  const { queue, network, arrived, send } = rig();
-  network.cut([BACK], 'discard');
+  const { queue, network, arrived, send } = setUpNetwork();
+  network.cut([REVERSE_LINK], 'discard');
   send();
   queue.run(100);
   expect(arrived).toEqual([1]);
 });
 
 test('a stalled link buffers up to a limit and drops the rest', () => {
-  const { queue, network } = rig();
+  const { queue, network } = setUpNetwork();
   network.cut([LINK], 'stall');
   const link = network.link('n1', 'n2');
   const arrived: number[] = [];
@@ -102,7 +108,7 @@ test('a stalled link buffers up to a limit and drops the rest', () => {
 });
 
 test('the number of messages in transit on a link is bounded', () => {
-  const { queue, network } = rig();
+  const { queue, network } = setUpNetwork();
   const link = network.link('n1', 'n2');
   let arrived = 0;
   for (let i = 0; i < 100_100; i++) network.send(link, message(1), false, () => arrived++);
@@ -115,7 +121,7 @@ test('the number of messages in transit on a link is bounded', () => {
 
 test('each link has its own constant base latency', () => {
   const longest = Array.from({ length: 20 }, (_, seed) => {
-    const { queue, times, send } = rig({ latency: { min: 0, max: 100 } }, seed);
+    const { queue, times, send } = setUpNetwork({ latency: { min: 0, max: 100 } }, seed);
     for (let i = 0; i < 300; i++) {
       const sent = queue.now;
       send();
@@ -130,7 +136,7 @@ test('each link has its own constant base latency', () => {
 });
 
 test('loss, duplication and reordering occur at about the requested rates, and are counted', () => {
-  const { queue, network, arrived, send } = rig();
+  const { queue, network, arrived, send } = setUpNetwork();
   const count = 5000;
   const share = (n: number): number => n / count;
   network.shape([LINK], { delay: 0, jitter: 0, loss: 0.2 });
@@ -159,7 +165,7 @@ test('loss, duplication and reordering occur at about the requested rates, and a
 });
 
 test('a duplicated message is a separate copy', () => {
-  const { queue, network } = rig({ duplicate: 0.9 });
+  const { queue, network } = setUpNetwork({ duplicate: 0.9 });
   const link = network.link('n1', 'n2');
   const arrived: unknown[] = [];
   for (let i = 0; i < 20; i++) {
@@ -171,14 +177,14 @@ test('a duplicated message is a separate copy', () => {
 });
 
 test('at-most-once messages are never duplicated', () => {
-  const { queue, arrived, send } = rig({ duplicate: 0.9 });
+  const { queue, arrived, send } = setUpNetwork({ duplicate: 0.9 });
   for (let i = 0; i < 200; i++) send(true);
   queue.run(100);
-  expect(arrived).toEqual(upTo(200));
+  expect(arrived).toEqual(numbersUpTo(200));
 });
 
 test('a delay applies until it is removed', () => {
-  const { queue, network, times, send } = rig();
+  const { queue, network, times, send } = setUpNetwork();
   network.shape([LINK], { delay: 100, jitter: 50 });
   send();
   queue.run(200);
@@ -193,7 +199,7 @@ test('a delay applies until it is removed', () => {
 test('an extra message on one link does not change the timing of another', () => {
   const timesOn = (extra: number): number[] => {
     const queue = new EventQueue();
-    const network = new Network(queue, HEALTHY_SETTINGS, [LINK, BACK], 3, undefined);
+    const network = new Network(queue, HEALTHY_SETTINGS, [LINK, REVERSE_LINK], 3, undefined);
     for (let i = 0; i < extra; i++)
       network.send(network.link('n1', 'n2'), message(1), false, () => undefined);
     const times: number[] = [];
@@ -206,10 +212,13 @@ test('an extra message on one link does not change the timing of another', () =>
 });
 
 test('after calm(), the network loses no message and has normal latency', () => {
-  const { queue, network, arrived, times, send } = rig({ loss: 0.9, latency: { min: 500, max: 900 } });
+  const { queue, network, arrived, times, send } = setUpNetwork({
+    loss: 0.9,
+    latency: { min: 500, max: 900 },
+  });
   network.calm();
   for (let i = 0; i < 50; i++) send();
   queue.run(1000);
-  expect(arrived).toEqual(upTo(50));
+  expect(arrived).toEqual(numbersUpTo(50));
   expect(Math.max(...times)).toBeLessThanOrEqual(HEALTHY_SETTINGS.latency.max);
 });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Json } from '../../../systems/contract.ts';
 import { serialise } from './serialise.ts';
 
-const anything = fc.anything({
+const valueArbitrary = fc.anything({
   withBoxedValues: false,
   withDate: false,
   withMap: false,
@@ -15,7 +15,7 @@ const anything = fc.anything({
 
 test('a simulated message arrives as if it had been serialized as JSON', () => {
   fc.assert(
-    fc.property(anything, (value) => {
+    fc.property(valueArbitrary, (value) => {
       const text = JSON.stringify(value) as string | undefined;
       const carried = text === undefined ? null : (JSON.parse(text) as Json);
       expect(serialise(value as Json).json).toEqual(carried);
@@ -45,7 +45,7 @@ test('a delivered message shares no object with the original, at any depth', () 
       // Copy the value, because mutating fast-check's own object would make its shrinking loop forever.
       const sent = structuredClone(value) as Json;
       const { json } = serialise(sent);
-      scribble(json);
+      mutateDeeply(json);
       expect(sent).toEqual(value);
     }),
   );
@@ -58,9 +58,9 @@ test('the estimated size of a message is close to the length of its JSON', () =>
   expect(serialise(message).size).toBeLessThan(length * 1.4);
 });
 
-function scribble(json: unknown): void {
+function mutateDeeply(json: unknown): void {
   if (typeof json !== 'object' || json === null) return;
-  for (const inner of Object.values(json)) scribble(inner);
+  for (const inner of Object.values(json)) mutateDeeply(inner);
   if (Array.isArray(json)) json.push('scribbled');
   else (json as { scribbled?: boolean }).scribbled = true;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { translatorOf } from './paths.ts';
 
-const translate = translatorOf({
+const translatePath = translatorOf({
   remote: '/R',
   local: '/my app/out/nodes/n1',
   planFolder: '/my app',
@@ -17,11 +17,11 @@ test.each([
   ['cd "/my app"; run', 'cd "/R/upload/my app"; run'],
   ['/my app/out/nodes/n1/data', '/R/data'],
 ])('the local path %s is translated to %s', (text, expected) => {
-  expect(translate(text)).toBe(expected);
-  expect(translate(expected)).toBe(expected);
+  expect(translatePath(text)).toBe(expected);
+  expect(translatePath(expected)).toBe(expected);
 });
 
 test.each(['/my app/server2', '/my app/installed', '/opt/my app/server', 'http://host/build/a+b'])(
   'the path %s is not translated, because it was not uploaded',
-  (text) => expect(translate(text)).toBe(text),
+  (text) => expect(translatePath(text)).toBe(text),
 );

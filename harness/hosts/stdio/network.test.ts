@@ -5,7 +5,7 @@ import { Network } from './network.ts';
 import { PERFECT_NETWORK, type NetworkSettings } from './settings.ts';
 import { buildTopology } from './topologies.ts';
 
-const between = (settings: Partial<NetworkSettings> = {}) => {
+const setUpNetwork = (settings: Partial<NetworkSettings> = {}) => {
   const fates: Fate[] = [];
   const heard: number[] = [];
   const network = new Network({
@@ -23,7 +23,7 @@ const links = [{ from: 'n0', to: 'n1' }];
 
 describe('the network between nodes', () => {
   test('a cut drops messages and a stall holds them, and both are counted', () => {
-    const { network, say, fates, heard } = between();
+    const { network, say, fates, heard } = setUpNetwork();
     say(1);
     network.cut(links, 'discard');
     say(2);
@@ -43,7 +43,7 @@ describe('the network between nodes', () => {
   test('the network applies the given latency, and a partition affects messages in transit', () => {
     vi.useFakeTimers();
     try {
-      const { network, say, heard } = between({ latency: 100 });
+      const { network, say, heard } = setUpNetwork({ latency: 100 });
       say(1);
       vi.advanceTimersByTime(99);
       expect(heard).toEqual([]);
@@ -59,7 +59,7 @@ describe('the network between nodes', () => {
   });
 
   test('the same seed loses the same messages on a link, whatever other links carry', () => {
-    const [one, other] = [between({ loss: 0.5 }), between({ loss: 0.5 })];
+    const [one, other] = [setUpNetwork({ loss: 0.5 }), setUpNetwork({ loss: 0.5 })];
     for (let n = 0; n < 100; n++) {
       one.say(n);
       other.say(n, 'cat');

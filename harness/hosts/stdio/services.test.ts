@@ -6,14 +6,14 @@ import { parseVerbatim } from './exact-json.ts';
 import type { MessageBody } from './message.ts';
 import { services } from './services.ts';
 
-const ask = (name: string, seed = 1) => {
+const serviceClientOf = (name: string, seed = 1) => {
   const service = services((stream) => uniformRandom(seed + stream.length)).get(name)!;
   return (request: MessageBody, from = 'n0') => service(from, request);
 };
 
 describe('lin-kv', () => {
   test("lin-kv responds as Maelstrom's service does, with the same error codes", () => {
-    const linKv = ask('lin-kv');
+    const linKv = serviceClientOf('lin-kv');
     expect(linKv({ type: 'read', key: 'a' })).toMatchObject({ type: 'error', code: 20 });
     expect(linKv({ type: 'cas', key: 'a', from: 1, to: 2 })).toMatchObject({ type: 'error', code: 20 });
     expect(linKv({ type: 'cas', key: 'a', from: 1, to: 2, create_if_not_exists: true })).toEqual({
@@ -33,7 +33,7 @@ describe('seq-kv', () => {
         fc.array(fc.constantFrom('writer', 'a', 'b'), { maxLength: 200 }),
         fc.nat(),
         (turns, seed) => {
-          const seqKv = ask('seq-kv', seed);
+          const seqKv = serviceClientOf('seq-kv', seed);
           const seen: Record<string, number> = {};
           let written = 0;
           for (const turn of turns) {
@@ -51,7 +51,7 @@ describe('seq-kv', () => {
   });
 
   test('seq-kv may return stale values, but a writer always sees its own write', () => {
-    const seqKv = ask('seq-kv');
+    const seqKv = serviceClientOf('seq-kv');
     const stale = Array.from({ length: 50 }, (_, value) => {
       seqKv({ type: 'write', key: 'k', value }, 'writer');
       expect(seqKv({ type: 'read', key: 'k' }, 'writer')).toEqual({ type: 'read_ok', value });
@@ -62,7 +62,7 @@ describe('seq-kv', () => {
 });
 
 test('lww-kv may miss writes for a while, and its replicas eventually agree', () => {
-  const lwwKv = ask('lww-kv');
+  const lwwKv = serviceClientOf('lww-kv');
   lwwKv({ type: 'write', key: 'k', value: 1 });
   const answers = Array.from({ length: 200 }, () => lwwKv({ type: 'read', key: 'k' })['type']);
   expect(answers.slice(0, 20)).toContain('error');
@@ -70,14 +70,14 @@ test('lww-kv may miss writes for a while, and its replicas eventually agree', ()
 });
 
 test('lin-tso returns increasing timestamps from 0', () => {
-  const tso = ask('lin-tso');
+  const tso = serviceClientOf('lin-tso');
   expect([1, 2, 3].map(() => tso({ type: 'ts' })['ts'])).toEqual([0, 1, 2]);
 });
 
 test.each(['lin-kv', 'seq-kv'])(
   'the service %s compares JSON values, not their text, and returns numbers as written',
   (name) => {
-    const service = ask(name);
+    const service = serviceClientOf(name);
     const send = (text: string): string => jsonText(service(parseVerbatim(text) as MessageBody));
     send('{"type":"write","key":{"a":1,"b":2},"value":{"x":9007199254740993,"y":1.0}}');
     const key = '"key":{"b":2,"a":1}';

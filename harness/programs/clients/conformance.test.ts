@@ -22,7 +22,7 @@ import { closedPort } from '../../../testing/ports.ts';
 type Reply = string | Buffer;
 type OnRequest = (socket: Socket) => void;
 
-interface Subject {
+interface ClientUnderTest {
   /** Starts a server that handles the handshake itself and passes the request of each operation on. */
   serve(onRequest: OnRequest): Promise<{ readonly port: number }>;
   /** Defaults to the client of the shipped system with the subject's name. */
@@ -35,9 +35,10 @@ interface Subject {
   readonly unknown: readonly Reply[];
 }
 
-const plain: Subject['serve'] = (onRequest) => mockServer((_, socket) => onRequest(socket));
+const serveWithoutHandshake: ClientUnderTest['serve'] = (onRequest) =>
+  mockServer((_, socket) => onRequest(socket));
 const etcdError = (message: string): string => httpResponse(503, JSON.stringify({ error: message, message }));
-const redis: Subject = {
+const redisCase: ClientUnderTest = {
   serve: (onRequest) =>
     mockServer((text, socket) =>
       text.includes('sentinel') ? socket.write('*2\r\n$9\r\n127.0.0.1\r\n$4\r\n6379\r\n') : onRequest(socket),
@@ -58,16 +59,16 @@ const redis: Subject = {
     'HTTP/1.1 400 Bad Request\r\n\r\n',
   ],
 };
-const httpStore = {
-  serve: plain,
+const httpStoreCase = {
+  serve: serveWithoutHandshake,
   ok: httpResponse(200, ''),
   noEffect: [httpResponse(503, '')],
   unknown: [httpResponse(500, '')],
 };
 
-const SUBJECTS: { readonly [name: string]: Subject } = {
+const CLIENTS_UNDER_TEST: { readonly [name: string]: ClientUnderTest } = {
   etcd: {
-    serve: plain,
+    serve: serveWithoutHandshake,
     ok: httpResponse(200, '{"header":{}}'),
     noEffect: [etcdError('etcdserver: too many requests')],
     unknown: [
@@ -76,11 +77,11 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
       httpResponse(200, '<html>'),
     ],
   },
-  redis,
-  'redis-sentinel': redis,
-  'redis-cluster': redis,
+  redis: redisCase,
+  'redis-sentinel': redisCase,
+  'redis-cluster': redisCase,
   seaweedfs: {
-    serve: plain,
+    serve: serveWithoutHandshake,
     ok: httpResponse(201, ''),
     noEffect: [],
     unknown: [httpResponse(500, ''), httpResponse(200, '<html>')],
@@ -125,7 +126,7 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
     unknown: [nackFrame],
   },
   'an HTTP mapping': {
-    ...httpStore,
+    ...httpStoreCase,
     client: () => ({
       http: 8080,
       get: { do: 'GET /{key}', ok: 200 },
@@ -134,11 +135,11 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
     }),
   },
   'a client module': {
-    ...httpStore,
+    ...httpStoreCase,
     client: () => ({ module: 'store-client.mjs', operations: ['get', 'put'] }),
   },
   'a client program': {
-    ...httpStore,
+    ...httpStoreCase,
     client: (port) => ({
       program: [process.execPath, 'store-program.mjs'],
       options: { ports: { n1: port } },
@@ -158,11 +159,11 @@ function envWithDeadline(port: number): { readonly env: ProgramEnv; expire(): vo
 
 test('the conformance tests cover the client of every built-in program', async () => {
   for (const [name, load] of Object.entries(systems)) {
-    if (isProgram((await load()).system)) expect(Object.keys(SUBJECTS)).toContain(name);
+    if (isProgram((await load()).system)) expect(Object.keys(CLIENTS_UNDER_TEST)).toContain(name);
   }
 });
 
-describe.each(Object.entries(SUBJECTS))('%s', (name, subject) => {
+describe.each(Object.entries(CLIENTS_UNDER_TEST))('%s', (name, subject) => {
   const { write = { f: 'put', key: 'k1', value: '7' }, read = { f: 'get', key: 'k1' } } = subject;
 
   async function connect(port: number): Promise<{ readonly client: Client; expire(): void }> {

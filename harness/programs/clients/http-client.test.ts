@@ -5,7 +5,12 @@ import { envOf, httpResponse, invokeAndWait, mockServer } from '../../../systems
 import type { HttpOperation } from '../fields.ts';
 import { HttpAdapter } from './http-client.ts';
 
-async function exchange(invocation: Invocation, operation: HttpOperation, status: number, body = '') {
+async function invokeWithResponse(
+  invocation: Invocation,
+  operation: HttpOperation,
+  status: number,
+  body = '',
+) {
   const { port, received } = await mockServer((_, socket) => socket.write(httpResponse(status, body)));
   const env = envOf(port);
   const client = clientOf(
@@ -39,72 +44,72 @@ test.each<[Invocation, Omit<HttpOperation, 'ok'>, RegExp]>([
 ])(
   'the fields of the invocation %j are substituted into the HTTP request %j',
   async (invocation, operation, expected) => {
-    expect((await exchange(invocation, { ...operation, ok: 204 }, 204)).request).toMatch(expected);
+    expect((await invokeWithResponse(invocation, { ...operation, ok: 204 }, 204)).request).toMatch(expected);
   },
 );
 
-const ok = (value?: Completion['value']): Completion => ({
+const okCompletion = (value?: Completion['value']): Completion => ({
   type: 'ok',
   ...(value !== undefined && { value }),
 });
-const fail = (error: string): Completion => ({ type: 'fail', error });
-const info = (error: string): Completion => ({ type: 'info', error });
+const failCompletion = (error: string): Completion => ({ type: 'fail', error });
+const infoCompletion = (error: string): Completion => ({ type: 'info', error });
 
 test.each<[string, string | null, string, Completion]>([
-  ['get', 'json.data.value', '{"data":{"value":"7"}}', ok('7')],
-  ['get', 'json.value', '{}', fail('the response has no json.value')],
-  ['get', null, 'ignored', ok(null)],
-  ['read set', 'text', '[1,2]', ok([1, 2])],
-  ['read set', null, '', ok([])],
-  ['read counter', 'text', '12\n', ok(12)],
-  ['cas', 'json.succeeded', '{"succeeded":true}', ok()],
-  ['cas', 'json.succeeded', '{"succeeded":false}', fail('mismatch')],
-  ['cas', 'json.succeeded', '{}', fail('mismatch')],
-  ['cas', 'json.rows', '{"rows":0}', fail('mismatch')],
-  ['cas', 'json.succeeded', 'oops', info('the response is not JSON: oops')],
-  ['cas', 'text', 'False\n', fail('mismatch')],
-  ['cas', 'text', 'OK', ok()],
-  ['cas', null, 'false', ok()],
-  ['put', 'json.ok', '{"ok":true}', ok()],
-  ['put', 'json.ok', '{"ok":false}', info('json.ok is not true in the response: {"ok":false}')],
-  ['put', 'text', '', ok()],
-  ['add counter', 'json.sum', '{"sum":0}', ok()],
-  ['acquire', 'json.token', '{"token":"12"}', ok(12)],
-  ['acquire', 'json.token', '{}', fail('held')],
-  ['release', 'json.released', '{"released":false}', fail('not held')],
-  ['dequeue', 'json.item', '{"item":3}', ok(3)],
-  ['dequeue', 'json.item', '{}', info('the response has no json.item')],
-  ['generate', 'text', 'id-1', ok('id-1')],
-  ['pop', 'json', '[5]', ok([5])],
+  ['get', 'json.data.value', '{"data":{"value":"7"}}', okCompletion('7')],
+  ['get', 'json.value', '{}', failCompletion('the response has no json.value')],
+  ['get', null, 'ignored', okCompletion(null)],
+  ['read set', 'text', '[1,2]', okCompletion([1, 2])],
+  ['read set', null, '', okCompletion([])],
+  ['read counter', 'text', '12\n', okCompletion(12)],
+  ['cas', 'json.succeeded', '{"succeeded":true}', okCompletion()],
+  ['cas', 'json.succeeded', '{"succeeded":false}', failCompletion('mismatch')],
+  ['cas', 'json.succeeded', '{}', failCompletion('mismatch')],
+  ['cas', 'json.rows', '{"rows":0}', failCompletion('mismatch')],
+  ['cas', 'json.succeeded', 'oops', infoCompletion('the response is not JSON: oops')],
+  ['cas', 'text', 'False\n', failCompletion('mismatch')],
+  ['cas', 'text', 'OK', okCompletion()],
+  ['cas', null, 'false', okCompletion()],
+  ['put', 'json.ok', '{"ok":true}', okCompletion()],
+  ['put', 'json.ok', '{"ok":false}', infoCompletion('json.ok is not true in the response: {"ok":false}')],
+  ['put', 'text', '', okCompletion()],
+  ['add counter', 'json.sum', '{"sum":0}', okCompletion()],
+  ['acquire', 'json.token', '{"token":"12"}', okCompletion(12)],
+  ['acquire', 'json.token', '{}', failCompletion('held')],
+  ['release', 'json.released', '{"released":false}', failCompletion('not held')],
+  ['dequeue', 'json.item', '{"item":3}', okCompletion(3)],
+  ['dequeue', 'json.item', '{}', infoCompletion('the response has no json.item')],
+  ['generate', 'text', 'id-1', okCompletion('id-1')],
+  ['pop', 'json', '[5]', okCompletion([5])],
 ])(
   'the response to %s with `ok: { 200: %s }` and the body %j is mapped to a completion',
   async (name, part, body, expected) => {
     const [f = '', object] = name.split(' ');
     const invocation = { f, value: [1, 2], ...(object && { object }) };
-    expect((await exchange(invocation, { do: 'POST /', ok: { 200: part } }, 200, body)).completion).toEqual(
-      expected,
-    );
+    expect(
+      (await invokeWithResponse(invocation, { do: 'POST /', ok: { 200: part } }, 200, body)).completion,
+    ).toEqual(expected);
   },
 );
 
 test.each<[string, number, string, Completion]>([
-  ['cas', 409, '', fail('mismatch')],
-  ['acquire', 409, '', fail('held')],
-  ['put', 503, 'not the\nleader', fail('status 503: not the leader')],
-  ['put', 500, '<html>', info('status 500')],
-  ['get', 500, '', fail('status 500')],
+  ['cas', 409, '', failCompletion('mismatch')],
+  ['acquire', 409, '', failCompletion('held')],
+  ['put', 503, 'not the\nleader', failCompletion('status 503: not the leader')],
+  ['put', 500, '<html>', infoCompletion('status 500')],
+  ['get', 500, '', failCompletion('status 500')],
 ])('the response to %s with status %i is mapped to fail or info', async (f, status, body, expected) => {
-  expect((await exchange({ f }, { do: 'POST /', ok: 200, mismatch: 409 }, status, body)).completion).toEqual(
-    expected,
-  );
+  expect(
+    (await invokeWithResponse({ f }, { do: 'POST /', ok: 200, mismatch: 409 }, status, body)).completion,
+  ).toEqual(expected);
 });
 
 test('a response of more than 16 MB is an error', async () => {
-  const { completion } = await exchange(
+  const { completion } = await invokeWithResponse(
     { f: 'get' },
     { do: 'GET /', ok: 200 },
     200,
     'x'.repeat(16 * 2 ** 20 + 1),
   );
-  expect(completion).toEqual(fail('the response is longer than 16 MB'));
+  expect(completion).toEqual(failCompletion('the response is longer than 16 MB'));
 });

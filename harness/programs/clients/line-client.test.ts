@@ -6,7 +6,7 @@ import { LineAdapter } from './line-client.ts';
 import { LinePool } from './line-pool.ts';
 
 /** A client program whose behavior is selected by the value of each operation. */
-const OBEDIENT = `
+const SCRIPTED_CLIENT_SOURCE = `
 require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
   const { id, f, value, ...rest } = JSON.parse(line);
   const answer = (fields) => console.log(JSON.stringify({ id, ...fields }));
@@ -38,7 +38,8 @@ function runOf(command: readonly string[], isShared = false, speed = 1) {
   return { newClient, aborted, clock };
 }
 
-const obedient = (isShared?: boolean) => runOf([process.execPath, '-e', OBEDIENT], isShared);
+const runScriptedClient = (isShared?: boolean) =>
+  runOf([process.execPath, '-e', SCRIPTED_CLIENT_SOURCE], isShared);
 const put = (client: Client, value: Json, timeout = 60_000) =>
   invokeAndWait(client, { f: 'put', key: 'k1', value }, timeout);
 const finalRead = (client: Client) =>
@@ -47,7 +48,7 @@ const finalRead = (client: Client) =>
 test.each([true, false])(
   'a client program receives requests and its answers become completions (shared: %s)',
   async (isShared) => {
-    const { newClient } = obedient(isShared);
+    const { newClient } = runScriptedClient(isShared);
     const [first, second] = [newClient(), newClient()];
     expect(
       await invokeAndWait(
@@ -107,7 +108,7 @@ test.each([
   },
 );
 
-const INIT = `read l; echo '{"id":1,"type":"ok"}';`;
+const ANSWER_INIT_SCRIPT = `read l; echo '{"id":1,"type":"ok"}';`;
 
 test.runIf(process.platform === 'linux').each([
   [
@@ -118,10 +119,14 @@ test.runIf(process.platform === 'linux').each([
   ['hangs', 'echo waiting for a lock >&2; exec sleep 600', /`init`, and is idle.*waiting for a lock/],
   [
     'hangs after init',
-    `${INIT} read l; echo deadlock; exec sleep 600`,
+    `${ANSWER_INIT_SCRIPT} read l; echo deadlock; exec sleep 600`,
     /an operation, and is idle.*deadlock/,
   ],
-  ['answers with garbage', `${INIT} read l; echo OK; exec sleep 600`, /answered an operation with OK/],
+  [
+    'answers with garbage',
+    `${ANSWER_INIT_SCRIPT} read l; echo OK; exec sleep 600`,
+    /answered an operation with OK/,
+  ],
 ])(
   'a client program that %s is reported, and the run ends before the final reads',
   async (_, script, message) => {
@@ -138,7 +143,7 @@ test.runIf(process.platform === 'linux')(
   'a client program that waits for a server is not reported as hung',
   async () => {
     const { port } = await mockServer(() => undefined);
-    const waiting = `require('node:net').connect(${port}, '127.0.0.1'); ${OBEDIENT}`;
+    const waiting = `require('node:net').connect(${port}, '127.0.0.1'); ${SCRIPTED_CLIENT_SOURCE}`;
     const { newClient, aborted, clock } = runOf([process.execPath, '-e', waiting], true);
     const client = newClient();
     for (let timeouts = 0; timeouts < 3; clock.ahead += 5000 * Math.sign(timeouts))
@@ -148,7 +153,7 @@ test.runIf(process.platform === 'linux')(
 );
 
 test('a slow client program may print log lines before it answers init', async () => {
-  const slow = `console.log('{"id":7,"type":"info"}\\nconnecting'); setTimeout(() => { ${OBEDIENT} }, 1000);`;
+  const slow = `console.log('{"id":7,"type":"info"}\\nconnecting'); setTimeout(() => { ${SCRIPTED_CLIENT_SOURCE} }, 1000);`;
   const { newClient, aborted } = runOf([process.execPath, '-e', slow]);
   expect(await Promise.race([aborted, put(newClient(), { type: 'ok' })])).toMatchObject({ type: 'ok' });
 });
@@ -160,7 +165,7 @@ test('a client program that does not exist ends the run with an error', async ()
 });
 
 test('a client program that crashes on its first operation ends the run with an error', async () => {
-  const { newClient, aborted } = obedient();
+  const { newClient, aborted } = runScriptedClient();
   await put(newClient(), 'throw');
   expect(await aborted).toContain('no such table');
 });
@@ -174,7 +179,7 @@ test('the final reads do not wait for a client program that never answered init'
 });
 
 test('the final reads do not wait for a client program that never answered an operation', async () => {
-  const { newClient, aborted } = obedient(true);
+  const { newClient, aborted } = runScriptedClient(true);
   const client = newClient();
   while ((await put(client, 'silent', 20)).type !== 'info');
   finalRead(client);

@@ -7,7 +7,7 @@ import { envOf } from '../../../systems/programs/testing/mock.ts';
 import { loadClientModule } from './module-client.ts';
 
 /** Resolves with the completion of one operation; rejects with the error that would end the run. */
-async function perform(source: string, invocation: Invocation = { f: 'put' }): Promise<Completion> {
+async function performOperation(source: string, invocation: Invocation = { f: 'put' }): Promise<Completion> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-client-'));
   const log = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   onTestFinished(() => {
@@ -21,7 +21,8 @@ async function perform(source: string, invocation: Invocation = { f: 'put' }): P
   });
 }
 
-const withInvoke = (body: string): string => `export const createClient = (env, config) => ({\n${body} });`;
+const clientModuleWith = (body: string): string =>
+  `export const createClient = (env, config) => ({\n${body} });`;
 
 test.each<[string, string, Partial<Completion>]>([
   [
@@ -48,17 +49,17 @@ test.each<[string, string, Partial<Completion>]>([
   ['delete', 'export default { delete() {} }', { type: 'ok' }],
   [
     'put',
-    withInvoke("invoke: (op, ms, done) => done({ type: 'ok', value: config.options.level })"),
+    clientModuleWith("invoke: (op, ms, done) => done({ type: 'ok', value: config.options.level })"),
     { value: 'one' },
   ],
   [
     'put',
-    withInvoke("invoke: (op, ms, done) => done({ type: 'info', error: new Error('lost') })"),
+    clientModuleWith("invoke: (op, ms, done) => done({ type: 'info', error: new Error('lost') })"),
     { error: 'lost' },
   ],
-  ['put', withInvoke("invoke: async () => ({ type: 'ok' })"), { type: 'ok' }],
+  ['put', clientModuleWith("invoke: async () => ({ type: 'ok' })"), { type: 'ok' }],
 ])('the result of %s in the module `%s` becomes the completion', async (f, source, expected) => {
-  expect(await perform(source, { f })).toMatchObject(expected);
+  expect(await performOperation(source, { f })).toMatchObject(expected);
 });
 
 test.each([
@@ -74,20 +75,28 @@ test.each([
   ['put', 'export const createClient = async () => ({})', /must not be async/],
   [
     'put',
-    withInvoke("invoke() { throw new TypeError('broken') }"),
+    clientModuleWith("invoke() { throw new TypeError('broken') }"),
     /^invoke\(\) of .* TypeError: broken \(.*mine\.mjs:2\)/,
   ],
   [
     'put',
-    withInvoke("async invoke() { await 0; throw new Error('later') }"),
+    clientModuleWith("async invoke() { await 0; throw new Error('later') }"),
     /threw Error: later \(.*mine\.mjs:2\)/,
   ],
-  ['put', withInvoke("invoke: (op, ms, done) => done('ok')"), /completed put with 'ok': expected \{ type/],
-  ['put', withInvoke("invoke: (op, ms, done) => done({ type: 'ok', value: [1n] })"), /contains a bigint/],
+  [
+    'put',
+    clientModuleWith("invoke: (op, ms, done) => done('ok')"),
+    /completed put with 'ok': expected \{ type/,
+  ],
+  [
+    'put',
+    clientModuleWith("invoke: (op, ms, done) => done({ type: 'ok', value: [1n] })"),
+    /contains a bigint/,
+  ],
 ])(
   'the result of %s in the module `%s` is reported as an error in the module',
   async (f, source, message) => {
-    await expect(perform(source, { f })).rejects.toMatchObject({
+    await expect(performOperation(source, { f })).rejects.toMatchObject({
       name: 'SetupError',
       message: expect.stringMatching(message),
     });

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { runStatus } from './run-status.ts';
 
-const KNOWN = [{ signature: 'set: lost element', summary: '', known: true as const }];
+const KNOWN_FINDINGS = [{ signature: 'set: lost element', summary: '', known: true as const }];
 
 test.each([
   ['invalid', 'valid', false, [], 'invalid', 'invalid'],
   ['invalid', 'invalid', true, [], 'expected violation', 'expected'],
   ['invalid', 'invalid', false, [], 'invalid, another finding', 'invalid'],
-  ['invalid', 'valid', true, KNOWN, 'known violation', 'expected'],
+  ['invalid', 'valid', true, KNOWN_FINDINGS, 'known violation', 'expected'],
   ['valid', 'invalid', false, [], 'valid, expected invalid', 'invalid'],
   ['valid', 'valid', true, [], 'valid', 'valid'],
 ] as const)(

@@ -13,27 +13,27 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-const STARTED = '2026-01-02T03:04:05.000Z';
+const START_TIME = '2026-01-02T03:04:05.000Z';
 
-function verdict(node: string | null): RunVerdict {
+function verdictForNode(node: string | null): RunVerdict {
   const wrong = { invoke: 7, node, invoked: 1e9, completed: 1.1e9 };
   const details = { keys: [{ counterexample: { blocked: 7, operations: [wrong] } }] };
   const checks = [{ checker: 'linearizable', verdict: 'invalid', summary: '', details }];
-  return { host: 'stdio', started: STARTED, checks } as unknown as RunVerdict;
+  return { host: 'stdio', started: START_TIME, checks } as unknown as RunVerdict;
 }
 
 test("a wrong answer is shown with only that node's log around it", () => {
   const log = [900, 1010, 1050, 1200].map((ms) =>
-    JSON.stringify({ time: Date.parse(STARTED) + ms, event: `at ${ms}\u001b[2J` }),
+    JSON.stringify({ time: Date.parse(START_TIME) + ms, event: `at ${ms}\u001b[2J` }),
   );
   writeFileSync(join(folder, 'nodes', 'n1', 'node.log'), log.join('\n'));
-  const lines = nodeWordLines(verdict('n1'), folder).map(stripVTControlCharacters);
+  const lines = nodeWordLines(verdictForNode('n1'), folder).map(stripVTControlCharacters);
   expect(lines.slice(0, 2)).toEqual(['', 'Log of n1 around that time:']);
   expect(lines.slice(2).map((line) => line.slice(0, 19))).toEqual([
     '  1.0100 s  at 1010',
     '  1.0500 s  at 1050',
   ]);
   expect(lines.join('')).not.toContain('\u001b');
-  expect(nodeWordLines(verdict(null), folder)).toEqual([]);
-  expect(nodeWordLines(verdict('n2'), folder)).toEqual([]);
+  expect(nodeWordLines(verdictForNode(null), folder)).toEqual([]);
+  expect(nodeWordLines(verdictForNode('n2'), folder)).toEqual([]);
 });

@@ -9,7 +9,7 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import { staleRead, writeRun } from '../../tui/inspect/fixtures/runs.ts';
 import { verdictLines } from './verdict.ts';
 
-const RUN = 'results/stale/2026-01-31T235900Z-7';
+const RUN_FOLDER = 'results/stale/2026-01-31T235900Z-7';
 
 let folder: string;
 beforeAll(() => {
@@ -21,7 +21,10 @@ async function verdictOf(name: string, last: string): Promise<RunVerdict> {
   const run = { plan: 'stale', seed: 7, started: '2026-01-31T23:59:00.000Z', history: staleRead(last) };
   const read = readVerdict(join(await writeRun(folder, name, run), 'verdict.json'));
   if (!('verdict' in read)) throw new Error(JSON.stringify(read));
-  const reproduce = [`npx faultline replay ${RUN}`, 'npx faultline run stale.yaml --host sim --seed 7'];
+  const reproduce = [
+    `npx faultline replay ${RUN_FOLDER}`,
+    'npx faultline run stale.yaml --host sim --seed 7',
+  ];
   return { ...read.verdict, reproduce };
 }
 
@@ -37,7 +40,7 @@ function screenOf(lines: readonly string[], columns: number, rows: number): read
 test('a passing run prints a few lines, and verbose output adds the tables and further commands', async () => {
   const run = await verdictOf('short', '2');
   const text = (verbose: boolean): string =>
-    stripVTControlCharacters(verdictLines(run, RUN, { verbose }).join('\n'));
+    stripVTControlCharacters(verdictLines(run, RUN_FOLDER, { verbose }).join('\n'));
   expect(text(false).split('\n').length).toBeLessThanOrEqual(6);
   expect(text(false)).not.toContain('p99');
   expect(text(true)).toMatch(/p99[^]*VALID[^]*or: {2}npx faultline run/);
@@ -56,7 +59,7 @@ test('the short output keeps the warnings of routine checks and the reason for u
     { checker: 'nodes', verdict: 'unknown' as const, summary: 'n1 exited', details: null },
   ];
   const text = stripVTControlCharacters(
-    verdictLines({ ...run, verdict: 'unknown', met: false, checks }, RUN).join('\n'),
+    verdictLines({ ...run, verdict: 'unknown', met: false, checks }, RUN_FOLDER).join('\n'),
   );
   expect(text).toMatch(/! few reads\n {2}\? nodes {2}n1 exited/);
   expect(text).not.toContain('routine');
@@ -73,7 +76,7 @@ test.each([
     vi.stubEnv('PATH', '');
     onTestFinished(() => void vi.unstubAllEnvs());
     const run = await verdictOf(`${name}-${columns}`, last);
-    const screen = screenOf(verdictLines(run, RUN, { room: { columns, rows } }), columns, rows);
+    const screen = screenOf(verdictLines(run, RUN_FOLDER, { room: { columns, rows } }), columns, rows);
     expect(
       screen.some((line) => /^(IN)?VALID, /.test(line)),
       screen.join('\n'),

@@ -46,7 +46,7 @@ const plan = planOf({
 });
 
 /** Returns the plan that a pass produces. Asserts that every candidate can be saved and loaded as a plan. */
-async function after(pass: Pass, from: Plan, fails: (plan: Plan) => boolean): Promise<Plan> {
+async function applyPass(pass: Pass, from: Plan, fails: (plan: Plan) => boolean): Promise<Plan> {
   const { attempt, tried } = recordingAttempt(fails);
   const result = await pass.shrink(failingRun(from), attempt);
   for (const candidate of tried) {
@@ -57,10 +57,10 @@ async function after(pass: Pass, from: Plan, fails: (plan: Plan) => boolean): Pr
   return result.plan;
 }
 
-const operations = ({ workload }: Plan) => workload.operations ?? [];
-const clients = (of: Plan): number[] => [...new Set(operations(of).map(({ client }) => client))];
-const keys = (of: Plan): unknown[] => [...new Set(operations(of).map(({ key }) => key))];
-const faults = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
+const operationsOf = ({ workload }: Plan) => workload.operations ?? [];
+const clientsOf = (of: Plan): number[] => [...new Set(operationsOf(of).map(({ client }) => client))];
+const keysOf = (of: Plan): unknown[] => [...new Set(operationsOf(of).map(({ key }) => key))];
+const faultsOf = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
 
 test.each([
   fewerFaults,
@@ -85,12 +85,12 @@ test.each([
   fewerLanes,
   lowerLoad,
 ])('the shrinking pass $name leaves the plan unchanged if no smaller plan fails', async (pass) => {
-  expect(await after(pass, plan, () => false)).toBe(plan);
+  expect(await applyPass(pass, plan, () => false)).toBe(plan);
 });
 
 test('shrinking keeps the cut mode stall only if the failure needs it', async () => {
   const stalls = (of: Plan): boolean =>
-    faults(of).some(({ effect }) => effect.fault === 'partition' && effect.mode === 'stall');
+    faultsOf(of).some(({ effect }) => effect.fault === 'partition' && effect.mode === 'stall');
   const needed = await reliableMessages.shrink(failingRun(plan), recordingAttempt(stalls).attempt);
   const unneeded = await reliableMessages.shrink(failingRun(plan), recordingAttempt(() => true).attempt);
   expect([stalls(needed.plan), stalls(unneeded.plan)]).toEqual([true, false]);
@@ -99,7 +99,7 @@ test('shrinking keeps the cut mode stall only if the failure needs it', async ()
 test('shrinking first tries to keep only the longest fault', async () => {
   const { attempt, tried } = recordingAttempt(() => true);
   await singleFault.shrink(failingRun(plan), attempt);
-  expect(tried.map(faults)).toEqual([[faults(plan)[1]]]);
+  expect(tried.map(faultsOf)).toEqual([[faultsOf(plan)[1]]]);
 });
 
 test('shrinking removes a fault that only changed the leader, by aiming the other fault at the original leader', async () => {
@@ -108,53 +108,53 @@ test('shrinking removes a fault that only changed the leader, by aiming the othe
     partitionBetween(1000, 2000, 'n2-n3', 'n2-n4'),
   ]);
   const cutsLeader = (of: Plan): boolean => {
-    const leader = faults(of).some(({ effect }) => effect.fault === 'pause') ? 'n2' : 'n1';
-    return faults(of).some(
+    const leader = faultsOf(of).some(({ effect }) => effect.fault === 'pause') ? 'n2' : 'n1';
+    return faultsOf(of).some(
       ({ effect }) => 'links' in effect && effect.links.filter((link) => link.from === leader).length === 2,
     );
   };
-  expect(faults(await after(fewerFaults, from, cutsLeader))).toHaveLength(2);
-  expect(faults(await after(movedFault, from, cutsLeader))).toEqual([
+  expect(faultsOf(await applyPass(fewerFaults, from, cutsLeader))).toHaveLength(2);
+  expect(faultsOf(await applyPass(movedFault, from, cutsLeader))).toEqual([
     partitionBetween(1000, 2000, 'n1-n2', 'n1-n3'),
   ]);
 });
 
 describe('operations', () => {
   test('shrinking removes most operations in one attempt, but keeps those of the counterexample', async () => {
-    const proving = operations(plan)[5]!;
+    const proving = operationsOf(plan)[5]!;
     const counterexample = { operations: [{ f: 'put', value: `v${proving.at}` }] };
     const details = { keys: [{ key: proving.key!, verdict: 'invalid', counterexample }] };
     const { run } = failingRun(plan);
     const from = { plan, run: { ...run, checks: [{ ...run.checks[0]!, details }] } };
     const { attempt, tried } = recordingAttempt(() => true);
     await thinAroundCounterexample.shrink(from, attempt);
-    expect(operations(tried[0]!)).toEqual([0, 5, 9, 17].map((index) => operations(plan)[index]));
+    expect(operationsOf(tried[0]!)).toEqual([0, 5, 9, 17].map((index) => operationsOf(plan)[index]));
   });
   test('shrinking removes the operations of unneeded clients', async () => {
-    const left = await after(fewerClients, plan, (p) =>
-      [1, 3].every((client) => clients(p).includes(client)),
+    const left = await applyPass(fewerClients, plan, (p) =>
+      [1, 3].every((client) => clientsOf(p).includes(client)),
     );
-    expect(clients(left)).toEqual([1, 3]);
-    expect(operations(left)).toHaveLength(8);
+    expect(clientsOf(left)).toEqual([1, 3]);
+    expect(operationsOf(left)).toHaveLength(8);
   });
   test('shrinking removes the operations on unneeded keys', async () => {
-    expect(keys(await after(fewerKeys, plan, (p) => keys(p).includes('k3')))).toEqual(['k3']);
+    expect(keysOf(await applyPass(fewerKeys, plan, (p) => keysOf(p).includes('k3')))).toEqual(['k3']);
   });
   test('shrinking removes operations one by one', async () => {
     const needed = ['v700', 'v1500'];
-    const left = await after(fewerOperations, plan, (p) =>
-      needed.every((value) => operations(p).some((op) => op.value === value)),
+    const left = await applyPass(fewerOperations, plan, (p) =>
+      needed.every((value) => operationsOf(p).some((op) => op.value === value)),
     );
-    expect(operations(left).map(({ value }) => value)).toEqual(needed);
+    expect(operationsOf(left).map(({ value }) => value)).toEqual(needed);
   });
   test('shrinking merges clients and keeps the times of their operations', async () => {
-    const left = await after(mergedClients, plan, (p) => clients(p).length >= 2);
-    expect(clients(left)).toHaveLength(2);
-    expect(operations(left).map(({ at }) => at)).toEqual(operations(plan).map(({ at }) => at));
+    const left = await applyPass(mergedClients, plan, (p) => clientsOf(p).length >= 2);
+    expect(clientsOf(left)).toHaveLength(2);
+    expect(operationsOf(left).map(({ at }) => at)).toEqual(operationsOf(plan).map(({ at }) => at));
   });
   test('shrinking repeatedly removes every second operation', async () => {
     expect(
-      operations(await after(everySecondOperation, plan, (p) => operations(p).length >= 4)),
+      operationsOf(await applyPass(everySecondOperation, plan, (p) => operationsOf(p).length >= 4)),
     ).toHaveLength(5);
   });
   test('shrinking removes clients and keys that no operation uses', async () => {
@@ -162,54 +162,56 @@ describe('operations', () => {
       ...plan,
       workload: { ...plan.workload, operations: [listedOperation(0, 3, 'k2'), listedOperation(1, 7, 'k9')] },
     };
-    const left = await after(removeUnusedIds, few, () => true);
+    const left = await applyPass(removeUnusedIds, few, () => true);
     expect(left.workload).toMatchObject({ clients: 2, keys: 2 });
-    expect(operations(left)).toEqual([listedOperation(0, 0, 'k1'), listedOperation(1, 1, 'k2')]);
+    expect(operationsOf(left)).toEqual([listedOperation(0, 0, 'k1'), listedOperation(1, 1, 'k2')]);
     // If the failure needs all ten clients, only the keys are reduced.
-    const keysOnly = await after(removeUnusedIds, few, (p) => p.workload.clients === 10);
+    const keysOnly = await applyPass(removeUnusedIds, few, (p) => p.workload.clients === 10);
     expect(keysOnly.workload).toMatchObject({ clients: 10, keys: 2 });
   });
 });
 
 describe('faults', () => {
   test('shrinking removes unneeded faults', async () => {
-    const left = await after(fewerFaults, plan, (p) => faults(p).some(({ at }) => at === 1000));
-    expect(faults(left)).toEqual([faults(plan)[1]]);
+    const left = await applyPass(fewerFaults, plan, (p) => faultsOf(p).some(({ at }) => at === 1000));
+    expect(faultsOf(left)).toEqual([faultsOf(plan)[1]]);
   });
   test('shrinking shortens each fault independently', async () => {
-    const left = await after(shorterFaults, plan, (p) =>
-      faults(p).every(({ at, until, effect }) => until - at >= (effect.fault === 'pause' ? 100 : 400)),
+    const left = await applyPass(shorterFaults, plan, (p) =>
+      faultsOf(p).every(({ at, until, effect }) => until - at >= (effect.fault === 'pause' ? 100 : 400)),
     );
-    for (const [i, { at, until, effect }] of faults(left).entries()) {
-      expect(at).toBe(faults(plan)[i]!.at);
+    for (const [i, { at, until, effect }] of faultsOf(left).entries()) {
+      expect(at).toBe(faultsOf(plan)[i]!.at);
       const needed = effect.fault === 'pause' ? 100 : 400;
       expect(until - at).toBeGreaterThanOrEqual(needed);
       expect(until - at).toBeLessThanOrEqual(needed * 1.34 + 2);
     }
   });
   test('shrinking narrows faults to fewer nodes and links, and then to one direction', async () => {
-    const left = await after(
+    const left = await applyPass(
       simplerFaults,
       plan,
-      (p) => JSON.stringify(p.schedule).includes('{"from":"n3","to":"n1"}') && faults(p).length === 3,
+      (p) => JSON.stringify(p.schedule).includes('{"from":"n3","to":"n1"}') && faultsOf(p).length === 3,
     );
     expect(
-      faults(left).map(({ effect }) =>
+      faultsOf(left).map(({ effect }) =>
         'links' in effect ? effect.links : 'nodes' in effect && effect.nodes,
       ),
     ).toEqual(
       [['n1'], [{ from: 'n3', to: 'n1' }], ['n2']].map((hit, i) => (i === 0 ? expect.any(Array) : hit)),
     );
-    expect(faults(left)[1]!.effect.about).toBe('n3 ↛ n1');
+    expect(faultsOf(left)[1]!.effect.about).toBe('n3 ↛ n1');
   });
 });
 
 describe('nodes', () => {
   test('shrinking removes unneeded nodes, renames the rest, and drops faults on removed nodes', async () => {
-    const left = await after(fewerNodes(1), plan, (p) => JSON.stringify(p.schedule).includes('partition'));
+    const left = await applyPass(fewerNodes(1), plan, (p) =>
+      JSON.stringify(p.schedule).includes('partition'),
+    );
     expect(left.system.nodes).toBe(2);
-    expect(faults(left).filter(({ effect }) => effect.fault === 'partition')).toHaveLength(1);
-    expect(JSON.stringify(faults(left))).not.toMatch(/n[3-9]/);
+    expect(faultsOf(left).filter(({ effect }) => effect.fault === 'partition')).toHaveLength(1);
+    expect(JSON.stringify(faultsOf(left))).not.toMatch(/n[3-9]/);
   });
   test('when shrinking renames nodes, clock faults are renamed with them', async () => {
     const skewed = withSchedule(plan, [
@@ -225,27 +227,30 @@ describe('nodes', () => {
         },
       }),
     ]);
-    const left = await after(fewerNodes(1), skewed, (p) => JSON.stringify(p.schedule).includes('-7'));
+    const left = await applyPass(fewerNodes(1), skewed, (p) => JSON.stringify(p.schedule).includes('-7'));
     expect(left.system.nodes).toBe(1);
-    expect(faults(left)[0]!.effect).toMatchObject({ nodes: ['n1'], skews: { n1: { offset: -7, rate: 1 } } });
+    expect(faultsOf(left)[0]!.effect).toMatchObject({
+      nodes: ['n1'],
+      skews: { n1: { offset: -7, rate: 1 } },
+    });
   });
   test("shrinking never goes below the system's minimum number of nodes", async () => {
-    expect((await after(fewerNodes(3), plan, () => true)).system.nodes).toBe(3);
+    expect((await applyPass(fewerNodes(3), plan, () => true)).system.nodes).toBe(3);
   });
 });
 
 describe('times', () => {
   test('shrinking closes idle gaps, and keeps the part of a gap that the failure needs', async () => {
     const apart = (p: Plan): boolean => {
-      const [first, second] = operations(p).map(({ at }) => at);
+      const [first, second] = operationsOf(p).map(({ at }) => at);
       return second! - first! >= 100;
     };
     const two = planOf({
       operations: [listedOperation(5000, 0, 'k1'), listedOperation(9000, 0, 'k1')],
       schedule: [],
     });
-    const left = await after(closedGaps(), two, apart);
-    const [first, second] = operations(left).map(({ at }) => at);
+    const left = await applyPass(closedGaps(), two, apart);
+    const [first, second] = operationsOf(left).map(({ at }) => at);
     expect(first).toBe(0);
     expect(second).toBeGreaterThanOrEqual(100);
     expect(second).toBeLessThan(700);
@@ -256,12 +261,12 @@ describe('times', () => {
       operations: [listedOperation(0, 0, 'k1'), listedOperation(4000, 0, 'k1')],
       schedule: [pauseFault(0, 4000, 'n1')],
     });
-    const left = await after(
+    const left = await applyPass(
       closedGaps(),
       one,
-      (p) => operations(p).length === 2 && faults(p)[0]!.until >= 1000,
+      (p) => operationsOf(p).length === 2 && faultsOf(p)[0]!.until >= 1000,
     );
-    expect(faults(left)[0]!.until).toBe(operations(left)[1]!.at);
+    expect(faultsOf(left)[0]!.until).toBe(operationsOf(left)[1]!.at);
   });
   test('shrinking never makes a time negative, whatever its precision', async () => {
     // Generated operations have times with repeating decimals, such as a third of a millisecond.
@@ -270,9 +275,9 @@ describe('times', () => {
         operations: [5, 6, 9].map((nth) => listedOperation((nth * 1000) / rate, 0, 'k1')),
         schedule: [],
       });
-      const closed = await after(closedGaps(), { ...drawn, time: 60_000 }, () => true);
+      const closed = await applyPass(closedGaps(), { ...drawn, time: 60_000 }, () => true);
       expect(eventTimesOf(closed)[0]).toBe(0);
-      expect(eventTimesOf(await after(roundTimes, closed, () => true))).toEqual([0]);
+      expect(eventTimesOf(await applyPass(roundTimes, closed, () => true))).toEqual([0]);
     }
   });
   test('with a threshold, shrinking closes only large gaps', async () => {
@@ -280,22 +285,22 @@ describe('times', () => {
       operations: [0, 50, 8000].map((at) => listedOperation(at, 0, 'k1')),
       schedule: [],
     });
-    const left = await after(closedGaps(0.1), three, () => true);
-    expect(operations(left).map(({ at }) => at)).toEqual([0, 50, 50]);
+    const left = await applyPass(closedGaps(0.1), three, () => true);
+    expect(operationsOf(left).map(({ at }) => at)).toEqual([0, 50, 50]);
   });
   test('shrinking ends the run after the last listed event, or as early as allowed', async () => {
-    expect((await after(shorterRun, plan, () => true)).time).toBe(4001);
-    expect((await after(shorterRun, plan, (p) => p.time >= 5000)).time).toBe(5000);
+    expect((await applyPass(shorterRun, plan, () => true)).time).toBe(4001);
+    expect((await applyPass(shorterRun, plan, (p) => p.time >= 5000)).time).toBe(5000);
   });
   test('shrinking rounds times if the plan still fails', async () => {
     const odd = planOf({
       operations: [listedOperation(123.456, 0, 'k1'), listedOperation(987.654321, 0, 'k1')],
       schedule: [],
     });
-    const all = await after(roundTimes, odd, () => true);
-    expect(operations(all).map(({ at }) => at)).toEqual([100, 900]);
-    const one = await after(roundTimes, odd, (p) => operations(p)[0]!.at > 110);
-    expect(operations(one).map(({ at }) => at)).toEqual([120, 900]);
+    const all = await applyPass(roundTimes, odd, () => true);
+    expect(operationsOf(all).map(({ at }) => at)).toEqual([100, 900]);
+    const one = await applyPass(roundTimes, odd, (p) => operationsOf(p)[0]!.at > 110);
+    expect(operationsOf(one).map(({ at }) => at)).toEqual([120, 900]);
   });
 });
 
@@ -307,34 +312,38 @@ describe('settings', () => {
   });
   test('shrinking resets options to their defaults unless the failure needs them', async () => {
     const odd = set({ electionTimeout: 80, snapshotEvery: 50, preVote: false });
-    const left = await after(defaultOptions(options), odd, (p) => p.system.options['snapshotEvery'] === 50);
+    const left = await applyPass(
+      defaultOptions(options),
+      odd,
+      (p) => p.system.options['snapshotEvery'] === 50,
+    );
     expect(left.system.options).toEqual({ electionTimeout: 150, snapshotEvery: 50, preVote: true });
   });
   test('shrinking lowers counts that the plan set, and leaves default counts unchanged', async () => {
-    const low = await after(
+    const low = await applyPass(
       lowCounts(options),
       set({ snapshotEvery: 50 }),
       (p) => Number(p.system.options['snapshotEvery']) >= 10,
     );
     expect(low.system.options['snapshotEvery']).toBe(12);
     const usual = set({ snapshotEvery: 1000 });
-    expect(await after(lowCounts(options), usual, () => true)).toBe(usual);
+    expect(await applyPass(lowCounts(options), usual, () => true)).toBe(usual);
   });
   test('shrinking always keeps at least one seeded bug', async () => {
     const two = { ...plan, system: { ...plan.system, bugs: ['stale-read', 'vote-not-persisted'] } };
-    expect((await after(fewerBugs, two, () => true)).system.bugs).toHaveLength(1);
-    expect(await after(fewerBugs, plan, () => true)).toBe(plan);
+    expect((await applyPass(fewerBugs, two, () => true)).system.bugs).toHaveLength(1);
+    expect(await applyPass(fewerBugs, plan, () => true)).toBe(plan);
   });
   test('shrinking removes random network faults if the plan still fails', async () => {
     const steady = { min: 1, max: 1 };
-    expect((await after(reliableNetwork, plan, () => true)).sim).toEqual({
+    expect((await applyPass(reliableNetwork, plan, () => true)).sim).toEqual({
       latency: steady,
       loss: 0,
       duplicate: 0,
       reorder: 0,
       fsync: steady,
     });
-    expect((await after(reliableNetwork, plan, (p) => p.sim.reorder > 0)).sim).toMatchObject({
+    expect((await applyPass(reliableNetwork, plan, (p) => p.sim.reorder > 0)).sim).toMatchObject({
       loss: 0,
       reorder: 0.1,
       latency: steady,
@@ -342,8 +351,8 @@ describe('settings', () => {
   });
   test('shrinking keeps only the failing check', async () => {
     const both: Plan = { ...plan, checks: ['linearizable', 'sequential'] };
-    expect((await after(onlyCheck('sequential'), both, () => true)).checks).toEqual(['sequential']);
-    expect(await after(onlyCheck('stuck'), both, () => true)).toBe(both);
+    expect((await applyPass(onlyCheck('sequential'), both, () => true)).checks).toEqual(['sequential']);
+    expect(await applyPass(onlyCheck('stuck'), both, () => true)).toBe(both);
   });
 });
 
@@ -360,11 +369,11 @@ describe('generated operations and faults', () => {
     time: 32_000,
   };
   test('shrinking switches to a seed that fails in a sixteenth of the time', async () => {
-    const left = await after(shorterRunWithOtherSeed, drawn, (p) => p.seed === 21 && p.time >= 2000);
+    const left = await applyPass(shorterRunWithOtherSeed, drawn, (p) => p.seed === 21 && p.time >= 2000);
     expect([left.seed, left.time]).toEqual([21, 2000]);
   });
   test('shrinking halves the load repeatedly while the plan fails', async () => {
-    const left = await after(
+    const left = await applyPass(
       lowerLoad,
       drawn,
       ({ workload: { rate, clients, keys } }) => rate * clients * keys >= 800,
@@ -373,11 +382,11 @@ describe('generated operations and faults', () => {
     expect([rate, clients, keys]).toEqual([25, 8, 4]);
   });
   test('shrinking removes unneeded nemesis lanes', async () => {
-    const left = await after(fewerLanes, drawn, (p) => p.nemesis.some(({ fault }) => fault === 'crash'));
+    const left = await applyPass(fewerLanes, drawn, (p) => p.nemesis.some(({ fault }) => fault === 'crash'));
     expect(left.nemesis.map(({ fault }) => fault)).toEqual(['crash']);
   });
   test('when nodes are removed, a lane that targets one is removed or renamed with it', async () => {
-    const left = await after(fewerNodes(1), drawn, (p) => p.nemesis.length === 2);
+    const left = await applyPass(fewerNodes(1), drawn, (p) => p.nemesis.length === 2);
     expect(left.system.nodes).toBe(1);
     expect(left.nemesis[0]).toMatchObject({ target: { node: 'n1' } });
   });
@@ -385,6 +394,6 @@ describe('generated operations and faults', () => {
 
 test('shrinking does not round a duration to zero', async () => {
   const short = { ...planOf({ operations: [], schedule: [] }), time: 1.5 };
-  expect((await after(roundTimes, short, () => true)).time).toBe(1);
-  expect((await after(roundTimes, { ...short, time: 1 }, () => true)).time).toBe(1);
+  expect((await applyPass(roundTimes, short, () => true)).time).toBe(1);
+  expect((await applyPass(roundTimes, { ...short, time: 1 }, () => true)).time).toBe(1);
 });

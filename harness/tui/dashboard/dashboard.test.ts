@@ -7,38 +7,38 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Terminal } from '../testing/terminal.ts';
 import { HOSTILE, type SceneName } from './fixtures/scenes.ts';
 
-const stage = fileURLToPath(new URL('../../../dist/bundled/fixtures/stage.js', import.meta.url));
+const stageProgram = fileURLToPath(new URL('../../../dist/bundled/fixtures/stage.js', import.meta.url));
 
 let folder: string;
-const open: Terminal[] = [];
+const openTerminals: Terminal[] = [];
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'dashboard-'))));
 afterEach(() => {
-  for (const terminal of open.splice(0)) terminal.close();
+  for (const terminal of openTerminals.splice(0)) terminal.close();
   rmSync(folder, { recursive: true });
 });
 
-function show(
+function showScene(
   scene: SceneName | 'doomed',
   columns = 80,
   rows = 24,
   env: Record<string, string> = {},
 ): Terminal {
-  const terminal = new Terminal(process.execPath, [stage, scene, folder], { columns, rows, env });
-  open.push(terminal);
+  const terminal = new Terminal(process.execPath, [stageProgram, scene, folder], { columns, rows, env });
+  openTerminals.push(terminal);
   return terminal;
 }
 
 /** Masks the running clock and progress bar, so that the screen can be compared with a snapshot. */
-const still = (screen: string): string =>
+const maskProgress = (screen: string): string =>
   screen.replace(/[█░]+ +\d+\.\d of/, '<bar and now> of').replace(/ {2,}ok /, '  ok ');
 
 /** Types keys and waits for the resulting frame. Keys typed before Ink has loaded are buffered. */
-async function press(terminal: Terminal, keys: string, shows: string | RegExp): Promise<string> {
+async function pressKeys(terminal: Terminal, keys: string, shows: string | RegExp): Promise<string> {
   terminal.type(keys);
   return terminal.frame(shows);
 }
 
-async function over(terminal: Terminal): Promise<void> {
+async function interruptAndWait(terminal: Terminal): Promise<void> {
   terminal.type('\x03');
   await terminal.until('over');
   expect(await terminal.exited).toBe(0);
@@ -51,25 +51,25 @@ describe('screens', () => {
     ['violation', 80, 24, 'stale read'],
     ['judging', 80, 24, 'checking the history'],
   ])('the dashboard in the state %s matches its snapshot at %i×%i', async (scene, columns, rows, shows) => {
-    const terminal = show(scene, columns, rows);
+    const terminal = showScene(scene, columns, rows);
     const screen = await terminal.frame(shows);
     expect(terminal.lines()).toHaveLength(rows);
-    await expect(still(screen)).toMatchFileSnapshot(`__screens__/${scene}-${columns}x${rows}.txt`);
-    await over(terminal);
+    await expect(maskProgress(screen)).toMatchFileSnapshot(`__screens__/${scene}-${columns}x${rows}.txt`);
+    await interruptAndWait(terminal);
   });
 
   test('the help screen fits a small terminal, and any key closes it', async () => {
-    const terminal = show('calm');
+    const terminal = showScene('calm');
     await terminal.frame('first operation answered');
-    const screen = await press(terminal, '?', 'Signs');
-    await expect(still(screen)).toMatchFileSnapshot('__screens__/help-80x24.txt');
-    await press(terminal, ' ', 'first operation answered');
-    await over(terminal);
+    const screen = await pressKeys(terminal, '?', 'Signs');
+    await expect(maskProgress(screen)).toMatchFileSnapshot('__screens__/help-80x24.txt');
+    await pressKeys(terminal, ' ', 'first operation answered');
+    await interruptAndWait(terminal);
   });
 
   test('the dashboard follows the size of the terminal', async () => {
-    const terminal = show('partition');
-    const small = still(await terminal.frame('▼ pause by hand n2'));
+    const terminal = showScene('partition');
+    const small = maskProgress(await terminal.frame('▼ pause by hand n2'));
     for (const [columns, rows, shows] of [
       [120, 40, '^C abort'],
       [60, 16, 'a taller terminal shows them'],
@@ -78,24 +78,24 @@ describe('screens', () => {
       // Wait for a frame of the full width, because the old frame stays in the upper left of a larger screen.
       const isFull = (text: string): boolean => text.slice(0, text.indexOf('\n')).length === columns;
       const screen = await terminal.frame((text) => text.includes(shows) && isFull(text));
-      await expect(still(screen)).toMatchFileSnapshot(`__screens__/partition-${columns}x${rows}.txt`);
+      await expect(maskProgress(screen)).toMatchFileSnapshot(`__screens__/partition-${columns}x${rows}.txt`);
     }
     terminal.resize(80, 24);
-    expect(still(await terminal.frame((screen) => still(screen) === small))).toBe(small);
-    await over(terminal);
+    expect(maskProgress(await terminal.frame((screen) => maskProgress(screen) === small))).toBe(small);
+    await interruptAndWait(terminal);
   });
 });
 
 /** The only escape sequences that the dashboard may emit: cursor position, styles and screen modes. */
-const ALLOWED = /\x1b\[(\?(1049|25|7|2026)[hl]|2J|\d+;\d+H|[\d;]*m)/g;
+const ALLOWED_ESCAPES = /\x1b\[(\?(1049|25|7|2026)[hl]|2J|\d+;\d+H|[\d;]*m)/g;
 
 describe('what reaches the terminal', () => {
   test('each frame overwrites the last in one write without erasing, and the terminal is restored at the end', async () => {
-    const terminal = show('calm');
+    const terminal = showScene('calm');
     await terminal.frame('first operation answered');
-    const screen = await press(terminal, '2', 'nothing logged yet');
+    const screen = await pressKeys(terminal, '2', 'nothing logged yet');
     expect(screen).toContain('[2 log n1]');
-    await over(terminal);
+    await interruptAndWait(terminal);
     const raw = terminal.raw();
     expect(raw.split('\x1b[2J')).toHaveLength(2);
     expect(raw).not.toMatch(/\x1b\[\d*K/);
@@ -109,13 +109,13 @@ describe('what reaches the terminal', () => {
   });
 
   test('the dashboard shows the same information without colours', { tags: ['deep'] }, async () => {
-    const coloured = show('violation');
-    const colours = still(await coloured.frame('stale read'));
-    const plain = show('violation', 80, 24, { NO_COLOR: '1' });
-    expect(still(await plain.until((screen) => still(screen) === colours))).toBe(colours);
+    const coloured = showScene('violation');
+    const colours = maskProgress(await coloured.frame('stale read'));
+    const plain = showScene('violation', 80, 24, { NO_COLOR: '1' });
+    expect(maskProgress(await plain.until((screen) => maskProgress(screen) === colours))).toBe(colours);
     expect(coloured.raw()).toMatch(/\x1b\[[\d;]*m/);
     expect(plain.raw()).not.toMatch(/\x1b\[[\d;]*m/);
-    await Promise.all([over(coloured), over(plain)]);
+    await Promise.all([interruptAndWait(coloured), interruptAndWait(plain)]);
   });
 
   test('escape sequences in op values, reasons, roles and logs are displayed instead of executed', async () => {
@@ -126,22 +126,22 @@ describe('what reaches the terminal', () => {
       `${HOSTILE.replaceAll('\n', ' ')} no JSON at all`,
     ];
     writeFileSync(join(logs, 'node.log'), `${lines.join('\n')}\n`);
-    const terminal = show('hostile');
+    const terminal = showScene('hostile');
     expect(await terminal.frame('stale read')).toContain('\\x1b]0;owned\\x07\\x1b[2J');
-    await press(terminal, '1', /n3 exited: \\x1b/);
-    await press(terminal, '3', 'live checking stopped');
-    await press(terminal, '2', 'no JSON at all');
-    await over(terminal);
+    await pressKeys(terminal, '1', /n3 exited: \\x1b/);
+    await pressKeys(terminal, '3', 'live checking stopped');
+    await pressKeys(terminal, '2', 'no JSON at all');
+    await interruptAndWait(terminal);
     const raw = terminal.raw();
     expect(raw).not.toMatch(/\x1b\]|[\x07\x9b\u202e]/);
-    expect(raw.replaceAll(ALLOWED, '')).not.toContain('\x1b');
+    expect(raw.replaceAll(ALLOWED_ESCAPES, '')).not.toContain('\x1b');
   });
 });
 
 test('a dashboard error restores the terminal before it is printed', { tags: ['deep'] }, async () => {
   // Make the log a directory, so that reading its tail fails.
   mkdirSync(join(folder, 'nodes', 'n1', 'node.log'), { recursive: true });
-  const terminal = show('calm');
+  const terminal = showScene('calm');
   await terminal.frame('first operation answered');
   terminal.type('2');
   await terminal.until('EISDIR');
@@ -150,7 +150,7 @@ test('a dashboard error restores the terminal before it is printed', { tags: ['d
 });
 
 test('any exception restores the terminal before it is printed', async () => {
-  const terminal = show('doomed');
+  const terminal = showScene('doomed');
   await terminal.frame('first operation answered');
   terminal.type('x');
   await terminal.until('this is never caught');

@@ -11,11 +11,11 @@ beforeAll(async () => {
   plan = await stagedPlan();
 });
 
-const after = (events: readonly RunEvent[], before = INITIAL_STATE): DashboardState =>
+const applyEvents = (events: readonly RunEvent[], before = INITIAL_STATE): DashboardState =>
   events.reduce(stateAfter, before);
 
 test('totals, rates and the clock are updated each second, and the number of stored seconds is bounded', () => {
-  const picture = after([
+  const picture = applyEvents([
     ...sceneOf('calm', plan, '/run'),
     ...Array.from({ length: 8000 }, (_, i) => second(i + 9)),
   ]);
@@ -27,28 +27,28 @@ test('totals, rates and the clock are updated each second, and the number of sto
 });
 
 test('a node that stops answering keeps its last status, marked as stale', () => {
-  const calm = after(sceneOf('calm', plan, '/run'));
+  const calm = applyEvents(sceneOf('calm', plan, '/run'));
   const silent: RunEvent = {
     kind: 'look',
     look: { node: 'n2', state: 'paused', status: undefined },
     ms: 9000,
   };
-  const [, n2] = after([silent], calm).nodes;
+  const [, n2] = applyEvents([silent], calm).nodes;
   expect(n2).toMatchObject({ state: 'paused', answers: false, status: { role: 'follower', leader: 'n1' } });
-  const back = after([silent, look('n2', 9500, { term: 4 })], calm).nodes[1];
+  const back = applyEvents([silent, look('n2', 9500, { term: 4 })], calm).nodes[1];
   expect(back).toMatchObject({ state: 'up', answers: true, status: { term: 4 } });
 });
 
 test('node states after a fault are shown before the next status sample', () => {
-  const calm = after(sceneOf('calm', plan, '/run'));
+  const calm = applyEvents(sceneOf('calm', plan, '/run'));
   const states = [{ node: 'n2', state: 'down' as const }];
-  const down = after([{ kind: 'states', states, ms: 9000 }], calm);
+  const down = applyEvents([{ kind: 'states', states, ms: 9000 }], calm);
   expect(down.nodes[1]).toMatchObject({ state: 'down', answers: false, status: { role: 'follower' } });
   expect(down.nodes[0]).toEqual(calm.nodes[0]);
 });
 
 test('a fault is active from its start to its stop, and a skipped or failed one is never active', () => {
-  const picture = after([
+  const picture = applyEvents([
     fault(1, 'nemesis-0', 'invoke', 'pause.start', {}),
     fault(1.1, 'nemesis-0', 'ok', 'pause.start', { about: 'n1' }),
     fault(1.2, 'nemesis-1', 'invoke', 'crash.start', {}),
@@ -73,17 +73,17 @@ test('a fault is active from its start to its stop, and a skipped or failed one 
 });
 
 test('a manual fault is tracked from its request until it is healed', () => {
-  const asked = after([fault(1, 'nemesis-hand', 'invoke', 'pause.start', {})]);
+  const asked = applyEvents([fault(1, 'nemesis-hand', 'invoke', 'pause.start', {})]);
   expect(manualFault(asked)).toMatchObject({ lane: 'hand', about: undefined });
-  const on = after([fault(1.1, 'nemesis-hand', 'ok', 'pause.start', { about: 'n1' })], asked);
+  const on = applyEvents([fault(1.1, 'nemesis-hand', 'ok', 'pause.start', { about: 'n1' })], asked);
   expect(manualFault(on)).toMatchObject({ about: 'n1' });
-  const healed = after([fault(2, 'nemesis-hand', 'ok', 'pause.stop', { observed: true })], on);
+  const healed = applyEvents([fault(2, 'nemesis-hand', 'ok', 'pause.stop', { observed: true })], on);
   expect(manualFault(healed)).toBeUndefined();
   expect(healed.timeline.map(({ text }) => text)).toEqual(['▼ pause by hand n1', '▲ pause by hand over']);
 });
 
 test('seconds in which the workload was paused are marked as paused', () => {
-  const picture = after([
+  const picture = applyEvents([
     { kind: 'workload', paused: true, ms: 1000 },
     second(1),
     { kind: 'workload', paused: false, ms: 2000 },

@@ -10,12 +10,12 @@ beforeAll(async () => {
   plan = await stagedPlan();
 });
 
-const pictureOf = (scene: Parameters<typeof sceneOf>[0]): DashboardState =>
+const stateOfScene = (scene: Parameters<typeof sceneOf>[0]): DashboardState =>
   sceneOf(scene, plan, '/run').reduce(stateAfter, INITIAL_STATE);
 const menu = faultMenu({ nodes: NODES, leaderRole: 'leader' });
 
 /** Presses the keys in turn, and returns the resulting UI state and the actions that were triggered. */
-function pressed(
+function pressKeys(
   picture: DashboardState,
   keys: readonly string[],
   from = INITIAL_UI,
@@ -31,69 +31,69 @@ function pressed(
 }
 
 test('number keys and Tab select panels, and the violation panel appears only after a violation', () => {
-  const calm = pictureOf('calm');
-  expect(pressed(calm, ['2']).ui.tab).toBe('log');
-  expect(pressed(calm, ['4']).ui.tab).toBe('faults');
-  expect(pressed(calm, ['tab', 'tab', 'tab']).ui.tab).toBe('faults');
-  expect(pressed(calm, ['shift-tab']).ui.tab).toBe('checks');
-  expect(pressed(pictureOf('violation'), ['shift-tab']).ui.tab).toBe('violation');
+  const calm = stateOfScene('calm');
+  expect(pressKeys(calm, ['2']).ui.tab).toBe('log');
+  expect(pressKeys(calm, ['4']).ui.tab).toBe('faults');
+  expect(pressKeys(calm, ['tab', 'tab', 'tab']).ui.tab).toBe('faults');
+  expect(pressKeys(calm, ['shift-tab']).ui.tab).toBe('checks');
+  expect(pressKeys(stateOfScene('violation'), ['shift-tab']).ui.tab).toBe('violation');
 });
 
 test('each panel keeps its scroll position, and the log resets when another node is selected', () => {
-  const { ui } = pressed(pictureOf('calm'), ['up', '2', 'home', 'right']);
+  const { ui } = pressKeys(stateOfScene('calm'), ['up', '2', 'home', 'right']);
   expect(ui).toMatchObject({
     tab: 'log',
     node: 1,
     scrolls: { faults: { kind: 'at', top: 89 }, log: { kind: 'follow' } },
   });
-  expect(pressed(pictureOf('calm'), ['left']).ui.node).toBe(4);
+  expect(pressKeys(stateOfScene('calm'), ['left']).ui.node).toBe(4);
 });
 
 test('`p` pauses and resumes only while the workload is running', () => {
-  const calm = pictureOf('calm');
-  expect(pressed(calm, ['p']).actions).toEqual([{ kind: 'pause' }]);
-  expect(pressed({ ...calm, paused: true }, ['p']).actions).toEqual([{ kind: 'resume' }]);
-  const over = pressed(pictureOf('judging'), ['p', 'f', 'e']);
+  const calm = stateOfScene('calm');
+  expect(pressKeys(calm, ['p']).actions).toEqual([{ kind: 'pause' }]);
+  expect(pressKeys({ ...calm, paused: true }, ['p']).actions).toEqual([{ kind: 'resume' }]);
+  const over = pressKeys(stateOfScene('judging'), ['p', 'f', 'e']);
   expect(over.actions).toEqual([]);
   expect(over.ui).toMatchObject({ hint: 'the run is already ending', overlay: { kind: 'none' } });
 });
 
 test('a manual fault asks for a kind and a target, `h` heals it, and only one can be active', () => {
-  const calm = pictureOf('calm');
-  const { ui, actions } = pressed(calm, ['f', 'down', 'return', '3', 'return']);
+  const calm = stateOfScene('calm');
+  const { ui, actions } = pressKeys(calm, ['f', 'down', 'return', '3', 'return']);
   expect(actions).toEqual([
     { kind: 'start', entry: { fault: 'pause', target: { node: 'n2' }, timing: { kind: 'always' } } },
   ]);
   expect(ui.overlay).toEqual({ kind: 'none' });
-  expect(pressed(calm, ['f', 'up', 'escape']).actions).toEqual([]);
-  expect(pressed(calm, ['f', 'return', 'escape']).ui.overlay).toMatchObject({ of: undefined, cursor: 0 });
-  const on = pictureOf('partition');
-  expect(pressed(on, ['f']).ui.hint).toContain('h heals it');
-  expect(pressed(on, ['h']).actions).toEqual([{ kind: 'heal' }]);
-  expect(pressed(calm, ['h'])).toMatchObject({ actions: [], ui: { hint: 'no manual fault is active' } });
+  expect(pressKeys(calm, ['f', 'up', 'escape']).actions).toEqual([]);
+  expect(pressKeys(calm, ['f', 'return', 'escape']).ui.overlay).toMatchObject({ of: undefined, cursor: 0 });
+  const on = stateOfScene('partition');
+  expect(pressKeys(on, ['f']).ui.hint).toContain('h heals it');
+  expect(pressKeys(on, ['h']).actions).toEqual([{ kind: 'heal' }]);
+  expect(pressKeys(calm, ['h'])).toMatchObject({ actions: [], ui: { hint: 'no manual fault is active' } });
 });
 
 test('ending the run from the dashboard asks for confirmation', () => {
-  const calm = pictureOf('calm');
-  expect(pressed(calm, ['e', 'n']).actions).toEqual([]);
-  expect(pressed(calm, ['e', 'y']).actions).toEqual([{ kind: 'end' }]);
+  const calm = stateOfScene('calm');
+  expect(pressKeys(calm, ['e', 'n']).actions).toEqual([]);
+  expect(pressKeys(calm, ['e', 'y']).actions).toEqual([{ kind: 'end' }]);
 });
 
 test('Ctrl-C aborts from any view', () => {
   for (const keys of [[], ['?'], ['f'], ['f', 'return'], ['e']]) {
-    expect(pressed(pictureOf('calm'), [...keys, 'ctrl-c']).actions, keys.join()).toEqual([
+    expect(pressKeys(stateOfScene('calm'), [...keys, 'ctrl-c']).actions, keys.join()).toEqual([
       { kind: 'interrupt' },
     ]);
   }
 });
 
 test('a violation opens its panel at once, and the user is asked only once whether to continue', () => {
-  const [calm, violated] = [pictureOf('calm'), pictureOf('violation')];
-  const reading = pressed(calm, ['?']).ui;
+  const [calm, violated] = [stateOfScene('calm'), stateOfScene('violation')];
+  const reading = pressKeys(calm, ['?']).ui;
   const shown = uiForState(reading, calm, violated);
   expect(shown).toMatchObject({ tab: 'violation', overlay: { kind: 'none' } });
   expect(uiForState({ ...shown, tab: 'log' }, violated, violated).tab).toBe('log');
-  expect(pressed(calm, ['s', 'c', 'i']).actions).toEqual([]);
-  expect(pressed(violated, ['c', 's'], shown).actions).toEqual([{ kind: 'decide', decision: 'continue' }]);
-  expect(pressed(violated, ['i'], shown).ui.decision).toBe('inspect');
+  expect(pressKeys(calm, ['s', 'c', 'i']).actions).toEqual([]);
+  expect(pressKeys(violated, ['c', 's'], shown).actions).toEqual([{ kind: 'decide', decision: 'continue' }]);
+  expect(pressKeys(violated, ['i'], shown).ui.decision).toBe('inspect');
 });

@@ -8,21 +8,21 @@ import { staleRead, writeRun } from './fixtures/runs.ts';
 import { openRun } from './run.ts';
 
 let folder: string;
-let one: string;
-let same: string;
-let other: string;
+let baseRun: string;
+let identicalRun: string;
+let differentRun: string;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-compare-'));
   const started = '2026-01-31T23:59:00.000Z';
   const run = { plan: 'stale', seed: 7, started, history: staleRead('1') };
-  one = await writeRun(folder, 'one', run);
-  same = await writeRun(folder, 'same', run);
-  other = await writeRun(folder, 'other', { ...run, seed: 8, history: staleRead('2') });
+  baseRun = await writeRun(folder, 'one', run);
+  identicalRun = await writeRun(folder, 'same', run);
+  differentRun = await writeRun(folder, 'other', { ...run, seed: 8, history: staleRead('2') });
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
 test('comparing identical runs reports no difference', async () => {
-  const found = await compareRuns(openRun(one), openRun(same));
+  const found = await compareRuns(openRun(baseRun), openRun(identicalRun));
   expect(found.histories).toEqual({ kind: 'identical' });
   expect([found.plan, found.environment]).toEqual([[], []]);
   expect(found.faults.map(isSameFault)).toEqual([true, true]);
@@ -30,7 +30,7 @@ test('comparing identical runs reports no difference', async () => {
 });
 
 test('the comparison reports the first differing op and its differing fields', async () => {
-  const found = await compareRuns(openRun(one), openRun(other));
+  const found = await compareRuns(openRun(baseRun), openRun(differentRun));
   expect(found.plan).toEqual([{ name: 'seed', one: '7', other: '8' }]);
   expect(found.histories).toMatchObject({ kind: 'parts', index: 94 });
   expect([found.verdicts.one?.verdict, found.verdicts.other?.verdict]).toEqual(['invalid', 'valid']);
@@ -38,18 +38,20 @@ test('the comparison reports the first differing op and its differing fields', a
 
 test('the comparison reports a history that continues after the other has ended', async () => {
   const longer = join(folder, 'longer.jsonl');
-  writeFileSync(longer, readFileSync(join(one, 'history.jsonl')));
+  writeFileSync(longer, readFileSync(join(baseRun, 'history.jsonl')));
   appendFileSync(longer, '{"index":98,"time":3000000000,"process":9,"type":"invoke","f":"get","key":"x"}\n');
-  const found = await compareRuns(openRun(one), openRun(longer));
+  const found = await compareRuns(openRun(baseRun), openRun(longer));
   expect(found.histories).toMatchObject({ kind: 'parts', index: 98, one: undefined });
   expect(found.plan).toBeUndefined();
 });
 
 test('a compressed history is compared op by op', async () => {
   const packed = join(folder, 'packed.gz');
-  writeFileSync(packed, gzipSync(readFileSync(join(other, 'history.jsonl'))));
-  expect((await compareRuns(openRun(other), openRun(packed))).histories).toEqual({ kind: 'identical' });
-  expect((await compareRuns(openRun(one), openRun(packed))).histories).toMatchObject({
+  writeFileSync(packed, gzipSync(readFileSync(join(differentRun, 'history.jsonl'))));
+  expect((await compareRuns(openRun(differentRun), openRun(packed))).histories).toEqual({
+    kind: 'identical',
+  });
+  expect((await compareRuns(openRun(baseRun), openRun(packed))).histories).toMatchObject({
     kind: 'parts',
     index: 94,
   });
@@ -57,9 +59,9 @@ test('a compressed history is compared op by op', async () => {
 
 test('a truncated compressed history ends with the remainder of its last line', async () => {
   const cut = join(folder, 'cut.gz');
-  writeFileSync(cut, gzipSync(readFileSync(join(one, 'history.jsonl'))).subarray(0, 200));
+  writeFileSync(cut, gzipSync(readFileSync(join(baseRun, 'history.jsonl'))).subarray(0, 200));
   const run = openRun(cut);
-  const { histories } = await compareRuns(openRun(one), run);
+  const { histories } = await compareRuns(openRun(baseRun), run);
   const { length } = run.history;
   expect(histories).toMatchObject({ kind: 'parts', index: length - 1 });
   expect(run.history.rows(length - 2, 9).map(({ kind }) => kind)).toEqual(['op', 'broken']);
@@ -69,6 +71,6 @@ test('a truncated compressed history ends with the remainder of its last line', 
 test('a malformed history is not compared', async () => {
   const wrong = join(folder, 'wrong.edn');
   writeFileSync(wrong, '{:process 0 :type :invoke :f :read :value nil}\n{:process :type}\n');
-  const { histories } = await compareRuns(openRun(one), openRun(wrong));
+  const { histories } = await compareRuns(openRun(baseRun), openRun(wrong));
   expect(histories).toMatchObject({ kind: 'unknown', problem: expect.stringContaining('wrong.edn:2') });
 });

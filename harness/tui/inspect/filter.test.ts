@@ -5,7 +5,7 @@ import { Matcher, unknownFault } from './matcher.ts';
 import type { Row } from './rows.ts';
 import type { FaultWindow } from './windows.ts';
 
-const window = (number: number, name: string, from: number, until: number): FaultWindow => ({
+const faultWindow = (number: number, name: string, from: number, until: number): FaultWindow => ({
   number,
   lane: 'nemesis-0',
   name,
@@ -17,7 +17,7 @@ const window = (number: number, name: string, from: number, until: number): Faul
   requested: from,
   problem: undefined,
 });
-const windows = [window(1, 'partition', 10e9, 12e9), window(2, 'pause', 20e9, Infinity)];
+const faultWindows = [faultWindow(1, 'partition', 10e9, 12e9), faultWindow(2, 'pause', 20e9, Infinity)];
 
 const HISTORY: readonly Op[] = [
   { index: 0, time: 1e9, process: 3, type: 'invoke', f: 'put', key: 'x', value: 'a b' },
@@ -28,10 +28,10 @@ const HISTORY: readonly Op[] = [
   { index: 5, time: 21e9, process: 4, type: 'invoke', f: 'get', key: 'x' },
 ];
 
-function matching(text: string): readonly number[] {
+function matchingIndexes(text: string): readonly number[] {
   const parsed = parseFilter(text);
   if ('problem' in parsed) throw new Error(parsed.problem.problem);
-  const matcher = new Matcher(parsed.filter, windows);
+  const matcher = new Matcher(parsed.filter, faultWindows);
   return HISTORY.filter((op) => matcher.matches({ kind: 'op', op })).map(({ index }) => index);
 }
 
@@ -61,7 +61,7 @@ test.each([
   ['fault=none', [0, 2, 3]],
   ['fault!=any type=invoke', [0, 2]],
 ])('the filter "%s" selects the expected ops', (text, expected) => {
-  expect(matching(text)).toEqual(expected);
+  expect(matchingIndexes(text)).toEqual(expected);
 });
 
 test.each([
@@ -82,14 +82,14 @@ test.each([
   ['fault=crash', 'there was no fault crash: this run had partition, pause'],
 ])('the filter %s is rejected, because the run had no such fault', (text, problem) => {
   const parsed = parseFilter(text);
-  expect('filter' in parsed && unknownFault(parsed.filter, text, windows)?.problem).toBe(problem);
+  expect('filter' in parsed && unknownFault(parsed.filter, text, faultWindows)?.problem).toBe(problem);
 });
 
 test('a line that is not an op matches only text filters', () => {
   const broken: Row = { kind: 'broken', text: '{"type":"ok", torn', problem: 'not JSON' };
   const finds = (text: string): boolean => {
     const parsed = parseFilter(text);
-    return 'filter' in parsed && new Matcher(parsed.filter, windows).matches(broken);
+    return 'filter' in parsed && new Matcher(parsed.filter, faultWindows).matches(broken);
   };
   expect(['', 'Torn', 'type=ok', 'torn type=ok', 'text!=torn'].map(finds)).toEqual([
     true,

@@ -11,75 +11,75 @@ import { faultlineIn } from '../../cli/testing/in-process.ts';
 import { Terminal } from '../testing/terminal.ts';
 import { staleRead, writeRun, type Recorded } from './fixtures/runs.ts';
 
-const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 /**
  * Hostile text: sets the window title, rings the bell, clears the screen, uses an 8-bit control and reverses the text
  * direction.
  */
-const PLANT = '\x1b]0;pwned\x07\x1b[2J\x9b31mRED\u202eback\r\n';
+const HOSTILE_TEXT = '\x1b]0;pwned\x07\x1b[2J\x9b31mRED\u202eback\r\n';
 /** The hostile text without the characters that a file name must not contain. */
-const IN_NAMES = '\x1b]0;pwned\x07\x1b[2J\u202eback';
+const HOSTILE_FILE_NAME = '\x1b]0;pwned\x07\x1b[2J\u202eback';
 
-const OTHER = 'results/evil/2026-01-01T000000Z-2';
+const OTHER_RUN = 'results/evil/2026-01-01T000000Z-2';
 
 /** The start of the hostile text, as `printable.ts` escapes it. */
-const SHOWN = '\\x1b]0;pwned\\x07';
+const ESCAPED_PREFIX = '\\x1b]0;pwned\\x07';
 
 let folder: string;
-let run: string;
+let runFolder: string;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-hostile-'));
-  run = `results/evil/${IN_NAMES}`;
-  await writeRun(folder, run, {
-    plan: `plan${PLANT}`,
+  runFolder = `results/evil/${HOSTILE_FILE_NAME}`;
+  await writeRun(folder, runFolder, {
+    plan: `plan${HOSTILE_TEXT}`,
     seed: 1,
     started: '2026-01-31T23:59:00.000Z',
-    history: staleRead('1').map(planted),
+    history: staleRead('1').map(withHostileText),
     logs: {
-      [`n3${IN_NAMES}`]: [{ time: 1410, event: PLANT, data: PLANT }],
-      n3: [{ time: 1410, event: PLANT, data: PLANT }],
+      [`n3${HOSTILE_FILE_NAME}`]: [{ time: 1410, event: HOSTILE_TEXT, data: HOSTILE_TEXT }],
+      n3: [{ time: 1410, event: HOSTILE_TEXT, data: HOSTILE_TEXT }],
     },
   });
-  await writeRun(folder, OTHER, {
-    plan: `other${PLANT}`,
+  await writeRun(folder, OTHER_RUN, {
+    plan: `other${HOSTILE_TEXT}`,
     seed: 2,
     started: '2026-01-31T23:58:00.000Z',
-    history: staleRead('2').map(planted),
+    history: staleRead('2').map(withHostileText),
   });
   writeFileSync(
-    join(folder, OTHER, 'plan.yaml'),
-    readFileSync(join(folder, run, 'plan.yaml'), 'utf8') + `extra: ${JSON.stringify(PLANT)}\n`,
+    join(folder, OTHER_RUN, 'plan.yaml'),
+    readFileSync(join(folder, runFolder, 'plan.yaml'), 'utf8') + `extra: ${JSON.stringify(HOSTILE_TEXT)}\n`,
   );
   writeFileSync(
-    join(folder, `torn${IN_NAMES}.jsonl`),
-    `{"index":0,"time":0,"process":"${JSON.stringify(PLANT).slice(1, -1)}","type":"info","f":"x"}\n${PLANT.trimEnd()}`,
+    join(folder, `torn${HOSTILE_FILE_NAME}.jsonl`),
+    `{"index":0,"time":0,"process":"${JSON.stringify(HOSTILE_TEXT).slice(1, -1)}","type":"info","f":"x"}\n${HOSTILE_TEXT.trimEnd()}`,
   );
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Plants the hostile text in an op's key, value, node, error and function, and in fault names. */
-function planted({ at, entry }: Recorded): Recorded {
+function withHostileText({ at, entry }: Recorded): Recorded {
   const { key, value, node, error, f } = entry;
   const isFault = typeof entry.process === 'string';
   return {
     at,
     entry: {
       ...entry,
-      f: isFault ? f.replace('pause', `pause${PLANT}`) : f,
-      ...(key !== undefined && { key: `${key}${PLANT}` }),
-      ...(typeof value === 'string' && { value: `${value}${PLANT}` }),
+      f: isFault ? f.replace('pause', `pause${HOSTILE_TEXT}`) : f,
+      ...(key !== undefined && { key: `${key}${HOSTILE_TEXT}` }),
+      ...(typeof value === 'string' && { value: `${value}${HOSTILE_TEXT}` }),
       ...(isFault &&
         typeof value === 'object' &&
         value !== null &&
-        'targets' in value && { value: { targets: [`n3${PLANT}`] } }),
+        'targets' in value && { value: { targets: [`n3${HOSTILE_TEXT}`] } }),
       ...(node !== undefined && { node }),
-      ...(error !== undefined && { error: `${error}${PLANT}` }),
+      ...(error !== undefined && { error: `${error}${HOSTILE_TEXT}` }),
     },
   };
 }
 
-function harmless(text: string): void {
+function expectHarmless(text: string): void {
   // No foreign escape sequence, 8-bit control character or bidirectional override may appear.
   expect(text).not.toMatch(/\x1b\]0|\x07(?!$)|[\x80-\x9f]|\u202e/);
   expect(text).not.toContain('\x1b[2J\u202e');
@@ -87,7 +87,7 @@ function harmless(text: string): void {
 }
 
 test('escape sequences from a run folder never reach the screen, in any view', async () => {
-  const terminal = new Terminal(process.execPath, [program, 'inspect'], {
+  const terminal = new Terminal(process.execPath, [cliPath, 'inspect'], {
     columns: 160,
     rows: 40,
     cwd: folder,
@@ -115,11 +115,11 @@ test('escape sequences from a run folder never reach the screen, in any view', a
     await see('histories', 'd');
     const copied = /\x1b\]52;c;[A-Za-z0-9+/=]*\x07/;
     expect(terminal.raw()).toMatch(copied);
-    harmless(terminal.raw().replace(copied, ''));
+    expectHarmless(terminal.raw().replace(copied, ''));
     // The screen is cleared only once, when the inspector opens.
     expect(terminal.raw().split('\x1b[2J')).toHaveLength(2);
     for (const screen of seen) expect(screen).not.toContain('RED\u202e');
-    expect(seen.filter((screen) => screen.includes(SHOWN)).length).toBe(seen.length);
+    expect(seen.filter((screen) => screen.includes(ESCAPED_PREFIX)).length).toBe(seen.length);
   } finally {
     terminal.close();
   }
@@ -127,7 +127,7 @@ test('escape sequences from a run folder never reach the screen, in any view', a
 
 test("escape sequences in a history's file name and lines never reach the screen", async () => {
   const file = readdirSync(folder).find((name) => name.startsWith('torn'))!;
-  const terminal = new Terminal(process.execPath, [program, 'inspect', file], {
+  const terminal = new Terminal(process.execPath, [cliPath, 'inspect', file], {
     columns: 120,
     rows: 12,
     cwd: folder,
@@ -135,8 +135,8 @@ test("escape sequences in a history's file name and lines never reach the screen
   try {
     const screen = await terminal.frame('[2 ops]');
     expect(screen).toContain('the line is truncated');
-    expect(screen.split(SHOWN).length).toBeGreaterThan(2);
-    harmless(terminal.raw());
+    expect(screen.split(ESCAPED_PREFIX).length).toBeGreaterThan(2);
+    expectHarmless(terminal.raw());
   } finally {
     terminal.close();
   }
@@ -148,17 +148,17 @@ test.each([
   ['a run as JSON', ['RUN', '--json']],
   ['ops', ['RUN', '--ops']],
   ['ops as JSON', ['RUN', '--ops', '--json']],
-  ['differences', ['RUN', '--diff', OTHER]],
-  ['differences as JSON', ['RUN', '--diff', OTHER, '--json']],
-  ['an error', [`results/${IN_NAMES}`]],
-  ['an invalid filter', ['RUN', '--time', PLANT]],
+  ['differences', ['RUN', '--diff', OTHER_RUN]],
+  ['differences as JSON', ['RUN', '--diff', OTHER_RUN, '--json']],
+  ['an error', [`results/${HOSTILE_FILE_NAME}`]],
+  ['an invalid filter', ['RUN', '--time', HOSTILE_TEXT]],
 ])('escape sequences never reach piped output: %s', async (_, args) => {
   const { stdout, stderr } = await faultlineIn(
     folder,
     'inspect',
-    ...args.map((arg) => (arg === 'RUN' ? run : arg)),
+    ...args.map((arg) => (arg === 'RUN' ? runFolder : arg)),
   );
-  harmless(stdout + stderr);
+  expectHarmless(stdout + stderr);
   expect(stdout + stderr).not.toMatch(/\x1b/);
   expect(stdout + stderr).toMatch(/pwned/);
 });

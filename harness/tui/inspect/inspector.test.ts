@@ -9,9 +9,9 @@ import { faultlineIn } from '../../cli/testing/in-process.ts';
 import { Terminal } from '../testing/terminal.ts';
 import { staleRead, writeRun } from './fixtures/runs.ts';
 
-const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
-const LATER = 'results/stale/2026-02-01T120000Z-8';
-const EARLIER = 'results/stale/2026-01-31T235900Z-7';
+const cliPath = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const LATER_RUN = 'results/stale/2026-02-01T120000Z-8';
+const EARLIER_RUN = 'results/stale/2026-01-31T235900Z-7';
 
 let folder: string;
 beforeAll(async () => {
@@ -23,14 +23,14 @@ beforeAll(async () => {
       { time: 1410, event: 'answered', data: { key: 'x' } },
     ],
   };
-  await writeRun(folder, EARLIER, {
+  await writeRun(folder, EARLIER_RUN, {
     plan: 'stale',
     seed: 7,
     started: '2026-01-31T23:59:00.000Z',
     history: staleRead('1'),
     logs,
   });
-  await writeRun(folder, LATER, {
+  await writeRun(folder, LATER_RUN, {
     plan: 'stale',
     seed: 8,
     started: '2026-02-01T12:00:00.000Z',
@@ -45,22 +45,22 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const open: Terminal[] = [];
+const openTerminals: Terminal[] = [];
 afterEach(() => {
-  for (const terminal of open.splice(0)) terminal.close();
+  for (const terminal of openTerminals.splice(0)) terminal.close();
 });
 
-function inspect(args: readonly string[] = [], size = { columns: 80, rows: 24 }): Terminal {
-  const terminal = new Terminal(process.execPath, [program, 'inspect', ...args], {
+function startInspector(args: readonly string[] = [], size = { columns: 80, rows: 24 }): Terminal {
+  const terminal = new Terminal(process.execPath, [cliPath, 'inspect', ...args], {
     ...size,
     cwd: folder,
     env: { TZ: 'UTC', PATH: `${join(folder, 'bin')}:${process.env['PATH']}` },
   });
-  open.push(terminal);
+  openTerminals.push(terminal);
   return terminal;
 }
 
-async function sees(screen: string, name: string): Promise<void> {
+async function expectSnapshot(screen: string, name: string): Promise<void> {
   const lines = screen.split('\n').map((line) => line.trimEnd());
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot(`screens/${name}.txt`);
 }
@@ -68,22 +68,22 @@ async function sees(screen: string, name: string): Promise<void> {
 const [LEFT, HOME, DOWN] = ['\x1b[D', '\x1b[H', '\x1b[B'];
 
 test('the inspector navigates from the list of runs to the counterexample, and steps through it', async () => {
-  const terminal = inspect();
-  await sees(await terminal.frame('* is the latest'), 'runs');
+  const terminal = startInspector();
+  await expectSnapshot(await terminal.frame('* is the latest'), 'runs');
   terminal.type(DOWN);
   await terminal.frame(/▶ .*7  sim/);
   terminal.type('\r');
-  await sees(await terminal.frame('[1 summary]'), 'summary');
+  await expectSnapshot(await terminal.frame('[1 summary]'), 'summary');
   terminal.type('c');
-  await sees(await terminal.frame('step 2 of 2'), 'counterexample');
+  await expectSnapshot(await terminal.frame('step 2 of 2'), 'counterexample');
   terminal.type(LEFT);
-  await sees(await terminal.frame('step 1 of 2'), 'counterexample-back');
+  await expectSnapshot(await terminal.frame('step 1 of 2'), 'counterexample-back');
   terminal.type(HOME);
-  await sees(await terminal.frame('step 0 of 2'), 'counterexample-start');
+  await expectSnapshot(await terminal.frame('step 0 of 2'), 'counterexample-start');
   terminal.type('\x1b[C');
   await terminal.frame('step 1 of 2');
   terminal.type('l');
-  await sees(await terminal.frame('Node logs from'), 'logs');
+  await expectSnapshot(await terminal.frame('Node logs from'), 'logs');
   terminal.type('\x1b');
   await terminal.frame('step 1 of 2');
   terminal.type('\x1b');
@@ -94,27 +94,27 @@ test('the inspector navigates from the list of runs to the counterexample, and s
 });
 
 test('the ops view jumps to the violation, applies filters with inline errors, and shows faults', async () => {
-  const terminal = inspect([EARLIER]);
+  const terminal = startInspector([EARLIER_RUN]);
   await terminal.frame('[1 summary]');
   terminal.type('v');
-  await sees(await terminal.frame('no valid order allows it'), 'violation');
+  await expectSnapshot(await terminal.frame('no valid order allows it'), 'violation');
   terminal.type('\r');
-  await sees(await terminal.frame('A fault was active'), 'op');
+  await expectSnapshot(await terminal.frame('A fault was active'), 'op');
   terminal.type('\x1b');
   await terminal.frame('[2 ops]');
   terminal.type('/key=x tpe=ok');
-  await sees(await terminal.frame('did you mean type=?'), 'filter-mistake');
+  await expectSnapshot(await terminal.frame('did you mean type=?'), 'filter-mistake');
   terminal.type(LEFT.repeat(5));
   terminal.type('y');
   await terminal.frame('/ key=x ty▏pe=ok');
   terminal.type('\r');
-  await sees(await terminal.frame(/that match key=x type=ok *$/m), 'filter');
+  await expectSnapshot(await terminal.frame(/that match key=x type=ok *$/m), 'filter');
   terminal.type('3');
   await terminal.frame('[3 faults]');
   terminal.type(DOWN);
-  await sees(await terminal.frame(/▶ +#2/), 'faults');
+  await expectSnapshot(await terminal.frame(/▶ +#2/), 'faults');
   terminal.type('\r');
-  await sees(await terminal.frame(/that match fault=#2 *$/m), 'fault-ops');
+  await expectSnapshot(await terminal.frame(/that match fault=#2 *$/m), 'fault-ops');
   terminal.type('xg1.4s\r');
   await terminal.frame(/▶✗ +93 /);
   terminal.type('g9s\r');
@@ -127,15 +127,15 @@ test(
   'the inspector compares two runs that are marked in the list or given by an option',
   { tags: ['deep'] },
   async () => {
-    const terminal = inspect();
+    const terminal = startInspector();
     await terminal.frame('* is the latest');
     terminal.type('d');
     await terminal.frame('marked');
     terminal.type(DOWN);
     await terminal.frame(/▶ .*7  sim/);
     terminal.type('d');
-    await sees(await terminal.frame('histories'), 'compare');
-    const asked = inspect([EARLIER, '--diff', LATER], { columns: 100, rows: 40 });
+    await expectSnapshot(await terminal.frame('histories'), 'compare');
+    const asked = startInspector([EARLIER_RUN, '--diff', LATER_RUN], { columns: 100, rows: 40 });
     expect(await asked.frame('histories')).toContain('the first op that differs is 94');
   },
 );
@@ -152,12 +152,12 @@ test('a compressed foreign history is checked and stepped through', async () => 
     '{:process 0 :type :ok :f :read :value 1 :time 8000000}',
   ];
   writeFileSync(join(folder, 'history.edn.gz'), gzipSync(`${lines.join('\n')}\n`));
-  const terminal = inspect(['history.edn.gz']);
+  const terminal = startInspector(['history.edn.gz']);
   expect(await terminal.frame('1 of 8 ops')).toContain('not judged');
   terminal.type('J');
   await terminal.frame('checked: see the summary');
   terminal.type('c');
-  await sees(await terminal.frame('step 2 of 2'), 'judged-here');
+  await expectSnapshot(await terminal.frame('step 2 of 2'), 'judged-here');
   terminal.type('v');
   await terminal.frame(/▶✗ +6 /);
 });
@@ -166,28 +166,28 @@ test(
   'the command to reproduce the run goes to the clipboard, and onto the screen',
   { tags: ['deep'] },
   async () => {
-    const terminal = inspect([EARLIER]);
+    const terminal = startInspector([EARLIER_RUN]);
     await terminal.frame('[1 summary]');
     terminal.type('y');
-    expect(await terminal.frame('OSC 52')).toContain(`faultline replay ${EARLIER}`);
+    expect(await terminal.frame('OSC 52')).toContain(`faultline replay ${EARLIER_RUN}`);
     const copied = /\x1b\]52;c;([^\x07]*)\x07/.exec(terminal.raw())?.[1];
-    expect(Buffer.from(copied ?? '', 'base64').toString()).toBe(`faultline replay ${EARLIER}`);
+    expect(Buffer.from(copied ?? '', 'base64').toString()).toBe(`faultline replay ${EARLIER_RUN}`);
   },
 );
 
 test('the screen follows the size of the terminal, small and large', { tags: ['deep'] }, async () => {
-  const terminal = inspect([EARLIER]);
+  const terminal = startInspector([EARLIER_RUN]);
   await terminal.frame('[1 summary]');
   terminal.type('c');
   await terminal.frame('step 2 of 2');
   terminal.resize(50, 14);
-  await sees(await terminal.frame('step 2 of 2'), 'small');
+  await expectSnapshot(await terminal.frame('step 2 of 2'), 'small');
   terminal.resize(120, 40);
-  await sees(await terminal.frame('its result does not fit the current state'), 'large');
+  await expectSnapshot(await terminal.frame('its result does not fit the current state'), 'large');
 });
 
 test('the terminal is restored after a signal', async () => {
-  const terminal = inspect([EARLIER]);
+  const terminal = startInspector([EARLIER_RUN]);
   await terminal.frame('[1 summary]');
   terminal.signal('SIGTERM');
   expect(await terminal.exited).toBe(130);
@@ -195,24 +195,24 @@ test('the terminal is restored after a signal', async () => {
 });
 
 test('the inspector shows the same information with NO_COLOR', { tags: ['deep'] }, async () => {
-  const coloured = inspect([EARLIER]);
-  const plain = new Terminal(process.execPath, [program, 'inspect', EARLIER], {
+  const coloured = startInspector([EARLIER_RUN]);
+  const plain = new Terminal(process.execPath, [cliPath, 'inspect', EARLIER_RUN], {
     columns: 80,
     rows: 24,
     cwd: folder,
     env: { TZ: 'UTC', NO_COLOR: '1' },
   });
-  open.push(plain);
+  openTerminals.push(plain);
   expect(await plain.frame('[1 summary]')).toBe(await coloured.frame('[1 summary]'));
   expect(plain.raw()).not.toMatch(/\x1b\[[\d;]*m/);
 });
 
 test('an empty list of runs shows how to create one', async () => {
-  expect(await inspect(['none']).frame('0 runs in none')).toContain('faultline run PLAN starts one');
+  expect(await startInspector(['none']).frame('0 runs in none')).toContain('faultline run PLAN starts one');
 });
 
 test('a missing path is reported before the terminal is changed', async () => {
-  const terminal = inspect(['results/gone']);
+  const terminal = startInspector(['results/gone']);
   expect(await terminal.exited).toBe(254);
   expect(terminal.text()).toContain('no run at results/gone');
   expect(terminal.raw()).not.toContain('\x1b[?1049h');
@@ -222,12 +222,12 @@ test('piped output shows the list, a run, ops and differences, as text and as JS
   const run = (...args: string[]) => faultlineIn(folder, 'inspect', ...args);
   const list = await run();
   expect(list.stdout.split('\n')).toEqual([
-    `2026-02-01 12:00:00  ✓ valid, expected invalid  stale seed 8 on sim, 45 operations  ${LATER}  latest`,
-    `2026-01-31 23:59:00  ✗ invalid, as expected  stale seed 7 on sim, 45 operations  stale read  ${EARLIER}`,
+    `2026-02-01 12:00:00  ✓ valid, expected invalid  stale seed 8 on sim, 45 operations  ${LATER_RUN}  latest`,
+    `2026-01-31 23:59:00  ✗ invalid, as expected  stale seed 7 on sim, 45 operations  stale read  ${EARLIER_RUN}`,
   ]);
-  const text = await run(EARLIER);
+  const text = await run(EARLIER_RUN);
   expect(text.stdout).toContain('INVALID, as expected · 45 operations');
-  const json = JSON.parse((await run(EARLIER, '--json')).stdout) as {
+  const json = JSON.parse((await run(EARLIER_RUN, '--json')).stdout) as {
     readonly violations: unknown;
     readonly counterexamples: readonly {
       readonly orders: readonly { readonly steps: readonly unknown[] }[];
@@ -235,16 +235,16 @@ test('piped output shows the list, a run, ops and differences, as text and as JS
   };
   expect(json.violations).toEqual([93]);
   expect(json.counterexamples[0]!.orders[0]!.steps).toHaveLength(3);
-  const ops = await run(EARLIER, '--key', 'x', '--type', 'ok', '--json');
+  const ops = await run(EARLIER_RUN, '--key', 'x', '--type', 'ok', '--json');
   expect(
     ops.stdout.split('\n').map((line) => (JSON.parse(line) as { readonly index: number }).index),
   ).toEqual([1, 89, 90, 94]);
   expect(ops.stderr).toBe('4 of 98 ops');
-  const diff = JSON.parse((await run(EARLIER, '--diff', LATER, '--json')).stdout) as {
+  const diff = JSON.parse((await run(EARLIER_RUN, '--diff', LATER_RUN, '--json')).stdout) as {
     readonly histories: unknown;
   };
   expect(diff.histories).toMatchObject({ kind: 'parts', index: 94 });
-  const wrong = await run(EARLIER, '--type', 'inovke');
+  const wrong = await run(EARLIER_RUN, '--type', 'inovke');
   expect([wrong.exitCode, wrong.stderr]).toEqual([
     254,
     'faultline: --type: expected invoke, ok, fail, info: did you mean invoke?\n  type=inovke\n       ^^^^^^',
@@ -260,5 +260,5 @@ test('the inspector gives the reason if no messages were recorded', async () => 
     stderr:
       'faultline: programs/run has no messages: its nodes are external programs, whose protocol Faultline forwards but does not parse',
   });
-  expect((await asked(EARLIER)).stderr).toContain('it was recorded by an older version');
+  expect((await asked(EARLIER_RUN)).stderr).toContain('it was recorded by an older version');
 });

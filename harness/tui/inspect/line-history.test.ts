@@ -8,10 +8,10 @@ import { LineHistory } from './line-history.ts';
 import type { Row } from './rows.ts';
 
 let folder: string;
-const open: LineHistory[] = [];
+const openHistories: LineHistory[] = [];
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'faultline-lines-'))));
 afterEach(() => {
-  for (const history of open.splice(0)) history.close();
+  for (const history of openHistories.splice(0)) history.close();
   rmSync(folder, { recursive: true });
 });
 
@@ -19,18 +19,18 @@ function historyOf(text: string | Buffer): LineHistory {
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, text);
   const history = new LineHistory(file);
-  open.push(history);
+  openHistories.push(history);
   return history;
 }
 
-async function loaded(text: string | Buffer): Promise<LineHistory> {
+async function loadHistory(text: string | Buffer): Promise<LineHistory> {
   const history = historyOf(text);
   await history.load(() => undefined);
   return history;
 }
 
 /** Returns the lines of `count` operations, with ops 1 µs apart and values of `size` characters. */
-function lines(count: number, size = 3): readonly string[] {
+function historyLines(count: number, size = 3): readonly string[] {
   return Array.from({ length: count * 2 }, (_, index) =>
     JSON.stringify({
       index,
@@ -44,15 +44,15 @@ function lines(count: number, size = 3): readonly string[] {
   );
 }
 
-const indices = (rows: readonly Row[]): readonly (number | string)[] =>
+const indicesOf = (rows: readonly Row[]): readonly (number | string)[] =>
   rows.map((row) => (row.kind === 'op' ? row.op.index : row.problem));
 
 test('the rows of a history file are counted, and any row can be fetched by number', async () => {
-  const history = await loaded(`${lines(20_000).join('\n')}\n`);
+  const history = await loadHistory(`${historyLines(20_000).join('\n')}\n`);
   expect([history.length, history.isComplete, history.progress]).toEqual([40_000, true, 1]);
   expect(history.counts).toEqual({ invoke: 20_000, ok: 16_000, fail: 0, info: 4000 });
   for (const from of [0, 1, 63, 64, 65, 127, 20_000, 39_999]) {
-    expect(indices(history.rows(from, 3))).toEqual([from, from + 1, from + 2].filter((at) => at < 40_000));
+    expect(indicesOf(history.rows(from, 3))).toEqual([from, from + 1, from + 2].filter((at) => at < 40_000));
   }
   expect(history.rows(40_000, 5)).toEqual([]);
   expect(history.rowOf(39_999)).toBe(39_999);
@@ -60,7 +60,7 @@ test('the rows of a history file are counted, and any row can be fetched by numb
 });
 
 test('rowAt returns the first row at or after a time', async () => {
-  const history = await loaded(`${lines(500).join('\n')}\n`);
+  const history = await loadHistory(`${historyLines(500).join('\n')}\n`);
   for (const row of [0, 1, 63, 64, 65, 640, 999]) {
     expect(history.rowAt(row * 1000)).toBe(row);
     expect(history.rowAt(row * 1000 - 1)).toBe(row);
@@ -69,10 +69,10 @@ test('rowAt returns the first row at or after a time', async () => {
 });
 
 test('rows are available before the whole file is indexed', () => {
-  const history = historyOf(`${lines(20_000, 100).join('\n')}\n`);
+  const history = historyOf(`${historyLines(20_000, 100).join('\n')}\n`);
   expect(history.isComplete).toBe(false);
   expect(history.length).toBeGreaterThan(100);
-  expect(indices(history.rows(0, 2))).toEqual([0, 1]);
+  expect(indicesOf(history.rows(0, 2))).toEqual([0, 1]);
 });
 
 test('very long lines, blank lines and multi-byte characters are read correctly', async () => {
@@ -84,26 +84,26 @@ test('very long lines, blank lines and multi-byte characters are read correctly'
     f: 'put',
     value: 'é'.repeat(1_000_000),
   });
-  const [first, , third] = lines(2);
-  const history = await loaded(`${first}\n\n${long}\n   \r\n${third}\n`);
+  const [first, , third] = historyLines(2);
+  const history = await loadHistory(`${first}\n\n${long}\n   \r\n${third}\n`);
   expect(history.length).toBe(3);
-  expect(indices(history.rows(0, 9))).toEqual([0, 1, 2]);
+  expect(indicesOf(history.rows(0, 9))).toEqual([0, 1, 2]);
   const [row] = history.rows(1, 1);
   expect(row?.kind === 'op' && row.op.value).toBe('é'.repeat(1_000_000));
 });
 
 test('a truncated last line and lines that are not ops are shown as rows', async () => {
-  const [first, , third] = lines(2);
-  const history = await loaded(
+  const [first, , third] = historyLines(2);
+  const history = await loadHistory(
     `${first}\nnot an op\n${third}\n{"index":3,"time":9,"process":1,"type":"ok","f":"pu`,
   );
-  expect(indices(history.rows(0, 9))).toEqual([0, 'not JSON', 2, 'the line is truncated']);
+  expect(indicesOf(history.rows(0, 9))).toEqual([0, 'not JSON', 2, 'the line is truncated']);
   expect(history.counts).toEqual({ invoke: 2, ok: 0, fail: 0, info: 0 });
 });
 
 test('a last line without a newline is read as an op, and an empty file is not an error', async () => {
-  expect(indices((await loaded(lines(1).join('\n'))).rows(0, 9))).toEqual([0, 1]);
-  const empty = await loaded('');
+  expect(indicesOf((await loadHistory(historyLines(1).join('\n'))).rows(0, 9))).toEqual([0, 1]);
+  const empty = await loadHistory('');
   expect([empty.length, empty.isComplete, empty.progress, empty.rows(0, 9)]).toEqual([0, true, 1, []]);
 });
 
@@ -118,7 +118,7 @@ test('fault windows are derived from the ops of the nemesis', async () => {
     op(4, 'nemesis-0', 'invoke', 'pause.stop'),
     op(5, 'nemesis-0', 'ok', 'pause.stop'),
   ].join('\n');
-  const { faults } = await loaded(`${text}\n`);
+  const { faults } = await loadHistory(`${text}\n`);
   expect(faults.windows().map(({ name, from, until }) => [name, from, until])).toEqual([['pause', 20, 50]]);
 });
 
@@ -133,7 +133,7 @@ test('each row of a history file has the text of its line, for arbitrary lines',
         f: 'put',
         value,
       }));
-      const history = await loaded(ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
+      const history = await loadHistory(ops.map((op) => `${JSON.stringify(op)}\n`).join(''));
       expect(history.rows(0, values.length + 1)).toEqual(ops.map((op) => ({ kind: 'op', op })));
     }),
     { numRuns: 50 },

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Proof } from '../../report/proofs.ts';
 import { ProofPane } from './proof-pane.ts';
 
-const SKEW: Proof = {
+const WRITE_SKEW_PROOF: Proof = {
   level: 'serializable',
   name: 'write skew',
   sentences: [
@@ -20,14 +20,14 @@ const SKEW: Proof = {
   ],
 };
 
-function shown(pane: ProofPane): readonly string[] {
+function renderPane(pane: ProofPane): readonly string[] {
   return pane.frame({ columns: 80, rows: 40 }).map((line) => line.map(({ text }) => text).join(''));
 }
 
 test('the proof pane steps through a proof, and Enter jumps to the op of the step', () => {
   const jumps: number[] = [];
-  const pane = new ProofPane([SKEW], (index) => jumps.push(index));
-  expect(shown(pane)).toEqual([
+  const pane = new ProofPane([WRITE_SKEW_PROOF], (index) => jumps.push(index));
+  expect(renderPane(pane)).toEqual([
     'write skew rules out serializable',
     '',
     '  T1  process 0  read x → [], append 1 to y  op 4 – 6',
@@ -42,9 +42,9 @@ test('the proof pane steps through a proof, and Enter jumps to the op of the ste
     '    └───┘ read y without 1 of',
   ]);
   pane.key('right');
-  expect(shown(pane)).toContain('  ▸ T2 read y without 1, so T2 came before T1.');
+  expect(renderPane(pane)).toContain('  ▸ T2 read y without 1, so T2 came before T1.');
   for (let press = 0; press < 5; press++) pane.key('right');
-  expect(shown(pane)).toContain('step 3 of 3');
+  expect(renderPane(pane)).toContain('step 3 of 3');
   pane.key('home');
   pane.key('return');
   expect(jumps).toEqual([4]);
@@ -52,10 +52,10 @@ test('the proof pane steps through a proof, and Enter jumps to the op of the ste
 
 test('the proof pane switches between several proofs', () => {
   const pane = new ProofPane(
-    [SKEW, { ...SKEW, name: 'stale read', level: 'strict-serializable' }],
+    [WRITE_SKEW_PROOF, { ...WRITE_SKEW_PROOF, name: 'stale read', level: 'strict-serializable' }],
     () => undefined,
   );
-  expect(shown(pane)[0]).toBe('write skew rules out serializable · proof 1 of 2');
+  expect(renderPane(pane)[0]).toBe('write skew rules out serializable · proof 1 of 2');
   pane.key('n');
-  expect(shown(pane)[0]).toBe('stale read rules out strict-serializable · proof 2 of 2');
+  expect(renderPane(pane)[0]).toBe('stale read rules out strict-serializable · proof 2 of 2');
 });

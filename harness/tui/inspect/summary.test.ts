@@ -7,16 +7,16 @@ import { openRun } from './run.ts';
 import { summaryLines } from './summary.ts';
 
 let folder: string;
-let path: string;
+let runFolder: string;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-summary-'));
   const started = '2026-01-31T23:59:00.000Z';
-  path = await writeRun(folder, 'run', { plan: 'stale', seed: 7, started, history: staleRead('1') });
+  runFolder = await writeRun(folder, 'run', { plan: 'stale', seed: 7, started, history: staleRead('1') });
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function shown(): Promise<string> {
-  const run = openRun(path);
+async function renderSummary(): Promise<string> {
+  const run = openRun(runFolder);
   await run.history.load(() => undefined);
   const text = summaryLines(run, 120).map((line) => line.map((span) => span.text).join(''));
   run.close();
@@ -24,9 +24,11 @@ async function shown(): Promise<string> {
 }
 
 test('the summary reports a history file that has fewer operations than when it was checked', async () => {
-  expect(await shown()).not.toContain('shorter than its verdict');
-  const file = join(path, 'history.jsonl');
+  expect(await renderSummary()).not.toContain('shorter than its verdict');
+  const file = join(runFolder, 'history.jsonl');
   const lines = readFileSync(file, 'utf8').split('\n');
   writeFileSync(file, `${lines.slice(0, 20).join('\n')}\n`);
-  expect(await shown()).toContain('the history is shorter than its verdict records: 35 operations missing');
+  expect(await renderSummary()).toContain(
+    'the history is shorter than its verdict records: 35 operations missing',
+  );
 });

@@ -19,7 +19,7 @@ const operation = (id: number, end: number | null, process: string, text: string
   until: end,
 });
 
-const drawn = (counterexample: Counterexample, width: number): readonly string[] =>
+const renderTimeline = (counterexample: Counterexample, width: number): readonly string[] =>
   timelineLines(
     layoutOf(counterexample, width - 13),
     counterexample.blocked,
@@ -55,7 +55,7 @@ test('timeline bars preserve overlap and order, and pending operations are open-
     operation(3, 6, '3', 'get → 2'),
     operation(8, 9, '3', 'get → 1'),
   ];
-  expect(drawn(counterexampleOf(operations, 8), 72)).toEqual([
+  expect(renderTimeline(counterexampleOf(operations, 8), 72)).toEqual([
     'process 1    ├▸ put 1╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌',
     'process 2         ├× put 2─────────┤',
     'process 3              ├  get → 2─────────┤    ├✗ get → 1──────┤',

@@ -2,8 +2,8 @@
 import type { Colour, CellStyle, StyledRun } from './terminal.ts';
 
 /** Cell size and margins in px. */
-const WIDTH = 8.4;
-const HEIGHT = 18;
+const CELL_WIDTH = 8.4;
+const CELL_HEIGHT = 18;
 const MARGIN = 14;
 const TITLE_BAR_HEIGHT = 26;
 
@@ -21,8 +21,8 @@ export interface SvgOptions {
 }
 
 export function svgOf(rows: readonly (readonly StyledRun[])[], { title, columns }: SvgOptions): string {
-  const width = Math.ceil(columns * WIDTH + 2 * MARGIN);
-  const height = Math.ceil(rows.length * HEIGHT + TITLE_BAR_HEIGHT + MARGIN);
+  const width = Math.ceil(columns * CELL_WIDTH + 2 * MARGIN);
+  const height = Math.ceil(rows.length * CELL_HEIGHT + TITLE_BAR_HEIGHT + MARGIN);
   const lines = rows.flatMap((runs, row) => runs.flatMap((run) => drawRun(run, row)));
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${escapeXml(title)}" font-family="ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace" font-size="14">`,
@@ -40,12 +40,12 @@ export function svgOf(rows: readonly (readonly StyledRun[])[], { title, columns 
 
 function drawRun({ column, width, text, look }: StyledRun, row: number): string[] {
   const { foreground, background } = coloursOf(look);
-  const x = roundPixels(MARGIN + column * WIDTH);
-  const top = TITLE_BAR_HEIGHT + row * HEIGHT;
-  const length = roundPixels(width * WIDTH);
+  const x = roundPixels(MARGIN + column * CELL_WIDTH);
+  const top = TITLE_BAR_HEIGHT + row * CELL_HEIGHT;
+  const length = roundPixels(width * CELL_WIDTH);
   const parts: string[] = [];
   if (background !== undefined)
-    parts.push(`<rect x="${x}" y="${top}" width="${length}" height="${HEIGHT}" fill="${background}"/>`);
+    parts.push(`<rect x="${x}" y="${top}" width="${length}" height="${CELL_HEIGHT}" fill="${background}"/>`);
   if (text.trim() === '') return parts;
   const weight = look.bold ? ' font-weight="bold"' : '';
   const faint = look.dim ? ' opacity="0.6"' : '';

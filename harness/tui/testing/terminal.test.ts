@@ -2,19 +2,19 @@ import { execFileSync } from 'node:child_process';
 import { afterEach, expect, it } from 'vitest';
 import { Terminal } from './terminal.ts';
 
-const open: Terminal[] = [];
+const openTerminals: Terminal[] = [];
 afterEach(() => {
-  for (const terminal of open.splice(0)) terminal.close();
+  for (const terminal of openTerminals.splice(0)) terminal.close();
 });
 
-function shell(script: string, size = { columns: 40, rows: 5 }): Terminal {
+function startShell(script: string, size = { columns: 40, rows: 5 }): Terminal {
   const terminal = new Terminal('/bin/sh', ['-c', script], size);
-  open.push(terminal);
+  openTerminals.push(terminal);
   return terminal;
 }
 
 it('text that a command has erased is in the raw output but not on the screen', async () => {
-  const terminal = shell(`printf 'first\\033[2J\\033[Hsecond'; read answer; echo "got $answer"; exit 3`);
+  const terminal = startShell(`printf 'first\\033[2J\\033[Hsecond'; read answer; echo "got $answer"; exit 3`);
   expect(await terminal.until('second')).not.toContain('first');
   expect(terminal.raw()).toContain('first');
   terminal.type('yes\r');
@@ -24,21 +24,21 @@ it('text that a command has erased is in the raw output but not on the screen', 
 });
 
 it('a command sees the initial size and each resize', async () => {
-  const terminal = shell(`trap 'stty size' WINCH; stty size; while :; do sleep 0.05; done`);
+  const terminal = startShell(`trap 'stty size' WINCH; stty size; while :; do sleep 0.05; done`);
   await terminal.until('5 40');
   terminal.resize(60, 7);
   await terminal.until('7 60');
 });
 
 it('a timeout reports the content of the screen', async () => {
-  const terminal = shell('echo something else');
+  const terminal = startShell('echo something else');
   await expect(terminal.until('the thing')).rejects.toThrow(/never showed the thing[^]*something else/);
 });
 
 it.runIf(process.platform === 'linux')(
   'a command that exits before its long output is read still shows the last line',
   async () => {
-    const terminal = shell(`read go; seq 1500; echo the end`);
+    const terminal = startShell(`read go; seq 1500; echo the end`);
     terminal.type('\r');
     // Blocks the event loop until the command has exited, so that the output and the hangup are pending together.
     execFileSync('tail', ['--pid', String(terminal.pid), '--sleep-interval', '0.02', '-f', '/dev/null']);

@@ -9,25 +9,28 @@ type Services = { readonly [name: string]: object };
 
 // With `isToRead`, a plan that lists its kinds is read without Compose.
 const catalogue = { ...(await loadCatalogue()), isToRead: true };
-const run = (image: string, command: string, rest: object = {}) => ({
+const commandService = (image: string, command: string, rest: object = {}) => ({
   image,
   command: command.split(' '),
   ...rest,
 });
-const shell = (image: string, script: string) => ({ image, command: ['sh', '-c', script] });
-const needs = (...names: readonly string[]) => ({
+const shellService = (image: string, script: string) => ({ image, command: ['sh', '-c', script] });
+const dependsOn = (...names: readonly string[]) => ({
   depends_on: Object.fromEntries(names.map((name) => [name, { condition: 'service_started' }])),
 });
-const three = (stem: string, service: object): Services => ({
+const threeReplicas = (stem: string, service: object): Services => ({
   [`${stem}1`]: service,
   [`${stem}2`]: service,
   [`${stem}3`]: service,
 });
-const published = (target: number) => ({ ports: [{ target }] });
-const ETCD = { image: 'quay.io/coreos/etcd:v3', environment: { ETCD_INITIAL_CLUSTER: 'e1=http://e1:2380' } };
+const publishedPort = (target: number) => ({ ports: [{ target }] });
+const ETCD_SERVICE = {
+  image: 'quay.io/coreos/etcd:v3',
+  environment: { ETCD_INITIAL_CLUSTER: 'e1=http://e1:2380' },
+};
 
 /** Returns the design and its plan, after checking that the plan is valid and has no password. */
-function planned(given: Services, preferred?: readonly string[]) {
+function designAndPlanOf(given: Services, preferred?: readonly string[]) {
   const design = designOf(projectOf({ name: 'shop', services: given }).services, preferred);
   const isModule = (design.client.name ?? design.client.client?.['sql']) === undefined;
   const text = firstPlan(design, {
@@ -66,8 +69,8 @@ test.each<[string, Services, string, object]>([
   [
     'Redis with a replica, a port and a password',
     {
-      a: run('redis', '--replicaof b 6380'),
-      b: run('redis', 'redis-server --port 6380 --requirepass s3cret'),
+      a: commandService('redis', '--replicaof b 6380'),
+      b: commandService('redis', 'redis-server --port 6380 --requirepass s3cret'),
     },
     'a b',
     { name: 'redis', client: { to: ['b'], port: 6380 }, login: { password: '${b:requirepass}' } },
@@ -75,9 +78,9 @@ test.each<[string, Services, string, object]>([
   [
     'Sentinel',
     {
-      copy: run('redis', '--replicaof main 6379'),
+      copy: commandService('redis', '--replicaof main 6379'),
       main: { image: 'redis' },
-      watch: shell(
+      watch: shellService(
         'redis',
         'echo "sentinel monitor shop main 6379 1" >/s.conf; exec redis-sentinel /s.conf --port 5000',
       ),
@@ -92,25 +95,25 @@ test.each<[string, Services, string, object]>([
   [
     'Redis Cluster with a port for each server',
     {
-      form: shell('redis', 'sleep 3 && echo yes | redis-cli --cluster create r1:7001 r2:7002'),
-      r1: run('redis', '--cluster-enabled yes --port 7001'),
-      r2: run('redis', '--cluster-enabled yes --port 7002'),
+      form: shellService('redis', 'sleep 3 && echo yes | redis-cli --cluster create r1:7001 r2:7002'),
+      r1: commandService('redis', '--cluster-enabled yes --port 7001'),
+      r2: commandService('redis', '--cluster-enabled yes --port 7002'),
     },
     'r1 r2',
     { name: 'redis-cluster', jobs: ['form'], client: { to: ['r1', 'r2'], port: { r1: 7001, r2: 7002 } } },
   ],
   [
     'etcd behind an application',
-    { api: { image: 'api', ...published(80), ...needs('e1') }, ...three('e', ETCD) },
+    { api: { image: 'api', ...publishedPort(80), ...dependsOn('e1') }, ...threeReplicas('e', ETCD_SERVICE) },
     'e1 e2 e3',
     { name: 'etcd', client: { to: ['e1', 'e2', 'e3'] } },
   ],
   [
     'Patroni on etcd',
     {
-      ...three('e', ETCD),
-      lb: { image: 'haproxy', ...published(5000) },
-      ...three('p', {
+      ...threeReplicas('e', ETCD_SERVICE),
+      lb: { image: 'haproxy', ...publishedPort(5000) },
+      ...threeReplicas('p', {
         image: 'own',
         environment: {
           PATRONI_SCOPE: 'a',
@@ -129,7 +132,7 @@ test.each<[string, Services, string, object]>([
   [
     'PostgreSQL with a standby',
     {
-      a: shell('postgres', 'until pg_basebackup -h b -R; do sleep 1; done; exec postgres'),
+      a: shellService('postgres', 'until pg_basebackup -h b -R; do sleep 1; done; exec postgres'),
       b: {
         image: 'postgres:17',
         environment: { POSTGRES_USER: 'shop', POSTGRES_PASSWORD: 's3cret', PGPORT: '5440' },
@@ -141,7 +144,7 @@ test.each<[string, Services, string, object]>([
   [
     'MySQL without remote root',
     {
-      a: run('mysql', '--super_read_only=ON'),
+      a: commandService('mysql', '--super_read_only=ON'),
       b: {
         image: 'mysql',
         environment: { MYSQL_USER: 'u', MYSQL_PASSWORD: 's3cret', MYSQL_DATABASE: 'shop' },
@@ -156,15 +159,18 @@ test.each<[string, Services, string, object]>([
   ],
   [
     'Galera',
-    three('g', run('mariadb', '--wsrep-on=ON', { environment: { MARIADB_ROOT_PASSWORD: 's3cret' } })),
+    threeReplicas(
+      'g',
+      commandService('mariadb', '--wsrep-on=ON', { environment: { MARIADB_ROOT_PASSWORD: 's3cret' } }),
+    ),
     'g1 g2 g3',
     { name: 'galera', client: { to: ['g1', 'g2', 'g3'] } },
   ],
   [
     'CockroachDB',
     {
-      ...three('r', run('cockroachdb/cockroach', 'start --insecure --join=r1')),
-      up: run('cockroachdb/cockroach', 'init --insecure'),
+      ...threeReplicas('r', commandService('cockroachdb/cockroach', 'start --insecure --join=r1')),
+      up: commandService('cockroachdb/cockroach', 'init --insecure'),
     },
     'r1 r2 r3',
     { jobs: ['up'], client: { sql: 'postgres', port: 26_257, to: ['r1', 'r2', 'r3'] } },
@@ -174,7 +180,7 @@ test.each<[string, Services, string, object]>([
     {
       pd: { image: 'pingcap/pd' },
       sql: { image: 'pingcap/tidb' },
-      ...three('kv', { image: 'pingcap/tikv' }),
+      ...threeReplicas('kv', { image: 'pingcap/tikv' }),
     },
     'pd sql kv1 kv2 kv3',
     { client: { sql: 'mysql', port: 4000, to: ['sql'] } },
@@ -182,8 +188,8 @@ test.each<[string, Services, string, object]>([
   [
     'sharded MongoDB',
     {
-      entry: run('mongo', 'mongos --port 27020'),
-      shard: shell('mongo', 'mongod --replSet a & mongosh --eval "rs.initiate()"; wait'),
+      entry: commandService('mongo', 'mongos --port 27020'),
+      shard: shellService('mongo', 'mongod --replSet a & mongosh --eval "rs.initiate()"; wait'),
     },
     'entry shard',
     { name: 'mongodb', client: { to: ['entry'], port: 27_020 } },
@@ -191,7 +197,7 @@ test.each<[string, Services, string, object]>([
 ])(
   'the plan that init writes for %s has the right fault targets and client, and no uncertain choice',
   (_, services, targets, system) => {
-    expect(planned(services)).toMatchObject({ targets, system, guesses: [], edits: [] });
+    expect(designAndPlanOf(services)).toMatchObject({ targets, system, guesses: [], edits: [] });
   },
 );
 
@@ -212,27 +218,38 @@ test.each<[string, Services, string]>([
     { redis1: { image: 'own' } },
     'only the names of the services suggest Redis',
   ],
-  ['a replica set that nothing initiates', three('m', run('mongo', '--replSet a')), 'rs.initiate()'],
-  ['a server with TLS', { e: run('etcd', 'etcd --listen-client-urls https://0.0.0.0:2379') }, 'requires TLS'],
+  [
+    'a replica set that nothing initiates',
+    threeReplicas('m', commandService('mongo', '--replSet a')),
+    'rs.initiate()',
+  ],
+  [
+    'a server with TLS',
+    { e: commandService('etcd', 'etcd --listen-client-urls https://0.0.0.0:2379') },
+    'requires TLS',
+  ],
   ['a hidden password', { db: { image: 'postgres' } }, 'DB_PASSWORD'],
-  ['RabbitMQ nodes that may not be joined', three('q', { image: 'rabbitmq' }), 'form one cluster'],
+  ['RabbitMQ nodes that may not be joined', threeReplicas('q', { image: 'rabbitmq' }), 'form one cluster'],
 ])('the plan that init writes for %s says what the user must verify', (_, services, words) => {
-  const { guesses, edits } = planned(services);
+  const { guesses, edits } = designAndPlanOf(services);
   expect([...guesses, ...edits].join('\n')).toContain(words);
 });
 
 test('init writes a client module for a protocol without a built-in client, and faults also hit its coordinator', () => {
-  const services = { zk: { image: 'zookeeper' }, ...three('k', { image: 'apache/kafka', ...needs('zk') }) };
-  expect(planned(services)).toMatchObject({
+  const services = {
+    zk: { image: 'zookeeper' },
+    ...threeReplicas('k', { image: 'apache/kafka', ...dependsOn('zk') }),
+  };
+  expect(designAndPlanOf(services)).toMatchObject({
     targets: 'k1 k2 k3 zk',
     system: { client: { to: ['k1', 'k2', 'k3'], module: './client.mjs', options: { port: 9092 } } },
   });
 });
 
 test('the first crash in a generated plan hits the server that takes writes, and no fault hits another service', () => {
-  const { nemesis } = planned({
+  const { nemesis } = designAndPlanOf({
     app: { image: 'app' },
-    copy: run('redis', '--replicaof main 6379'),
+    copy: commandService('redis', '--replicaof main 6379'),
     main: { image: 'redis' },
   });
   expect(nemesis).toMatchObject([
@@ -244,8 +261,11 @@ test('the first crash in a generated plan hits the server that takes writes, and
 });
 
 test('init tests the service that the user names, even if the file has a larger system', () => {
-  const services = { api: { image: 'api', ...published(3000), ...needs('e1') }, ...three('e', ETCD) };
-  expect(planned(services, ['api'])).toMatchObject({
+  const services = {
+    api: { image: 'api', ...publishedPort(3000), ...dependsOn('e1') },
+    ...threeReplicas('e', ETCD_SERVICE),
+  };
+  expect(designAndPlanOf(services, ['api'])).toMatchObject({
     targets: 'api e1 e2 e3',
     system: { client: { to: ['api'], options: { port: 3000 } } },
   });
@@ -254,7 +274,7 @@ test('init tests the service that the user names, even if the file has a larger 
 test('an unsupported auxiliary service is omitted with its dependents, but an unsupported system gets no plan', () => {
   const { services } = projectOf({
     name: 'shop',
-    services: { agent: {}, db: { image: 'redis' }, web: needs('agent') },
+    services: { agent: {}, db: { image: 'redis' }, web: dependsOn('agent') },
   });
   const refusing = (name: string) =>
     services.map((one) => (one.name === name ? { ...one, refused: ['`privileged`'] } : one));

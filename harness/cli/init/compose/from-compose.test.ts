@@ -8,7 +8,7 @@ import { readProject } from '../../../compose/project.ts';
 import { readOrUndefined } from '../../../compose/settings.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
 
-const services = (text: string): string => `services: { ${text} }\n`;
+const composeFileOf = (text: string): string => `services: { ${text} }\n`;
 
 function projectWith(files: { readonly [name: string]: string | Buffer }): string {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-init-'));
@@ -23,8 +23,8 @@ async function targetsOf(folder: string, ...args: readonly string[]): Promise<un
 }
 
 describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', { tags: ['deep'] }, () => {
-  const [A, B] = [services('a: { image: etcd }'), services('b: { image: etcd }')];
-  const PROFILES = services('a: { image: etcd, profiles: [one] }, b: { image: etcd, profiles: [two] }');
+  const [A, B] = [composeFileOf('a: { image: etcd }'), composeFileOf('b: { image: etcd }')];
+  const PROFILES = composeFileOf('a: { image: etcd, profiles: [one] }, b: { image: etcd, profiles: [two] }');
 
   test.each<[string, Record<string, string>, string, unknown]>([
     [
@@ -50,7 +50,7 @@ describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', {
     ],
     [
       'an unset variable',
-      { 'x.yaml': services("a: { image: '${NONE}' }") },
+      { 'x.yaml': composeFileOf("a: { image: '${NONE}' }") },
       '--from x.yaml',
       expect.stringContaining('NONE is not set'),
     ],
@@ -72,7 +72,7 @@ describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', {
       'db: { image: postgres, environment: { POSTGRES_PASSWORD_FILE: /run/secrets/key }, secrets: [key] }';
     const folder = projectWith({
       '.env': bytes,
-      'x.yaml': `${services(db)}secrets: { key: { environment: PASSWORD } }`,
+      'x.yaml': `${composeFileOf(db)}secrets: { key: { environment: PASSWORD } }`,
     });
     const choice = { compose: join(folder, 'x.yaml') };
     expect(readProject(choice).services[0]!.mounts).toMatchObject([{ text: 'a b $c' }]);
@@ -81,7 +81,7 @@ describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', {
   });
 
   test('for an unknown server, init writes a valid plan and a client module that refuses to run until it is completed', async () => {
-    const folder = projectWith({ 'x.yaml': services('a: { image: own, expose: [7000] }') });
+    const folder = projectWith({ 'x.yaml': composeFileOf('a: { image: own, expose: [7000] }') });
     expect((await faultlineIn(folder, 'init', '--from', 'x.yaml')).stdout).toContain(
       'edit the client module',
     );
@@ -91,7 +91,7 @@ describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', {
 
   test('init writes nothing if the system under test is refused', async () => {
     const folder = projectWith({
-      'x.yaml': services('a: { image: etcd, privileged: true }, b: { image: nginx }'),
+      'x.yaml': composeFileOf('a: { image: etcd, privileged: true }, b: { image: nginx }'),
     });
     expect(await targetsOf(folder, '--from', 'x.yaml')).toContain('the system under test (a) cannot run');
     expect(readdirSync(folder)).toEqual(['x.yaml']);

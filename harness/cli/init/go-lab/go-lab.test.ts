@@ -18,7 +18,7 @@ import { extractDeclarations } from './go-source.ts';
 import { readLayout } from './layout.ts';
 import { projectFiles } from './project-files.ts';
 
-function write(folder: string, files: { readonly [path: string]: string }): string {
+function writeFiles(folder: string, files: { readonly [path: string]: string }): string {
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
@@ -26,26 +26,27 @@ function write(folder: string, files: { readonly [path: string]: string }): stri
   return folder;
 }
 
-function contents(folder: string): string[] {
+function folderContents(folder: string): string[] {
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
   return paths.map((path) =>
     statSync(join(folder, path)).isFile() ? readFileSync(join(folder, path), 'utf8') : path,
   );
 }
 
-const build = (project: string): unknown => execaSync('go', ['build', '-o', 'server', '.'], { cwd: project });
-const SOLVED = 'func send() { end.Call("Raft.AppendEntries") }\n';
+const buildServer = (project: string): unknown =>
+  execaSync('go', ['build', '-o', 'server', '.'], { cwd: project });
+const SOLUTION_SOURCE = 'func send() { end.Call("Raft.AppendEntries") }\n';
 
 afterEach(() => void vi.unstubAllEnvs());
 
 test('init ignores an unfinished lab skeleton, and a package directory selects its service', () => {
-  const folder = write(folderWith(), {
+  const folder = writeFiles(folderWith(), {
     'src/go.mod': 'module example.com/labs\n',
     'src/labrpc/labrpc.go': '',
     'src/kvraft1/client.go': 'package kvraft\n// ok := ck.clnt.Call(server)\n',
-    'src/raft1/raft.go': SOLVED,
-    'src/kvsrv1/client.go': SOLVED,
-    'src/mr/worker.go': SOLVED,
+    'src/raft1/raft.go': SOLUTION_SOURCE,
+    'src/kvsrv1/client.go': SOLUTION_SOURCE,
+    'src/mr/worker.go': SOLUTION_SOURCE,
   });
   expect(readLayout(folder)).toMatchObject({ prefix: 'example.com/labs', service: 'raft1' });
   expect(readLayout(join(folder, 'src/kvsrv1')).service).toBe('kvsrv1');
@@ -54,7 +55,7 @@ test('init ignores an unfinished lab skeleton, and a package directory selects i
 });
 
 test('a repository with several copies of the labs, or none, is rejected', () => {
-  const folder = write(folderWith(), {
+  const folder = writeFiles(folderWith(), {
     'a/src/labrpc/x.go': '',
     'b/src/labrpc/x.go': '',
     'c/d/e/notes.md': '',
@@ -64,13 +65,15 @@ test('a repository with several copies of the labs, or none, is rejected', () =>
 });
 
 test.each(['../labrpc', 'labrpc'])('without go.mod, an import of "%s" becomes a module import', (path) => {
-  const folder = write(folderWith(), {
+  const folder = writeFiles(folderWith(), {
     'src/labrpc/labrpc.go': 'package labrpc\n',
-    'src/raft/raft.go': `package raft\nimport "sync"\nimport "${path}"\n${SOLVED}`,
+    'src/raft/raft.go': `package raft\nimport "sync"\nimport "${path}"\n${SOLUTION_SOURCE}`,
     'src/raft/config.go': 'package raft\ntype config struct{ t *testing.T }\n',
   });
   const files = projectFiles(readLayout(folder), new Set());
-  expect(files.get('raft/raft.go')).toBe(`package raft\nimport "sync"\nimport "6.824/labrpc"\n${SOLVED}`);
+  expect(files.get('raft/raft.go')).toBe(
+    `package raft\nimport "sync"\nimport "6.824/labrpc"\n${SOLUTION_SOURCE}`,
+  );
   expect([...files.keys()].filter((file) => file.startsWith('raft/'))).toEqual(['raft/raft.go']);
 });
 
@@ -88,19 +91,19 @@ describe('with Go', { tags: ['deep'] }, () => {
 
   test('a project builds without edits, is updated in place, and leaves the repository unchanged', async () => {
     const folder = folderWith('lab');
-    write(folder, { 'lab/raft/extra.go': 'package raft\n' });
-    const before = contents(join(folder, 'lab'));
+    writeFiles(folder, { 'lab/raft/extra.go': 'package raft\n' });
+    const before = folderContents(join(folder, 'lab'));
     const args = ['init', '--for', 'go-lab', '--from', 'lab'];
     expect(await faultlineIn(folder, ...args)).toMatchObject({ exitCode: 0, stderr: '' });
-    expect(contents(join(folder, 'lab'))).toEqual(before);
+    expect(folderContents(join(folder, 'lab'))).toEqual(before);
     const project = join(folder, 'faultline-lab');
     expect(readdirSync(join(project, 'raft')).filter((name) => /config|test/.test(name))).toEqual([
       'config_helpers.go',
     ]);
-    build(project);
+    buildServer(project);
 
     rmSync(join(folder, 'lab/raft/extra.go'));
-    write(project, { 'plan.yaml': 'edited' });
+    writeFiles(project, { 'plan.yaml': 'edited' });
     expect((await faultlineIn(folder, ...args)).stdout).toMatch(/^updated/);
     expect(existsSync(join(project, 'raft/extra.go'))).toBe(false);
     expect(readFileSync(join(project, 'plan.yaml'), 'utf8')).toBe('edited');
@@ -113,14 +116,14 @@ describe('with Go', { tags: ['deep'] }, () => {
       exitCode: 0,
       stderr: '',
     });
-    build(join(folder, 'mine'));
+    buildServer(join(folder, 'mine'));
   });
 
   test('explore passes the correct Raft and finds a seeded bug', async () => {
     const folder = folderWith('lab');
     await faultlineIn(folder, 'init', 'mine', '--from', 'lab');
     const project = join(folder, 'mine');
-    build(project);
+    buildServer(project);
     const args = ['explore', 'plan.yaml', '--seed', '1', '--set', 'time=12s', '--no-shrink'];
     const correct = await faultlineIn(project, ...args, '--seeds', '2');
     expect(correct.exitCode, correct.stdout + correct.stderr).toBe(0);

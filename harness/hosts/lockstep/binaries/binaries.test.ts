@@ -19,7 +19,7 @@ import { isSupportCode, isSyncFunction } from './native-names.ts';
 import { compareWithObjdump } from './testing/objdump.ts';
 
 const canCompile = process.platform === 'linux' && process.arch === 'x64' && isInstalled('cc');
-const LIBRARY = 'cc -O2 -shared -fPIC -o counter.so counter.c';
+const BUILD_LIBRARY = 'cc -O2 -shared -fPIC -o counter.so counter.c';
 
 function sitesIn(binary: Binary, path: string, name: string): number[] {
   const { start, end } = readFunctions(path).find((func) => func.name === name)!;
@@ -122,7 +122,7 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
   });
 
   test('sites are cached by content, and recomputed if the entry is damaged or the file changes', async () => {
-    const folder = await buildFixtures(LIBRARY, 'cc -O2 -shared -fPIC -DFIXED -o fixed.so counter.c');
+    const folder = await buildFixtures(BUILD_LIBRARY, 'cc -O2 -shared -fPIC -DFIXED -o fixed.so counter.c');
     const [path, cache] = [join(folder, 'counter.so'), join(folder, 'cache')];
     const binaries = new BinaryCache(cache);
     const first = binaries.load(path)!;
@@ -138,7 +138,7 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
   });
 
   test('a truncated file or a script has no sites', async () => {
-    const folder = await buildFixtures(LIBRARY);
+    const folder = await buildFixtures(BUILD_LIBRARY);
     truncateSync(join(folder, 'counter.so'), 2000);
     const binaries = new BinaryCache(join(folder, 'cache'));
     expect(['counter.so', 'counter.c'].map((name) => binaries.load(join(folder, name)))).toEqual([
@@ -152,7 +152,7 @@ describe.runIf(canCompile)('the breakpoint sites of a binary', () => {
     ['', { function: 'increment' }],
     ['-s -fvisibility=hidden', {}],
   ])('sites are named as precisely as the compiler flags "%s" allow', async (flags, location) => {
-    const folder = await buildFixtures(`${LIBRARY} ${flags}`);
+    const folder = await buildFixtures(`${BUILD_LIBRARY} ${flags}`);
     const path = join(folder, 'counter.so');
     const { id, sites } = new BinaryCache(join(folder, 'cache')).load(path)!;
     const { start } = readFunctions(path).at(-1)!;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { holdLines, holdText } from './hold-text.ts';
 import type { HeldThread } from './hold.ts';
 
-const held: HeldThread = {
+const heldThread: HeldThread = {
   hold: { binary: 'b', at: 0x4d2, from: 0, pass: 1, for: 4 },
   path: '/usr/lib/libsqlite3.so.0',
   location: { function: 'walCheckpoint', file: '/src/wal.c', line: 2190 },
@@ -15,7 +15,9 @@ const held: HeldThread = {
 
 test('a hold is described by its source line, or else by its function or its address', () => {
   expect(
-    [held.location, { function: 'walCheckpoint' }, {}].map((location) => holdText({ ...held, location })),
+    [heldThread.location, { function: 'walCheckpoint' }, {}].map((location) =>
+      holdText({ ...heldThread, location }),
+    ),
   ).toEqual([
     'thread 3 was held for 4 ms in walCheckpoint (wal.c:2190), while thread 1 ran',
     'thread 3 was held for 4 ms in walCheckpoint (libsqlite3.so.0+0x4d2), while thread 1 ran',
@@ -24,10 +26,10 @@ test('a hold is described by its source line, or else by its function or its add
 });
 
 test('the report says that a failure needs its holds, or a long hold, only if shrinking completed', () => {
-  const long = [{ ...held, lasted: 30 }];
+  const long = [{ ...heldThread, lasted: 30 }];
   expect(holdLines(long, true).join('\n')).toMatch(
     /^The failure needs 1 hold:.*It needs a long hold \(30 ms\)/s,
   );
-  expect(holdLines([held], true).join('\n')).not.toContain('It needs');
+  expect(holdLines([heldThread], true).join('\n')).not.toContain('It needs');
   expect(holdLines(long, false).join('\n')).not.toContain('needs');
 });

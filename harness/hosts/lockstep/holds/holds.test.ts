@@ -8,7 +8,7 @@ import { buildFixtures, isInstalled } from './testing/compile.ts';
 
 const canRun = (await lockstepAvailability()).available && isInstalled('cc');
 const SEEDS = Array.from({ length: 25 }, (_, index) => index + 1);
-const PASSED = { kind: 'exited', code: 0 };
+const CLEAN_EXIT = { kind: 'exited', code: 0 };
 
 function withWarmTracer(work: () => Promise<void>): Promise<void> {
   const close = keepTracers();
@@ -39,7 +39,7 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
           const list = readHolds(drawn.folder)!.held.map(({ hold }) => hold);
           expect(drawn.output).toMatch(/^error: the counter is \d\n$/);
           expect((await run(seed, { list })).hash).toBe(drawn.hash);
-          expect((await run(seed)).end).toEqual(PASSED);
+          expect((await run(seed)).end).toEqual(CLEAN_EXIT);
           return;
         }
       }),
@@ -55,7 +55,7 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
           const drawn = await trace(['./correct', name], { cwd, seed, holds: {} });
           const list = readHolds(drawn.folder)!.held.map(({ hold }) => hold);
           const listed = await trace(['./correct', name], { cwd, seed, holds: { list } });
-          expect([seed, drawn.end, listed.hash], drawn.output).toEqual([seed, PASSED, drawn.hash]);
+          expect([seed, drawn.end, listed.hash], drawn.output).toEqual([seed, CLEAN_EXIT, drawn.hash]);
           expect(list.length).toBeLessThanOrEqual(400);
           expect(drawn.virtualMs).toBeLessThan(550);
           count += list.length;

@@ -35,10 +35,9 @@ export function diskRows({ runs }: HostDefinition): readonly Row[] {
   const crash = { fault: 'crash', target: 'n1' } as const;
   return [
     ...DISK_FAULT_KINDS.map((trouble) => DISK_FAULT_ROWS[trouble]),
-    { modules: moduleCrash, programs: rowWithUnsyncedData, maelstrom: restartRow, running: restartRow }[runs](
-      'crash',
-      crash,
-    ),
+    { modules: moduleCrashRow, programs: rowWithUnsyncedData, maelstrom: restartRow, running: restartRow }[
+      runs
+    ]('crash', crash),
     rowWithUnsyncedData('shutdown', { fault: 'shutdown', target: 'n1' }),
     ...LOSSES.map((loses) =>
       rowWithUnsyncedData(`power-loss, ${loses}`, { fault: 'power-loss', target: 'n1', loses }, loses),
@@ -81,7 +80,7 @@ function restartRow(name: string, entry: FaultEntry): Row {
 }
 
 /** The test case for a crash of a JavaScript system, after which a prefix of the unsynced writes may remain. */
-function moduleCrash(name: string, entry: FaultEntry): Row {
+function moduleCrashRow(name: string, entry: FaultEntry): Row {
   return {
     ...restartRow(name, entry),
     once(seen) {
@@ -106,7 +105,7 @@ function rowWithUnsyncedData(name: string, entry: FaultEntry, loses: Losses | 'n
   };
 }
 
-const syncsAgain = ({ after }: ProbeObservations): void =>
+const expectSyncsAgain = ({ after }: ProbeObservations): void =>
   expect(distinctResults(after('n1', 'sync'))).toContain('ok');
 
 const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], Row> = {
@@ -127,7 +126,7 @@ const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], Row> = {
       expect(distinctResults(during('n1', 'sync'))).toEqual(['EIO']);
       expect(distinctResults(during('n2', 'sync'))).toEqual(['ok']);
     },
-    after: syncsAgain,
+    after: expectSyncsAgain,
   },
   full: {
     name: 'disk, full',
@@ -137,7 +136,7 @@ const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], Row> = {
       expect(distinctResults(during('n1', host.runs === 'programs' ? 'write' : 'sync'))).toEqual(['ENOSPC']);
       expect(during('n1', 'read')).not.toEqual([]);
     },
-    after: syncsAgain,
+    after: expectSyncsAgain,
   },
 };
 

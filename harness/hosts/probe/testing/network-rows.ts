@@ -11,7 +11,7 @@ const DELAY_MS = 80;
 export function networkRows({ cutModes }: HostDefinition): readonly Row[] {
   return [
     ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => partitionRow(mode, direction))),
-    ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => clientPartition(mode, direction))),
+    ...cutModes.flatMap((mode) => DIRECTIONS.map((direction) => clientPartitionRow(mode, direction))),
     delayRow,
     ...packetRows,
   ];
@@ -73,7 +73,7 @@ function checkConnections(
   else if (mode === 'stall') expect(during(to, 'line', from).length === 0).toBe(isCut);
 }
 
-function clientPartition(mode: CutMode, direction: Direction): Row {
+function clientPartitionRow(mode: CutMode, direction: Direction): Row {
   return {
     name: `partition of clients, ${mode}, ${direction}`,
     entry: { fault: 'partition', shape: 'clients', target: 'n1', mode, direction },

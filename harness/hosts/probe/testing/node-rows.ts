@@ -8,11 +8,11 @@ const CLOCK_OFFSET_MS = -600_000;
 /** Returns how far the clock of `node` is from that of n2, in multiples of the offset. */
 const clockOffsets = (select: ProbeObservations['during'], node: string): number[] =>
   observedValues(select('n2', 'clock', node)).map((error) => Math.abs(Math.round(error / CLOCK_OFFSET_MS)));
-const hasTrueTime = ({ after }: ProbeObservations): void =>
+const expectCorrectClock = ({ after }: ProbeObservations): void =>
   expect(Math.abs(observedValues(after('n2', 'clock', 'n1')).at(-1)!)).toBeLessThan(100);
 
 /** Requests that were sent before the fault may still arrive at its beginning. */
-function hearsNoClient({ during, completions }: ProbeObservations): void {
+function expectNoClientRequests({ during, completions }: ProbeObservations): void {
   const recently = during('n1', 'beat').at(-6)!.began;
   expect(during('n1', 'put').filter(({ began }) => began > recently)).toEqual([]);
   expect(completions).toEqual([]);
@@ -32,8 +32,8 @@ export const nodeRows: readonly Row[] = [
     during: ({ since }) => expect(since('n1', 'action')).toMatchObject([{ text: 'wave' }]),
     after: ({ since }) => expect([...since('n1', 'action'), ...since('n2', 'action')]).toHaveLength(1),
   },
-  { name: 'quiet', entry: { fault: 'quiet' }, during: hearsNoClient },
-  { name: 'stall', entry: { fault: 'stall', target: 'clients' }, during: hearsNoClient },
+  { name: 'quiet', entry: { fault: 'quiet' }, during: expectNoClientRequests },
+  { name: 'stall', entry: { fault: 'stall', target: 'clients' }, during: expectNoClientRequests },
   // Clock faults also skew the timestamps of a JavaScript node's own reports, so n2 reports on the clock of n1.
   {
     name: 'clock, bump',
@@ -43,7 +43,7 @@ export const nodeRows: readonly Row[] = [
       expect(observedValues(during('n2', 'clock', 'n1')).at(-1)).toBeCloseTo(CLOCK_OFFSET_MS, -3);
       expect(new Set(clockOffsets(during, 'n3'))).toEqual(new Set([0]));
     },
-    after: hasTrueTime,
+    after: expectCorrectClock,
   },
   {
     name: 'clock, drift',
@@ -54,7 +54,7 @@ export const nodeRows: readonly Row[] = [
       const [first, last] = [readings[0]!, readings.at(-1)!];
       expect((last.value! - first.value!) / (last.ended - first.ended)).toBeCloseTo(-0.5, 1);
     },
-    after: hasTrueTime,
+    after: expectCorrectClock,
   },
   {
     name: 'clock, strobe',
@@ -67,6 +67,6 @@ export const nodeRows: readonly Row[] = [
     },
     stops: 'n1',
     during: ({ during }) => expect(clockOffsets(during, 'n1').join('')).toMatch(/^[01]*10+1[01]*$/),
-    after: hasTrueTime,
+    after: expectCorrectClock,
   },
 ];

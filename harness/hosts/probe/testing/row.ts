@@ -26,11 +26,11 @@ export interface Row {
 /**
  * The heartbeats that every node must report during a fault. With fewer, a check that nothing happened proves little.
  */
-const MIN_BEATS = 8;
+const MIN_HEARTBEATS = 8;
 
 export function checkDuring({ stops, during }: Pick<Row, 'stops' | 'during'>, seen: ProbeObservations): void {
   for (const node of NODES.filter((node) => node !== stops))
-    expect(seen.during(node, 'beat').length, `beats of ${node}`).toBeGreaterThanOrEqual(MIN_BEATS);
+    expect(seen.during(node, 'beat').length, `beats of ${node}`).toBeGreaterThanOrEqual(MIN_HEARTBEATS);
   during(seen);
 }
 

@@ -31,7 +31,7 @@ export interface TableRun {
 export async function runRows(host: HostName, rows: readonly Row[]): Promise<TableRun> {
   const probe = new ProbeRun(host);
   try {
-    return await (hosts[host].isVirtual ? inVirtualTime : inRealTime)(probe, rows);
+    return await (hosts[host].isVirtual ? runInVirtualTime : runInRealTime)(probe, rows);
   } finally {
     probe.remove();
   }
@@ -61,7 +61,7 @@ async function retryRow(
 /** The machine's monotonic time in ms. The probe nodes read the same clock. */
 const monotonicMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
-async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
+async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
   // List the faults in the plan so that the host prepares for them, but schedule them after the test has ended.
   const entries = [...new Set(rows.flatMap(({ prepare, entry }) => (prepare ? [prepare, entry] : [entry])))];
   const nemesis = entries.map((entry) => ({ ...entry, after: '20m', every: '10m', for: '1s' }));
@@ -147,7 +147,7 @@ function checkControl(seen: ProbeObservations): void {
     expect(Math.min(...observedDurations(timed))).toBeLessThan(70);
 }
 
-async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
+async function runInVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
   const nemesis: object[] = [];
   let time = SLOT_MS;
   /** Returns the lane of the entry. */

@@ -20,7 +20,7 @@ afterEach(() => rmSync(root, { recursive: true }));
 const owner = { uid: process.getuid!(), gid: process.getgid!() };
 
 /** The model of one file, shared by all its hard links. */
-interface Modelled {
+interface FileModel {
   now: Buffer;
   synced: Buffer;
   /** The resizes since the last sync was requested, with their positions among those of all files. */
@@ -38,29 +38,43 @@ type Step =
   | { do: 'answer'; which: number }
   | { do: 'settle' | 'lose' };
 
-const SIZE = 3 * 4096;
-const name = fc.constantFrom('a', 'b', 'c');
-const place = fc.oneof(fc.nat(SIZE), fc.constantFrom(0, 4095, 4096, 4097, 8192));
-const step: fc.Arbitrary<Step> = fc.oneof(
-  { weight: 6, arbitrary: fc.record({ do: fc.constant('write'), name, at: place, length: place }) },
-  { weight: 2, arbitrary: fc.record({ do: fc.constant('truncate'), name, size: place }) },
-  { weight: 3, arbitrary: fc.record({ do: fc.constant('ask'), name }) },
+const MAX_FILE_SIZE = 3 * 4096;
+const nameArbitrary = fc.constantFrom('a', 'b', 'c');
+const offsetArbitrary = fc.oneof(fc.nat(MAX_FILE_SIZE), fc.constantFrom(0, 4095, 4096, 4097, 8192));
+const stepArbitrary: fc.Arbitrary<Step> = fc.oneof(
+  {
+    weight: 6,
+    arbitrary: fc.record({
+      do: fc.constant('write'),
+      name: nameArbitrary,
+      at: offsetArbitrary,
+      length: offsetArbitrary,
+    }),
+  },
+  {
+    weight: 2,
+    arbitrary: fc.record({ do: fc.constant('truncate'), name: nameArbitrary, size: offsetArbitrary }),
+  },
+  { weight: 3, arbitrary: fc.record({ do: fc.constant('ask'), name: nameArbitrary }) },
   { weight: 3, arbitrary: fc.record({ do: fc.constant('answer'), which: fc.nat(3) }) },
-  { weight: 1, arbitrary: fc.record({ do: fc.constantFrom('rename', 'link'), name, to: name }) },
-  { weight: 1, arbitrary: fc.record({ do: fc.constant('unlink'), name }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({ do: fc.constantFrom('rename', 'link'), name: nameArbitrary, to: nameArbitrary }),
+  },
+  { weight: 1, arbitrary: fc.record({ do: fc.constant('unlink'), name: nameArbitrary }) },
   { weight: 1, arbitrary: fc.record({ do: fc.constantFrom('settle', 'lose') }) },
 );
 
 /** Applies each step to the disk and to the model, and compares them after each power loss. */
-function follow(steps: readonly Step[], root: string): void {
+function checkAgainstModel(steps: readonly Step[], root: string): void {
   const files = new Files(root);
-  const model = new Map<string, Modelled>();
+  const model = new Map<string, FileModel>();
   let pending: (() => void)[] = [];
   let fill = 0;
   let [next, committed] = [0, 0];
 
   const idOf = (of: string): number => files.folders.lookup(ROOT_INODE, of).id;
-  const fileOf = (of: string): Modelled => {
+  const fileOf = (of: string): FileModel => {
     const known = model.get(of);
     if (known !== undefined) return known;
     files.close(files.create(ROOT_INODE, of, 0o600, true, owner).handle);
@@ -142,9 +156,9 @@ function follow(steps: readonly Step[], root: string): void {
 describe('after a power loss', () => {
   test("a power loss keeps all file names and restores each file's last synced content, but keeps resizes that a later sync or new name made durable", () => {
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
+      fc.property(fc.array(stepArbitrary, { maxLength: 40 }), (steps) => {
         const folder = mkdtempSync(`${root}/`);
-        follow(steps, folder);
+        checkAgainstModel(steps, folder);
         rmSync(folder, { recursive: true });
       }),
       { numRuns: draws(400) },

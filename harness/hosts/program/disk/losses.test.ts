@@ -13,20 +13,20 @@ import { PAGE } from './pages.ts';
 const owner = { uid: process.getuid!(), gid: process.getgid!() };
 
 /** Writes one 4 KiB page for each letter, and returns the file's handle. */
-function write(files: Files, name: string, letters: string): number {
+function writePages(files: Files, name: string, letters: string): number {
   const { handle } = files.create(ROOT_INODE, name, 0o600, false, owner);
   files.write(handle, 0, Buffer.from([...letters].map((letter) => letter.repeat(4096)).join('')));
   return handle;
 }
 
 /** Returns every state that a power loss leaves after `act`, starting from a durable file `a` that holds `o`. */
-function states(loses: Losses, act: (files: Files) => void): string[] {
+function statesAfterPowerLoss(loses: Losses, act: (files: Files) => void): string[] {
   const seen = new Set<string>();
   for (let seed = 0; seed < (loses === 'unsynced' ? 1 : 60); seed++) {
     const root = mkdtempSync(join(tmpdir(), 'faultline-losses-'));
     const files = new Files(root, { logsNames: true });
     const [opened, created] = [vi.spyOn(files, 'open'), vi.spyOn(files, 'create')];
-    write(files, 'a', 'o');
+    writePages(files, 'a', 'o');
     files.settle();
     act(files);
     files.lose(loses, seed);
@@ -53,7 +53,9 @@ test.each<[Losses, string[]]>([
 ])(
   'a power loss with `loses: %s` leaves exactly the expected states of three unsynced pages',
   (loses, expected) => {
-    expect(states(loses, (files) => files.close(write(files, 'a', 'xyz')))).toEqual(expected);
+    expect(statesAfterPowerLoss(loses, (files) => files.close(writePages(files, 'a', 'xyz')))).toEqual(
+      expected,
+    );
   },
 );
 
@@ -67,90 +69,95 @@ test.each<[Losses, boolean, string[]]>([
   'a power loss with `loses: %s` leaves the expected states after a synced file replaces another (folder synced: %s)',
   (loses, isSynced, expected) => {
     const replace = (files: Files): void => {
-      const handle = write(files, 'b', 'n');
+      const handle = writePages(files, 'b', 'n');
       files.sync(handle)();
       files.close(handle);
       files.folders.rename(ROOT_INODE, 'b', ROOT_INODE, 'a', true);
       if (isSynced) files.syncFolder(ROOT_INODE)();
     };
-    expect(states(loses, replace)).toEqual(expected);
+    expect(statesAfterPowerLoss(loses, replace)).toEqual(expected);
   },
 );
 
-const open = (files: Files, name: string): number =>
+const openFile = (files: Files, name: string): number =>
   files.open(files.folders.lookup(ROOT_INODE, name).id, true);
-const pages = (from: number, to: number) => ({ from: from * PAGE, to: to * PAGE });
+const pageRange = (from: number, to: number) => ({ from: from * PAGE, to: to * PAGE });
 
 test.each<Losses>(['torn', 'pages', 'names'])(
   'a power loss with `loses: %s` keeps or undoes a resize as a whole',
   (loses) => {
-    expect(states(loses, (files) => files.resize(open(files, 'a'), 4 * PAGE))).toEqual(['a=o', 'a=o___']);
+    expect(statesAfterPowerLoss(loses, (files) => files.resize(openFile(files, 'a'), 4 * PAGE))).toEqual([
+      'a=o',
+      'a=o___',
+    ]);
   },
 );
 
 test('a page that was written past the old end of a file survives a power loss only together with the new size', () => {
   const act = (files: Files): void => {
-    files.resize(open(files, 'a'), 3 * PAGE);
-    write(files, 'a', 'xy');
+    files.resize(openFile(files, 'a'), 3 * PAGE);
+    writePages(files, 'a', 'xy');
   };
-  expect(states('torn', act)).toEqual(['a=o', 'a=o__', 'a=x__', 'a=xy_']);
+  expect(statesAfterPowerLoss('torn', act)).toEqual(['a=o', 'a=o__', 'a=x__', 'a=xy_']);
 });
 
 test.each<[string, (files: Files) => void, string]>([
-  ['a new name', (files) => write(files, 'b', ''), 'a= b='],
+  ['a new name', (files) => writePages(files, 'b', ''), 'a= b='],
   ['a sync of another file', (files) => files.syncFolder(ROOT_INODE)(), 'a='],
   ['nothing', () => undefined, 'a=o'],
 ])('a power loss after a truncation and then %s has exactly one possible result', (_, later, expected) => {
   const act = (files: Files): void => {
-    files.resize(open(files, 'a'), 0);
+    files.resize(openFile(files, 'a'), 0);
     later(files);
   };
-  expect(states('unsynced', act)).toEqual([expected]);
+  expect(statesAfterPowerLoss('unsynced', act)).toEqual([expected]);
 });
 
 test('a power loss with `loses: names` keeps a prefix of the truncations, renames and appends, in order', () => {
   const act = (files: Files): void => {
-    files.resize(open(files, 'a'), 0);
+    files.resize(openFile(files, 'a'), 0);
     files.folders.rename(ROOT_INODE, 'a', ROOT_INODE, 'b', true);
-    write(files, 'c', '');
-    write(files, 'b', 'x');
+    writePages(files, 'c', '');
+    writePages(files, 'b', 'x');
   };
-  expect(states('names', act)).toEqual(['a=', 'a=o', 'b=']);
+  expect(statesAfterPowerLoss('names', act)).toEqual(['a=', 'a=o', 'b=']);
 });
 
 test('a power loss keeps or undoes a punched hole as a whole, and keeps it after a later sync', () => {
   const punch = (files: Files): void => {
-    const handle = write(files, 'a', 'xyz');
+    const handle = writePages(files, 'a', 'xyz');
     files.sync(handle)();
-    files.punch(handle, pages(0, 2));
+    files.punch(handle, pageRange(0, 2));
   };
-  expect(states('pages', punch)).toEqual(['a=__z', 'a=xyz']);
-  expect(states('pages', (files) => (punch(files), files.syncFolder(ROOT_INODE)()))).toEqual(['a=__z']);
+  expect(statesAfterPowerLoss('pages', punch)).toEqual(['a=__z', 'a=xyz']);
+  expect(statesAfterPowerLoss('pages', (files) => (punch(files), files.syncFolder(ROOT_INODE)()))).toEqual([
+    'a=__z',
+  ]);
 });
 
 test('a resize that failed does not take effect at a later power loss', () => {
   const act = (files: Files): void => {
     const refuse = (): never => expect.fail('EPERM');
-    expect(() => files.resize(open(files, 'a'), 0, refuse)).toThrow('EPERM');
+    expect(() => files.resize(openFile(files, 'a'), 0, refuse)).toThrow('EPERM');
     files.syncFolder(ROOT_INODE)();
   };
-  expect(states('unsynced', act)).toEqual(['a=o']);
+  expect(statesAfterPowerLoss('unsynced', act)).toEqual(['a=o']);
 });
 
 test('a sync of a range makes only its pages durable, and the size that they need', () => {
-  const act = (files: Files): void => files.sync(write(files, 'a', 'xyz'), pages(1, 2))();
-  expect(states('unsynced', act)).toEqual(['a=oy']);
-  expect(states('pages', act)).toEqual(['a=oy', 'a=oyz', 'a=xy', 'a=xyz']);
+  const act = (files: Files): void => files.sync(writePages(files, 'a', 'xyz'), pageRange(1, 2))();
+  expect(statesAfterPowerLoss('unsynced', act)).toEqual(['a=oy']);
+  expect(statesAfterPowerLoss('pages', act)).toEqual(['a=oy', 'a=oyz', 'a=xy', 'a=xyz']);
 });
 
 test('after a power loss, a file that was rewritten many times without a sync has one of its versions, or is empty', () => {
   const act = (files: Files): void => {
     for (const letter of 'bcdefghijklm') {
-      files.resize(open(files, 'a'), 0);
-      write(files, 'a', letter + letter);
+      files.resize(openFile(files, 'a'), 0);
+      writePages(files, 'a', letter + letter);
     }
   };
-  for (const state of states('torn', act)) expect(state).toMatch(/^a=(|([b-m])\2?)$/);
+  for (const state of statesAfterPowerLoss('torn', act)) expect(state).toMatch(/^a=(|([b-m])\2?)$/);
 });
 
 test.runIf(process.platform === 'linux')(
@@ -162,7 +169,7 @@ test.runIf(process.platform === 'linux')(
       files.folders.link(id, ROOT_INODE, 'b');
       files.close(handle);
     };
-    expect(states('unsynced', act)).toEqual(['a=o b=']);
+    expect(statesAfterPowerLoss('unsynced', act)).toEqual(['a=o b=']);
   },
 );
 
@@ -173,7 +180,7 @@ test.runIf(process.platform === 'linux')(
     const root = mkdtempSync(join(tmpdir(), 'faultline-losses-'));
     onTestFinished(() => rmSync(root, { recursive: true }));
     const files = new Files(root);
-    const handle = write(files, 'a', '');
+    const handle = writePages(files, 'a', '');
     files.write(handle, 2 ** 40, Buffer.from('end'));
     files.settle();
 

@@ -8,8 +8,8 @@ import { faultlineIn } from '../../../cli/testing/in-process.ts';
 import { lockstepAvailability } from '../../lockstep/support.ts';
 import { trySandbox } from '../../sandbox/support.ts';
 
-const PROGRAM = fileURLToPath(new URL('fixtures/power-loss.py', import.meta.url));
-const WORKS = {
+const PROGRAM_PATH = fileURLToPath(new URL('fixtures/power-loss.py', import.meta.url));
+const IS_HOST_AVAILABLE = {
   lockstep: (await lockstepAvailability()).available,
   netns:
     (await trySandbox()).works &&
@@ -19,14 +19,14 @@ const WORKS = {
 };
 
 /** Crashes n1 and cuts the power of n2. Returns what each reports after its restart. */
-async function restarts(host: string): Promise<readonly { files: object; machine: object }[]> {
+async function reportsAfterRestart(host: string): Promise<readonly { files: object; machine: object }[]> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-power-loss-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const timing = { for: '100ms', every: '1h' };
   const plan = {
     system: {
       nodes: 2,
-      command: ['python3', PROGRAM, '{ip}', '{data}'],
+      command: ['python3', PROGRAM_PATH, '{ip}', '{data}'],
       marks: { first: 'changed n1', second: 'changed n2' },
       ready: { port: 8080 },
       client: { http: 8080, get: { do: 'GET /{key}', ok: { 404: null } } },
@@ -52,8 +52,8 @@ test.for(['lockstep', 'netns'] as const)(
   'on host %s, a power loss undoes exactly the unsynced changes and reboots the node, and a crash does neither',
   { tags: ['deep'] },
   async (host, { skip }) => {
-    if (!WORKS[host]) skip();
-    const [crashed, lost] = await restarts(host);
+    if (!IS_HOST_AVAILABLE[host]) skip();
+    const [crashed, lost] = await reportsAfterRestart(host);
     const all = {
       truncated: 'o',
       relinked: 'n',

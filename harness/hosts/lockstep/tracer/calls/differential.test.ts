@@ -12,14 +12,15 @@ import { lockstepAvailability } from '../../support.ts';
 const execute = promisify(execFile);
 const { available } = await lockstepAvailability();
 const FIXTURES = join(import.meta.dirname, 'fixtures');
-const MAIN = join(import.meta.dirname, '../../../../../dist/harness/cli/main.js');
+const CLI_PATH = join(import.meta.dirname, '../../../../../dist/harness/cli/main.js');
 /** The types of ext4 and XFS, whose rules for O_DIRECT the tracer follows. */
-const DISK_TYPES = [0xef53, 0x58465342];
-const NOBODY = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'];
+const FILE_SYSTEM_TYPES = [0xef53, 0x58465342];
+const RUN_AS_NOBODY = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'];
 
-const works = (...[program, ...args]: readonly string[]): boolean => spawnSync(program!, args).status === 0;
+const commandSucceeds = (...[program, ...args]: readonly string[]): boolean =>
+  spawnSync(program!, args).status === 0;
 const isRoot = process.getuid?.() === 0;
-const canSwitchUser = isRoot && works(...NOBODY, process.execPath, MAIN, '--version');
+const canSwitchUser = isRoot && commandSucceeds(...RUN_AS_NOBODY, process.execPath, CLI_PATH, '--version');
 
 interface Program {
   /** Builds the program in its folder, which holds a copy of `fixtures`. */
@@ -55,7 +56,7 @@ async function expectSameBehavior({ build, run }: Program, user: readonly string
     return { output: readFileSync(join(folder, 'output'), 'utf8'), report: stdout };
   };
   const traced = async (): Promise<{ output: string; failures: unknown; hashes: unknown }> => {
-    const { output, report } = await start(process.execPath, MAIN, 'exec', '--seed', '1', '--json', '--');
+    const { output, report } = await start(process.execPath, CLI_PATH, 'exec', '--seed', '1', '--json', '--');
     const { failures, hashes } = JSON.parse(report) as { failures: unknown; hashes: unknown };
     return { output, failures, hashes };
   };
@@ -81,11 +82,14 @@ describe.runIf(available)('a traced program behaves as on Linux, and repeats', {
   describe.for(['root', 'an ordinary user'])('as %s', (user) => {
     test.for(names)('traced and native output are equal for the calls of %s.ts', async (name, { skip }) => {
       const switches = isRoot && user !== 'root';
-      skip(!works('cc', '--version'), 'needs cc');
+      skip(!commandSucceeds('cc', '--version'), 'needs cc');
       skip(user === 'root' && !isRoot, 'needs root');
       skip(switches && !canSwitchUser, 'needs a checkout that other users can read');
-      skip(name === 'direct' && !DISK_TYPES.includes(statfsSync('/tmp').type), 'needs /tmp on ext4 or XFS');
-      await expectSameBehavior(probe(name), switches ? NOBODY : []);
+      skip(
+        name === 'direct' && !FILE_SYSTEM_TYPES.includes(statfsSync('/tmp').type),
+        'needs /tmp on ext4 or XFS',
+      );
+      await expectSameBehavior(probe(name), switches ? RUN_AS_NOBODY : []);
     });
   });
 
@@ -105,14 +109,14 @@ describe.runIf(available)('a traced program behaves as on Linux, and repeats', {
     ['ThreadSanitizer', sanitized('thread')],
   ])('a program that uses %s behaves as on Linux when traced', async ([, program], { skip }) => {
     const [tool] = program.build ?? program.run;
-    skip(!works('sh', '-c', 'command -v "$0"', tool!), `needs ${tool}`);
+    skip(!commandSucceeds('sh', '-c', 'command -v "$0"', tool!), `needs ${tool}`);
     await expectSameBehavior(program);
   });
 
   test.for(['-shared-libgcc', '-static'])(
     'a program that uses std::random_device repeats when linked with %s',
     async (flag, { skip }) => {
-      skip(!works('c++', '--version'), 'needs c++');
+      skip(!commandSucceeds('c++', '--version'), 'needs c++');
       skip(
         !readFileSync('/proc/cpuinfo', 'utf8').includes(' cpuid_fault'),
         'needs a processor whose cpuid can fault',

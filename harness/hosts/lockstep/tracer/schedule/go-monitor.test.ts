@@ -7,7 +7,7 @@ import { GoMonitors } from './go-monitor.ts';
 const [SHORT, LONG] = [20_000, 10_000_000];
 
 /** Returns a function that parks a thread of one process in a call, and returns the thread. */
-function program(isGo?: () => boolean): (number: number, call: string, until: number) => Thread {
+function createThreadParker(isGo?: () => boolean): (number: number, call: string, until: number) => Thread {
   const monitors = new GoMonitors({ now: 0 }, isGo);
   const [shared, threads] = [
     { process: {}, tid: process.pid, position: 'before' },
@@ -23,7 +23,7 @@ function program(isGo?: () => boolean): (number: number, call: string, until: nu
 }
 
 test("the sleep of Go's sysmon thread is extended while all other threads are idle", () => {
-  const park = program(() => true);
+  const park = createThreadParker(() => true);
   const monitor = park(2, 'nanosleep', SHORT);
   expect(park(1, 'futex', Infinity).deadline).toBe(Infinity);
   expect(park(3, 'nanosleep', SHORT).deadline).toBe(SHORT);
@@ -32,7 +32,7 @@ test("the sleep of Go's sysmon thread is extended while all other threads are id
 });
 
 test("Go's sysmon thread wakes on time twice after another thread has blocked in a system call", () => {
-  const park = program(() => true);
+  const park = createThreadParker(() => true);
   const monitor = park(2, 'nanosleep', SHORT);
   park(1, 'fdatasync', LONG);
   expect(monitor.deadline).toBe(SHORT);
@@ -43,6 +43,6 @@ test("Go's sysmon thread wakes on time twice after another thread has blocked in
 test.runIf(process.platform === 'linux')(
   'the sleep of a second thread is not extended in a program that is not written in Go',
   () => {
-    expect(program()(2, 'nanosleep', SHORT).deadline).toBe(SHORT);
+    expect(createThreadParker()(2, 'nanosleep', SHORT).deadline).toBe(SHORT);
   },
 );
