@@ -48,7 +48,7 @@ const PLAIN_OPTIONS = ['--no-holds', '--no-coverage', '--cpus', '1'];
 interface Case {
   readonly name: string;
   readonly args: readonly string[];
-  readonly shown: (cpu: number) => string;
+  readonly formatCpu: (cpu: number) => string;
   /** Set if the case has options that a baseline may lack. */
   readonly skipsBaseline?: boolean;
 }
@@ -57,29 +57,29 @@ const CASES: readonly Case[] = [
   {
     name: 'a seed of exec on a C program',
     args: 'exec --seeds 200 -- ./program'.split(' '),
-    shown: perSeed(200),
+    formatCpu: perSeed(200),
   },
   {
     name: 'a seed of three etcd members, 5 s at 40/s',
     args: exploreArguments('./etcd.yaml', 12),
-    shown: perSeed(12),
+    formatCpu: perSeed(12),
   },
   {
     name: 'a seed of three etcd members, without holds or coverage, on one processor',
     args: [...exploreArguments('./etcd.yaml', 12), ...PLAIN_OPTIONS],
-    shown: perSeed(12),
+    formatCpu: perSeed(12),
     skipsBaseline: true,
   },
-  { name: 'a seed of the Redis swarm', args: exploreArguments('redis', 12), shown: perSeed(12) },
+  { name: 'a seed of the Redis swarm', args: exploreArguments('redis', 12), formatCpu: perSeed(12) },
   {
     name: 'operations per CPU second, three etcd members at 40/s, with faults',
     args: 'run ./etcd.yaml --host lockstep --seed 1'.split(' '),
-    shown: perSecond,
+    formatCpu: perSecond,
   },
   {
     name: 'operations per CPU second, three etcd members at 1000/s',
     args: ['run', './etcd.yaml', '--host', 'lockstep', '--seed', '1', ...HIGH_RATE_OPTIONS],
-    shown: perSecond,
+    formatCpu: perSecond,
   },
 ];
 
@@ -89,12 +89,12 @@ try {
   writeFileSync(join(cwd, 'etcd.yaml'), ETCD_PLAN);
   await execa('cc', ['-O2', '-pthread', '-x', 'c', '-', '-o', 'program'], { cwd, input: C_SOURCE });
   console.log(`median of ${values.rounds} | this checkout${CLI_PATHS.length > 1 ? ' | baseline' : ''}`);
-  for (const { name, args, shown, skipsBaseline } of CASES.filter((each) =>
+  for (const { name, args, formatCpu, skipsBaseline } of CASES.filter((each) =>
     each.name.includes(values.only),
   )) {
     const cells: string[] = [];
     for (const main of skipsBaseline ? CLI_PATHS.slice(0, 1) : CLI_PATHS)
-      cells.push(shown(await medianCpu(main, args)));
+      cells.push(formatCpu(await medianCpu(main, args)));
     console.log([name, ...cells].join(' | '));
   }
 } finally {

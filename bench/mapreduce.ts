@@ -63,7 +63,7 @@ interface TimedRun {
   /** Wall time from the first byte read until the output is on disk. */
   readonly ms: number;
   /** CPU time in ms, including startup. With several workers, the maximum. */
-  readonly processor: number;
+  readonly cpuMs: number;
   /** Lengths and checksums of the partitions. */
   readonly output: string;
 }
@@ -103,15 +103,15 @@ async function runOnWorkers(directory: string, input: string, names: readonly st
     const used = ['n2', 'n3'].map((worker) => processorTimeAt(resolve(directory, worker)) ?? NaN);
     const { parts, failed } = answer as { readonly parts?: Json; readonly failed?: string };
     if (parts === undefined) throw new Error(`the job failed: ${failed ?? ''}`);
-    return { ms, processor: Math.max(...used), output: JSON.stringify(parts) };
+    return { ms, cpuMs: Math.max(...used), output: JSON.stringify(parts) };
   } finally {
     await host.stop();
   }
 }
 
 /** Formats wall time and CPU time. CPU time is more reliable on a busy machine. */
-function formatTimes({ ms, processor }: TimedRun): string {
-  return `${seconds(ms)} (processor ${seconds(processor)})`;
+function formatTimes({ ms, cpuMs }: TimedRun): string {
+  return `${seconds(ms)} (processor ${seconds(cpuMs)})`;
 }
 
 function seconds(ms: number): string {

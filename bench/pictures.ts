@@ -21,7 +21,7 @@ try {
   const plan = ['run', 'plans/raft-kv.yaml', '--time', '20s', '--out', resultsFolder];
   // Capture the second half of the run, while a fault is active.
   const isBroken = (screen: string): boolean => / 1\d\.\d of 20\.0 s/.test(screen) && / ✗ /.test(screen);
-  await picture('dashboard', plan, [{ shows: isBroken, keys: '\x03' }]);
+  await picture('dashboard', plan, [{ expectedScreen: isBroken, keys: '\x03' }]);
   const bug = ['run', 'plans/bugs/raft-kv/stale-read.yaml', '--out', resultsFolder];
   execaSync(process.execPath, [CLI_PATH, ...bug]);
   const runs = join(resultsFolder, 'bug-stale-read');
@@ -30,9 +30,9 @@ try {
     'inspector',
     ['inspect', run],
     [
-      { shows: '[1 summary]', keys: '4' },
-      { shows: 'not to scale', keys: '\x1b[D' },
-      { shows: 'it could come next', keys: 'q' },
+      { expectedScreen: '[1 summary]', keys: '4' },
+      { expectedScreen: 'not to scale', keys: '\x1b[D' },
+      { expectedScreen: 'it could come next', keys: 'q' },
     ],
   );
   await pagePicture('report', run, 1750);
@@ -42,8 +42,8 @@ try {
 }
 
 interface ScreenStep {
-  readonly shows: string | RegExp | ((screen: string) => boolean);
-  /** Keys to type once the screen matches `shows`. */
+  readonly expectedScreen: string | RegExp | ((screen: string) => boolean);
+  /** Keys to type once the screen matches `expectedScreen`. */
   readonly keys: string;
 }
 
@@ -51,8 +51,8 @@ interface ScreenStep {
 async function picture(name: string, args: readonly string[], steps: readonly ScreenStep[]): Promise<void> {
   const terminal = new Terminal(process.execPath, [CLI_PATH, ...args], TERMINAL_SIZE);
   try {
-    for (const [at, { shows, keys }] of steps.entries()) {
-      await terminal.frame(shows, 120_000);
+    for (const [at, { expectedScreen, keys }] of steps.entries()) {
+      await terminal.frame(expectedScreen, 120_000);
       if (at === steps.length - 1) {
         const title = `faultline ${args.slice(0, 2).join(' ')}`;
         writeFileSync(

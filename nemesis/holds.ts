@@ -34,7 +34,7 @@ export type StopNode = (node: NodeId) => Promise<unknown>;
 
 interface NodeHold {
   readonly nodes: readonly NodeId[];
-  readonly wanted: 'paused' | 'down';
+  readonly wantedState: 'paused' | 'down';
   /** Brings the node down. If several lanes hold the node down, the first lane's function is used. */
   readonly end: StopNode;
 }
@@ -156,7 +156,7 @@ export class Holds {
     wanted: 'paused' | 'down',
     end: StopNode = (node) => this.#host.crash(node),
   ): Promise<ReleaseHold> {
-    const hold: NodeHold = { nodes, wanted, end };
+    const hold: NodeHold = { nodes, wantedState: wanted, end };
     this.#nodes.add(hold);
     const release: ReleaseHold = () => {
       this.#nodes.delete(hold);
@@ -182,7 +182,7 @@ export class Holds {
     let wanted: RequiredState = 'up';
     for (const hold of this.#nodes) {
       if (!hold.nodes.includes(node)) continue;
-      if (hold.wanted === 'down') return 'down';
+      if (hold.wantedState === 'down') return 'down';
       wanted = 'paused';
     }
     return wanted;
@@ -285,7 +285,9 @@ export class Holds {
     if (!isOurs && !this.mayHalt(node)) this.#excusedNodes.delete(node);
     if (wanted === 'down') {
       this.#touchedNodes.add(node);
-      const hold = [...this.#nodes].find(({ nodes, wanted }) => wanted === 'down' && nodes.includes(node));
+      const hold = [...this.#nodes].find(
+        ({ nodes, wantedState }) => wantedState === 'down' && nodes.includes(node),
+      );
       if (state !== 'down' && state !== 'halted') await hold?.end(node);
       return;
     }

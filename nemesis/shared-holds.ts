@@ -28,7 +28,7 @@ interface AppliedValue<Value> {
 interface CompletedChange<Thing, Value> {
   readonly thing: Thing;
   /** The value last applied, or undefined while a change is in progress or after a change failed. */
-  put: AppliedValue<Value> | undefined;
+  lastApplied: AppliedValue<Value> | undefined;
 }
 
 export class SharedHolds<Thing, Value> {
@@ -77,7 +77,7 @@ export class SharedHolds<Thing, Value> {
    * Returns the value last applied to a resource, or undefined if the resource is unchanged or its state is unknown.
    */
   putTo(thing: Thing): Value | undefined {
-    return this.#changes.get(this.#effect.key(thing))?.put?.value;
+    return this.#changes.get(this.#effect.key(thing))?.lastApplied?.value;
   }
 
   /** Drops every hold and undoes whatever may have been done. */
@@ -114,22 +114,22 @@ export class SharedHolds<Thing, Value> {
         last = { values, put: { value, text: JSON.stringify(value) } };
       }
       const { put } = last;
-      if (done?.put?.text === put.text) continue;
+      if (done?.lastApplied?.text === put.text) continue;
       let all = puts.get(put.text);
       if (all === undefined) puts.set(put.text, (all = { put, group: new Map() }));
-      all.group.set(key, done ?? { thing, put: undefined });
+      all.group.set(key, done ?? { thing, lastApplied: undefined });
     }
     // Apply before clearing, so that there is no gap when one fault takes over from another.
     for (const { put, group } of puts.values()) {
       for (const [key, done] of group) {
-        done.put = undefined;
+        done.lastApplied = undefined;
         this.#changes.set(key, done);
       }
       await this.#effect.put(heldItems(group), put.value);
-      for (const done of group.values()) done.put = put;
+      for (const done of group.values()) done.lastApplied = put;
     }
     if (clears.size > 0) {
-      for (const done of clears.values()) done.put = undefined;
+      for (const done of clears.values()) done.lastApplied = undefined;
       await this.#effect.clear(heldItems(clears));
       for (const key of clears.keys()) this.#changes.delete(key);
     }

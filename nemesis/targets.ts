@@ -120,7 +120,7 @@ interface Search {
   /** The matching nodes with the highest term, in the host's order. */
   readonly found: readonly NodeId[];
   /** Running nodes that never reported a status. */
-  readonly silent: readonly NodeId[];
+  readonly silentNodes: readonly NodeId[];
 }
 
 /**
@@ -154,14 +154,16 @@ async function findNodeByStatus(
     const silent = asked.filter((node) => !answered.has(node));
     const deadline = start + (silent.length > 0 ? SLOW_SEARCH_TIMEOUT : SEARCH_TIMEOUT);
     if (found.length > 0 || signal.aborted || Math.max(next, clock.now()) > deadline)
-      return { found, silent };
+      return { found, silentNodes: silent };
     if (clock.now() < next) await clock.sleepUntil(next, signal);
   }
 }
 
-function skippedTarget(reason: string, { silent }: Search): ResolvedTarget {
-  if (silent.length === 0) return { skipped: reason };
-  return { skipped: `${reason} among those that answered; ${silent.join(', ')} reported no status in time` };
+function skippedTarget(reason: string, { silentNodes }: Search): ResolvedTarget {
+  if (silentNodes.length === 0) return { skipped: reason };
+  return {
+    skipped: `${reason} among those that answered; ${silentNodes.join(', ')} reported no status in time`,
+  };
 }
 
 function isLeader(node: NodeId, { role, leader }: ProgramStatus, leaderRole: string): boolean {

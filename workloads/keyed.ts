@@ -36,9 +36,9 @@ interface KeyState {
   /** The number of writes and appends attempted. */
   count: number;
   /** The values of the most recent write attempts, oldest first. */
-  readonly recent: Json[];
+  readonly recentValues: Json[];
   /** The key's value according to the latest completion, or undefined if unknown. */
-  seen: Json | undefined;
+  lastSeenValue: Json | undefined;
 }
 
 export class KeyedGenerator implements Generator {
@@ -55,8 +55,8 @@ export class KeyedGenerator implements Generator {
     this.#keys = Array.from({ length: keys }, (_, index) => ({
       key: `k${index + 1}`,
       count: 0,
-      recent: [],
-      seen: undefined,
+      recentValues: [],
+      lastSeenValue: undefined,
     }));
     this.#byName = new Map(this.#keys.map((state) => [state.key, state]));
   }
@@ -88,25 +88,25 @@ export class KeyedGenerator implements Generator {
     if (type === 'fail' && error !== MISMATCH) return;
     if (type !== 'ok') {
       // A cas mismatched, or an operation with an unknown outcome may have replaced the observed value.
-      if (kind !== 'read') state.seen = undefined;
+      if (kind !== 'read') state.lastSeenValue = undefined;
       return;
     }
     switch (kind) {
       case 'read':
       case 'draw':
-        state.seen = answer;
+        state.lastSeenValue = answer;
         return;
       case 'write':
-        state.seen = value;
+        state.lastSeenValue = value;
         return;
       case 'cas':
-        state.seen = Array.isArray(value) ? value[1] : undefined;
+        state.lastSeenValue = Array.isArray(value) ? value[1] : undefined;
         return;
       case 'append':
-        state.seen = valueAfterAppend(state.seen, value);
+        state.lastSeenValue = valueAfterAppend(state.lastSeenValue, value);
         return;
       case 'delete':
-        state.seen = null;
+        state.lastSeenValue = null;
         return;
       case undefined:
     }
@@ -118,8 +118,8 @@ export class KeyedGenerator implements Generator {
 
   #write(state: KeyState): Json {
     const value = this.#vocabulary.value(++state.count);
-    state.recent.push(value);
-    if (state.recent.length > RECENT_VALUES) state.recent.shift();
+    state.recentValues.push(value);
+    if (state.recentValues.length > RECENT_VALUES) state.recentValues.shift();
     return value;
   }
 
@@ -127,10 +127,11 @@ export class KeyedGenerator implements Generator {
    * Chooses the expected value of a cas. Always consumes two random numbers, so that a different response from the
    * system does not change all later operations.
    */
-  #chooseExpected({ seen, recent }: KeyState): Json {
+  #chooseExpected({ lastSeenValue, recentValues }: KeyState): Json {
     const [chance, picked] = [this.#random.int(100), this.#random.int(PICK_RANGE)];
-    if (seen !== undefined && seen !== null && chance < EXPECT_SEEN_PERCENT) return seen;
-    if (recent.length > 0) return recent[picked % recent.length]!;
+    if (lastSeenValue !== undefined && lastSeenValue !== null && chance < EXPECT_SEEN_PERCENT)
+      return lastSeenValue;
+    if (recentValues.length > 0) return recentValues[picked % recentValues.length]!;
     return this.#vocabulary.value(0);
   }
 }

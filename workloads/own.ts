@@ -31,13 +31,13 @@ export interface OwnWorkload {
 
 /** A model function's parsed signature, such as `value → true or false`. */
 interface FunctionSignature {
-  readonly takes: string;
-  readonly answers: string;
+  readonly argumentType: string;
+  readonly resultType: string;
 }
 
 function signatureOf(model: string, f: string): FunctionSignature {
   const [takes = '', answers = ''] = (models[model]?.functions[f] ?? '').split('→');
-  return { takes: takes.trim(), answers: answers.trim() };
+  return { argumentType: takes.trim(), resultType: answers.trim() };
 }
 
 /** The argument types that can be generated if the plan specifies no values. */
@@ -51,8 +51,8 @@ export function defaultFunctions(model: string): OwnWorkload['functions'] {
 
 /** Returns whether the plan must specify argument values for this function. */
 export function needsExplicitValues(model: string, f: string): boolean {
-  const { takes } = signatureOf(model, f);
-  return takes !== '' && !isOptional(takes) && !GENERATED_TYPES.includes(takes);
+  const { argumentType } = signatureOf(model, f);
+  return argumentType !== '' && !isOptional(argumentType) && !GENERATED_TYPES.includes(argumentType);
 }
 
 /** Matches signatures such as `count, or 1`. */
@@ -86,16 +86,16 @@ const isList = (value: ValueSource): value is readonly Json[] => Array.isArray(v
 
 /** Returns whether a function takes text, as append does, in which case all generated writes are strings. */
 function takesText({ model, functions }: OwnWorkload): boolean {
-  return Object.keys(functions).some((f) => signatureOf(model, f).takes === 'text');
+  return Object.keys(functions).some((f) => signatureOf(model, f).argumentType === 'text');
 }
 
 /** Normalizes a result: a missing value becomes null, and numeric workloads convert decimal strings to integers. */
 function fromClient(
-  { answers }: FunctionSignature,
+  { resultType }: FunctionSignature,
   isOfNumbers: boolean,
   completion: Completion,
 ): Completion {
-  if (answers === '' || completion.type !== 'ok') return completion;
+  if (resultType === '' || completion.type !== 'ok') return completion;
   const value = completion.value ?? null;
   if (!isOfNumbers) return extendObject(completion, { value });
   return extendObject(completion, {
@@ -107,11 +107,11 @@ interface ObjectState {
   /** Undefined if the model has only one object. */
   readonly key: string | undefined;
   /** The number of values generated for this object. */
-  made: number;
+  valueCount: number;
   /** An upper bound on the number of elements, for containers such as queues and stacks. */
-  held: number;
+  maxSize: number;
   /** The last value known to have been written. */
-  last: Json;
+  lastWritten: Json;
 }
 
 class OwnGenerator implements Generator {
@@ -132,13 +132,13 @@ class OwnGenerator implements Generator {
     const hasKeys = models[own.model]!.make().keyOf !== undefined;
     this.#objects = Array.from({ length: hasKeys ? keys : 1 }, (_, index) => ({
       key: hasKeys ? keyName(index + 1) : undefined,
-      made: 0,
-      held: 0,
-      last: null,
+      valueCount: 0,
+      maxSize: 0,
+      lastWritten: null,
     }));
     this.#reads = names.filter((f) => {
-      const { takes, answers } = signatureOf(own.model, f);
-      return answers !== '' && (takes === '' || isOptional(takes));
+      const { argumentType, resultType } = signatureOf(own.model, f);
+      return resultType !== '' && (argumentType === '' || isOptional(argumentType));
     });
   }
 
@@ -146,13 +146,13 @@ class OwnGenerator implements Generator {
     const f = this.#weights.draw(this.#random);
     const object = this.#objects[this.#random.int(this.#objects.length)]!;
     const value = this.#drawValue(f, object);
-    if (this.#isInsertion(f)) object.held++;
+    if (this.#isInsertion(f)) object.maxSize++;
     return { f, ...keyField(object), ...(value !== undefined && { value }) };
   }
 
   listed({ f, key }: Invocation): void {
     const object = this.#objects.find((other) => other.key === key);
-    if (object && this.#isInsertion(f)) object.held++;
+    if (object && this.#isInsertion(f)) object.maxSize++;
   }
 
   completed({ f, key, value }: Invocation, { type, value: answer }: Completion): void {
@@ -161,17 +161,19 @@ class OwnGenerator implements Generator {
     const isGone = this.#isInsertion(f)
       ? type === 'fail'
       : this.#returnsValue(f) && type === 'ok' && answer !== null;
-    if (isGone) object.held--;
+    if (isGone) object.maxSize--;
     if (type !== 'ok' || value === undefined) return;
-    object.last =
-      signatureOf(this.#definition.model, f).takes === '[expected, new]' ? (value as Json[])[1]! : value;
+    object.lastWritten =
+      signatureOf(this.#definition.model, f).argumentType === '[expected, new]'
+        ? (value as Json[])[1]!
+        : value;
   }
 
   /** Reads every object. Containers are drained, because only an empty container reveals lost elements. */
   final(): readonly Invocation[] {
     return this.#objects.flatMap((object) =>
       this.#reads.flatMap((f) =>
-        Array.from({ length: this.#returnsValue(f) ? Math.max(0, object.held) + 1 : 1 }, () => ({
+        Array.from({ length: this.#returnsValue(f) ? Math.max(0, object.maxSize) + 1 : 1 }, () => ({
           f,
           ...keyField(object),
         })),
@@ -180,29 +182,29 @@ class OwnGenerator implements Generator {
   }
 
   #returnsValue(f: string): boolean {
-    return signatureOf(this.#definition.model, f).answers.endsWith('or empty');
+    return signatureOf(this.#definition.model, f).resultType.endsWith('or empty');
   }
 
   #isInsertion(f: string): boolean {
-    const { takes, answers } = signatureOf(this.#definition.model, f);
-    return takes !== '' && answers === '';
+    const { argumentType, resultType } = signatureOf(this.#definition.model, f);
+    return argumentType !== '' && resultType === '';
   }
 
   #drawValue(f: string, object: ObjectState): Json | undefined {
     const { value } = this.#definition.functions[f]!;
-    if (typeof value === 'string') return value.replaceAll('{n}', String(++object.made));
+    if (typeof value === 'string') return value.replaceAll('{n}', String(++object.valueCount));
     if (value !== undefined) {
       return isList(value)
         ? value[this.#random.int(value.length)]!
         : value.min + this.#random.int(value.max - value.min + 1);
     }
-    const { takes, answers } = signatureOf(this.#definition.model, f);
-    if (!GENERATED_TYPES.includes(takes)) return undefined;
+    const { argumentType, resultType } = signatureOf(this.#definition.model, f);
+    if (!GENERATED_TYPES.includes(argumentType)) return undefined;
     // Query a value that is plausibly present, so that both hits and misses occur.
-    if (answers !== '') return 1 + this.#random.int(object.made + 1);
-    const made = ++object.made;
+    if (resultType !== '') return 1 + this.#random.int(object.valueCount + 1);
+    const made = ++object.valueCount;
     const written = this.#usesStringValues ? ` ${made}` : made;
-    return takes === '[expected, new]' ? [object.last, written] : written;
+    return argumentType === '[expected, new]' ? [object.lastWritten, written] : written;
   }
 }
 

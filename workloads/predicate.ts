@@ -24,7 +24,7 @@ export const predicate: Workload = {
 interface GroupState {
   readonly key: string;
   /** The rows that have not been inserted yet. */
-  readonly left: number[];
+  readonly remainingRows: number[];
 }
 
 class PredicateGenerator implements Generator {
@@ -67,19 +67,22 @@ class PredicateGenerator implements Generator {
   #drawStep(): Json {
     const random = this.#random;
     const at = random.int(this.#openGroups.length);
-    const { key, left } = this.#openGroups[at]!;
+    const { key, remainingRows } = this.#openGroups[at]!;
     const choice = random.int(4);
     if (choice === 0) return ['select', key, null];
     if (choice === 1) {
       const low = 1 + random.int(this.#rows);
       return ['select', [key, low, low + random.int(this.#rows - low + 1)], null];
     }
-    const [row] = left.splice(random.int(left.length), 1);
-    if (left.length === 0) this.#openGroups[at] = this.#newGroup();
+    const [row] = remainingRows.splice(random.int(remainingRows.length), 1);
+    if (remainingRows.length === 0) this.#openGroups[at] = this.#newGroup();
     return ['insert', key, row!];
   }
 
   #newGroup(): GroupState {
-    return { key: keyName(++this.#groups), left: Array.from({ length: this.#rows }, (_, at) => at + 1) };
+    return {
+      key: keyName(++this.#groups),
+      remainingRows: Array.from({ length: this.#rows }, (_, at) => at + 1),
+    };
   }
 }

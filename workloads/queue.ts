@@ -31,7 +31,7 @@ interface QueueState {
   readonly key: string;
   enqueued: number;
   /** An upper bound on the number of elements in the queue. */
-  held: number;
+  maxSize: number;
 }
 
 class QueueGenerator implements Generator {
@@ -45,7 +45,7 @@ class QueueGenerator implements Generator {
     this.#queues = Array.from({ length: keys }, (_, index) => ({
       key: keyName(index + 1),
       enqueued: 0,
-      held: 0,
+      maxSize: 0,
     }));
   }
 
@@ -53,26 +53,26 @@ class QueueGenerator implements Generator {
     const f = this.#weights.draw(this.#random);
     const queue = this.#queues[this.#random.int(this.#queues.length)]!;
     if (f === 'dequeue') return { f, key: queue.key };
-    queue.held++;
+    queue.maxSize++;
     return { f, key: queue.key, value: ++queue.enqueued };
   }
 
   listed({ f, key }: Invocation): void {
     const queue = this.#queueOf(key);
-    if (f === 'enqueue' && queue) queue.held++;
+    if (f === 'enqueue' && queue) queue.maxSize++;
   }
 
   completed({ f, key }: Invocation, { type, value }: Completion): void {
     const queue = this.#queueOf(key);
     if (!queue) return;
     const isGone = f === 'enqueue' ? type === 'fail' : type === 'ok' && value !== null;
-    if (isGone) queue.held--;
+    if (isGone) queue.maxSize--;
   }
 
   /** Dequeues once per possible element, plus once more: only an empty result proves that the queue is drained. */
   final(): readonly Invocation[] {
-    return this.#queues.flatMap(({ key, held }) =>
-      Array.from({ length: Math.max(0, held) + 1 }, () => ({ f: 'dequeue', key })),
+    return this.#queues.flatMap(({ key, maxSize }) =>
+      Array.from({ length: Math.max(0, maxSize) + 1 }, () => ({ f: 'dequeue', key })),
     );
   }
 

@@ -37,7 +37,7 @@ const LATE_OPERATIONS = { share: 0.1, factor: 20 };
 interface Client {
   process: number;
   /** The last value that the client read or wrote, by key. Used as the expected value of a cas. */
-  readonly seen: Map<number, Json>;
+  readonly lastValueByKey: Map<number, Json>;
 }
 
 interface PendingOperation {
@@ -65,7 +65,10 @@ export function* simulate(
   const names = objects.map((_, key) => (keys === 1 ? undefined : `k${key + 1}`));
   let processes = 0;
   for (; processes < clients; processes++) {
-    agenda.add(draw.fraction() * 5, { kind: 'invoke', client: { process: processes, seen: new Map() } });
+    agenda.add(draw.fraction() * 5, {
+      kind: 'invoke',
+      client: { process: processes, lastValueByKey: new Map() },
+    });
   }
   let index = 0;
   let invoked = 0;
@@ -76,7 +79,7 @@ export function* simulate(
       if (invoked++ >= operations) continue;
       const { client } = step;
       const key = draw.int(keys);
-      const { f, value } = draw.invocation(client.seen.get(key) ?? null);
+      const { f, value } = draw.invocation(client.lastValueByKey.get(key) ?? null);
       const open: PendingOperation = { client, index, f, key, value, answer: undefined };
       const { process } = client;
       yield opOf(index++, time, process, 'invoke', f, names[key], value, undefined, undefined);
@@ -104,7 +107,7 @@ export function* simulate(
         const answer = open.answer!;
         yield opOf(index++, time, process, answer.type, f, names[key], answer.value, undefined, answer.error);
         const learned = answer.value ?? (answer.type === 'ok' ? valueAfter(f, value) : undefined);
-        if (learned !== undefined) client.seen.set(key, learned);
+        if (learned !== undefined) client.lastValueByKey.set(key, learned);
         break;
       }
       case 'give-up':

@@ -11,9 +11,9 @@ export interface WorkloadSize {
 export type HistoryEntry = Pick<Op, 'process' | 'type' | 'f' | 'value'>;
 
 interface RunningTransaction {
-  readonly asked: readonly (readonly [string, number, Json])[];
+  readonly requestedSteps: readonly (readonly [string, number, Json])[];
   /** The steps with the results of the reads, which see the store as it was at the invocation. */
-  readonly answered: Json;
+  readonly completedSteps: Json;
   readonly began: number;
 }
 
@@ -35,7 +35,7 @@ export function snapshotHistory({
     const open = running.get(process);
     if (open !== undefined) {
       running.delete(process);
-      const writes = open.asked.filter(([f]) => f === 'w');
+      const writes = open.requestedSteps.filter(([f]) => f === 'w');
       const isAborted = writes.some(([, key]) => committedAt[key]! > open.began);
       for (const [, key, value] of isAborted ? [] : writes)
         [values[key], committedAt[key]] = [value, entries.length];
@@ -43,7 +43,7 @@ export function snapshotHistory({
         process,
         type: isAborted ? 'fail' : 'ok',
         f: 'txn',
-        value: isAborted ? open.asked : open.answered,
+        value: isAborted ? open.requestedSteps : open.completedSteps,
       });
     } else if (begun < transactions) {
       begun++;
@@ -55,7 +55,7 @@ export function snapshotHistory({
         if (f === 'w') own.set(key, value);
         return [f, key, own.get(key) ?? values[key]!];
       });
-      running.set(process, { asked, answered, began: entries.length });
+      running.set(process, { requestedSteps: asked, completedSteps: answered, began: entries.length });
       entries.push({ process, type: 'invoke', f: 'txn', value: asked });
     }
   }

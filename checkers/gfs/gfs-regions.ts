@@ -72,7 +72,7 @@ interface RegionWrite {
   ended: number;
   failed: boolean;
   /** Reads that saw this write before its outcome was known. These reads become violations if the write fails. */
-  readonly seen: BadRead[];
+  readonly earlyReads: BadRead[];
 }
 
 /**
@@ -80,15 +80,15 @@ interface RegionWrite {
  * writes had settled.
  */
 interface ObservedRead {
-  readonly seen: Omit<BadRead, 'why'>;
+  readonly observation: Omit<BadRead, 'why'>;
   /** The index of the read's completion. */
   readonly ended: number;
 }
 
-/** An acknowledgement. `latest` is the last-invoked write among those acknowledged by `time`. */
+/** An acknowledgement. `latestWrite` is the last-invoked write among those acknowledged by `time`. */
 interface Acknowledgement {
   readonly time: number;
-  readonly latest: RegionWrite;
+  readonly latestWrite: RegionWrite;
 }
 
 class RegionJudge implements ObjectJudge<RegionDetails> {
@@ -108,7 +108,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     const name = identity(value);
     if (this.#writes.has(name))
       throw new MalformedOpError(invocation, 'expected a value that is written once');
-    this.#writes.set(name, { invoked: index, ended: Infinity, failed: false, seen: [] });
+    this.#writes.set(name, { invoked: index, ended: Infinity, failed: false, earlyReads: [] });
   }
 
   completed(invocation: Op, completion: Op): void {
@@ -121,12 +121,12 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     write.ended = completion.index;
     if (completion.type === 'fail') {
       write.failed = true;
-      this.#badReads.push(...write.seen);
+      this.#badReads.push(...write.earlyReads);
       return;
     }
-    const before = this.#acknowledgements.at(-1)?.latest;
+    const before = this.#acknowledgements.at(-1)?.latestWrite;
     const latest = before && before.invoked > write.invoked ? before : write;
-    this.#acknowledgements.push({ time: completion.time, latest });
+    this.#acknowledgements.push({ time: completion.time, latestWrite: latest });
   }
 
   finish(): Judgement<RegionDetails> {
@@ -159,7 +159,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     const [value, node] = [completion.value ?? null, completion.node ?? null];
     this.#reads++;
     const settled = this.#acknowledgedBy(invocation.time - MAX_STALENESS_NS);
-    const floor = this.#acknowledgements[settled - 1]?.latest;
+    const floor = this.#acknowledgements[settled - 1]?.latestWrite;
     if (floor) this.#boundedReadCount++;
     const { index: read } = invocation;
     const bad = { read, value, node, write: null, after: floor?.invoked ?? null };
@@ -176,10 +176,10 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     if (write.failed) this.#badReads.push({ ...seen, why: 'failed', after: null });
     else if (floor && write.ended < floor.invoked) this.#badReads.push({ ...seen, why: 'lost' });
     else {
-      if (write.ended === Infinity) write.seen.push({ ...seen, why: 'failed', after: null });
+      if (write.ended === Infinity) write.earlyReads.push({ ...seen, why: 'failed', after: null });
       const sights = this.#observedReads.get(settled) ?? new Map<RegionWrite, ObservedRead>();
       this.#observedReads.set(settled, sights);
-      if (!sights.has(write)) sights.set(write, { seen, ended: completion.index });
+      if (!sights.has(write)) sights.set(write, { observation: seen, ended: completion.index });
     }
   }
 
@@ -193,7 +193,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
         .filter(
           ([{ ended, failed }, sight]) => ended < Infinity && !failed && begunBy(sight.ended) === settled,
         )
-        .map(([, { seen }]) => seen);
+        .map(([, { observation }]) => observation);
       return others.map((seen) => ({
         ...seen,
         why: 'inconsistent' as const,

@@ -63,10 +63,10 @@ export function recordAppend(): Objects {
 interface RecordAppend {
   readonly invoked: number;
   readonly record: Json;
-  open: boolean;
+  isPending: boolean;
   failed: boolean;
   /** Reads that returned the record before the append completed. They become violations if the append fails. */
-  readonly seen: BadRecord[];
+  readonly earlyReads: BadRecord[];
 }
 
 interface AcknowledgedAppend {
@@ -92,7 +92,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     const name = identity(record);
     if (this.#appends.has(name))
       throw new MalformedOpError(invocation, 'expected a record that is appended once');
-    this.#appends.set(name, { invoked: index, record, open: true, failed: false, seen: [] });
+    this.#appends.set(name, { invoked: index, record, isPending: true, failed: false, earlyReads: [] });
   }
 
   completed(invocation: Op, completion: Op): void {
@@ -125,10 +125,10 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     const name = identity(invocation.value ?? null);
     const append = this.#appends.get(name);
     if (!append || completion.type === 'info') return;
-    append.open = false;
+    append.isPending = false;
     if (completion.type === 'fail') {
       append.failed = true;
-      this.#badRecords.push(...append.seen);
+      this.#badRecords.push(...append.earlyReads);
       return;
     }
     const { value: offset, time } = completion;
@@ -154,7 +154,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       const bad = { record, offset, append: append?.invoked ?? null, read };
       if (!append) this.#badRecords.push({ ...bad, why: 'nowhere' });
       else if (append.failed) this.#badRecords.push({ ...bad, why: 'failed' });
-      else if (append.open) append.seen.push({ ...bad, why: 'failed' });
+      else if (append.isPending) append.earlyReads.push({ ...bad, why: 'failed' });
       if (offset <= end) this.#badRecords.push({ ...bad, why: 'order' });
       end = offset;
       at.set(offset, name);

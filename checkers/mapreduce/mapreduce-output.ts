@@ -34,7 +34,7 @@ export function mapreduceOutput(): Objects {
 
 /** One response to a `run` or `output` of the job. */
 interface JobResponse {
-  readonly by: 'run' | 'output';
+  readonly answeredBy: 'run' | 'output';
   /** Null if there is no such job. */
   readonly result: Result | null;
   readonly invoked: number;
@@ -70,7 +70,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
       return;
     }
     const by = f === 'output' ? 'output' : 'run';
-    this.#responses.push({ by, result, invoked: invocation.index, completed: completion.index });
+    this.#responses.push({ answeredBy: by, result, invoked: invocation.index, completed: completion.index });
   }
 
   finish(finalReads: number | undefined): Judgement<MapReduceDetails> {
@@ -83,8 +83,8 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     const results = this.#responses.filter(({ result }) => result !== null);
     const [job] = this.#submittedJobs.values();
     const details: MapReduceDetails = {
-      runs: results.filter(({ by }) => by === 'run').length,
-      outputs: this.#responses.filter(({ by }) => by === 'output').length,
+      runs: results.filter(({ answeredBy }) => answeredBy === 'run').length,
+      outputs: this.#responses.filter(({ answeredBy }) => answeredBy === 'output').length,
       job: job ?? null,
       violations,
     };
@@ -100,7 +100,9 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     if (this.#submittedJobs.size > 1) return unknown('several jobs were submitted with one ID');
     const unproven = [...this.#submittedJobs.keys()].some((asked) => !this.#expectedResults.has(asked));
     if (unproven && results.length > 0) return unknown('the result of the sequential run is unknown');
-    const wasRead = this.#responses.some(({ by, invoked }) => by === 'output' && invoked > (finalReads ?? 0));
+    const wasRead = this.#responses.some(
+      ({ answeredBy, invoked }) => answeredBy === 'output' && invoked > (finalReads ?? 0),
+    );
     if (details.runs > 0 && !wasRead) return unknown('the output was not read after the last run');
     if (results.length === 0) return { verdict: 'valid', summary: 'never completed', details };
     const summary = `${counted(details.runs, 'run')} and ${counted(details.outputs, 'output read')}, all equal to the sequential run`;
@@ -110,8 +112,8 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   /** Finds outputs of a job that was not yet submitted, or whose submissions all definitely failed. */
   #findUnsubmittedOutputs(): MapReduceDetails['violations'] {
     const isRefused = this.#refusedCount === this.#runs;
-    return this.#responses.flatMap(({ by, result, completed }) => {
-      if (by === 'run' || result === null || (completed > this.#firstRun && !isRefused)) return [];
+    return this.#responses.flatMap(({ answeredBy, result, completed }) => {
+      if (answeredBy === 'run' || result === null || (completed > this.#firstRun && !isRefused)) return [];
       const what =
         completed > this.#firstRun
           ? 'has an output, although every submission was rejected'
@@ -134,10 +136,12 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     const [expected] = [...this.#submittedJobs.keys()].map((asked) => this.#expectedResults.get(asked));
     if (expected === undefined || this.#submittedJobs.size > 1) return [];
     // Report outputs first, because they include the text and give a better message.
-    const said = [...this.#responses].sort((a, b) => Number(a.by === 'run') - Number(b.by === 'run'));
-    return said.flatMap(({ by, result, completed }) => {
+    const said = [...this.#responses].sort(
+      (a, b) => Number(a.answeredBy === 'run') - Number(b.answeredBy === 'run'),
+    );
+    return said.flatMap(({ answeredBy, result, completed }) => {
       const what = result === null ? undefined : describeDifference(result, expected);
-      return what === undefined ? [] : [{ what: `${by}: ${what}`, ops: [completed] }];
+      return what === undefined ? [] : [{ what: `${answeredBy}: ${what}`, ops: [completed] }];
     });
   }
 }

@@ -28,9 +28,9 @@ export const DRAWS_FUNCTIONS = ['read', 'draw'] as const;
 
 /** A key's draws of unknown outcome, and the tokens that its reads returned. */
 interface Key {
-  readonly unknown: Op[];
+  readonly unknownDraws: Op[];
   /** Maps a token's identity to the completion of the first read that returned the token. */
-  readonly shown: Map<string | number, Op>;
+  readonly firstReadByToken: Map<string | number, Op>;
 }
 
 export class Draws implements Checker {
@@ -71,7 +71,8 @@ export class Draws implements Checker {
   async finish(): Promise<CheckResult> {
     if (this.#malformedReason !== undefined) return checkResult('unknown', this.#malformedReason);
     if (this.#history.length === 0) return checkResult('unknown', 'no operation to check');
-    for (const open of this.#pairing.open()) if (open.f === 'draw') this.#stateOfKey(open).unknown.push(open);
+    for (const open of this.#pairing.open())
+      if (open.f === 'draw') this.#stateOfKey(open).unknownDraws.push(open);
     for (const [name, key] of this.#keys) this.#attributeTokens(name, key);
     if (this.#violation !== undefined) return checkResult('invalid', this.#violation);
     const registers = new Linearizable(register(), this.#options);
@@ -89,9 +90,9 @@ export class Draws implements Checker {
     if (invocation.f === 'draw') this.#invocations.set(completion.index, invocation.index);
     if (invocation.f === 'read') {
       if (type !== 'ok' || value === null) return;
-      const { shown } = this.#stateOfKey(invocation);
-      if (!shown.has(identity(value))) shown.set(identity(value), completion);
-    } else if (type === 'info') this.#stateOfKey(invocation).unknown.push(invocation);
+      const { firstReadByToken } = this.#stateOfKey(invocation);
+      if (!firstReadByToken.has(identity(value))) firstReadByToken.set(identity(value), completion);
+    } else if (type === 'info') this.#stateOfKey(invocation).unknownDraws.push(invocation);
     else if (type === 'ok') {
       if (value === null) {
         this.#malformedReason = `op ${completion.index} (line ${completion.index + 1} of the history), draw: expected a token`;
@@ -108,16 +109,16 @@ export class Draws implements Checker {
 
   #stateOfKey({ key = '' }: Op): Key {
     let found = this.#keys.get(key);
-    if (!found) this.#keys.set(key, (found = { unknown: [], shown: new Map() }));
+    if (!found) this.#keys.set(key, (found = { unknownDraws: [], firstReadByToken: new Map() }));
     return found;
   }
 
   /** Assigns each token that was read, but that no draw returned, to a draw of unknown outcome. */
-  #attributeTokens(name: string, { unknown, shown }: Key): void {
-    const invocations = unknown.sort((a, b) => a.index - b.index);
+  #attributeTokens(name: string, { unknownDraws, firstReadByToken }: Key): void {
+    const invocations = unknownDraws.sort((a, b) => a.index - b.index);
     let next = 0;
     // Maps keep the order in which tokens were first shown.
-    for (const [token, read] of shown) {
+    for (const [token, read] of firstReadByToken) {
       const draw = this.#drawByToken.get(token);
       if (draw !== undefined) {
         if ((draw.key ?? '') !== name)

@@ -68,11 +68,11 @@ interface Tally {
   failed: number;
   /** The completion indices of the successful enqueues, in ascending order. */
   readonly acknowledged: number[];
-  out: number;
+  dequeuedCount: number;
   /** How often the value was dequeued before any enqueue. */
   unexpected: number;
   /** The largest amount by which dequeues exceeded attempted enqueues. */
-  ahead: number;
+  maxExcessDequeues: number;
 }
 
 class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
@@ -154,29 +154,37 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
 
   #recordDequeue(element: Json): void {
     const tally = this.#tallyFor(element);
-    tally.out++;
+    tally.dequeuedCount++;
     if (tally.attempted === 0) tally.unexpected++;
-    tally.ahead = Math.max(tally.ahead, tally.out - tally.attempted);
+    tally.maxExcessDequeues = Math.max(tally.maxExcessDequeues, tally.dequeuedCount - tally.attempted);
   }
 
   #tallyFor(element: Json): Tally {
     const id = identity(element);
     let tally = this.#tallies.get(id);
     if (!tally) {
-      tally = { element, attempted: 0, failed: 0, acknowledged: [], out: 0, unexpected: 0, ahead: 0 };
+      tally = {
+        element,
+        attempted: 0,
+        failed: 0,
+        acknowledged: [],
+        dequeuedCount: 0,
+        unexpected: 0,
+        maxExcessDequeues: 0,
+      };
       this.#tallies.set(id, tally);
     }
     return tally;
   }
 
   /** Returns the minimum number of lost copies, by matching dequeues with the enqueues before the drain first. */
-  #lostCopies({ acknowledged, out }: Tally): number {
+  #lostCopies({ acknowledged, dequeuedCount }: Tally): number {
     const drained = this.#drainedAt ?? -1;
-    return Math.max(0, acknowledged.filter((index) => index < drained).length - out);
+    return Math.max(0, acknowledged.filter((index) => index < drained).length - dequeuedCount);
   }
 
   #remainingCopies(tally: Tally): number {
-    return Math.max(0, tally.acknowledged.length - tally.out) - this.#lostCopies(tally);
+    return Math.max(0, tally.acknowledged.length - tally.dequeuedCount) - this.#lostCopies(tally);
   }
 
   #sumOverTallies(count: (tally: Tally) => number): number {
@@ -204,7 +212,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     return {
       attempted: this.#sumOverTallies(({ attempted }) => attempted),
       acknowledged: this.#sumOverTallies(({ acknowledged }) => acknowledged.length),
-      dequeued: this.#sumOverTallies(({ out }) => out),
+      dequeued: this.#sumOverTallies(({ dequeuedCount }) => dequeuedCount),
       lost: those((tally) => this.#lostCopies(tally)),
       remaining: those((tally) => this.#remainingCopies(tally)),
       unexpected: those(({ unexpected }) => unexpected),
@@ -217,17 +225,23 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   }
 }
 
-function rejectedDequeueCount({ attempted, failed, out, unexpected }: Tally): number {
-  return attempted === failed ? out - unexpected : 0;
+function rejectedDequeueCount({ attempted, failed, dequeuedCount, unexpected }: Tally): number {
+  return attempted === failed ? dequeuedCount - unexpected : 0;
 }
 
-function duplicateDequeueCount({ attempted, failed, out, unexpected, ahead }: Tally): number {
+function duplicateDequeueCount({
+  attempted,
+  failed,
+  dequeuedCount,
+  unexpected,
+  maxExcessDequeues,
+}: Tally): number {
   if (attempted === failed) return 0;
-  return Math.max(0, Math.max(ahead, out - (attempted - failed)) - unexpected);
+  return Math.max(0, Math.max(maxExcessDequeues, dequeuedCount - (attempted - failed)) - unexpected);
 }
 
-function recoveredDequeueCount({ attempted, failed, acknowledged, out }: Tally): number {
-  return Math.max(0, Math.min(out, attempted - failed) - acknowledged.length);
+function recoveredDequeueCount({ attempted, failed, acknowledged, dequeuedCount }: Tally): number {
+  return Math.max(0, Math.min(dequeuedCount, attempted - failed) - acknowledged.length);
 }
 
 function summaryOf({ acknowledged, dequeued, recovered, duplicated }: TotalQueueDetails): string {

@@ -53,9 +53,9 @@ interface SearchOperation {
   /** Whether the operation is read-only. */
   readonly isPure: boolean;
   /** The number of the required state, or -1 if there is no single such state. */
-  readonly needs: number;
+  readonly requiredState: number;
   /** The number of the resulting state, -1 if the state is unchanged, or `ANY_STATE` if unknown. */
-  readonly makes: number;
+  readonly producedState: number;
   readonly kind: Effect<unknown>['kind'] | undefined;
 }
 
@@ -64,7 +64,7 @@ interface Configuration {
   readonly positions: readonly number[];
   readonly states: readonly number[];
   /** Length of the order that led here. */
-  readonly taken: number;
+  readonly orderLength: number;
   readonly next: readonly SearchOperation[];
   tried: number;
 }
@@ -139,18 +139,21 @@ class Search {
       const step = top.next[top.tried++];
       if (step === undefined) {
         stack.pop();
-        this.#undoSteps(stack.at(-1)?.taken ?? 0);
+        this.#undoSteps(stack.at(-1)?.orderLength ?? 0);
         continue;
       }
       entered = this.#tryStep(top, step);
-      if (entered === undefined) this.#undoSteps(top.taken);
+      if (entered === undefined) this.#undoSteps(top.orderLength);
     }
   }
 
   #impossibleOperation(): ObjectOperation | undefined {
-    const steps = this.#processes.flat().filter(({ isKnown, needs }) => isKnown && needs !== this.#initial);
-    return steps.find(({ operation, needs }) => this.#objects[operation.object]!.isUnsatisfiable(needs))
-      ?.operation;
+    const steps = this.#processes
+      .flat()
+      .filter(({ isKnown, requiredState }) => isKnown && requiredState !== this.#initial);
+    return steps.find(({ operation, requiredState }) =>
+      this.#objects[operation.object]!.isUnsatisfiable(requiredState),
+    )?.operation;
   }
 
   #tryStep(from: Configuration, step: SearchOperation): Configuration | undefined {
@@ -191,7 +194,7 @@ class Search {
       this.#currentConfiguration = { positions, states };
     }
     next.sort((a, b) => returnTimeOf(a) - returnTimeOf(b) || a.operation.call - b.operation.call);
-    return { positions, states, taken: this.#order.length, next, tried: 0 };
+    return { positions, states, orderLength: this.#order.length, next, tried: 0 };
   }
 
   #canRunNow(step: SearchOperation, state: number): boolean {
@@ -199,7 +202,7 @@ class Search {
     return (
       step.kind === 'write' &&
       step.isKnown &&
-      this.#objects[step.operation.object]!.ignores(state, step.makes)
+      this.#objects[step.operation.object]!.ignores(state, step.producedState)
     );
   }
 
@@ -231,8 +234,8 @@ class Search {
       process,
       isKnown: operation.return !== Infinity,
       isPure,
-      needs: this.#requiredState(effect),
-      makes: isPure ? NO_INDEX : this.#producedState(effect),
+      requiredState: this.#requiredState(effect),
+      producedState: isPure ? NO_INDEX : this.#producedState(effect),
       kind: effect?.kind,
     };
   }
@@ -296,11 +299,12 @@ class StateDemand {
     return this.#multiStateCount === 0 && !this.#neededCounts.get(a) && !this.#neededCounts.get(b);
   }
 
-  #adjustDemand({ isKnown, needs, makes, kind }: SearchOperation, by: 1 | -1): void {
+  #adjustDemand({ isKnown, requiredState, producedState, kind }: SearchOperation, by: 1 | -1): void {
     if (!hasSingleTransition(kind)) this.#multiStateCount += by;
-    if (needs !== NO_INDEX && isKnown)
-      this.#neededCounts.set(needs, (this.#neededCounts.get(needs) ?? 0) + by);
-    if (makes !== NO_INDEX) this.#producerCounts.set(makes, (this.#producerCounts.get(makes) ?? 0) + by);
+    if (requiredState !== NO_INDEX && isKnown)
+      this.#neededCounts.set(requiredState, (this.#neededCounts.get(requiredState) ?? 0) + by);
+    if (producedState !== NO_INDEX)
+      this.#producerCounts.set(producedState, (this.#producerCounts.get(producedState) ?? 0) + by);
   }
 }
 

@@ -40,7 +40,7 @@ type OutcomeSignal = Status | 'present' | 'unsuccessful';
 
 /** Counts of one field's values in the whole history. */
 interface FieldUsage {
-  trues: number;
+  trueCount: number;
   trueOnWrites: number;
   falseOnWrites: number;
   hasStatusWords: boolean;
@@ -78,7 +78,7 @@ export class Outcomes {
         this.#usage.set(
           name,
           (usage = {
-            trues: 0,
+            trueCount: 0,
             trueOnWrites: 0,
             falseOnWrites: 0,
             hasStatusWords: false,
@@ -87,7 +87,7 @@ export class Outcomes {
           }),
         );
       const flag = booleanOf(value);
-      if (flag === true) usage.trues++;
+      if (flag === true) usage.trueCount++;
       if (value !== null && value !== '') {
         usage.isFlag &&= flag !== undefined;
         usage.isHttp &&= isHttpStatus(value);
@@ -167,7 +167,7 @@ export class Outcomes {
       throw new FieldError(
         `the field ${name} has ${excerpt(value)}, which may be an error. Use --map info=${shellWord(name)} if an operation with text there may or may not have taken effect, fail=${shellWord(name)} if it did not, or --map ignore=${shellWord(name)}`,
       );
-    if ((value === true || (flag === true && usage.isFlag && !isCount)) && usage.trues < this.#calls)
+    if ((value === true || (flag === true && usage.isFlag && !isCount)) && usage.trueCount < this.#calls)
       throw new FieldError(
         `the field ${name} is ${String(value)} for some operations only, so it may be their outcome. Say what ${String(value)} means with --map ok=${shellWord(name)}, fail=${shellWord(name)} or info=${shellWord(name)}, or use --map ignore=${shellWord(name)}`,
       );

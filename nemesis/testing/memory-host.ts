@@ -47,9 +47,9 @@ interface LinkState {
 }
 
 interface DiskState {
-  trouble: DiskFault | null;
+  activeFault: DiskFault | null;
   /** The time up to which the counters have been updated. */
-  counted: number;
+  countedUntil: number;
   counters: DiskCounters;
   damaged: boolean;
 }
@@ -91,8 +91,8 @@ export class MemoryHost implements NemesisHost {
     for (const node of this.nodes) {
       this.#states.set(node, 'up');
       this.#disks.set(node, {
-        trouble: null,
-        counted: 0,
+        activeFault: null,
+        countedUntil: 0,
         counters: { syncs: 0, slowed: 0, failed: 0 },
         damaged: false,
       });
@@ -203,7 +203,7 @@ export class MemoryHost implements NemesisHost {
   trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
     const set = (): void => {
       this.#countSyncs(node);
-      this.#disks.get(node)!.trouble = trouble;
+      this.#disks.get(node)!.activeFault = trouble;
       this.#sync(node);
     };
     return this.#applyChange('trouble', node, set, ` ${trouble?.kind ?? 'none'}`);
@@ -282,8 +282,8 @@ export class MemoryHost implements NemesisHost {
         broken.push(`${link} +${shape.delay}${(shape.loss ?? 0) > 0 ? ` loss ${shape.loss}` : ''}`);
     }
     for (const node of this.#skews.keys()) broken.push(`${node} skewed`);
-    for (const [node, { trouble }] of this.#disks)
-      if (trouble !== null) broken.push(`${node} ${trouble.kind}`);
+    for (const [node, { activeFault }] of this.#disks)
+      if (activeFault !== null) broken.push(`${node} ${activeFault.kind}`);
     for (const [node, state] of this.#states) {
       // Corrupt data cannot be restored, so a node that halted on it may stay down.
       const isLost = state === 'halted' && this.#disks.get(node)!.damaged;
@@ -308,8 +308,8 @@ export class MemoryHost implements NemesisHost {
   /** Adds the syncs since the last update. Call this before changing the node's state. */
   #countSyncs(node: NodeId): void {
     const disk = this.#disks.get(node)!;
-    const passed = this.state(node) === 'up' && !this.quiet ? this.#clock.now() - disk.counted : 0;
-    disk.counted = this.#clock.now();
+    const passed = this.state(node) === 'up' && !this.quiet ? this.#clock.now() - disk.countedUntil : 0;
+    disk.countedUntil = this.#clock.now();
     this.#addSyncs(disk, passed);
   }
 
@@ -318,12 +318,12 @@ export class MemoryHost implements NemesisHost {
     const disk = this.#disks.get(node)!;
     if (this.state(node) !== 'up' || this.quiet) return;
     this.#addSyncs(disk, 1);
-    const fails = disk.trouble !== null && disk.trouble.kind !== 'slow' && !this.ignoresFaults;
+    const fails = disk.activeFault !== null && disk.activeFault.kind !== 'slow' && !this.ignoresFaults;
     if (fails && !this.survivesDiskFaults) this.#states.set(node, 'halted');
   }
 
   #addSyncs(disk: DiskState, syncs: number): void {
-    const { kind } = (this.ignoresFaults ? null : disk.trouble) ?? {};
+    const { kind } = (this.ignoresFaults ? null : disk.activeFault) ?? {};
     disk.counters = {
       syncs: disk.counters.syncs + syncs,
       slowed: disk.counters.slowed + (kind === 'slow' ? syncs : 0),

@@ -113,9 +113,9 @@ function nameReplicas(first: string, second: string): string {
 interface ChunkProgress {
   /** The highest serial number that any replica reported as committed. */
   committed: number;
-  by: string;
+  committedBy: string;
   /** The lowest last serial number that the primary reported while it held the lease. */
-  least: number;
+  lowestLastSerial: number;
   primary: string;
 }
 
@@ -129,11 +129,16 @@ class CommittedSurvives implements Invariant {
       const { handle, version, begun, whole, leads, commit, last } = chunk;
       if (!whole || last === undefined) continue;
       const versions = this.#versionsOf(handle);
-      const reached = versions.get(begun) ?? { committed: 0, by: node, least: Infinity, primary: node };
+      const reached = versions.get(begun) ?? {
+        committed: 0,
+        committedBy: node,
+        lowestLastSerial: Infinity,
+        primary: node,
+      };
       versions.set(begun, reached);
-      if (commit > reached.committed) [reached.committed, reached.by] = [commit, node];
-      if (leads && begun === version && last < reached.least) {
-        [reached.least, reached.primary] = [last, node];
+      if (commit > reached.committed) [reached.committed, reached.committedBy] = [commit, node];
+      if (leads && begun === version && last < reached.lowestLastSerial) {
+        [reached.lowestLastSerial, reached.primary] = [last, node];
       }
       const broken = findContradiction(handle, versions);
       if (broken) return broken;
@@ -150,15 +155,17 @@ class CommittedSurvives implements Invariant {
 
 function findContradiction(handle: string, versions: ReadonlyMap<number, ChunkProgress>): Broken | undefined {
   let before: { readonly version: number; readonly committed: number; readonly by: string } | undefined;
-  for (const [version, { committed, by, least, primary }] of [...versions].sort(([a], [b]) => a - b)) {
-    if (before && least < before.committed) {
+  for (const [version, { committed, committedBy, lowestLastSerial, primary }] of [...versions].sort(
+    ([a], [b]) => a - b,
+  )) {
+    if (before && lowestLastSerial < before.committed) {
       return {
-        what: `${primary} is the primary of chunk ${handle} in version ${version} with mutations up to ${least}, though ${before.by} had ${before.committed} committed in version ${before.version}`,
+        what: `${primary} is the primary of chunk ${handle} in version ${version} with mutations up to ${lowestLastSerial}, though ${before.by} had ${before.committed} committed in version ${before.version}`,
         nodes: before.by === primary ? [primary] : [before.by, primary],
-        evidence: { handle, earlier: { ...before }, later: { version, primary, last: least } },
+        evidence: { handle, earlier: { ...before }, later: { version, primary, last: lowestLastSerial } },
       };
     }
-    if (!before || committed > before.committed) before = { version, committed, by };
+    if (!before || committed > before.committed) before = { version, committed, by: committedBy };
   }
   return undefined;
 }

@@ -41,12 +41,12 @@ interface MutationOrder {
   index: number;
   parts: readonly [MutationData, ...MutationData[]];
   /** The following parts, which are pushed ahead. */
-  readonly behind: readonly MutationData[];
+  readonly laterParts: readonly MutationData[];
   /**
    * Set once the primary has refused a request because its pushed data was missing. From then on only the first part is
    * pushed, so that later parts cannot evict it.
    */
-  isTight: boolean;
+  isPushAheadOff: boolean;
   attempt: number;
 }
 
@@ -81,7 +81,7 @@ export class Mutator {
         operation,
         limiter,
         file,
-        { f: 'write', index, parts, behind, isTight: false, attempt: 0 },
+        { f: 'write', index, parts, laterParts: behind, isPushAheadOff: false, attempt: 0 },
         () => {
           // The write has partly taken effect, so a later failure leaves its outcome unknown.
           if (after < all.length) operation.isInDoubt = true;
@@ -101,8 +101,8 @@ export class Mutator {
       f: 'append',
       index: -1,
       parts: [part],
-      behind: [],
-      isTight: false,
+      laterParts: [],
+      isPushAheadOff: false,
       attempt: 0,
     };
     this.#pushAndOrder(operation, new PushLimiter(), file, order, (offset, node) => {
@@ -132,7 +132,7 @@ export class Mutator {
     order: MutationOrder,
     then: (offset: number, node: NodeId) => void,
   ): void {
-    const { f, parts, behind } = order;
+    const { f, parts, laterParts } = order;
     const { seq } = parts.at(-1) ?? parts[0];
     const again = (): void =>
       operation.retry(() => this.#pushAndOrder(operation, limiter, file, order, then));
@@ -141,11 +141,12 @@ export class Mutator {
       if (handle === null || primary === null) return again();
       order.index = index;
       const target = { handle, version, primary, replicas };
-      const { isTight } = order;
-      const pushes = (isTight ? [parts[0]] : parts).map((part) =>
+      const { isPushAheadOff } = order;
+      const pushes = (isPushAheadOff ? [parts[0]] : parts).map((part) =>
         this.#pushFor(operation, limiter, part, target),
       );
-      if (!isTight) for (const part of behind) part.push = this.#pushFor(operation, limiter, part, target);
+      if (!isPushAheadOff)
+        for (const part of laterParts) part.push = this.#pushFor(operation, limiter, part, target);
       // Forget the pushes so that a retry sends the data again.
       for (const part of parts) delete part.push;
       afterAllPushes(pushes, () => {
@@ -163,7 +164,7 @@ export class Mutator {
           }
           const refused = response !== undefined && 'refused' in response ? response.refused : undefined;
           if (refused === 'bad-request') return operation.refuse(refused, primary);
-          if (refused === 'no-data') order.isTight = true;
+          if (refused === 'no-data') order.isPushAheadOff = true;
           if (refused === 'full') order.index++;
           else if (refused !== 'overloaded' && refused !== 'no-data') this.#locator.forget(file.path, index);
           if (response !== undefined && 'unknown' in response && response.unknown === 'forgotten') {

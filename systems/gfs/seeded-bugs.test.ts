@@ -19,7 +19,7 @@ import {
 interface Scenario {
   readonly options?: OptionValues;
   /** Runs the scenario. Returns the violation that clients saw, or undefined if there was none. */
-  readonly tell: (cluster: Cluster) => string | undefined;
+  readonly findViolation: (cluster: Cluster) => string | undefined;
 }
 
 const write = (data: string): Json => ({ offset: 0, data, create: true });
@@ -38,7 +38,7 @@ function violationUnless(isRight: boolean, what: string): string | undefined {
 }
 
 /** A scenario in which a replica misses a write, all other replicas fail, and a client then reads. */
-function staleReplica(restartsMaster: boolean): Scenario['tell'] {
+function staleReplica(restartsMaster: boolean): Scenario['findViolation'] {
   return (cluster) => {
     runOperation(cluster, 'write', '/a', write('one'));
     const { primary, secondaries } = replicasOf(cluster, 1);
@@ -61,7 +61,7 @@ function staleReplica(restartsMaster: boolean): Scenario['tell'] {
  * A scenario in which the primary is cut off from the other nodes, and one client reads from it while another writes
  * elsewhere.
  */
-function twoPrimaries(waitFor: number): Scenario['tell'] {
+function twoPrimaries(waitFor: number): Scenario['findViolation'] {
   return (cluster) => {
     const reader = cluster.client();
     runOperation(cluster, 'write', '/a', write('one'));
@@ -77,7 +77,7 @@ function twoPrimaries(waitFor: number): Scenario['tell'] {
 const scenarios: { readonly [bug in Bug]: Scenario } = {
   'ack-before-secondaries': {
     options: { lease: 500, deadAfter: 300 },
-    tell: (cluster) => {
+    findViolation: (cluster) => {
       const writer = cluster.client();
       runOperation(cluster, 'write', '/a', write('one'), writer);
       isolate(cluster, replicasOf(cluster, 1).primary);
@@ -87,13 +87,13 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
       return violationUnless(read.value === 'two', `read ${formatResult(read)} after two`);
     },
   },
-  'stale-replica-served': { options: { lease: 500, deadAfter: 300 }, tell: staleReplica(false) },
-  'version-not-persisted': { options: { lease: 500, deadAfter: 300 }, tell: staleReplica(true) },
-  'overlapping-leases': { options: { lease: 3000, deadAfter: 300 }, tell: twoPrimaries(500) },
-  'primary-ignores-expiry': { options: { lease: 500, deadAfter: 300 }, tell: twoPrimaries(700) },
+  'stale-replica-served': { options: { lease: 500, deadAfter: 300 }, findViolation: staleReplica(false) },
+  'version-not-persisted': { options: { lease: 500, deadAfter: 300 }, findViolation: staleReplica(true) },
+  'overlapping-leases': { options: { lease: 3000, deadAfter: 300 }, findViolation: twoPrimaries(500) },
+  'primary-ignores-expiry': { options: { lease: 500, deadAfter: 300 }, findViolation: twoPrimaries(700) },
   'secondaries-unordered': {
     options: { lease: 500, deadAfter: 300 },
-    tell: (cluster) => {
+    findViolation: (cluster) => {
       runOperation(cluster, 'write', '/a', write('---'));
       const { primary, secondaries } = replicasOf(cluster, 1);
       const [swapped = '', other = ''] = secondaries;
@@ -128,7 +128,7 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
   },
   'append-visible-before-commit': {
     options: { lease: 500, deadAfter: 300 },
-    tell: (cluster) => {
+    findViolation: (cluster) => {
       const [writer, reader] = [cluster.client(), cluster.client()];
       runOperation(cluster, 'append', '/log', { data: 'one', create: true }, writer);
       runOperation(cluster, 'records', '/log', {}, reader);
@@ -147,7 +147,7 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
     },
   },
   'no-append-dedup': {
-    tell: (cluster) => {
+    findViolation: (cluster) => {
       const writer = cluster.client();
       runOperation(cluster, 'append', '/log', { data: 'one', create: true }, writer);
       const { primary } = replicasOf(cluster, 1);
@@ -164,7 +164,7 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
     },
   },
   'master-acks-before-log': {
-    tell: (cluster) => {
+    findViolation: (cluster) => {
       cluster.at('n1').disk.trouble = { kind: 'slow', delay: 100 };
       expect(runOperation(cluster, 'create', '/a').type).toBe('ok');
       cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
@@ -178,7 +178,7 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
   },
   'checkpoint-drops-log-tail': {
     options: { checkpointEvery: 5 },
-    tell: (cluster) => {
+    findViolation: (cluster) => {
       const paths = ['/a', '/b', '/c', '/d', '/e', '/f'];
       const creations = paths.map((path) => beginOperation(cluster.client(), 'create', path));
       for (const creation of creations) expect(runUntilComplete(cluster, creation).type).toBe('ok');
@@ -194,7 +194,7 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
   },
   'no-checksum': {
     options: { lease: 500, deadAfter: 300 },
-    tell: (cluster) => {
+    findViolation: (cluster) => {
       runOperation(cluster, 'write', '/a', write('one'));
       const { primary } = replicasOf(cluster, 1);
       const { disk } = cluster.at(primary);
@@ -209,7 +209,7 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
   },
   'split-read-wrong-offset': {
     options: { chunkSize: 128 },
-    tell: (cluster) => {
+    findViolation: (cluster) => {
       const data = Array.from({ length: 300 }, (_, at) => String.fromCharCode(at % 251)).join('');
       runOperation(cluster, 'write', '/a', write(data));
       const read = runOperation(cluster, 'read', '/a', { offset: 100, length: 150 });
@@ -221,8 +221,8 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
 test.each(Object.keys(bugs) as Bug[])(
   'the scenario of the bug %s fails with the bug and passes without it',
   (bug) => {
-    const { options = {}, tell } = scenarios[bug];
-    expect(tell(startedCluster({ nodes: 4, options })), 'without the bug').toBeUndefined();
-    expect(tell(startedCluster({ nodes: 4, options, bugs: [bug] })), 'with the bug').toBeDefined();
+    const { options = {}, findViolation } = scenarios[bug];
+    expect(findViolation(startedCluster({ nodes: 4, options })), 'without the bug').toBeUndefined();
+    expect(findViolation(startedCluster({ nodes: 4, options, bugs: [bug] })), 'with the bug').toBeDefined();
   },
 );

@@ -3,8 +3,8 @@
  * time. It sends to the presumed leader and follows redirects. If no reply arrives, it retries on another node with the
  * same session and sequence number until the operation times out.
  *
- * `doubt` decides between `fail` and `info`: it records whether any attempt of the operation may have taken effect, or
- * still may.
+ * `mayHaveApplied` decides between `fail` and `info`: it records whether any attempt of the operation may have taken
+ * effect, or still may.
  */
 import type { Answer, Client, ClientEnv, Completion, Invocation, Json, NodeId } from '../contract.ts';
 import { parseResponse, type Response } from './session-protocol.ts';
@@ -22,10 +22,10 @@ interface Operation {
   readonly seq: number;
   readonly deadline: number;
   readonly done: (completion: Completion) => void;
-  doubt: boolean;
-  hops: number;
+  mayHaveApplied: boolean;
+  redirectCount: number;
   /** Reason for the last failed attempt. Reported on timeout if no attempt can have taken effect. */
-  trouble: string;
+  lastFailure: string;
 }
 
 /** System-specific client configuration. */
@@ -63,9 +63,9 @@ export class SessionClient implements Client {
       seq: ++this.#seq,
       deadline: this.#env.now() + timeout,
       done,
-      doubt: false,
-      hops: 0,
-      trouble: 'no-leader',
+      mayHaveApplied: false,
+      redirectCount: 0,
+      lastFailure: 'no-leader',
     };
     this.#operation = operation;
     this.#sendAttempt(operation);
@@ -99,8 +99,8 @@ export class SessionClient implements Client {
   /** Handles a missing or malformed reply. */
   #onNoResponse(operation: Operation, registers: boolean, answer: Answer): void {
     // Retrying a session registration is safe: at worst it leaves an unused session.
-    if (answer.kind !== 'not-sent' && !registers) operation.doubt = true;
-    operation.trouble = answer.kind === 'not-sent' ? 'unreachable' : 'timeout';
+    if (answer.kind !== 'not-sent' && !registers) operation.mayHaveApplied = true;
+    operation.lastFailure = answer.kind === 'not-sent' ? 'unreachable' : 'timeout';
     this.#tryNext(operation);
   }
 
@@ -119,7 +119,7 @@ export class SessionClient implements Client {
     } else if ('mismatch' in response) {
       this.#finish(operation, { type: 'fail', error: MISMATCH, node });
     } else if ('unknown' in response) {
-      operation.doubt = true;
+      operation.mayHaveApplied = true;
       this.#tryNext(operation);
     } else this.#onRefusal(operation, node, response);
   }
@@ -128,10 +128,10 @@ export class SessionClient implements Client {
     const refused = 'refused' in response ? response.refused : 'nonsense';
     switch (refused) {
       case 'not-leader': {
-        operation.trouble = 'no-leader';
+        operation.lastFailure = 'no-leader';
         const hint = 'leader' in response ? response.leader : null;
         if (hint === null || hint === node || !this.#service.nodes.includes(hint)) this.#tryNext(operation);
-        else if (operation.hops++ < MAX_HOPS) {
+        else if (operation.redirectCount++ < MAX_HOPS) {
           this.#target = hint;
           this.#sendAttempt(operation);
         } else this.#tryNext(operation);
@@ -141,11 +141,11 @@ export class SessionClient implements Client {
         // An earlier attempt may have taken effect before the session expired. If no attempt is in doubt, the operation
         // was never executed and can be retried in a new session.
         this.#session = undefined;
-        if (operation.doubt) this.#finish(operation, { type: 'info', error: refused, node });
+        if (operation.mayHaveApplied) this.#finish(operation, { type: 'info', error: refused, node });
         else this.#sendAttempt(operation);
         return;
       case 'overloaded':
-        operation.trouble = refused;
+        operation.lastFailure = refused;
         this.#backOff(operation);
         return;
       // These results are stored in the session, so an earlier attempt had the same result and the failure is definite.
@@ -156,7 +156,7 @@ export class SessionClient implements Client {
       case 'bad-request':
       case 'stale-request':
       case 'nonsense':
-        this.#finish(operation, { type: operation.doubt ? 'info' : 'fail', error: refused, node });
+        this.#finish(operation, { type: operation.mayHaveApplied ? 'info' : 'fail', error: refused, node });
     }
   }
 
@@ -169,7 +169,7 @@ export class SessionClient implements Client {
   #backOff(operation: Operation): void {
     const left = operation.deadline - this.#env.now();
     const delay = Math.max(0, Math.min(left, BACKOFF_MS * (1 + this.#env.random('backoff'))));
-    operation.hops = 0;
+    operation.redirectCount = 0;
     this.#operationToRetry = operation;
     this.#cancelBackoff = this.#env.after(delay, this.#resume);
   }
@@ -180,8 +180,8 @@ export class SessionClient implements Client {
   };
 
   #giveUp(operation: Operation): void {
-    if (operation.doubt) this.#finish(operation, { type: 'info', error: 'timeout' });
-    else this.#finish(operation, { type: 'fail', error: operation.trouble });
+    if (operation.mayHaveApplied) this.#finish(operation, { type: 'info', error: 'timeout' });
+    else this.#finish(operation, { type: 'fail', error: operation.lastFailure });
   }
 
   #finish(operation: Operation, completion: Completion): void {

@@ -22,8 +22,8 @@ interface LruSession<Outcome> extends Session<Outcome> {
   readonly id: SessionId;
   seq: number;
   outcome: Outcome;
-  before: LruSession<Outcome> | undefined;
-  after: LruSession<Outcome> | undefined;
+  older: LruSession<Outcome> | undefined;
+  newer: LruSession<Outcome> | undefined;
 }
 
 export class Sessions<Outcome> {
@@ -64,7 +64,7 @@ export class Sessions<Outcome> {
   applied(id: SessionId, seq: number, outcome: Outcome): void {
     const known = this.#byId.get(id);
     if (known === undefined) {
-      const session = { id, seq, outcome, before: undefined, after: undefined };
+      const session = { id, seq, outcome, older: undefined, newer: undefined };
       this.#byId.set(id, session);
       this.#linkAsNewest(session);
     } else {
@@ -81,7 +81,7 @@ export class Sessions<Outcome> {
 
   rows(): SessionRows<Outcome> {
     const rows: [SessionId, number, Outcome][] = [];
-    for (let one = this.#oldest; one !== undefined; one = one.after)
+    for (let one = this.#oldest; one !== undefined; one = one.newer)
       rows.push([one.id, one.seq, one.outcome]);
     return rows;
   }
@@ -96,17 +96,17 @@ export class Sessions<Outcome> {
 
   /** Links the session as the most recently used. */
   #linkAsNewest(session: LruSession<Outcome>): void {
-    session.before = this.#newest;
-    session.after = undefined;
+    session.older = this.#newest;
+    session.newer = undefined;
     if (this.#newest === undefined) this.#oldest = session;
-    else this.#newest.after = session;
+    else this.#newest.newer = session;
     this.#newest = session;
   }
 
-  #unlink({ before, after }: LruSession<Outcome>): void {
-    if (before === undefined) this.#oldest = after;
-    else before.after = after;
-    if (after === undefined) this.#newest = before;
-    else after.before = before;
+  #unlink({ older, newer }: LruSession<Outcome>): void {
+    if (older === undefined) this.#oldest = newer;
+    else older.newer = newer;
+    if (newer === undefined) this.#newest = older;
+    else newer.older = older;
   }
 }

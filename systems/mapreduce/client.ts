@@ -2,7 +2,8 @@
  * The MapReduce client. It sends requests to the coordinator and retries until the operation times out. Retries reuse
  * the job ID, so a job runs only once.
  *
- * `doubt` records whether a request may have arrived, in which case the job may run and the outcome is unknown.
+ * `mayHaveApplied` records whether a request may have arrived, in which case the job may run and the outcome is
+ * unknown.
  *
  * `sequential` contacts no node. It runs the job locally and returns the result expected of a distributed run.
  */
@@ -21,8 +22,8 @@ interface Operation {
   readonly invocation: Invocation;
   readonly deadline: number;
   readonly done: (completion: Completion) => void;
-  doubt: boolean;
-  trouble: string;
+  mayHaveApplied: boolean;
+  lastFailure: string;
 }
 
 export class MapReduceClient implements Client {
@@ -38,7 +39,13 @@ export class MapReduceClient implements Client {
 
   invoke(invocation: Invocation, timeout: number, done: (completion: Completion) => void): void {
     const deadline = this.#env.now() + timeout;
-    const operation: Operation = { invocation, deadline, done, doubt: false, trouble: 'unreachable' };
+    const operation: Operation = {
+      invocation,
+      deadline,
+      done,
+      mayHaveApplied: false,
+      lastFailure: 'unreachable',
+    };
     this.#operation = operation;
     if (invocation.f === 'sequential') {
       this.#cancel = this.#env.after(0, () =>
@@ -72,18 +79,18 @@ export class MapReduceClient implements Client {
 
   /** Schedules a retry after a missing or malformed response. */
   #onNoResponse(operation: Operation, { kind }: Answer): void {
-    if (kind !== 'not-sent') operation.doubt = true;
-    operation.trouble = kind === 'not-sent' ? 'unreachable' : 'timeout';
+    if (kind !== 'not-sent') operation.mayHaveApplied = true;
+    operation.lastFailure = kind === 'not-sent' ? 'unreachable' : 'timeout';
     this.#backOff(operation);
   }
 
   #onResponse(operation: Operation, node: string, response: Response): void {
     if ('ok' in response) this.#finish(operation, { type: 'ok', value: response.ok, node });
     else if (response.refused === 'starting') {
-      operation.trouble = response.refused;
+      operation.lastFailure = response.refused;
       this.#backOff(operation);
     } else {
-      const type = operation.doubt ? 'info' : 'fail';
+      const type = operation.mayHaveApplied ? 'info' : 'fail';
       this.#finish(operation, { type, error: response.refused, node });
     }
   }
@@ -97,8 +104,11 @@ export class MapReduceClient implements Client {
   }
 
   #giveUp(operation: Operation): void {
-    const { doubt, trouble } = operation;
-    this.#finish(operation, { type: doubt ? 'info' : 'fail', error: doubt ? 'timeout' : trouble });
+    const { mayHaveApplied, lastFailure } = operation;
+    this.#finish(operation, {
+      type: mayHaveApplied ? 'info' : 'fail',
+      error: mayHaveApplied ? 'timeout' : lastFailure,
+    });
   }
 
   #finish(operation: Operation, completion: Completion): void {

@@ -27,10 +27,10 @@ export interface NextTask {
 interface Worker {
   readonly id: NodeId;
   /** Identifies the worker's process. Undefined until the first heartbeat. */
-  life: number | undefined;
+  incarnation: number | undefined;
   alive: boolean;
   /** The number of ticks since the last heartbeat. */
-  silent: number;
+  silentTicks: number;
   attempt: Attempt | undefined;
 }
 
@@ -42,7 +42,10 @@ export class Scheduler {
 
   constructor(workers: readonly NodeId[], deadAfter: number, backupAfter: number) {
     this.#workers = new Map(
-      workers.map((id) => [id, { id, life: undefined, alive: false, silent: 0, attempt: undefined }]),
+      workers.map((id) => [
+        id,
+        { id, incarnation: undefined, alive: false, silentTicks: 0, attempt: undefined },
+      ]),
     );
     this.#deadTimeout = deadAfter;
     this.#backupAfter = backupAfter;
@@ -65,11 +68,11 @@ export class Scheduler {
   recordHeartbeat(id: NodeId, life: number): boolean {
     const worker = this.#workers.get(id);
     if (worker === undefined) return false;
-    const isAnother = worker.life !== undefined && worker.life !== life;
+    const isAnother = worker.incarnation !== undefined && worker.incarnation !== life;
     if (isAnother) worker.attempt = undefined;
-    worker.life = life;
+    worker.incarnation = life;
     worker.alive = true;
-    worker.silent = 0;
+    worker.silentTicks = 0;
     return isAnother;
   }
 
@@ -78,7 +81,7 @@ export class Scheduler {
     const dead: NodeId[] = [];
     for (const worker of this.#workers.values()) {
       if (worker.attempt !== undefined) worker.attempt.age++;
-      if (!worker.alive || ++worker.silent < this.#deadTimeout) continue;
+      if (!worker.alive || ++worker.silentTicks < this.#deadTimeout) continue;
       worker.alive = false;
       worker.attempt = undefined;
       dead.push(worker.id);

@@ -32,13 +32,13 @@ interface Progress {
   /** Last index of each unacknowledged append, in `replicate` mode. */
   readonly inFlight: number[];
   /** The snapshot being sent and the number of characters received, in `snapshot` mode. */
-  sending: { readonly snapshot: Snapshot; offset: number } | undefined;
+  snapshotTransfer: { readonly snapshot: Snapshot; offset: number } | undefined;
   /** The newest leadership confirmation round that the follower acknowledged. */
   round: number;
   /** Whether the follower has replied since the last quorum check. */
   active: boolean;
   /** Whether the follower counts towards a majority (is a member). */
-  counts: boolean;
+  isVoter: boolean;
 }
 
 export class Replication {
@@ -70,10 +70,10 @@ export class Replication {
         match: 0,
         busy: false,
         inFlight: [],
-        sending: undefined,
+        snapshotTransfer: undefined,
         round: 0,
         active: true,
-        counts: true,
+        isVoter: true,
       });
     }
     this.#allProgress = [...this.#progress.values()];
@@ -85,7 +85,7 @@ export class Replication {
     const { membership, bugs, env } = this.#member;
     this.#ownVote = membership.has(env.id) ? 1 : 0;
     for (const progress of this.#allProgress)
-      progress.counts = membership.has(progress.peer) || bugs.has('outsiders-count');
+      progress.isVoter = membership.has(progress.peer) || bugs.has('outsiders-count');
   }
 
   /** Sends each follower its missing entries, as far as flow control allows. */
@@ -113,7 +113,7 @@ export class Replication {
   /** Returns whether a majority has acknowledged `round` or a later round. */
   confirmed(round: number): boolean {
     let count = this.#ownVote;
-    for (const progress of this.#allProgress) if (progress.counts && progress.round >= round) count++;
+    for (const progress of this.#allProgress) if (progress.isVoter && progress.round >= round) count++;
     return count >= this.#member.quorum;
   }
 
@@ -127,7 +127,7 @@ export class Replication {
   quorumActive(): boolean {
     let count = this.#ownVote;
     for (const progress of this.#allProgress) {
-      if (progress.counts && progress.active) count++;
+      if (progress.isVoter && progress.active) count++;
       progress.active = false;
     }
     return count >= this.#member.quorum;
@@ -143,10 +143,10 @@ export class Replication {
       while (progress.inFlight.length > 0 && progress.inFlight[0]! <= progress.match)
         progress.inFlight.shift();
       progress.next = Math.max(progress.next, progress.match + 1);
-    } else if (progress.mode === 'probe' || ack.match >= progress.sending!.snapshot.position.index) {
+    } else if (progress.mode === 'probe' || ack.match >= progress.snapshotTransfer!.snapshot.position.index) {
       progress.mode = 'replicate';
       progress.next = Math.max(progress.next, progress.match + 1);
-      progress.sending = undefined;
+      progress.snapshotTransfer = undefined;
     }
     if (advanced) this.advanceCommit();
     this.#pushTo(progress);
@@ -168,7 +168,7 @@ export class Replication {
 
   onSnapshotAck(from: NodeId, ack: SnapshotAck): void {
     const progress = this.#recordResponse(from, ack.round);
-    const sending = progress?.sending;
+    const sending = progress?.snapshotTransfer;
     if (progress === undefined || sending === undefined || ack.index !== sending.snapshot.position.index)
       return;
     const advanced = ack.received > sending.offset;
@@ -210,7 +210,7 @@ export class Replication {
 
   #replicaCountAt(index: number): number {
     let count = this.#member.log.durable >= index ? this.#ownVote : 0;
-    for (const { match, counts } of this.#allProgress) if (counts && match >= index) count++;
+    for (const { match, isVoter } of this.#allProgress) if (isVoter && match >= index) count++;
     return count;
   }
 
@@ -279,16 +279,16 @@ export class Replication {
     if (snapshot === undefined) return;
     progress.mode = 'snapshot';
     progress.inFlight.length = 0;
-    progress.sending = { snapshot, offset: 0 };
+    progress.snapshotTransfer = { snapshot, offset: 0 };
     progress.busy = true;
     this.#member.env.reached('snapshot-sent');
     this.#member.env.log('sending a snapshot', { to: progress.peer, index: snapshot.position.index });
     this.#sendChunk(progress, this.#member.settings.snapshotChunk);
   }
 
-  #sendChunk({ peer, sending }: Progress, characters: number): void {
-    if (sending === undefined) return;
-    const { snapshot, offset } = sending;
+  #sendChunk({ peer, snapshotTransfer }: Progress, characters: number): void {
+    if (snapshotTransfer === undefined) return;
+    const { snapshot, offset } = snapshotTransfer;
     this.#member.send(peer, {
       type: 'snapshot',
       term: this.#member.term,

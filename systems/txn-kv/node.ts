@@ -25,7 +25,7 @@ interface RunningTransaction {
   readonly term: number;
   /** Remaining attempts, including this one. */
   readonly triesLeft: number;
-  readonly before: readonly Step[] | undefined;
+  readonly previousSteps: readonly Step[] | undefined;
 }
 
 export class TxnNode extends RaftNode<TxnMachine> {
@@ -74,7 +74,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
     id: RequestId,
     request: TransactionRequest,
     triesLeft: number,
-    before: RunningTransaction['before'],
+    before: RunningTransaction['previousSteps'],
   ): void {
     const start = (refusal?: Response): void => {
       if (refusal !== undefined) {
@@ -84,14 +84,14 @@ export class TxnNode extends RaftNode<TxnMachine> {
       const { machine, applied, term } = this.member;
       const { isolation } = this.#settings;
       const transaction = new Transaction(request, machine.store, applied, { isolation, bugs: this.#bugs });
-      this.#continueTransaction({ id, request, transaction, term, triesLeft, before });
+      this.#continueTransaction({ id, request, transaction, term, triesLeft, previousSteps: before });
     };
     if (this.#isForAnyNode(request) || this.#bugs.has('begin-before-caught-up')) start();
     else this.reads.add(start);
   }
 
   #continueTransaction(running: RunningTransaction): void {
-    const { id, transaction, term, before } = running;
+    const { id, transaction, term, previousSteps } = running;
     if (this.member.term !== term || this.member.role !== 'leader') {
       const isMoved = this.#bugs.has('snapshot-renewed-at-failover') && readsOnly(running.request.steps);
       if (isMoved) transaction.moveTo(this.member.applied);
@@ -108,7 +108,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
     }
     const { statementTime } = this.#settings;
     while (!transaction.isDone) {
-      if (transaction.step((key) => this.#uncommittedWrite(key), before))
+      if (transaction.step((key) => this.#uncommittedWrite(key), previousSteps))
         this.#markingEnv.reached('own-write-read');
       if (statementTime > 0 && !transaction.isDone) {
         this.#runningTransactions.set(this.env.setTimer(statementTime), running);

@@ -31,9 +31,9 @@ export const gfsSnapshot: Workload = {
 
 interface FileState {
   readonly key: string;
-  written: number;
+  writeCount: number;
   /** The number of snapshots requested. */
-  taken: number;
+  snapshotCount: number;
 }
 
 class SnapshotGenerator implements Generator {
@@ -42,7 +42,11 @@ class SnapshotGenerator implements Generator {
   readonly #random: Random;
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
-    this.#files = Array.from({ length: keys }, (_, n) => ({ key: `k${n + 1}`, written: 0, taken: 0 }));
+    this.#files = Array.from({ length: keys }, (_, n) => ({
+      key: `k${n + 1}`,
+      writeCount: 0,
+      snapshotCount: 0,
+    }));
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
     this.#random = random;
   }
@@ -52,9 +56,9 @@ class SnapshotGenerator implements Generator {
     const file = this.#files[this.#random.int(this.#files.length)]!;
     const back = this.#random.int(RECENT_SNAPSHOTS);
     const { key } = file;
-    if (f === 'write') return { f, key, value: String(++file.written) };
-    if (f === 'snapshot') return { f, key, value: ++file.taken };
-    if (f === 'read-snapshot') return { f, key, value: Math.max(1, file.taken - back) };
+    if (f === 'write') return { f, key, value: String(++file.writeCount) };
+    if (f === 'snapshot') return { f, key, value: ++file.snapshotCount };
+    if (f === 'read-snapshot') return { f, key, value: Math.max(1, file.snapshotCount - back) };
     return { f, key };
   }
 

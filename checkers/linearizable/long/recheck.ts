@@ -35,7 +35,7 @@ interface OpenWindow {
   readonly window: CounterexampleWindow;
   /** Index of the last op that belongs in the window. */
   readonly until: number;
-  readonly open: Set<Op>;
+  readonly pendingInvocations: Set<Op>;
 }
 
 const MIN_WINDOW = 16;
@@ -55,7 +55,7 @@ export async function checkWindows(
     if (until === undefined) continue;
     const window = new CounterexampleWindow(model as KeyModel, reader, share, failure?.blocked);
     windows.set(label, window);
-    filling.set(label, { window, until, open: new Set() });
+    filling.set(label, { window, until, pendingInvocations: new Set() });
   }
   const pairing = new Pairing();
   const push = (op: Op): void => {
@@ -64,20 +64,21 @@ export async function checkWindows(
     const label = invocation.key ?? '';
     const key = filling.get(label);
     if (key === undefined || invocation.index > key.until) return;
-    if (op === invocation) return void key.open.add(op);
-    key.open.delete(invocation);
+    if (op === invocation) return void key.pendingInvocations.add(op);
+    key.pendingInvocations.delete(invocation);
     // An operation that completes after the window ends gets an unknown outcome, because its result may depend on later
     // operations. A failed operation is still omitted.
     const outcome = reader.outcomeOf(invocation, op);
     const output = outcome.kind === 'known' && op.index <= key.until ? outcome.output : undefined;
     if (outcome.kind !== 'none') key.window.add({ invocation, completion: op, output });
-    if (op.index >= key.until && key.open.size === 0) filling.delete(label);
+    if (op.index >= key.until && key.pendingInvocations.size === 0) filling.delete(label);
   };
   let isLate = false;
   if (filling.size > 0) await reread(push, () => filling.size === 0 || (isLate = timeLeft() <= 0));
-  for (const [label, { window, open }] of filling) {
+  for (const [label, { window, pendingInvocations }] of filling) {
     if (isLate) windows.delete(label);
-    for (const invocation of open) window.add({ invocation, completion: undefined, output: undefined });
+    for (const invocation of pendingInvocations)
+      window.add({ invocation, completion: undefined, output: undefined });
   }
   const operations = new RecordedOperations(reader, model as KeyModel);
   for (const window of windows.values())

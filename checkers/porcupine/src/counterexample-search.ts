@@ -16,7 +16,7 @@ import { StateTable } from './states.ts';
 /** Linked list of the operations outside the candidate counterexample that took effect, latest first. */
 interface UsedOperation<I, O> {
   readonly operation: Operation<I, O>;
-  readonly before: UsedOperation<I, O> | undefined;
+  readonly previous: UsedOperation<I, O> | undefined;
 }
 
 interface Configuration<I, O> {
@@ -150,7 +150,7 @@ class Search<S, I, O> {
     for (const one of this.#configurations.values())
       if (best === undefined || one.others < best.others) best = one;
     const all: Operation<I, O>[] = [];
-    for (let at = best?.used; at !== undefined; at = at.before) all.push(at.operation);
+    for (let at = best?.used; at !== undefined; at = at.previous) all.push(at.operation);
     return all;
   }
 
@@ -200,7 +200,7 @@ class Search<S, I, O> {
       state: this.#states.intern(result),
       ahead: [...ahead, position].sort((a, b) => a - b),
       others: others + Number(isOther),
-      used: isOther ? { operation, before: used } : used,
+      used: isOther ? { operation, previous: used } : used,
     };
   }
 }

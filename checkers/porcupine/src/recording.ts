@@ -54,8 +54,8 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   readonly #labels: string[] = [];
   readonly #rows: (Rows<S, I, O> | undefined)[] = [];
   /**
-   * Linked lists of the operations of each replayed partition. `#newestPositions` holds the position of each partition's newest
-   * operation, and `#previousPositions` maps each position to the preceding one.
+   * Linked lists of the operations of each replayed partition. `#newestPositions` holds the position of each
+   * partition's newest operation, and `#previousPositions` maps each position to the preceding one.
    */
   readonly #newestPositions: number[] = [];
   #previousPositions: Int32Array = new Int32Array(FIRST_SLAB_ROWS);

@@ -18,27 +18,31 @@ interface Store {
     draw: RandomInteger,
   ) => number;
   /** Whether all reads of a transaction see the same state. */
-  readonly isOneState: boolean;
+  readonly readsOneSnapshot: boolean;
   /** Whether one of two concurrent writers of a key is aborted. */
-  readonly refuses: boolean;
+  readonly abortsWriteConflicts: boolean;
 }
 type RandomInteger = (bound: number) => number;
 
 /** The stores, keyed by the strongest level that each satisfies. */
 const STORES_BY_LEVEL = {
-  'strict-serializable': { reads: ({ now }) => now, isOneState: true, refuses: false },
-  'strong-snapshot-isolation': { reads: ({ began }) => began, isOneState: true, refuses: true },
+  'strict-serializable': { reads: ({ now }) => now, readsOneSnapshot: true, abortsWriteConflicts: false },
+  'strong-snapshot-isolation': {
+    reads: ({ began }) => began,
+    readsOneSnapshot: true,
+    abortsWriteConflicts: true,
+  },
   // A read-only transaction may see any past state.
   serializable: {
     reads: ({ now, isUpdate }, draw) => (isUpdate ? now : draw(now + 1)),
-    isOneState: true,
-    refuses: false,
+    readsOneSnapshot: true,
+    abortsWriteConflicts: false,
   },
   // Each step sees the data committed by then.
   'read-committed': {
     reads: ({ began, now }, draw) => began + draw(now - began + 1),
-    isOneState: false,
-    refuses: false,
+    readsOneSnapshot: false,
+    abortsWriteConflicts: false,
   },
 } as const satisfies { readonly [level in Level]?: Store };
 
@@ -53,7 +57,7 @@ interface Key {
   readonly values: number[];
   /** The commit time of each value. */
   readonly commits: number[];
-  asked: number;
+  writeCount: number;
 }
 
 interface OpenTransaction {
@@ -74,7 +78,7 @@ export function simulate({
   const ops: Op[] = [];
   const open: (OpenTransaction | undefined)[] = Array.from({ length: CLIENTS }, () => undefined);
   let named = 0;
-  const fresh = (): Key => ({ name: `k${++named}`, values: [], commits: [], asked: 0 });
+  const fresh = (): Key => ({ name: `k${++named}`, values: [], commits: [], writeCount: 0 });
   const all: Key[] = [];
   const hot = Array.from({ length: hotKeys }, fresh);
   let clock = 0;
@@ -88,7 +92,7 @@ export function simulate({
       const key = hot[at]!;
       keys.push(key);
       if (draw(2) === 0) return ['r', key.name, null];
-      const value = ++key.asked;
+      const value = ++key.writeCount;
       if (value === WRITES_PER_KEY) {
         all.push(key);
         hot[at] = fresh();
@@ -99,7 +103,8 @@ export function simulate({
   };
   const commit = ({ steps, keys, began }: OpenTransaction): Json | undefined => {
     const writes = keys.filter((_, at) => (steps[at] as readonly Json[])[0] !== 'r');
-    if (store.refuses && writes.some((key) => (key.commits.at(-1) ?? 0) > began)) return undefined;
+    if (store.abortsWriteConflicts && writes.some((key) => (key.commits.at(-1) ?? 0) > began))
+      return undefined;
     const look = (): number => store.reads({ began, now, isUpdate: writes.length > 0 }, draw);
     const now = clock++;
     const one = look();
@@ -112,7 +117,7 @@ export function simulate({
         return step;
       }
       // A transaction locks the keys that it writes. It sees its own writes and earlier commits.
-      const upTo = store.isOneState ? one : writes.includes(keys[at]!) ? now : look();
+      const upTo = store.readsOneSnapshot ? one : writes.includes(keys[at]!) ? now : look();
       const seen = values.filter((_, place) => commits[place]! <= upTo || commits[place] === clock);
       return [f, name, on === 'lists' ? seen : (seen.at(-1) ?? null)];
     });

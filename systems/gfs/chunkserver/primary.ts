@@ -41,12 +41,12 @@ interface Follower {
   readonly id: NodeId;
   readonly learner: boolean;
   /** The bytes transferred so far to a learner that is still receiving the content. */
-  installed: number | undefined;
-  begun: boolean;
+  installedBytes: number | undefined;
+  hasBegun: boolean;
   /** The highest serial number that the replica has on disk. */
   acked: number;
   /** When the primary started waiting for a response, if it is waiting. */
-  owesSince: number | undefined;
+  awaitedSince: number | undefined;
 }
 
 interface PendingResponse {
@@ -103,10 +103,10 @@ export class ChunkPrimary {
     return {
       id,
       learner,
-      installed: learner ? 0 : undefined,
-      begun: false,
+      installedBytes: learner ? 0 : undefined,
+      hasBegun: false,
       acked: learner ? from : 0,
-      owesSince,
+      awaitedSince: owesSince,
     };
   }
 
@@ -125,7 +125,7 @@ export class ChunkPrimary {
 
   /** Whether all replicas have acknowledged `begin` and the inherited mutations are committed. */
   get ready(): boolean {
-    return this.#followers.every(({ begun }) => begun) && this.#commitPosition >= this.#inheritedSerial;
+    return this.#followers.every(({ hasBegun }) => hasBegun) && this.#commitPosition >= this.#inheritedSerial;
   }
 
   /** Returns whether mutations of this total size fit within the limits on uncommitted work. */
@@ -158,8 +158,8 @@ export class ChunkPrimary {
     // Omit the data, which the client already pushed to the secondaries. One that lacks it will ask for it.
     const mutations: Mutation[] = [[serial, kind, offset, client, seq, null]];
     for (const follower of this.#followers) {
-      if (!follower.begun) continue;
-      follower.owesSince ??= this.#env.now();
+      if (!follower.hasBegun) continue;
+      follower.awaitedSince ??= this.#env.now();
       this.#send(follower.id, this.#prepareMessage(mutations));
     }
     this.#announcedCommit = this.#commitPosition;
@@ -177,10 +177,10 @@ export class ChunkPrimary {
     if (follower === undefined) return;
     switch (message.type) {
       case 'installed':
-        if (follower.installed === undefined) return;
+        if (follower.installedBytes === undefined) return;
         // Reset the timeout only if the transfer advanced. A new replica that restarted reports a lower offset.
-        if (message.offset > follower.installed) follower.owesSince = this.#env.now();
-        follower.installed = message.offset;
+        if (message.offset > follower.installedBytes) follower.awaitedSince = this.#env.now();
+        follower.installedBytes = message.offset;
         this.#sendInstall(follower);
         return;
       case 'lacks':
@@ -188,14 +188,14 @@ export class ChunkPrimary {
         this.#send(from, this.#prepareMessage(this.#mutationsFrom(message.serial)));
         return;
       case 'prepared':
-        if (follower.installed !== undefined) this.#env.reached('learner-installed');
-        follower.installed = undefined;
-        follower.begun = true;
+        if (follower.installedBytes !== undefined) this.#env.reached('learner-installed');
+        follower.installedBytes = undefined;
+        follower.hasBegun = true;
         if (message.serial > follower.acked) {
           follower.acked = message.serial;
-          follower.owesSince = this.#env.now();
+          follower.awaitedSince = this.#env.now();
         }
-        if (follower.acked >= this.#chunk.last) follower.owesSince = undefined;
+        if (follower.acked >= this.#chunk.last) follower.awaitedSince = undefined;
         this.#advanceCommit();
     }
   }
@@ -211,8 +211,8 @@ export class ChunkPrimary {
       this.#pendingResponses = this.#pendingResponses.filter((one) => !late.includes(one));
       for (const { request } of late) this.#env.reply(request, { unknown: 'a replica did not answer' });
     }
-    return this.#followers.flatMap(({ id, owesSince }) =>
-      owesSince !== undefined && now - owesSince > secondaryTimeout ? [id] : [],
+    return this.#followers.flatMap(({ id, awaitedSince }) =>
+      awaitedSince !== undefined && now - awaitedSince > secondaryTimeout ? [id] : [],
     );
   }
 
@@ -242,7 +242,8 @@ export class ChunkPrimary {
   /** Commits the mutations that all replicas have on disk, and replies to their clients. */
   #advanceCommit(): void {
     const committed = this.#commitPosition;
-    if (!this.#followers.every(({ begun }) => begun) && !this.#bugs.has('ack-before-secondaries')) return;
+    if (!this.#followers.every(({ hasBegun }) => hasBegun) && !this.#bugs.has('ack-before-secondaries'))
+      return;
     this.#chunk.commitTo(committed);
     if (!this.#wasReady && this.ready) {
       this.#wasReady = true;
@@ -258,8 +259,8 @@ export class ChunkPrimary {
     const least = this.#commitPosition;
     this.#unacknowledgedMutations = this.#unacknowledgedMutations.filter(([serial]) => serial > least);
     for (const follower of this.#followers) {
-      if (follower.installed !== undefined) this.#sendInstall(follower);
-      else if (!follower.begun) {
+      if (follower.installedBytes !== undefined) this.#sendInstall(follower);
+      else if (!follower.hasBegun) {
         const { handle, commit, tail, last } = this.#chunk;
         this.#send(follower.id, { type: 'begin', handle, version: this.version, commit, last, tail });
       } else if (follower.acked < this.#chunk.last) {
@@ -296,19 +297,19 @@ export class ChunkPrimary {
     };
   }
 
-  #sendInstall({ id, installed = 0 }: Follower): void {
+  #sendInstall({ id, installedBytes = 0 }: Follower): void {
     const { handle, commit, length, tail, sessionList } = this.#chunk;
-    const data = this.#chunk.read(installed, MESSAGE_SIZE);
-    const isLast = installed + data.length >= length;
+    const data = this.#chunk.read(installedBytes, MESSAGE_SIZE);
+    const isLast = installedBytes + data.length >= length;
     this.#send(id, {
       type: 'install',
       handle,
       version: this.version,
       commit,
       size: length,
-      offset: installed,
+      offset: installedBytes,
       data: data.slice(),
-      sessions: installed === 0 ? sessionList : [],
+      sessions: installedBytes === 0 ? sessionList : [],
       tail: isLast ? tail : [],
     });
   }

@@ -12,8 +12,8 @@ interface PushedData {
   /** The number of bytes not yet received. */
   missing: number;
   /** The running checksum of the prefix that arrived in order, and that prefix's length. */
-  sum: number;
-  summed: number;
+  prefixChecksum: number;
+  prefixLength: number;
 }
 
 export class PushBuffer {
@@ -33,10 +33,10 @@ export class PushBuffer {
       if (held.bytes !== data) held.bytes.set(data, offset);
       held.pieces.add(offset);
       held.missing -= data.length;
-      if (held.summed === offset) {
-        held.sum = crc32(data, 0, data.length, held.sum);
-        held.summed += data.length;
-        if (held.summed === size) rememberSum(held.bytes, held.sum);
+      if (held.prefixLength === offset) {
+        held.prefixChecksum = crc32(data, 0, data.length, held.prefixChecksum);
+        held.prefixLength += data.length;
+        if (held.prefixLength === size) rememberSum(held.bytes, held.prefixChecksum);
       }
     }
     return this.#makeRoomFor(id);
@@ -50,7 +50,7 @@ export class PushBuffer {
 
   #beginPush(id: string, size: number, data: Uint8Array): PushedData {
     const bytes = data.length === size ? data : new Uint8Array(size);
-    const held = { bytes, pieces: new Set<number>(), missing: size, sum: 0, summed: 0 };
+    const held = { bytes, pieces: new Set<number>(), missing: size, prefixChecksum: 0, prefixLength: 0 };
     this.#entries.set(id, held);
     this.#bytes += size;
     return held;

@@ -62,7 +62,9 @@ export class Branches {
   readonly #targets: Int32Array;
   #targetCount = 0;
   readonly #targetedInRound: Int32Array;
-  /** For each state, the first return of an operation waiting for it. Valid only if `#awaitedInRound` equals `#round`. */
+  /**
+   * For each state, the first return of an operation waiting for it. Valid only if `#awaitedInRound` equals `#round`.
+   */
   readonly #awaitedUntil: Int32Array;
   readonly #awaitedInRound: Int32Array;
   #round = 0;

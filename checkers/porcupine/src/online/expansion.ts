@@ -308,8 +308,9 @@ export class Expansion<S, I> {
 
   /**
    * Extends the set of states that the search tries to reach, for histories with operations such as append. Records in
-   * `#originBuckets` the earlier states from which appends can lead to a state in `#targetStates`. If a compare-and-set of unknown
-   * outcome would write such an earlier state, the state that it expects is added to `#targetStates`.
+   * `#originBuckets` the earlier states from which appends can lead to a state in `#targetStates`. If a
+   * compare-and-set of unknown outcome would write such an earlier state, the state that it expects is added to
+   * `#targetStates`.
    */
   #extendTargetsByLineage(lineage: (state: S) => Iterable<S>): void {
     const wanted = this.#targetStates;

@@ -19,9 +19,9 @@ interface PlannedOperation {
   readonly call: number;
   readonly return: number;
   /** The time at which the operation takes effect, or Infinity if it never does. */
-  readonly at: number;
+  readonly effectTime: number;
   readonly input: StepInput;
-  readonly isTold: boolean;
+  readonly isOutcomeKnown: boolean;
 }
 
 export function randomHistory(name: string, random: Random, most = 6): SmallHistory {
@@ -31,7 +31,7 @@ export function randomHistory(name: string, random: Random, most = 6): SmallHist
   const lies = random.int(4) === 0 ? 0 : 0.5;
   return drafts.map((one, id): Operation<StepInput, StepAnswer> => {
     const { input, call } = one;
-    const isKnown = one.return !== Infinity && one.isTold;
+    const isKnown = one.return !== Infinity && one.isOutcomeKnown;
     const answer = random.real() < lies ? pick(domain.answers(input), random) : answers.get(one);
     return { id, process: id, input, output: isKnown ? answer : undefined, call, return: one.return };
   });
@@ -45,9 +45,9 @@ function planOperation(domain: Domain, random: Random): PlannedOperation {
   return {
     call,
     return: isLost ? Infinity : call + length,
-    at: isNever ? Infinity : call + random.real() * (isLost ? 10 : length),
+    effectTime: isNever ? Infinity : call + random.real() * (isLost ? 10 : length),
     input: pick(domain.inputs, random),
-    isTold: random.int(20) > 0,
+    isOutcomeKnown: random.int(20) > 0,
   };
 }
 
@@ -63,13 +63,13 @@ function answersOfCorrect(
 ): ReadonlyMap<PlannedOperation, StepAnswer> {
   const answers = new Map<PlannedOperation, StepAnswer>();
   let state = model.init();
-  for (const one of [...drafts].sort((a, b) => a.at - b.at)) {
+  for (const one of [...drafts].sort((a, b) => a.effectTime - b.effectTime)) {
     const all = domain.answers(one.input);
     const next = (answer: StepAnswer): unknown => model.step(state, one.input, answer);
     const legal = all.filter((answer) => next(answer) !== ILLEGAL);
     const answer = pick(legal.length > 0 ? legal : all, random);
     answers.set(one, answer);
-    if (legal.length > 0 && one.at !== Infinity) state = next(answer);
+    if (legal.length > 0 && one.effectTime !== Infinity) state = next(answer);
   }
   return answers;
 }

@@ -18,7 +18,7 @@ export type Producer = number;
 /** A candidate decomposition: the last append, and the string before that append. */
 interface AppendSplit {
   readonly append: number;
-  readonly before: string;
+  readonly prefix: string;
 }
 
 export class Texts {
@@ -54,8 +54,8 @@ export class Texts {
       this.#budget.tick();
       const top = waiting.at(-1)!;
       const splits = this.#possibleSplits(top);
-      const open = splits.filter(({ before }) => !this.#producers.has(before));
-      if (open.length > 0) waiting.push(...open.map(({ before }) => before));
+      const open = splits.filter(({ prefix }) => !this.#producers.has(prefix));
+      if (open.length > 0) waiting.push(...open.map(({ prefix }) => prefix));
       else {
         if (!this.#producers.has(top)) this.#producers.set(top, this.#combineProducers(top, splits));
         waiting.pop();
@@ -72,7 +72,7 @@ export class Texts {
       const append = this.#appends.get(text.slice(text.length - length));
       if (append === undefined) continue;
       const before = text.slice(0, text.length - length);
-      if (this.#mayBeProduced(before)) splits.push({ append, before });
+      if (this.#mayBeProduced(before)) splits.push({ append, prefix: before });
     }
     return splits;
   }
@@ -93,13 +93,13 @@ export class Texts {
     let made: Producer = (this.#isBase(text) ? this.#bases.get(text) : undefined) ?? NO_PRODUCER;
     let only: AppendSplit | undefined;
     for (const split of splits) {
-      const before = this.#producers.get(split.before)!;
+      const before = this.#producers.get(split.prefix)!;
       if (before === NO_PRODUCER) continue;
       if (made !== NO_PRODUCER || only || before === SEVERAL_PRODUCERS || split.append === SEVERAL_PRODUCERS)
         made = SEVERAL_PRODUCERS;
       else only = split;
     }
     if (made !== NO_PRODUCER || !only) return made;
-    return this.#newVersion(only.append, this.#producers.get(only.before) ?? NONE);
+    return this.#newVersion(only.append, this.#producers.get(only.prefix) ?? NONE);
   }
 }
