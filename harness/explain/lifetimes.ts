@@ -13,8 +13,8 @@ import { possibleWriters, type ValueObservation, type Versions } from './version
 /** The operations that bound the interval in which a value was present. */
 interface Lifetime {
   readonly value: Json;
-  readonly firstOver: ObservedOperation;
-  readonly lastBegun: ObservedOperation;
+  readonly firstCompleted: ObservedOperation;
+  readonly lastInvoked: ObservedOperation;
 }
 
 export function explainOverlappingValues(
@@ -38,13 +38,13 @@ function findOverlap(lives: readonly Lifetime[], last: ObservedOperation): Viola
   // The values that were certainly present throughout some interval. The value whose interval ends at the failing
   // operation comes first.
   const whole = lives
-    .filter(({ firstOver, lastBegun }) => firstOver.end < lastBegun.op)
-    .sort((a, b) => Number(b.lastBegun === last) - Number(a.lastBegun === last));
+    .filter(({ firstCompleted, lastInvoked }) => firstCompleted.end < lastInvoked.op)
+    .sort((a, b) => Number(b.lastInvoked === last) - Number(a.lastInvoked === last));
   for (const all of whole) {
-    const [from, until] = [all.firstOver.end, all.lastBegun.op];
-    const other = lives.find(({ value, firstOver, lastBegun }) => {
+    const [from, until] = [all.firstCompleted.end, all.lastInvoked.op];
+    const other = lives.find(({ value, firstCompleted, lastInvoked }) => {
       if (isSameValue(value, all.value)) return false;
-      const [one, two] = [firstOver.end, lastBegun.op];
+      const [one, two] = [firstCompleted.end, lastInvoked.op];
       return one < two ? one < until && from < two : from < two && one < until;
     });
     if (other !== undefined) return describeOverlap(all, other);
@@ -54,16 +54,16 @@ function findOverlap(lives: readonly Lifetime[], last: ObservedOperation): Viola
 
 function describeOverlap(all: Lifetime, other: Lifetime): ViolationText {
   const [value, second] = [displayValue(all.value), displayValue(other.value)];
-  const isWhole = other.firstOver.end < other.lastBegun.op;
+  const isWhole = other.firstCompleted.end < other.lastInvoked.op;
   const when = isWhole
-    ? `from the end of ${describeOperation(other.firstOver)} to the beginning of ${describeOperation(other.lastBegun)}`
-    : other.firstOver === other.lastBegun
-      ? `during ${describeOperation(other.firstOver)}`
-      : `at some moment between the beginning of ${describeOperation(other.lastBegun)} and the end of ${describeOperation(other.firstOver)}`;
+    ? `from the end of ${describeOperation(other.firstCompleted)} to the beginning of ${describeOperation(other.lastInvoked)}`
+    : other.firstCompleted === other.lastInvoked
+      ? `during ${describeOperation(other.firstCompleted)}`
+      : `at some moment between the beginning of ${describeOperation(other.lastInvoked)} and the end of ${describeOperation(other.firstCompleted)}`;
   return {
     pattern: 'two values at once',
     sentences: [
-      `${value} was written only once, so it must have been the current value from the end of ${describeOperation(all.firstOver)} to the beginning of ${describeOperation(all.lastBegun)}.`,
+      `${value} was written only once, so it must have been the current value from the end of ${describeOperation(all.firstCompleted)} to the beginning of ${describeOperation(all.lastInvoked)}.`,
       `But ${second}, also written only once, must have been the current value within that period: ${when}.`,
     ],
   };
@@ -88,9 +88,9 @@ function lifetimes(
   return [...by.values()].flatMap(({ value, acts }) => {
     if (initial === undefined || isSameValue(value, initial)) return [];
     if (writersOf(value, versions, last) !== 1) return [];
-    const firstOver = acts.reduce((a, b) => (b.end < a.end ? b : a));
-    const lastBegun = acts.reduce((a, b) => (b.op > a.op ? b : a));
-    return [{ value, firstOver, lastBegun }];
+    const firstCompleted = acts.reduce((a, b) => (b.end < a.end ? b : a));
+    const lastInvoked = acts.reduce((a, b) => (b.op > a.op ? b : a));
+    return [{ value, firstCompleted, lastInvoked }];
   });
 }
 

@@ -5,7 +5,7 @@ import { lostWriteSentence } from './lost-write.ts';
 import type { ValueObservation } from './versions.ts';
 
 /** The sentence for a write that n1 acknowledged at time 0 and that the only final read lacks. */
-function sentence(node: string, seconds: number): string | undefined {
+function sentenceFor(node: string, seconds: number): string | undefined {
   const write = { op: 0, end: 1, node: 'n1', invoked: 0, completed: 0 } as ObservedOperation;
   const last = { op: 3, end: 4, node, invoked: seconds * 1e9 } as ObservedOperation;
   const sights = [{ act: last, saw: null } as ValueObservation];
@@ -14,7 +14,7 @@ function sentence(node: string, seconds: number): string | undefined {
 }
 
 test('a write is not called lost if another node lacks it just after the acknowledgement', () => {
-  expect(sentence('n2', 0.001)).toBeUndefined();
-  expect(sentence('n2', 5)).toContain('is lost');
-  expect(sentence('n1', 0.001)).toContain('is lost');
+  expect(sentenceFor('n2', 0.001)).toBeUndefined();
+  expect(sentenceFor('n2', 5)).toContain('is lost');
+  expect(sentenceFor('n1', 0.001)).toContain('is lost');
 });

@@ -21,7 +21,7 @@ interface QueueOperations {
   /** Dequeues or pops that returned an element. */
   readonly takes: readonly ObservedOperation[];
   /** Dequeues or pops with an unknown outcome, which may have removed any element. */
-  readonly blind: readonly ObservedOperation[];
+  readonly unknownTakes: readonly ObservedOperation[];
 }
 
 export function explainQueue({ last, acts }: ViolationInput, order: RemovalOrder): ViolationText | undefined {
@@ -31,7 +31,7 @@ export function explainQueue({ last, acts }: ViolationInput, order: RemovalOrder
     last,
     puts: acts.filter(({ f }) => f === 'enqueue' || f === 'push'),
     takes: takers.filter((act) => act.outcome === 'ok' && act.result !== null),
-    blind: takers.filter((act) => act.outcome === 'unknown'),
+    unknownTakes: takers.filter((act) => act.outcome === 'unknown'),
   };
   const element = last.result;
   if (element === null) return explainFalselyEmpty(moves);
@@ -87,10 +87,10 @@ interface RemainingValue {
 
 /** Returns the values that were certainly present throughout `last`, using only the puts that `counts` accepts. */
 function certainlyPresentValues(
-  { last, puts, takes, blind }: QueueOperations,
+  { last, puts, takes, unknownTakes }: QueueOperations,
   counts: (put: ObservedOperation) => boolean = () => true,
 ): readonly RemainingValue[] {
-  if (blind.length > 0) return [];
+  if (unknownTakes.length > 0) return [];
   const byValue = new Map<string, { value: Json; puts: ObservedOperation[]; taken: number }>();
   for (const act of puts) {
     if (act.outcome !== 'ok' || !isBefore(act, last) || !counts(act)) continue;

@@ -17,7 +17,9 @@ interface AccessesByRegister {
   /** The last value written to each register. */
   readonly writes: ReadonlyMap<string, Json>;
   /** The first read that contradicts the transaction's own earlier write. */
-  readonly broken: { readonly register: string; readonly wrote: Json; readonly saw: Json } | undefined;
+  readonly inconsistentRead:
+    | { readonly register: string; readonly wrote: Json; readonly saw: Json }
+    | undefined;
 }
 
 /** `initialOf` returns a register's initial value, or undefined if that is unknown. */
@@ -26,9 +28,9 @@ export function explainTransaction(
   initialOf: (register: string) => Json | undefined,
 ): ViolationText | undefined {
   const all = new Map(acts.map((act) => [act, accessesOf(act)]));
-  const { reads, broken } = all.get(last)!;
-  if (broken !== undefined) {
-    const sentence = `The transaction wrote ${displayValue(broken.wrote)} to ${displayValue(broken.register)}, and then read ${displayValue(broken.saw)} from it.`;
+  const { reads, inconsistentRead } = all.get(last)!;
+  if (inconsistentRead !== undefined) {
+    const sentence = `The transaction wrote ${displayValue(inconsistentRead.wrote)} to ${displayValue(inconsistentRead.register)}, and then read ${displayValue(inconsistentRead.saw)} from it.`;
     return { pattern: 'own write not seen', sentences: [sentence] };
   }
   const versionsOf = (register: string): Versions => ({
@@ -88,12 +90,12 @@ function valueIn(values: ReadonlyMap<string, Json>, register: string): readonly 
 function accessesOf({ f, key, value, result, outcome }: ObservedOperation): AccessesByRegister {
   const reads = new Map<string, Json>();
   const writes = new Map<string, Json>();
-  let broken: AccessesByRegister['broken'];
+  let inconsistentRead: AccessesByRegister['inconsistentRead'];
   const read = (register: string, saw: Json): void => {
     const wrote = writes.get(register);
     if (wrote === undefined) {
       if (!reads.has(register)) reads.set(register, saw);
-    } else if (!isSameValue(wrote, saw)) broken ??= { register, wrote, saw };
+    } else if (!isSameValue(wrote, saw)) inconsistentRead ??= { register, wrote, saw };
   };
   const isAnswered = outcome === 'ok';
   const steps = (isAnswered ? accessesIn(result) : undefined) ?? accessesIn(value);
@@ -106,7 +108,7 @@ function accessesOf({ f, key, value, result, outcome }: ObservedOperation): Acce
       else if (isAnswered) read(register, step.value);
     }
   }
-  return { reads, writes, broken };
+  return { reads, writes, inconsistentRead };
 }
 
 /** Returns the steps of a transaction that only reads and writes, or undefined for any other value. */

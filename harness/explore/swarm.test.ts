@@ -24,7 +24,7 @@ time: 10s
 seed: 1
 `;
 
-function swarm(text: string, set: readonly string[] = [], more: Partial<SwarmOptions> = {}): Space {
+function swarmSpaceOf(text: string, set: readonly string[] = [], more: Partial<SwarmOptions> = {}): Space {
   const resolve: SwarmOptions['resolve'] = (settings) =>
     resolvePlan(SERVER_PLAN + text, 'p.yaml', { set: [...set, ...settings] }, catalogue);
   const resolved = resolve([]);
@@ -78,7 +78,7 @@ function runExploration(
 
 describe('defaults', () => {
   test('a plan without faults gets the default faults that a durable server must survive, at a low rate', () => {
-    const plans = plansOf(swarm(''));
+    const plans = plansOf(swarmSpaceOf(''));
     expect(faultsOf(plans)).toEqual(expect.arrayContaining(['crash', 'partition', 'pause', 'power-loss']));
     expect(plans.every(({ workload: { rate } }) => rate >= 10 && rate <= 50)).toBe(true);
     expect(distinctValues(plans.map(({ system }) => system.nodes))).toEqual(['3']);
@@ -101,13 +101,13 @@ describe('defaults', () => {
         const { target } = entry as { target?: string | { node: string } };
         return typeof target === 'object' ? target.node : target;
       };
-      const targets = plansOf(swarm(''), 200)
+      const targets = plansOf(swarmSpaceOf(''), 200)
         .filter(hasCatchUp)
         .map(({ nemesis }) => nemesis.slice(0, 3).map((entry) => targetOf(entry)));
       expect(targets.filter(([, restarted]) => restarted === 'all').length).toBeGreaterThanOrEqual(5);
       const spared = targets.filter((three) => three.toSorted().join() === 'n1,n2,n3');
       expect(spared.length).toBeGreaterThanOrEqual(20);
-      expect(faultsOf(plansOf(swarm('explore: { faults: [partition, pause] }')))).toEqual([
+      expect(faultsOf(plansOf(swarmSpaceOf('explore: { faults: [partition, pause] }')))).toEqual([
         'partition',
         'pause',
       ]);
@@ -115,8 +115,10 @@ describe('defaults', () => {
   );
 
   test('periodic faults keep their types, and a plan with an action keeps its faults', () => {
-    expect(faultsOf(plansOf(swarm('nemesis: [{ fault: pause, every: 3s, for: 1s }]'), 5))).toEqual(['pause']);
-    const scripted = swarm(
+    expect(faultsOf(plansOf(swarmSpaceOf('nemesis: [{ fault: pause, every: 3s, for: 1s }]'), 5))).toEqual([
+      'pause',
+    ]);
+    const scripted = swarmSpaceOf(
       'nemesis: [{ fault: crash, every: 3s, for: 1s }, { fault: do, run: compact, every: 4s }]',
     );
     for (const { nemesis } of plansOf(scripted, 3)) expect(nemesis).toEqual(scripted.base.nemesis);
@@ -134,7 +136,7 @@ explore:
 `;
 
   test('a variant applies its setting together with its own faults', () => {
-    const plans = plansOf(swarm(VARIANTS), 12);
+    const plans = plansOf(swarmSpaceOf(VARIANTS), 12);
     expect(distinctValues(plans.map((plan) => `${plan.system.args} ${faultsOf([plan])}`))).toEqual([
       '--no-sync pause',
       '--sync power-loss',
@@ -142,11 +144,11 @@ explore:
   });
 
   test('--variant and --set exclude the variants that contradict them', () => {
-    const pinned = swarm(VARIANTS, [], { pinned: { durability: 'fast' } });
-    const set = swarm(VARIANTS, ['system.args=[--no-sync]'], { fixed: ['system.args'] });
+    const pinned = swarmSpaceOf(VARIANTS, [], { pinned: { durability: 'fast' } });
+    const set = swarmSpaceOf(VARIANTS, ['system.args=[--no-sync]'], { fixed: ['system.args'] });
     for (const space of [pinned, set])
       expect(distinctValues(plansOf(space, 8).map(({ system }) => system.args))).toEqual(['--no-sync']);
-    expect(() => swarm(VARIANTS, [], { pinned: { durability: 'slow' } })).toThrow(
+    expect(() => swarmSpaceOf(VARIANTS, [], { pinned: { durability: 'slow' } })).toThrow(
       /has durability=safe, durability=fast/,
     );
   });
@@ -154,13 +156,15 @@ explore:
   test('--variant can select a dimension that exists only within one choice', () => {
     const nested = '{ explore.variants.length: { short: { time: 2s }, long: { time: 9s } } }';
     const text = `explore: { variants: { a: { plain: {}, timed: ${nested} } } }`;
-    const plans = plansOf(swarm(text, [], { pinned: { length: 'long' } }));
+    const plans = plansOf(swarmSpaceOf(text, [], { pinned: { length: 'long' } }));
     expect(distinctValues(plans.map(({ time }) => time))).toEqual(['9000']);
-    expect(() => swarm(text, [], { pinned: { a: 'plain', length: 'long' } })).toThrow(/no dimension length/);
+    expect(() => swarmSpaceOf(text, [], { pinned: { a: 'plain', length: 'long' } })).toThrow(
+      /no dimension length/,
+    );
   });
 
   test('a violation counts as known in a variant that expects it', async () => {
-    const { tally } = await runExploration(swarm(VARIANTS), (plan) =>
+    const { tally } = await runExploration(swarmSpaceOf(VARIANTS), (plan) =>
       plan.onViolation === 'continue' ? invalidSeed('lost') : judgedSeed(),
     );
     expect(tally).toMatchObject({ seeds: 9, invalid: 0, known: 9 - tally.valid });
@@ -171,14 +175,14 @@ explore:
     ['[pause]', ['do', 'pause']],
   ])('the faults of a variant are in every seed, also with explore.faults: %s', (faults, expected) => {
     const choice = '{ nemesis: [{ fault: do, run: compact, every: 2s }] }';
-    const plans = plansOf(swarm(`explore: { faults: ${faults}, variants: { a: { b: ${choice} } } }`));
+    const plans = plansOf(swarmSpaceOf(`explore: { faults: ${faults}, variants: { a: { b: ${choice} } } }`));
     expect(faultsOf(plans)).toEqual(expected);
     expect(plans.filter((plan) => !faultsOf([plan]).includes('do'))).toEqual([]);
   });
 
   test('a sampled subset is never empty, and optional faults are sometimes left out', () => {
     const plans = plansOf(
-      swarm(`
+      swarmSpaceOf(`
 explore:
   faults: []
   subsets: { system.args: [-a, -b] }
@@ -195,7 +199,7 @@ explore:
     ['subsets: { system.argz: [a] }', /argz/],
     ['variants: { a: { b: { seed: 2 } } }', /a path other than/],
   ])('%s is rejected before any seed runs', (field, message) => {
-    expect(() => swarm(`explore: { ${field} }`)).toThrow(message);
+    expect(() => swarmSpaceOf(`explore: { ${field} }`)).toThrow(message);
   });
 });
 
@@ -203,7 +207,7 @@ describe('findings', () => {
   test('a known violation does not hide a new one in the same run, and only the first folder of each is kept', async () => {
     const discarded: string[] = [];
     const { tally, failures, known } = await runExploration(
-      swarm(''),
+      swarmSpaceOf(''),
       ({ seed }) => ({
         ...(seed === 2 ? invalidSeed('lost', 'phantom') : invalidSeed('lost')),
         folder: `run-${seed}`,
@@ -227,7 +231,7 @@ test('a seed that its host cannot run moves to the fallback host, and after thre
     'proxies',
     () => undefined,
   );
-  for (const plan of plansOf(swarm(''), 4))
+  for (const plan of plansOf(swarmSpaceOf(''), 4))
     expect(await runSeed(plan, new AbortController().signal)).toMatchObject({
       verdict: 'valid',
       fallback: { host: 'proxies', why: 'unsupported' },
@@ -244,7 +248,7 @@ test('a seed with a finding is not repeated on the fallback host, even if its ow
     'proxies',
     (one) => discarded.push(one),
   );
-  expect(await runSeed(plansOf(swarm(''), 1)[0]!, new AbortController().signal)).toBe(found);
+  expect(await runSeed(plansOf(swarmSpaceOf(''), 1)[0]!, new AbortController().signal)).toBe(found);
   expect(discarded).toEqual([]);
 });
 
@@ -257,12 +261,13 @@ test('once a host has completed one seed, every later seed tries it before the f
     () => undefined,
   );
   const outcomes = [];
-  for (const plan of plansOf(swarm(''), 6)) outcomes.push(await runSeed(plan, new AbortController().signal));
+  for (const plan of plansOf(swarmSpaceOf(''), 6))
+    outcomes.push(await runSeed(plan, new AbortController().signal));
   expect(outcomes.map((outcome) => 'fallback' in outcome)).toEqual([false, true, true, true, true, false]);
 });
 
 test('steering tries every pair of variants early', { tags: ['deep'] }, async () => {
-  const space = swarm(`explore:
+  const space = swarmSpaceOf(`explore:
   faults: []
   variants:
     a: { a1: { time: 1s }, a2: { time: 2s }, a3: { time: 3s }, a4: { time: 4s } }
@@ -277,7 +282,7 @@ test(
   'steering gives each choice the same share of seeds, however many combinations it has',
   { tags: ['deep'] },
   async () => {
-    const space = swarm(`explore:
+    const space = swarmSpaceOf(`explore:
   faults: []
   variants:
     a: { wide: { time: 1s }, narrow: { time: 2s, explore.variants.b: { only: { settle: 9s } } } }

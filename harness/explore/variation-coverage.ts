@@ -103,10 +103,10 @@ type FormatValue = (value: OptionValue) => string;
 interface VariedField {
   readonly name: string;
   readonly choice: Choice<OptionValue>;
-  readonly of: (plan: Plan) => OptionValue | undefined;
+  readonly valueIn: (plan: Plan) => OptionValue | undefined;
   readonly show?: FormatValue;
   /** Whether generated values are integers. */
-  readonly isWhole?: boolean;
+  readonly isInteger?: boolean;
 }
 
 function bucketsOf(space: Space): readonly ValueBucket[] {
@@ -114,22 +114,27 @@ function bucketsOf(space: Space): readonly ValueBucket[] {
   const duration: FormatValue = (ms) => formatDuration(Number(ms));
   const perSecond: FormatValue = (rate) => formatRate(Number(rate));
   const fields: readonly VariedField[] = [
-    { name: 'nodes', choice: space.nodes, of: ({ system }) => system.nodes, isWhole: true },
-    { name: 'clients', choice: space.clients, of: ({ workload }) => workload.clients, isWhole: true },
-    { name: 'rate', choice: space.rate, of: ({ workload }) => workload.rate, show: perSecond },
-    { name: 'keys', choice: space.keys, of: ({ workload }) => workload.keys, isWhole: true },
-    { name: 'opTimeout', choice: space.opTimeout, of: ({ workload }) => workload.opTimeout, show: duration },
-    { name: 'time', choice: space.time, of: ({ time }) => time, show: duration },
+    { name: 'nodes', choice: space.nodes, valueIn: ({ system }) => system.nodes, isInteger: true },
+    { name: 'clients', choice: space.clients, valueIn: ({ workload }) => workload.clients, isInteger: true },
+    { name: 'rate', choice: space.rate, valueIn: ({ workload }) => workload.rate, show: perSecond },
+    { name: 'keys', choice: space.keys, valueIn: ({ workload }) => workload.keys, isInteger: true },
+    {
+      name: 'opTimeout',
+      choice: space.opTimeout,
+      valueIn: ({ workload }) => workload.opTimeout,
+      show: duration,
+    },
+    { name: 'time', choice: space.time, valueIn: ({ time }) => time, show: duration },
     ...(['loss', 'duplicate', 'reorder'] as const).map((name): VariedField => ({
       name: `sim.${name}`,
       choice: space.sim[name],
-      of: ({ sim }) => sim[name],
+      valueIn: ({ sim }) => sim[name],
     })),
     ...Object.entries(space.options).map(([name, choice]): VariedField => ({
       name: `options.${name}`,
       choice,
-      of: ({ system }) => system.options[name],
-      isWhole: space.counts.includes(name),
+      valueIn: ({ system }) => system.options[name],
+      isInteger: space.counts.includes(name),
       ...(durations.includes(name) && { show: duration }),
     })),
   ];
@@ -139,7 +144,7 @@ function bucketsOf(space: Space): readonly ValueBucket[] {
 }
 
 function valueBuckets(
-  { name, of, show = String }: VariedField,
+  { name, valueIn, show = String }: VariedField,
   choice: readonly OptionValue[],
 ): readonly ValueBucket[] {
   const all = [...new Set(choice)];
@@ -147,12 +152,12 @@ function valueBuckets(
   return all.map((value) => ({
     name: `${name} ${show(value)}`,
     reach: `--set ${shellWord(`explore.${name}=${show(value)}`)}`,
-    has: (plan) => of(plan) === value,
+    has: (plan) => valueIn(plan) === value,
   }));
 }
 
 function rangeBuckets(
-  { name, of, show = String, isWhole = false }: VariedField,
+  { name, valueIn, show = String, isInteger = false }: VariedField,
   choice: { readonly min: OptionValue; readonly max: OptionValue },
 ): readonly ValueBucket[] {
   const [min, max] = [Number(choice.min), Number(choice.max)];
@@ -163,11 +168,11 @@ function rangeBuckets(
     { length: BUCKETS_PER_RANGE - 1 },
     (_, at) => least * (max / least) ** ((at + 1) / BUCKETS_PER_RANGE),
   );
-  const bounds = between.map((bound) => (isWhole ? Math.round(bound) : threeDigits(bound)));
+  const bounds = between.map((bound) => (isInteger ? Math.round(bound) : threeDigits(bound)));
   const starts = [min, ...new Set(bounds.filter((bound) => bound > min && bound <= max))];
   return starts.map((from, at) => {
     const next = starts[at + 1];
-    const to = next === undefined ? max : isWhole ? next - 1 : next;
+    const to = next === undefined ? max : isInteger ? next - 1 : next;
     return {
       name: `${name} ${show(from)}${to === from ? '' : ` to ${show(to)}`}`,
       reach:
@@ -175,7 +180,7 @@ function rangeBuckets(
           ? `--set explore.${name}=${show(from)}`
           : `--set 'explore.${name}={min: ${show(from)}, max: ${show(to)}}'`,
       has: (plan) => {
-        const value = Number(of(plan));
+        const value = Number(valueIn(plan));
         return value >= from && (next === undefined || value < next);
       },
     };

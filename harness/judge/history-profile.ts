@@ -48,8 +48,9 @@ export class HistoryProfiler {
   #hasKeys = false;
   #areAllValuesPairs = true;
   /**
-   * Evidence on whether values contain keys. `#hasKeyEvidence`: an invocation looks like `[key nil]` or a keyed cas. `#hasCounterEvidence`: a
-   * pair appears as a result or as an unneeded argument. `#empty`: an invocation has no value.
+   * Evidence on whether values contain keys. `#hasKeyEvidence`: an invocation looks like `[key nil]` or a keyed cas.
+   * `#hasCounterEvidence`: a pair appears as a result or as an unneeded argument. `#hasEmptyInvocation`: an
+   * invocation has no value.
    */
   #hasKeyEvidence = false;
   #hasCounterEvidence = false;

@@ -46,8 +46,8 @@ type JobOutcome = Result | Error | { readonly kind: 'aborted' };
 
 interface OutstandingJob {
   readonly work: JobPayload;
-  readonly first: boolean;
-  asked: number;
+  readonly isUrgent: boolean;
+  lastCheckedAt: number;
   isWithdrawn?: boolean;
   readonly settle: (result: JobOutcome) => void;
 }
@@ -176,10 +176,10 @@ export class QueueClient implements SeedRunner {
     return run === undefined ? rest : { ...rest, folder: this.#options.onRun(plan, run) };
   }
 
-  #submit(id: string, work: JobPayload, first = false): Promise<JobOutcome> {
+  #submit(id: string, work: JobPayload, isUrgent = false): Promise<JobOutcome> {
     return new Promise((settle) => {
-      this.#outstandingJobs.set(id, { work, first, settle, asked: performance.now() });
-      void this.#add(id, work, first);
+      this.#outstandingJobs.set(id, { work, isUrgent, settle, lastCheckedAt: performance.now() });
+      void this.#add(id, work, isUrgent);
     });
   }
 
@@ -250,10 +250,10 @@ export class QueueClient implements SeedRunner {
   async #resubmitLostJobs(): Promise<void> {
     const now = performance.now();
     for (const [id, out] of this.#outstandingJobs) {
-      if (now - out.asked < ASK_MS) continue;
-      out.asked = now;
+      if (now - out.lastCheckedAt < ASK_MS) continue;
+      out.lastCheckedAt = now;
       if ((await this.#queue.getJobState(id)) === 'unknown' && this.#outstandingJobs.has(id))
-        await this.#add(id, out.work, out.first);
+        await this.#add(id, out.work, out.isUrgent);
     }
   }
 

@@ -95,7 +95,7 @@ function reachableStates(
   model: Model,
 ): readonly OrderStep['reachable'][] {
   const layers: OrderStep['reachable'][] = [];
-  let beginnings: readonly OrderPrefix[] = [{ state: model.init(), left: operations }];
+  let beginnings: readonly OrderPrefix[] = [{ state: model.init(), remainingOperations: operations }];
   let more = false;
   const isSame = model.equal?.bind(model) ?? Object.is;
   while (beginnings.length > 0) {
@@ -103,12 +103,12 @@ function reachableStates(
     layers.push({ states: states.slice(0, MAX_STATES), more: more || states.length > MAX_STATES });
     const next = new Map<string, OrderPrefix[]>();
     let count = 0;
-    for (const { state, left } of beginnings) {
-      for (const one of left) {
-        if (mustComeBefore(one, left) !== undefined) continue;
+    for (const { state, remainingOperations } of beginnings) {
+      for (const one of remainingOperations) {
+        if (mustComeBefore(one, remainingOperations) !== undefined) continue;
         const after = applyOperation(model, state, one);
         if (after === ILLEGAL) continue;
-        const rest = left.filter((other) => other !== one);
+        const rest = remainingOperations.filter((other) => other !== one);
         const name = rest.map(({ invoke }) => invoke).join(' ');
         const alike = next.get(name) ?? [];
         if (alike.some((other) => isSame(other.state, after))) continue;
@@ -116,7 +116,7 @@ function reachableStates(
           more = true;
           continue;
         }
-        next.set(name, [...alike, { state: after, left: rest }]);
+        next.set(name, [...alike, { state: after, remainingOperations: rest }]);
       }
     }
     beginnings = [...next.values()].flat();
@@ -126,7 +126,7 @@ function reachableStates(
 
 interface OrderPrefix {
   readonly state: unknown;
-  readonly left: readonly OperationDetails[];
+  readonly remainingOperations: readonly OperationDetails[];
 }
 
 function describeState(model: Model, state: unknown): string {

@@ -3,7 +3,7 @@ import type { ClientHold, Clients } from '../../nemesis/clients.ts';
 
 interface ActiveClientHold {
   readonly clients: ReadonlySet<number>;
-  readonly isDeaf: boolean;
+  readonly holdsResults: boolean;
   invoked: number;
   delayed: number;
 }
@@ -20,8 +20,8 @@ export class ClientHolds implements Clients {
     this.#onChange = onChange;
   }
 
-  hold(clients: readonly number[], isDeaf: boolean): ClientHold {
-    const hold: ActiveClientHold = { clients: new Set(clients), isDeaf, invoked: 0, delayed: 0 };
+  hold(clients: readonly number[], holdsResults: boolean): ClientHold {
+    const hold: ActiveClientHold = { clients: new Set(clients), holdsResults, invoked: 0, delayed: 0 };
     this.#holds.add(hold);
     this.#onChange();
     return {
@@ -54,7 +54,7 @@ export class ClientHolds implements Clients {
   /** Calls `deliver` immediately, or after the end of the fault that withholds the client's results. */
   whenListening(client: number, deliver: () => void): void {
     for (const hold of this.#holds) {
-      if (!hold.isDeaf || !hold.clients.has(client)) continue;
+      if (!hold.holdsResults || !hold.clients.has(client)) continue;
       hold.delayed++;
       this.#results.set(client, deliver);
       return;

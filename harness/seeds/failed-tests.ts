@@ -11,8 +11,8 @@ interface RunnerFormat {
   /** Matches the line that reports a failure. The groups are the test's name and, optionally, the cause. */
   readonly failure: RegExp;
   /** Matches the line with the cause, if it comes shortly before or after. The first group is the cause. */
-  readonly before?: RegExp;
-  readonly after?: RegExp;
+  readonly causeBefore?: RegExp;
+  readonly causeAfter?: RegExp;
   /** Matches the line that the runner prints after its last test. */
   readonly end: RegExp;
 }
@@ -28,9 +28,9 @@ const EXCEPTION_LINE = /^\s*((?:[\w.$]*(?:Error|Exception|Failure)\b|panic: ).*)
 
 const RUNNER_FORMATS: readonly RunnerFormat[] = [
   // Go prints a test's log before the result with -v, and otherwise after it.
-  { failure: /--- FAIL: (\S+) \(/, before: GO_LOG, after: GO_LOG, end: /^FAIL$/ },
+  { failure: /--- FAIL: (\S+) \(/, causeBefore: GO_LOG, causeAfter: GO_LOG, end: /^FAIL$/ },
   // unittest, pytest
-  { failure: /^(?:FAIL|ERROR): (\w+ \([\w.<>]+\))/, after: EXCEPTION_LINE, end: /^FAILED \(/ },
+  { failure: /^(?:FAIL|ERROR): (\w+ \([\w.<>]+\))/, causeAfter: EXCEPTION_LINE, end: /^FAILED \(/ },
   {
     failure: /^(?:FAILED|ERROR) (\S+\.py(?:::.+?)?)(?: - (.*))?$/,
     end: /\d+ (?:failed|errors?)\b.* in [\d.]+s\b/,
@@ -40,33 +40,33 @@ const RUNNER_FORMATS: readonly RunnerFormat[] = [
   // TAP, which `node --test` writes too, and the default format of newer releases of Node.js.
   {
     failure: /^\s*not ok(?: \d+)?(?: -)? (?!.*# (?:TODO|SKIP))(.+)/i,
-    after: /^\s*(?:error: (?!\|-)|# +Failed )(.*)/,
+    causeAfter: /^\s*(?:error: (?!\|-)|# +Failed )(.*)/,
     // The plan may come first, and then nothing marks the end.
     end: /^/,
   },
   {
     failure: /^\s*✖ (?!.*# TODO)(.+) \([\d.]+ms\)$/,
-    after: EXCEPTION_LINE,
+    causeAfter: EXCEPTION_LINE,
     end: /^(?:ℹ fail |✖ failing tests:)/,
   },
   // Jest, Vitest, and Mocha after `withMochaTitlesJoined`
-  { failure: /^ {2}● (?!Console$)(.+)/, after: /^ {4}(\S.*)/, end: /^Tests: .* total$/ },
-  { failure: /^ FAIL {2}(.+)/, after: EXCEPTION_LINE, end: /^ Test Files / },
-  { failure: /^mocha failure: (.+):$/, after: EXCEPTION_LINE, end: /^/ },
+  { failure: /^ {2}● (?!Console$)(.+)/, causeAfter: /^ {4}(\S.*)/, end: /^Tests: .* total$/ },
+  { failure: /^ FAIL {2}(.+)/, causeAfter: EXCEPTION_LINE, end: /^ Test Files / },
+  { failure: /^mocha failure: (.+):$/, causeAfter: EXCEPTION_LINE, end: /^/ },
   // Maven, Gradle
   {
     failure: /^(?:\[ERROR\] )?(?!Tests run: )(\S.*?)(?: --| ) Time elapsed: .*<<< (?:FAILURE|ERROR)!$/,
-    after: EXCEPTION_LINE,
+    causeAfter: EXCEPTION_LINE,
     end: /Tests run: \d+, Failures: \d+, Errors: \d+, Skipped: \d+(?:, Flakes: \d+)?$/,
   },
-  { failure: /^([\w.$]+ > .+) FAILED$/, after: EXCEPTION_LINE, end: /^\d+ tests? completed, / },
+  { failure: /^([\w.$]+ > .+) FAILED$/, causeAfter: EXCEPTION_LINE, end: /^\d+ tests? completed, / },
   // GoogleTest, JUnit 4
   {
     failure: /^\[ {2}FAILED {2}\] ([\w/]+\.[\w/]+)/,
-    before: /^(\S+:\d+: Failure)$/,
+    causeBefore: /^(\S+:\d+: Failure)$/,
     end: /^ *\d+ FAILED TESTS?$/,
   },
-  { failure: /^\d+\) (\w+(?:\[.*\])?\([\w.$]+\))$/, after: EXCEPTION_LINE, end: /^Tests run: / },
+  { failure: /^\d+\) (\w+(?:\[.*\])?\([\w.$]+\))$/, causeAfter: EXCEPTION_LINE, end: /^Tests run: / },
   // CTest lists the failures after its last test, each with how it ended and then its labels.
   { failure: /^\t *\d+ - (.+?) \((?!Disabled\)|Skipped\))([A-Za-z_ ]+)\)(?: [^(]*)?$/, end: /^/ },
 ];
@@ -104,12 +104,12 @@ export function failedTestsIn(output: Iterable<string>): FailedTests {
     if (runner !== undefined && tests.size < MAX_TESTS) {
       const test = tests.get(name) ?? { name: shownLine(name), cause: undefined };
       const earlier = recent
-        .map((one) => runner.before?.exec(one)?.[1])
+        .map((one) => runner.causeBefore?.exec(one)?.[1])
         .findLast((cause) => cause !== undefined);
       const cause = given ?? earlier;
       if (cause !== undefined) test.cause ??= shownLine(cause);
       tests.set(name, test);
-      open = runner.after && { test, after: runner.after };
+      open = runner.causeAfter && { test, after: runner.causeAfter };
       recent = [];
     } else if (TEST_BOUNDARY.test(line)) [open, recent] = [undefined, []];
     else {

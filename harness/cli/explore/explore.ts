@@ -99,12 +99,12 @@ export async function exploreFile(
       write(chalk.dim(printableLine(`· seed ${seed}, known, ${checker}: ${elidedSummary(summary)}`))),
     );
     let hasFallenBack = false;
-    const surveyed = options.moments
+    const surveyResult = options.moments
       ? await survey(campaign, executor.trial, options, { signal, write })
       : undefined;
     const { explored, elapsed, peakMemory } = await exploreWith(executor, campaign, options, {
       signal,
-      surveyed,
+      surveyResult,
       onFallback: ({ host, why }) => {
         const how =
           host === plan.host ? 'without holds and coverage' : `on ${host} where ${plan.host} cannot`;
@@ -117,7 +117,7 @@ export async function exploreFile(
             printableLine(`· seed ${seed} ran without its startup faults, with which ${elidedSummary(why)}`),
           ),
         ),
-      tell: (known) => {
+      reportProgress: (known) => {
         progress.tell(known, workerStatus());
         if (known === undefined) return;
         if (options.keepGoing) tellFailures(known.failures);
@@ -221,21 +221,21 @@ export async function exploreFile(
 interface ExploreCallbacks extends Required<
   Pick<ExploreOptions, 'signal' | 'save' | 'onFallback' | 'onFailedStart'>
 > {
-  readonly surveyed: SurveyResult | undefined;
-  readonly tell: (known: ExplorationResult | undefined) => void;
+  readonly surveyResult: SurveyResult | undefined;
+  readonly reportProgress: (known: ExplorationResult | undefined) => void;
 }
 
 async function exploreWith(
   { runner, jobs, lag, withdraw }: Executor,
   { plan, space, trial, catalogue, seeds, known }: Campaign,
   options: ExploreCliOptions,
-  { tell, surveyed, ...callbacks }: ExploreCallbacks,
+  { reportProgress, surveyResult, ...callbacks }: ExploreCallbacks,
 ): Promise<{ explored: ExplorationResult; elapsed: number; peakMemory: number }> {
   const { steer, keepGoing = false, for: duration = Infinity } = options;
   const begin = performance.now();
   let latest: ExplorationResult | undefined;
   const ticks = setInterval(() => {
-    tell(latest);
+    reportProgress(latest);
     if (performance.now() - begin >= duration) withdraw?.();
   }, TICK_MS);
   const runs = resolve(options.out, plan.name);
@@ -253,11 +253,11 @@ async function exploreWith(
     steer,
     keepGoing,
     known,
-    ...surveyed,
+    ...surveyResult,
     marks: (reportsMarks ? systemEntryOf(plan, catalogue).marks : undefined) ?? {},
     onSeed: (progress) => {
       latest = progress;
-      tell(progress);
+      reportProgress(progress);
     },
     discard: (folder) => {
       // Validate the path: it may come from the journal of a resumed campaign, which is untrusted input.

@@ -33,7 +33,7 @@ interface ActiveFault {
   readonly injection: FaultInjection;
   readonly guard: GuardedFault;
   /** The first check that saw the fault. Such a check is slow, because it waits for a timeout. */
-  seenBy?: CheckStart;
+  firstDetection?: CheckStart;
 }
 
 export class CommandFaults {
@@ -46,7 +46,7 @@ export class CommandFaults {
 
   /** Returns when the last of these faults took effect, or undefined unless all of them were seen. */
   onsetOf(names: readonly string[]): PastPoint | undefined {
-    const checks = names.flatMap((name) => this.#activeFaults.get(name)?.seenBy ?? []);
+    const checks = names.flatMap((name) => this.#activeFaults.get(name)?.firstDetection ?? []);
     const [last] = checks.sort((a, b) => b.at - a.at);
     if (last === undefined || checks.length < names.length) return undefined;
     return { position: last.position, age: performance.now() - last.at };
@@ -67,8 +67,8 @@ export class CommandFaults {
     this.#activeFaults.set(name, active);
     const check = async (): Promise<boolean> => {
       const start = { position: this.#historyPosition(), at: performance.now() };
-      if (await isSeen()) active.seenBy = start;
-      return active.seenBy !== undefined;
+      if (await isSeen()) active.firstDetection = start;
+      return active.firstDetection !== undefined;
     };
     try {
       await withCommandTimeout(start, guard.started);

@@ -14,7 +14,7 @@ export const FOREIGN_PEER = '?';
 
 interface NodeProcesses {
   readonly tree: ProcessTree;
-  readonly mains: Set<number>;
+  readonly mainPids: Set<number>;
   /** PIDs found by the last lookup. */
   processes: readonly number[];
 }
@@ -26,13 +26,13 @@ export class ConnectionOwners {
   /** `marks` maps each node to the environment entry that identifies its processes. */
   constructor(marks: { readonly [node: NodeId]: string }) {
     for (const [node, mark] of Object.entries(marks)) {
-      this.#processesByNode.set(node, { tree: new ProcessTree(mark), mains: new Set(), processes: [] });
+      this.#processesByNode.set(node, { tree: new ProcessTree(mark), mainPids: new Set(), processes: [] });
     }
   }
 
   /** Registers the main process of a node. */
   registerProcess(node: NodeId, pid: number): void {
-    this.#processesByNode.get(node)?.mains.add(pid);
+    this.#processesByNode.get(node)?.mainPids.add(pid);
   }
 
   /** Returns the connecting endpoint, `FOREIGN_PEER` if it is not part of this run, or undefined if it has closed. */
@@ -60,7 +60,8 @@ export class ConnectionOwners {
 
   /** Refreshes every node's process list, and returns the PIDs of the harness and its descendants. */
   #refreshProcesses(): readonly number[] {
-    for (const party of this.#processesByNode.values()) party.processes = party.tree.list([...party.mains]);
+    for (const party of this.#processesByNode.values())
+      party.processes = party.tree.list([...party.mainPids]);
     return this.#clients.list([process.pid]);
   }
 

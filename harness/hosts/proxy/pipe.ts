@@ -27,7 +27,7 @@ type PipeItem = { readonly bytes: Buffer; readonly handshake: boolean } | 'end' 
 
 interface QueuedItem {
   readonly item: PipeItem;
-  readonly sent: number;
+  readonly sentAt: number;
   due: number;
   /** Whether later items may overtake this one. */
   readonly heldBack: boolean;
@@ -192,7 +192,7 @@ export class Pipe {
   #queueItem(item: PipeItem, due: number, heldBack = false): void {
     let at = this.#queue.length;
     while (at > this.#head && this.#queue[at - 1]!.heldBack && this.#queue[at - 1]!.due > due) at--;
-    this.#queue.splice(at, 0, { item, sent: performance.now(), due, heldBack });
+    this.#queue.splice(at, 0, { item, sentAt: performance.now(), due, heldBack });
     if (typeof item === 'object') this.#queuedBytes += item.bytes.length;
   }
 
@@ -223,13 +223,13 @@ export class Pipe {
     this.#applyBackpressure();
   }
 
-  #deliver({ item, sent }: QueuedItem): void {
+  #deliver({ item, sentAt }: QueuedItem): void {
     if (item === 'end') this.#sink?.end();
     else if (item === 'reset') {
       if (this.#sink !== undefined) reset(this.#sink);
     } else {
       this.#queuedBytes -= item.bytes.length;
-      this.#write([item.bytes], sent);
+      this.#write([item.bytes], sentAt);
     }
   }
 
@@ -246,8 +246,8 @@ export class Pipe {
   #recordQueued(fate: Fate): void {
     if (this.#assembler.malformed) return;
     const now = performance.now();
-    for (const { item, sent } of this.#queue.slice(this.#head))
-      if (typeof item === 'object') this.#link.recordFate(fate, sent, now, [item.bytes]);
+    for (const { item, sentAt } of this.#queue.slice(this.#head))
+      if (typeof item === 'object') this.#link.recordFate(fate, sentAt, now, [item.bytes]);
   }
 
   #discardQueue(): void {

@@ -21,7 +21,7 @@ interface SimFile {
   durable: Bytes | undefined;
   pending: Operation[];
   /** Total number of operations made durable, used to compute which of `pending` a sync covers. */
-  folded: number;
+  durableCount: number;
   /** Completion time of the last requested sync. Syncs of one file complete in order. */
   busyUntil: number;
 }
@@ -147,7 +147,7 @@ export class SimDisk implements Disk {
   #finishLater(name: string, kind: 'sync' | 'replace'): DiskToken {
     const token = ++this.#tokens;
     const file = this.#open(name);
-    const upTo = file.folded + file.pending.length;
+    const upTo = file.durableCount + file.pending.length;
     const trouble = this.#fault;
     const { now, duration, schedule, complete, fail } = this.#options;
     this.#counters.syncs++;
@@ -162,7 +162,7 @@ export class SimDisk implements Disk {
     if (trouble?.kind === 'slow') this.#counters.slowed++;
     file.busyUntil = Math.max(file.busyUntil, now()) + duration() + delay;
     schedule(file.busyUntil, () => {
-      makeDurable(file, upTo - file.folded);
+      makeDurable(file, upTo - file.durableCount);
       complete({ token });
     });
     return token;
@@ -185,7 +185,7 @@ export class SimDisk implements Disk {
   #open(name: string): SimFile {
     const found = this.#files.get(name);
     if (found !== undefined) return found;
-    const file: SimFile = { durable: undefined, pending: [], folded: 0, busyUntil: 0 };
+    const file: SimFile = { durable: undefined, pending: [], durableCount: 0, busyUntil: 0 };
     this.#files.set(name, file);
     return file;
   }
@@ -196,7 +196,7 @@ function makeDurable(file: SimFile, count: number): void {
   if (count <= 0) return;
   const operations = count === file.pending.length ? file.pending : file.pending.slice(0, count);
   file.pending = count === file.pending.length ? [] : file.pending.slice(count);
-  file.folded += operations.length;
+  file.durableCount += operations.length;
   for (const operation of operations) file.durable = contentAfter(file.durable, operation);
 }
 

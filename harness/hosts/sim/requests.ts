@@ -16,8 +16,8 @@ const callOnRequest = (node: Node, request: RequestId, message: Message): void =
 
 interface NodeConnection {
   readonly node: SimNode;
-  readonly there: LinkState;
-  readonly back: LinkState;
+  readonly requestLink: LinkState;
+  readonly responseLink: LinkState;
   /** Event label for a refused connection. */
   readonly refusal: string;
 }
@@ -63,8 +63,8 @@ export class Requests {
         id,
         {
           node,
-          there: network.link(CLIENTS, id),
-          back: network.link(id, CLIENTS),
+          requestLink: network.link(CLIENTS, id),
+          responseLink: network.link(id, CLIENTS),
           refusal: `${id} refuses`,
         },
       ]),
@@ -87,8 +87,8 @@ export class Requests {
 
   request(id: NodeId, body: Message, timeout: number, done: (answer: Answer) => void, client?: string): void {
     const seat = this.#connectionTo(id);
-    const isRefused = seat.there.cut === 'reset' || seat.back.cut === 'reset';
-    if (isRefused || (seat.node.node === undefined && seat.there.cut === undefined)) {
+    const isRefused = seat.requestLink.cut === 'reset' || seat.responseLink.cut === 'reset';
+    if (isRefused || (seat.node.node === undefined && seat.requestLink.cut === undefined)) {
       // The node is down, so the connection is refused after 1 ms.
       this.#queue.at(this.#queue.now + 1, seat.refusal, completeAsNotSent, done);
       return;
@@ -110,21 +110,21 @@ export class Requests {
     open.given = open;
     this.#openRequests.push(open);
     this.#queue.put(this.#queue.now + timeout, open);
-    this.#network.send(seat.there, serialise(body), true, deliverRequest, open, client);
+    this.#network.send(seat.requestLink, serialise(body), true, deliverRequest, open, client);
   }
 
   reply(from: NodeId, request: RequestId, response: Message): void {
     const seat = this.#connectionTo(from);
     const asked = this.#openRequests[request - this.#firstRequestId];
     const open = asked?.seat === seat ? asked : undefined;
-    this.#network.send(seat.back, serialise(response), false, this.#onAnswer, open, open?.client);
+    this.#network.send(seat.responseLink, serialise(response), false, this.#onAnswer, open, open?.client);
   }
 
   /** Closes a node's connections. Waiting clients are notified over the return link, subject to its cuts. */
   disconnect(id: NodeId): void {
     const seat = this.#connectionTo(id);
     for (const open of this.#openRequestsOn(seat))
-      this.#network.send(seat.back, CLOSE_MESSAGE, true, this.#onConnectionClosed, open);
+      this.#network.send(seat.responseLink, CLOSE_MESSAGE, true, this.#onConnectionClosed, open);
   }
 
   /** Resets the connections between the clients and a node, as a middlebox would. */

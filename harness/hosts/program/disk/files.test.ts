@@ -21,13 +21,13 @@ const owner = { uid: process.getuid!(), gid: process.getgid!() };
 
 /** The model of one file, shared by all its hard links. */
 interface FileModel {
-  now: Buffer;
+  current: Buffer;
   synced: Buffer;
   /** The resizes since the last sync was requested, with their positions among those of all files. */
   resizes: { readonly position: number; readonly size: number }[];
   /** The number of syncs requested, followed by the number of the latest sync that succeeded. */
-  asked: number;
-  succeeded: number;
+  requestedSyncs: number;
+  lastSuccessfulSync: number;
 }
 
 type Step =
@@ -79,7 +79,13 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
     if (known !== undefined) return known;
     files.close(files.create(ROOT_INODE, of, 0o600, true, owner).handle);
     committed = next;
-    const made = { now: Buffer.alloc(0), synced: Buffer.alloc(0), resizes: [], asked: 0, succeeded: 0 };
+    const made = {
+      current: Buffer.alloc(0),
+      synced: Buffer.alloc(0),
+      resizes: [],
+      requestedSyncs: 0,
+      lastSuccessfulSync: 0,
+    };
     model.set(of, made);
     return made;
   };
@@ -96,10 +102,11 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
     pending = [];
     for (const file of new Set(model.values())) {
       const kept = file.resizes.splice(0).filter(({ position }) => position < committed);
-      file.now = file.synced = kept.reduce((bytes, { size }) => resized(bytes, size), file.synced);
+      file.current = file.synced = kept.reduce((bytes, { size }) => resized(bytes, size), file.synced);
     }
     expect(readdirSync(root).sort()).toEqual([...model.keys()].sort());
-    for (const [of, { now }] of model) expect(readFileSync(`${root}/${of}`).equals(now), of).toBe(true);
+    for (const [of, { current }] of model)
+      expect(readFileSync(`${root}/${of}`).equals(current), of).toBe(true);
   };
 
   for (const taken of steps) {
@@ -108,24 +115,26 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
       const bytes = Buffer.alloc(taken.length, ++fill % 255);
       withHandle(taken.name, (handle) => files.write(handle, taken.at, bytes));
       if (taken.length === 0) continue;
-      file.now = Buffer.concat([resized(file.now, Math.max(file.now.length, taken.at + taken.length))]);
-      bytes.copy(file.now, taken.at);
+      file.current = Buffer.concat([
+        resized(file.current, Math.max(file.current.length, taken.at + taken.length)),
+      ]);
+      bytes.copy(file.current, taken.at);
     } else if (taken.do === 'truncate') {
       const file = fileOf(taken.name);
       if (file.resizes.filter(({ position }) => position >= committed).length >= 7) continue; // stay below the log's limit
       files.change(idOf(taken.name), { size: taken.size });
-      if (taken.size !== file.now.length) file.resizes.push({ position: next++, size: taken.size });
-      file.now = resized(file.now, taken.size);
+      if (taken.size !== file.current.length) file.resizes.push({ position: next++, size: taken.size });
+      file.current = resized(file.current, taken.size);
     } else if (taken.do === 'ask') {
       const file = fileOf(taken.name);
-      const [now, number, position] = [file.now, ++file.asked, next];
+      const [now, number, position] = [file.current, ++file.requestedSyncs, next];
       withHandle(taken.name, (handle) => {
         const succeed = files.sync(handle);
         pending.push(() => {
           succeed();
           committed = Math.max(committed, position);
           file.resizes = file.resizes.filter((resize) => resize.position >= position);
-          if (number > file.succeeded) [file.synced, file.succeeded] = [now, number];
+          if (number > file.lastSuccessfulSync) [file.synced, file.lastSuccessfulSync] = [now, number];
         });
       });
     } else if (taken.do === 'answer') {
@@ -146,7 +155,7 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
     } else if (taken.do === 'settle') {
       files.settle();
       for (const file of model.values())
-        [file.synced, file.succeeded, file.resizes] = [file.now, file.asked, []];
+        [file.synced, file.lastSuccessfulSync, file.resizes] = [file.current, file.requestedSyncs, []];
       committed = next;
     } else lose();
   }

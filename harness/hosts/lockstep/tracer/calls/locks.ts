@@ -22,9 +22,9 @@ const SEMAPHORE_RETRY = 10 * MILLISECOND;
 /** A process that waits for a record lock. */
 interface LockWait {
   readonly since: number;
-  /** The process that held the lock at the time `checked`. */
+  /** The process that held the lock at the time `checkedAt`. */
   readonly holder: number;
-  readonly checked: number;
+  readonly checkedAt: number;
 }
 
 /** By process id. */
@@ -75,7 +75,7 @@ export function* waitForRecordLock(thread: Thread, world: World): Task {
         waits.set(process.pid, {
           since,
           holder: memory.load(query + FLOCK_LAYOUT.holder, 4).readInt32LE(),
-          checked: clock.now,
+          checkedAt: clock.now,
         });
         if (closesCycle(waits, process.pid)) return -errno.EDEADLK;
       }
@@ -96,7 +96,7 @@ function closesCycle(waits: ReadonlyMap<number, LockWait>, pid: number): boolean
   for (let length = 0; length < waits.size; length++) {
     if (wait.holder === pid) return true;
     const next = waits.get(wait.holder);
-    if (next === undefined || next.since > own.since || next.checked < own.since) return false;
+    if (next === undefined || next.since > own.since || next.checkedAt < own.since) return false;
     wait = next;
   }
   return false;

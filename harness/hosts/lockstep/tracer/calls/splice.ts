@@ -23,12 +23,16 @@ interface Transfer {
   readonly target: Descriptor;
   readonly sourcePointer: number;
   readonly targetPointer: number;
-  readonly lengthAt: 2 | 3 | 4;
+  readonly lengthArgument: 2 | 3 | 4;
 }
 
 export const spliceCalls: Family = {
   sendfile: step((thread, world) => {
-    const move = moveOf(thread, world, 1, 0, { sourcePointer: thread.arg(2), targetPointer: 0, lengthAt: 3 });
+    const move = moveOf(thread, world, 1, 0, {
+      sourcePointer: thread.arg(2),
+      targetPointer: 0,
+      lengthArgument: 3,
+    });
     if (typeof move !== 'object') return move;
     const { source, target } = move;
     if (target.kind === 'pipe') return whenPossible(thread, move, 0, () => attemptTransfer(thread, move));
@@ -56,7 +60,7 @@ export const spliceCalls: Family = {
     return whenPossible(thread, move, flags, () => attemptTransfer(thread, move));
   }),
   tee: step((thread, world) => {
-    const move = moveOf(thread, world, 0, 1, { sourcePointer: 0, targetPointer: 0, lengthAt: 2 });
+    const move = moveOf(thread, world, 0, 1, { sourcePointer: 0, targetPointer: 0, lengthArgument: 2 });
     return typeof move === 'object'
       ? whenPossible(thread, move, thread.int(3), () => attemptTransfer(thread, move))
       : move;
@@ -75,7 +79,7 @@ export const spliceCalls: Family = {
 };
 
 const pointersOf = (thread: Thread) =>
-  ({ sourcePointer: thread.arg(1), targetPointer: thread.arg(3), lengthAt: 4 }) as const;
+  ({ sourcePointer: thread.arg(1), targetPointer: thread.arg(3), lengthArgument: 4 }) as const;
 
 const isStream = (target: Descriptor): boolean =>
   target.kind === 'socket' ? typeOf(target).isStream : target.kind === 'terminal';
@@ -89,7 +93,7 @@ function moveOf(
   rest: Omit<Transfer, 'source' | 'target'>,
 ): Transfer | Outcome {
   const [source, target] = [thread.descriptor(sourceAt), thread.descriptor(targetAt)];
-  if (source?.isReadable !== true || target?.isWritable !== true || thread.arg(rest.lengthAt) === 0)
+  if (source?.isReadable !== true || target?.isWritable !== true || thread.arg(rest.lengthArgument) === 0)
     return PASS;
   // After this error, programs use `read` and `write`, through which random bytes follow the seed.
   if (source.kind === 'random' || external.has(target.inode)) return refusals.refuse(thread, errno.EINVAL);
@@ -136,9 +140,9 @@ function offsetOf({ memory }: Thread, file: Descriptor, pointer: number): number
 }
 
 /** Returns the bytes that the call would take from its source, a file. */
-function upcomingBytes(thread: Thread, { source, target, sourcePointer, lengthAt }: Transfer): Buffer {
+function upcomingBytes(thread: Thread, { source, target, sourcePointer, lengthArgument }: Transfer): Buffer {
   const offset = offsetOf(thread, source, sourcePointer);
-  const [wanted, { size }] = [thread.arg(lengthAt), fstatSync(source.fd)];
+  const [wanted, { size }] = [thread.arg(lengthArgument), fstatSync(source.fd)];
   // Files in `/proc` have no size.
   const left = size === 0 ? MAX_BYTES.other : size - offset;
   const limit = target.isBlocking ? MAX_BYTES.blocking : MAX_BYTES.other;
@@ -163,7 +167,7 @@ function copyFile(thread: Thread, world: World, move: Transfer): Outcome | Task 
 }
 
 function spliceToFile(thread: Thread, world: World, move: Transfer): number | Task<number> {
-  const bytes = peekPipe(move.source, thread.arg(move.lengthAt));
+  const bytes = peekPipe(move.source, thread.arg(move.lengthArgument));
   return typeof bytes === 'number' ? attemptTransfer(thread, move) : intoFile(thread, world, move, bytes);
 }
 
@@ -171,19 +175,19 @@ function spliceToFile(thread: Thread, world: World, move: Transfer): number | Ta
 function intoFile(
   thread: Thread,
   world: World,
-  { target, targetPointer, lengthAt }: Transfer,
+  { target, targetPointer, lengthArgument }: Transfer,
   bytes: Buffer,
 ): Task<number> {
   const offset = offsetOf(thread, target, targetPointer);
   world.log.wrote(bytes);
-  return subCall(thread, thread.syscall, { [lengthAt]: bytes.length }, () =>
+  return subCall(thread, thread.syscall, { [lengthArgument]: bytes.length }, () =>
     offset < 0 ? PASS : writeFile(thread, world, target, bytes.length, { offset }),
   );
 }
 
 function spliceToSocket(thread: Thread, world: World, move: Transfer): number {
   const { source, target } = move;
-  const bytes = peekPipe(source, thread.arg(move.lengthAt));
+  const bytes = peekPipe(source, thread.arg(move.lengthArgument));
   if (typeof bytes === 'number') return bytes;
   const sent = writeSome(thread, world, target, bytes);
   if (sent === -errno.EPIPE) return attemptTransfer(thread, move);

@@ -13,7 +13,7 @@ interface FailpointWatch {
   readonly group: Group;
   readonly name: string;
   /** How many more calls it takes to reach the moment. */
-  left: number;
+  remainingCalls: number;
   readonly onReached: () => void;
   /** The thread that has reached the moment and waits there. */
   thread?: Thread;
@@ -37,7 +37,7 @@ export class Failpoints implements Probe {
   }
 
   watch(id: number, group: Group, name: string, nth: number, onReached: () => void): void {
-    this.#watches.set(id, { group, name, left: nth, onReached });
+    this.#watches.set(id, { group, name, remainingCalls: nth, onReached });
     this.#version++;
   }
 
@@ -84,16 +84,16 @@ export class Failpoints implements Probe {
       this.#entrySitesOf(file, name).includes(site),
     );
     for (const watch of watches) {
-      if (--watch.left > 0) continue;
+      if (--watch.remainingCalls > 0) continue;
       watch.thread = thread;
       thread.park({ channel: this, ignoresSignals: true }, Infinity);
       watch.onReached();
     }
-    return watches.some(({ left }) => left > 0);
+    return watches.some(({ remainingCalls }) => remainingCalls > 0);
   }
 
   #watchesOf(group: Group): FailpointWatch[] {
-    return [...this.#watches.values()].filter((watch) => watch.group === group && watch.left > 0);
+    return [...this.#watches.values()].filter((watch) => watch.group === group && watch.remainingCalls > 0);
   }
 
   #functionsOf({ pid }: Process, path: string): readonly FunctionRange[] {

@@ -78,7 +78,7 @@ export class DrawnHolds implements HoldSource {
 interface ArmedSite {
   passes: number;
   /** The first pass at which a thread may be held. */
-  readonly first: number;
+  readonly firstPass: number;
   duration: number | undefined;
 }
 
@@ -131,8 +131,8 @@ class DrawnSites implements ArmedSites {
     if (armed === undefined) return;
     const [policy, random] = [this.#policy, this.#random];
     const pass = ++armed.passes;
-    let isSpent = pass === MAX_SITE_PASSES || (policy.name === 'periodic' && pass >= armed.first);
-    if (pass >= armed.first && (policy.firing !== 'half' || random.int(2) === 0)) {
+    let isSpent = pass === MAX_SITE_PASSES || (policy.name === 'periodic' && pass >= armed.firstPass);
+    if (pass >= armed.firstPass && (policy.firing !== 'half' || random.int(2) === 0)) {
       const duration = armed.duration ?? drawDuration(policy, random);
       if (policy.hasSiteDurations) armed.duration = duration;
       const isHeld = hold({ from: this.#intervalStart, pass, duration });
@@ -162,8 +162,8 @@ class DrawnSites implements ArmedSites {
       share >= 1 ? 0 : Math.floor(Math.log(1 - randomFraction(random)) / Math.log(1 - share));
     for (let index = start + gap(); index < end; index += 1 + gap()) {
       const late = (): number => Math.floor(logScale(1, MAX_SITE_PASSES, randomFraction(random)));
-      const first = firing === 'late' ? late() : firing === 'early' ? 1 + random.int(3) : 1;
-      this.sites.set(this.#candidates[index]!, { passes: 0, first, duration: undefined });
+      const firstPass = firing === 'late' ? late() : firing === 'early' ? 1 + random.int(3) : 1;
+      this.sites.set(this.#candidates[index]!, { passes: 0, firstPass, duration: undefined });
     }
   }
 }

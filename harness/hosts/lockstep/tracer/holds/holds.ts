@@ -60,7 +60,7 @@ interface SpaceState {
   readonly isIncluded: boolean;
   /** The breakpoints are up to date while the space has this version, and until this time. */
   version: number;
-  until: number;
+  validUntil: number;
   /** The files that the space had at that version. */
   files: readonly LoadedFile[];
 }
@@ -102,11 +102,11 @@ export class Holds implements Probe, Observer {
   prepare(thread: Thread, space: AddressSpace, owner: number): void {
     const { now } = this.#world.clock;
     const [state, source] = [this.#stateOf(space, thread), this.#source];
-    if (source === undefined || (state.version === space.version && now < state.until)) return;
+    if (source === undefined || (state.version === space.version && now < state.validUntil)) return;
     if (!this.#isConcurrent(thread, space)) return;
     const isScanned = state.version !== space.version;
     const scan = (): readonly LoadedFile[] => (state.files = space.scan((path) => source.wants(path)));
-    [state.version, state.until] = [space.version, Infinity];
+    [state.version, state.validUntil] = [space.version, Infinity];
     if (this.#allowanceOf(space)?.isSpent(now) === true) return;
     if (isScanned) scan();
     const { group } = thread.process;
@@ -116,7 +116,7 @@ export class Holds implements Probe, Observer {
       const sites = armed.get(file.binary.id) ?? source.sitesOf(file, group, now);
       armed.set(file.binary.id, sites);
       sites.advance(now, { processes: processes.length, steps });
-      state.until = Math.min(state.until, sites.nextChange);
+      state.validUntil = Math.min(state.validUntil, sites.nextChange);
       return file.versions.get(sites) !== sites.version;
     });
     // A library may have been unloaded since the last scan.
@@ -136,7 +136,7 @@ export class Holds implements Probe, Observer {
     const armed = this.#groupOf(thread.process.group).armed.get(file.binary.id);
     if (!this.#isConcurrent(thread, space)) {
       // The breakpoint is set again when the process has another thread.
-      this.#stateOf(space, thread).until = 0;
+      this.#stateOf(space, thread).validUntil = 0;
       if (armed !== undefined) file.versions.delete(armed);
       return false;
     }
@@ -246,7 +246,7 @@ export class Holds implements Probe, Observer {
     if (state === undefined) {
       const isIncluded = process.group.name !== CLIENTS && this.#scope.includesProgram(space.executable);
       if (isCompiler(space.executable)) this.#compilers.add(basename(space.executable));
-      this.#addressSpaces.set(space, (state = { isIncluded, version: -1, until: 0, files: [] }));
+      this.#addressSpaces.set(space, (state = { isIncluded, version: -1, validUntil: 0, files: [] }));
     }
     return state;
   }

@@ -32,11 +32,11 @@ const ERRNO_NAMES = new Map(
 type CallerIdentity = Omit<EntryOrigin, 'time' | 'step'>;
 
 interface PendingCall {
-  readonly who: CallerIdentity;
+  readonly caller: CallerIdentity;
   readonly syscall: number;
   /** The address after the `syscall` instruction. */
   readonly instruction: number;
-  readonly began: number;
+  readonly startTime: number;
   readonly args: (result: number | null) => string[];
 }
 
@@ -139,10 +139,10 @@ export class Timeline implements Tool {
     if (call?.instruction === instruction && call.syscall === number) return;
     const args = argumentsOf(thread, number, Buffer.from(info.subarray(SYSCALL_INFO_LAYOUT.args)));
     this.#calls.set(thread, {
-      who: this.#currentCaller!,
+      caller: this.#currentCaller!,
       syscall: number,
       instruction,
-      began: this.#world.clock.now,
+      startTime: this.#world.clock.now,
       args,
     });
   }
@@ -153,16 +153,16 @@ export class Timeline implements Tool {
     if (call === undefined || isRestarted) return;
     this.#calls.delete(thread);
     const { from = 0, until = Infinity } = this.#options;
-    const { who, syscall, began, args } = call;
+    const { caller, syscall, startTime, args } = call;
     if (this.#world.clock.now < from * MILLISECOND || this.#world.clock.now > until * MILLISECOND) return;
     const error = ERRNO_NAMES.get(result ?? 0);
-    this.#add(who, {
+    this.#add(caller, {
       kind: 'call',
       call: syscallName(syscall),
       args: args(result),
       result: error ? -1 : result,
       error,
-      began,
+      began: startTime,
     });
   }
 

@@ -15,7 +15,7 @@ interface MomentWatch {
   readonly node: string;
   readonly moment: Moment;
   /** How many more occurrences it takes to reach the moment. */
-  left: number;
+  remainingCount: number;
   readonly onReached: () => void;
   /** The latest transfer on each connection: its size so far, and the time of its last write. */
   readonly transfers: WeakMap<Descriptor, { readonly bytes: number; readonly at: number }>;
@@ -31,7 +31,13 @@ export class NetworkMoments {
   }
 
   watch(id: number, node: string, moment: Moment, onReached: () => void): void {
-    this.#watches.set(id, { node, moment, left: moment.nth ?? 1, onReached, transfers: new WeakMap() });
+    this.#watches.set(id, {
+      node,
+      moment,
+      remainingCount: moment.nth ?? 1,
+      onReached,
+      transfers: new WeakMap(),
+    });
   }
 
   /** Ends a watch, and lets its thread continue. */
@@ -77,7 +83,7 @@ export class NetworkMoments {
 
   *#reachMoment(watch: MomentWatch, thread: Thread): Task<void> {
     // The watch may have ended, or another thread may have reached the moment, while this thread waited.
-    if (![...this.#watches.values()].includes(watch) || --watch.left !== 0) return;
+    if (![...this.#watches.values()].includes(watch) || --watch.remainingCount !== 0) return;
     watch.thread = thread;
     watch.onReached();
     yield { channel: watch, ignoresSignals: true };
@@ -89,7 +95,8 @@ export class NetworkMoments {
 
   #watchesOf({ process }: Thread, operation: Moment['operation']): MomentWatch[] {
     return [...this.#watches.values()].filter(
-      ({ node, moment, left }) => node === process.group.name && moment.operation === operation && left > 0,
+      ({ node, moment, remainingCount }) =>
+        node === process.group.name && moment.operation === operation && remainingCount > 0,
     );
   }
 }
