@@ -3,10 +3,10 @@
 export interface Clients {
   readonly count: number;
   /**
-   * Keeps these clients, numbered from 0, from invoking operations until the hold is released. If `isDeaf`, they also do
+   * Keeps these clients, numbered from 0, from invoking operations until the hold is released. If `holdsResults`, they also do
    * not receive the results of their pending operations until then.
    */
-  hold(clients: readonly number[], isDeaf: boolean): ClientHold;
+  hold(clients: readonly number[], holdsResults: boolean): ClientHold;
 }
 
 export interface ClientHold {

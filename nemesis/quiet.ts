@@ -34,8 +34,8 @@ export function allClients({ count }: Clients): readonly number[] {
   return Array.from({ length: count }, (_, client) => client);
 }
 
-export function holdClients(clients: Clients, held: readonly number[], isDeaf: boolean): ActiveFault {
-  const hold = clients.hold(held, isDeaf);
+export function holdClients(clients: Clients, held: readonly number[], holdsResults: boolean): ActiveFault {
+  const hold = clients.hold(held, holdsResults);
   let counts: ReturnType<typeof hold.release> | undefined;
   return {
     targets: [],

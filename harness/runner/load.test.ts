@@ -100,14 +100,14 @@ test.each([
   ['stall', true, 5005],
 ])(
   'the client fault `%s` stops new invocations, and only `stall` also delays results',
-  async (_, isDeaf, completedAt) => {
+  async (_, holdsResults, completedAt) => {
     const start = performance.now();
     const load = loadOf(completeAfter(10, { type: 'ok', value: null }), { clients: 2, rate: Infinity });
     load.start();
     await vi.advanceTimersByTimeAsync(1005);
-    const [first, overlapping] = [load.holds.hold([0], isDeaf), load.holds.hold([0], isDeaf)];
+    const [first, overlapping] = [load.holds.hold([0], holdsResults), load.holds.hold([0], holdsResults)];
     await vi.advanceTimersByTimeAsync(2000);
-    expect(first.release()).toEqual({ invoked: 0, delayed: Number(isDeaf) });
+    expect(first.release()).toEqual({ invoked: 0, delayed: Number(holdsResults) });
     await vi.advanceTimersByTimeAsync(2000);
     overlapping.release();
     load.close();
