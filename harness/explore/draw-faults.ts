@@ -68,7 +68,8 @@ export function drawCatchUp(
   { nodes, time }: RunDimensions,
 ): NemesisEntry[] {
   const random = stream(seed, 'explore', 'catch-up');
-  const restarts = families.filter(isRestart);
+  // A shutdown can take so long that the node would no longer be cut off when its peers return.
+  const restarts = families.filter((family) => isRestart(family) && family !== 'shutdown');
   const isAllowed =
     program !== undefined &&
     lanes >= 2 &&

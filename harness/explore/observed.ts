@@ -39,17 +39,16 @@ const MAX_LINES = 50_000;
 /** The start of a log line identifies the log statement that printed the line; the rest is mostly data. */
 const TEMPLATE_LENGTH = 60;
 
-export function observeRun(path: string, { history, schedule }: TrialRun): RunObservations {
+/** `time` is the planned length of the workload, in ms. */
+export function observeRun(path: string, { history, schedule }: TrialRun, time: number): RunObservations {
   const folder = new RunFolder(path);
   const traces = readFileOperations(folder);
-  const start = (history.find(isClientOp)?.time ?? 0) / 1e6;
-  const end = (history.findLast(({ f }) => f === 'final-reads')?.time ?? Infinity) / 1e6;
   return {
     features: [...templatesIn(outputIn(folder)), ...roleChangesIn(history)],
-    ...sequencesIn(traces, end - start),
+    ...sequencesIn(traces, time),
     writes: kindsOf(traces).flatMap((kind) => (kind.operation === 'write' ? operationText(kind) : [])),
     wasMomentHit: schedule.some(({ on }) => on !== undefined && isFileMoment(on)),
-    start,
+    start: (history.find(isClientOp)?.time ?? 0) / 1e6,
     steps: readSummary(path)?.steps,
   };
 }

@@ -52,7 +52,7 @@ const RESTART_FAULTS: readonly FaultName[] = ['crash', 'power-loss', 'shutdown',
 /** Checks that are often unknown only because another is. */
 const SECONDARY_CHECKS = ['non-vacuity', 'recovery'];
 
-export function outcomeOf(run: TrialRun): SeedOutcome {
+export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
   const { verdict, checks, ops, marks, virtual, events, recording } = run;
   const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
@@ -83,7 +83,7 @@ export function outcomeOf(run: TrialRun): SeedOutcome {
     faults: faultsIn(run.schedule),
     ...(load?.faults.relevant === 0 && load.faults.on > 0 && { hitOnlyBystanders: true }),
     ...(run.code && { code: run.code }),
-    ...(recording && { observed: observeRun(recording.folder, run) }),
+    ...(recording && { observed: observeRun(recording.folder, run, time) }),
   };
 }
 

@@ -70,7 +70,9 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
   async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
     let folder: string | undefined;
     const keep = { out, reproduce, onFolder: (path: string) => void (folder = path) };
-    const outcome = await covering(plan, { signal, keep }).then(outcomeOf).catch(crashOutcome);
+    const outcome = await covering(plan, { signal, keep })
+      .then((run) => outcomeOf(run, plan.time))
+      .catch(crashOutcome);
     if (outcome.kind !== 'judged' || outcome.verdict !== 'valid')
       return { ...outcome, ...(folder && { folder }) };
     removeFolder(folder);

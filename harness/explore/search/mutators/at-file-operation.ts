@@ -36,24 +36,30 @@ const MAX_TRIES = 2;
 const MAX_TARGETS = 20_000;
 
 const hasSingleNode = ({ plan }: Candidate): boolean => plan.system.nodes === 1;
+const pairOf = ({ sequence }: SequenceTarget): string => sequence.slice(-2).join('\n');
 
 export class AtFileOperation implements Mutator {
   readonly name = 'at-file-operation';
   readonly weight = 3.5;
   readonly #targets = new Map<string, SequenceTarget>();
   readonly #counts: Record<string, number> = {};
+  /** The number of seeds that were aimed between each pair of operations. */
+  readonly #seedsByPair = new Map<string, number>();
   #chosen = 0;
 
   /**
-   * Takes the rarest open sequence. Every fourth seed, starting with the first, takes the most common one instead, if
-   * possible from a single node, where no peer can hide a lost write.
+   * Takes the rarest open sequence among those whose last two operations were tried least. Every fourth seed, starting
+   * with the first, takes the most common one instead, if possible from a single node, where no peer can hide a lost write.
    */
   propose({ hasRoom, seed, random }: Request): Proposal | undefined {
     const open = [...this.#targets.values()].filter(({ isOpen, parent }) => isOpen && hasRoom(parent));
     const rarity = new Map(open.map((target) => [target, rarityOf(target.sequence, this.#counts)]));
     open.sort((a, b) => rarity.get(a)! - rarity.get(b)! || a.runs - b.runs);
     const isCommon = this.#chosen % 4 === 0;
-    const target = isCommon ? (open.findLast(({ parent }) => hasSingleNode(parent)) ?? open.at(-1)) : open[0];
+    const seedsAt = (one: SequenceTarget): number => this.#seedsByPair.get(pairOf(one)) ?? 0;
+    const target = isCommon
+      ? (open.findLast(({ parent }) => hasSingleNode(parent)) ?? open.at(-1))
+      : open.toSorted((a, b) => seedsAt(a) - seedsAt(b))[0];
     const candidate = target && withFaults(target.parent, [powerLossIn(target, isCommon, random)], seed);
     if (target === undefined || candidate === undefined) return undefined;
     return {
@@ -61,6 +67,7 @@ export class AtFileOperation implements Mutator {
       parent: target.parent,
       onChosen: () => {
         this.#chosen++;
+        this.#seedsByPair.set(pairOf(target), seedsAt(target) + 1);
         Object.assign(target, { isOpen: false, tries: target.tries + 1 });
       },
       onOutcome: ({ observed }) => {
