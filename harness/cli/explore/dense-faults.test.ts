@@ -53,7 +53,7 @@ describe.skipIf(hosts['lockstep']?.available !== true)('in lockstep', { tags: ['
 
   test('startup faults are active while the nodes start, and end before the first operation', async () => {
     const forming = [{ fault: 'partition', target: 'n1', after: '0s', for: '2s', every: '1h' }];
-    await runWithField('startup', { forming, preparing: [{ fault: 'pause', always: true }] });
+    await runWithField('startup', { forming, preparing: [{ fault: 'pause', target: 'n2', always: true }] });
     const history = [...readHistory(latestRunPath('history.jsonl'))];
     const before = history.slice(
       0,
