@@ -72,7 +72,7 @@ interface Injection {
 
 export class Lane {
   readonly #name: LaneName;
-  /** Selects the lane's random streams. */
+  /** Seeds the lane's random choices. Unlike the name, it does not depend on how many lanes other phases have. */
   readonly #streamName: LaneName;
   readonly #context: LaneContext;
   /** Derived from the nemesis's signal, because Node.js warns if one signal has many listeners. */

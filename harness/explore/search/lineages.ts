@@ -4,7 +4,7 @@
  */
 import type { Candidate } from '../strategy.ts';
 
-/** A lineage may have this many seeds, plus this share of all seeds. */
+/** The limit for a fresh seed and its descendants: this many seeds, plus this share of all seeds so far. */
 const ALLOWANCE = { seeds: 3, share: 1 / 8 } as const;
 
 export class Lineages {
@@ -19,7 +19,7 @@ export class Lineages {
     this.#sizes.set(candidate, size);
   }
 
-  /** A simulation has enough seeds for every lineage. */
+  /** Returns whether `parent` may have another child. Simulations have no limit, because their seeds are cheap. */
   readonly hasRoom = (parent: Candidate): boolean =>
     !parent.space.isProgram ||
     (this.#sizes.get(parent)?.seeds ?? 0) < ALLOWANCE.seeds + ALLOWANCE.share * this.#seeds;

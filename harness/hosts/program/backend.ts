@@ -80,7 +80,7 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   readonly functions?: NodeFunctions | undefined;
   /** Defined if the host can save the stacks of the nodes' threads. */
   dumpNodes?(): void;
-  /** Defined if the nodes run in lockstep. */
+  /** Returns how many steps the nodes have run. Defined only in lockstep. */
   steps?(): number;
   /** Defined if nodes can run from images. Call after `up`. */
   containerSupport?(): ContainerSupport;

@@ -15,7 +15,7 @@ export const IN_CYCLE_STATUS = 0x7fff007f;
 const MAX_CYCLE = 800;
 /** How many times the cycle must be seen. */
 const ROUNDS = 3;
-/** Multiples of the golden ratio spread evenly over a cycle of any length. */
+/** The share of the loop by which each stop moves on. The golden ratio spreads the stops evenly over a loop of any length. */
 const STRIDE = (Math.sqrt(5) - 1) / 2;
 
 /** Examines a running thread. Returns its status if it is left stopped, or undefined if it runs on. */
