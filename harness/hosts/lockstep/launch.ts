@@ -5,12 +5,13 @@ import type { SandboxEnd, SandboxProcess, SandboxRun } from '../definition.ts';
 import { unmatchedText } from './holds/hold-text.ts';
 import { Lease } from './pool.ts';
 import { SPIN_LIMIT, type TracerOptions } from './protocol.ts';
+import { HEAP_FLAGS } from './tracer-process.ts';
 
 /**
  * Node.js flags for the driver. V8's incremental marking paces itself by the clock, which stands still while the driver
  * runs. Background threads would only add thread switches.
  */
-const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded'];
+const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded', ...HEAP_FLAGS];
 /** The optimizing compiler costs more than it saves in a driver that serves only one run. */
 const ONE_RUN_FLAGS = ['--no-opt'];
 

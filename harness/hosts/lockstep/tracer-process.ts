@@ -18,8 +18,10 @@ import {
 
 /** If set to 1, each run gets the file `CALLS_FILE`. */
 const CALL_LOG_VARIABLE = 'FAULTLINE_CALL_LOG';
+/** For processes that serve many runs. By default, V8 lets the garbage of earlier runs grow to several times the live heap. */
+export const HEAP_FLAGS = ['--heap-growing-percent=50', '--max-semi-space-size=8'];
 /** The tracer has one processor, so waking other threads for each small garbage collection only costs time. */
-const TRACER_FLAGS = ['--single-threaded-gc'];
+const TRACER_FLAGS = ['--single-threaded-gc', ...HEAP_FLAGS];
 
 /** What all runs of one tracer have in common. */
 export interface TracerSetup {
