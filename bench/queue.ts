@@ -16,9 +16,9 @@ import { loadPlans } from '../harness/cli/shared/plans.ts';
 import { mergedReport } from '../harness/explore/merged-report.ts';
 import type { SeedOutcome } from '../harness/explore/outcome.ts';
 import type { ExplorationReport } from '../harness/explore/report.ts';
-import { spaceOf } from '../harness/explore/space.ts';
+import { buildSpace } from '../harness/explore/space.ts';
 import { seedThreads, THREAD_MEMORY, type Threads } from '../harness/explore/threads.ts';
-import { drawVariation, planOf } from '../harness/explore/variation.ts';
+import { drawVariation, planForVariation } from '../harness/explore/variation.ts';
 import { programVersion } from '../harness/queue/identity.ts';
 import { openServer } from '../harness/queue/redis.ts';
 import { hasRedis, startRedis } from '../harness/queue/testing/redis-server.ts';
@@ -61,13 +61,13 @@ try {
 /** Times `SAMPLE_COUNT` real seeds, after the same number of warm-up seeds. */
 async function realSeeds(): Promise<readonly TimedOutcome[]> {
   const { plans, catalogue } = (await loadPlans([PLAN_PATH], {}))!;
-  const space = spaceOf(plans[0]!.plan, catalogue);
+  const space = buildSpace(plans[0]!.plan, catalogue);
   const thread = seedThreads({ threads: 1, limit: 60_000, memory: THREAD_MEMORY });
   const { signal } = new AbortController();
   const timed: TimedOutcome[] = [];
   for (let seed = 0; seed < 2 * SAMPLE_COUNT; seed++) {
     const begin = performance.now();
-    const outcome = await thread.run(planOf(space, drawVariation(space, seed), seed), signal);
+    const outcome = await thread.run(planForVariation(space, drawVariation(space, seed), seed), signal);
     timed.push({ ms: performance.now() - begin, outcome });
   }
   await thread.close();
@@ -93,7 +93,7 @@ async function seedsPerSecond(cores: number): Promise<number> {
     await runWorker({
       server,
       name: `stand-in-${cores}-${index}`,
-      able: { faultline: programVersion(), modules: undefined },
+      abilities: { faultline: programVersion(), modules: undefined },
       threads,
       startThreads: () => shared,
       memory: THREAD_MEMORY,

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { diskPlanOf } from '../harness/hosts/program/disk/disk-plan.ts';
 import { startProgramHost } from '../harness/hosts/program/host.ts';
-import { intoSandbox, SANDBOX_STDIO, sandboxEnvironment } from '../harness/hosts/sandbox/enter.ts';
+import { sandboxCommand, SANDBOX_STDIO, sandboxEnvironment } from '../harness/hosts/sandbox/enter.ts';
 import { Namespaces } from '../harness/hosts/netns/namespaces.ts';
 import { defaultOptions } from '../harness/plan/index.ts';
 import type { ClientEnv } from '../systems/contract.ts';
@@ -33,7 +33,7 @@ mkdirSync('results', { recursive: true });
 const resultsFolder = mkdtempSync(join(process.cwd(), 'results', 'bench-'));
 try {
   await measureStartup();
-  const [program = '', ...args] = intoSandbox([
+  const [program = '', ...args] = sandboxCommand([
     process.execPath,
     fileURLToPath(import.meta.url),
     IN_SANDBOX_FLAG,

@@ -4,7 +4,7 @@
 export const GRACE_MS = 3000;
 
 /** Returns a signal that aborts `ms` after `signal` does. Its timer does not keep the process alive. */
-export function afterGrace(signal: AbortSignal, ms = GRACE_MS): AbortSignal {
+export function abortAfterGrace(signal: AbortSignal, ms = GRACE_MS): AbortSignal {
   const controller = new AbortController();
   const start = (): void => void setTimeout(() => controller.abort(signal.reason), ms).unref();
   if (signal.aborted) start();

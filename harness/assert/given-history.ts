@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import { ownProperty } from '../fields/diagnostic.ts';
-import { historyValue, UnsupportedValue } from './native-values.ts';
+import { toHistoryJson, UnsupportedValue } from './native-values.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Entry } from '../../history/recorder.ts';
 
@@ -71,7 +71,7 @@ export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly 
 }
 
 /** Returns the ops with the value of `field` as their key. */
-export function withKeysFrom(field: string, given: readonly GivenOp[]): readonly GivenOp[] {
+export function withKeysFromField(field: string, given: readonly GivenOp[]): readonly GivenOp[] {
   const keys = given.map((op) => ownProperty(op, field));
   if (keys.every((key) => key === undefined))
     throw new HistoryMistake(`option \`key\`: no op has a field named ${field}`);
@@ -86,7 +86,7 @@ export function withKeysFrom(field: string, given: readonly GivenOp[]): readonly
  */
 export function toHistoryValue(value: unknown, place: string, keepBigints = false): Json {
   try {
-    return historyValue(value, keepBigints);
+    return toHistoryJson(value, keepBigints);
   } catch (error) {
     throw error instanceof UnsupportedValue ? new HistoryMistake(`${place}: ${error.message}`) : error;
   }

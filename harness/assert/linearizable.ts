@@ -31,7 +31,7 @@ import { checkLines, warningLines } from '../report/terminal/verdict.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
-import { HistoryMistake, opsOf, type GivenOp, toHistoryValue, withKeysFrom } from './given-history.ts';
+import { HistoryMistake, opsOf, type GivenOp, toHistoryValue, withKeysFromField } from './given-history.ts';
 import {
   ANY_VALUE_RULE,
   checkOptions,
@@ -131,7 +131,7 @@ export async function judgeHistory(
   const isOwn = typeof model === 'object';
   const { key, ...others } = options;
   if (key !== undefined && !['none', 'value', 'key'].includes(key))
-    return judgeHistory(withKeysFrom(key, history), model, others);
+    return judgeHistory(withKeysFromField(key, history), model, others);
   const ops = opsOf(history, isOwn);
   const hasNativeValues = isOwn && ops.some(({ value }, at) => !isDeepStrictEqual(value, history[at]!.value));
   const found = await checkOps(ops, hasNativeValues ? withNativeValues(model) : model, options);

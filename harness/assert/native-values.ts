@@ -14,9 +14,9 @@ export class UnsupportedValue extends TypeError {}
 const MAX_DEPTH = 200;
 
 /** A bigint that a double can hold becomes a number, unless `keepBigints` is set. Throws `UnsupportedValue`. */
-export function historyValue(value: unknown, keepBigints = false, depth = 0): Json {
+export function toHistoryJson(value: unknown, keepBigints = false, depth = 0): Json {
   if (depth > MAX_DEPTH) throw new UnsupportedValue(`it is circular, or nested more than ${MAX_DEPTH} deep`);
-  const convert = (part: unknown): Json => historyValue(part, keepBigints, depth + 1);
+  const convert = (part: unknown): Json => toHistoryJson(part, keepBigints, depth + 1);
   if (value === null || value === undefined) return null;
   if (typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return value as Json;
   if (typeof value === 'bigint') return keepBigints ? { '#int': String(value) } : integerJson(value);
@@ -49,24 +49,24 @@ function isPlainObject(value: unknown): value is object {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-function nativeValue(value: Json): unknown {
-  if (isList(value)) return value.map(nativeValue);
+function toNativeValue(value: Json): unknown {
+  if (isList(value)) return value.map(toNativeValue);
   if (!isObject(value)) return value;
   const [digits, set, map, other] = ['#int', '#set', '#map', '#tagged'].map((tag) => unwrapTag(value, tag));
   if (typeof digits === 'string') return BigInt(digits);
-  if (isList(set)) return new Set(set.map(nativeValue));
-  if (isList(map)) return new Map(map.map(nativeValue) as [unknown, unknown][]);
+  if (isList(set)) return new Set(set.map(toNativeValue));
+  if (isList(map)) return new Map(map.map(toNativeValue) as [unknown, unknown][]);
   const [tag, text] = isList(other) ? other : [];
   if (tag === 'bytes' && typeof text === 'string') return Buffer.from(text, 'hex');
   if (tag === 'inst' && typeof text === 'string') return new Date(text);
-  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, nativeValue(member)]));
+  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, toNativeValue(member)]));
 }
 
 /** Returns a model that receives the values of inputs and outputs with the types that the test recorded. */
 export function withNativeValues(model: Model): Model {
   const native = (part: unknown): unknown =>
     isObject(part) && typeof part['value'] === 'object'
-      ? { ...part, value: nativeValue(part['value']) }
+      ? { ...part, value: toNativeValue(part['value']) }
       : part;
   const overrides: Partial<Model> = {
     init: () => model.init(),

@@ -17,7 +17,7 @@ import type { Links } from '../report/html/links.ts';
 import { joinContent, markup, type Content } from '../report/html/markup.ts';
 import type { GrowthChart } from '../report/page/data.ts';
 import { isSafeFile } from '../store/run-files.ts';
-import { count, elided, plural } from '../words/text.ts';
+import { count, elideMiddle, plural } from '../words/text.ts';
 import type { StoredCampaign } from './stored-campaign.ts';
 
 const MAX_ROWS = 12;
@@ -85,7 +85,7 @@ function neverEntered({
   const rest = names.length === 0 ? `${count(others)} without a name` : ` and ${count(others)} more`;
   return [
     joinContent(
-      names.map((name) => code(elided(name, MAX_NAME))),
+      names.map((name) => code(elideMiddle(name, MAX_NAME))),
       ', ',
     ),
     others > 0 && markup`<span class="soft">${rest}</span>`,

@@ -1,6 +1,6 @@
 /** Shows what failing seeds share that passing seeds lack, and keeps apart the differences that may be chance. */
 import type { TraitSample, TraitReport } from '../explore/traits/trait-report.ts';
-import { partsOfTrait } from '../explore/traits/traits-of.ts';
+import { splitTrait } from '../explore/traits/traits-of.ts';
 import { code, collapsible, longTable, narrowColumn, note, ratioBar } from '../report/html/components.ts';
 import type { Tone } from '../report/html/document.ts';
 import { markup, type Content } from '../report/html/markup.ts';
@@ -53,7 +53,7 @@ export function comparisonHtml(
           list(differences.slice(0, MAX_ROWS), 'neutral'),
         ),
     ];
-  const hasMark = significant.some(({ trait }) => partsOfTrait(trait)[0] === 'mark');
+  const hasMark = significant.some(({ trait }) => splitTrait(trait)[0] === 'mark');
   return [
     list(significant, tone),
     note([

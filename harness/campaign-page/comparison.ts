@@ -5,7 +5,7 @@
  */
 import type { TraitSample } from '../explore/traits/trait-report.ts';
 import { impliedTraits } from '../explore/traits/traits-of.ts';
-import { fisher } from '../findings/fisher.ts';
+import { fisherExactTest } from '../findings/fisher.ts';
 
 /** Bounds on the probability that chance alone yields any significant trait, in one comparison and on a whole page. */
 const COMPARISON_RISK = 0.01;
@@ -41,7 +41,7 @@ export function compare(failing: TraitSample, passing: TraitSample, comparisons 
   const leastP = varying.map((trait) => {
     const [a, b] = countsOf(trait);
     const most = Math.min(a + b, failing.seeds);
-    return fisher(most, failing.seeds, a + b - most, passing.seeds);
+    return fisherExactTest(most, failing.seeds, a + b - most, passing.seeds);
   });
   const threshold = thresholdFor(leastP, Math.min(COMPARISON_RISK, PAGE_RISK / comparisons));
   const differences = varying.flatMap((trait): TraitDifference[] => {
@@ -49,7 +49,7 @@ export function compare(failing: TraitSample, passing: TraitSample, comparisons 
     if (a * passing.seeds <= b * failing.seeds) return [];
     // An overlap of two faults must also stand out among the seeds that have either fault.
     const bases = [[failing.seeds, passing.seeds] as const, ...impliedTraits(trait).map(countsOf)];
-    const p = Math.max(...bases.map(([m, n]) => fisher(a, m, b, n)));
+    const p = Math.max(...bases.map(([m, n]) => fisherExactTest(a, m, b, n)));
     return [{ trait, failing: a, passing: b, p, isSignificant: p <= threshold }];
   });
   return { compared: varying.length, differences: differences.sort((x, y) => x.p - y.p) };

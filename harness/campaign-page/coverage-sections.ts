@@ -1,6 +1,6 @@
 /** The sections of a campaign's page on coverage: how it grew, and what no seed reached. */
 import type { ExplorationReport } from '../explore/report.ts';
-import { partsOfTrait } from '../explore/traits/traits-of.ts';
+import { splitTrait } from '../explore/traits/traits-of.ts';
 import {
   chartFrame,
   code,
@@ -30,7 +30,7 @@ const CHART_LINES = {
 export function growthOf({ traits, tally }: ExplorationReport): GrowthChart | undefined {
   if (traits === undefined || tally.seeds < 2) return undefined;
   const events = Object.entries(traits.firstSeen).map(([trait, seeds]) => ({
-    kind: partsOfTrait(trait)[0],
+    kind: splitTrait(trait)[0],
     seeds: Math.min(seeds, tally.seeds),
   }));
   const seeds = [...new Set([0, tally.seeds, ...events.map((event) => event.seeds)])].sort((a, b) => a - b);

@@ -8,10 +8,10 @@ import type { FailureGroup } from '../explore/failures.ts';
 import { describeFault } from '../faults/describe.ts';
 import { signatureOf } from '../findings/finding.ts';
 import { operationText } from '../report/excerpt.ts';
-import { foldersIn } from '../store/folder-files.ts';
+import { listFolders } from '../store/folder-files.ts';
 import { isSafeFile } from '../store/run-files.ts';
 import { shrunkRunsOf } from '../store/shrunk-runs.ts';
-import { moment } from '../words/text.ts';
+import { formatRunTime } from '../words/text.ts';
 import { readRun, type StoredRun } from './stored-run.ts';
 
 /** A longer run is not listed operation by operation. */
@@ -44,7 +44,7 @@ export function shrunkCaseOf(original: StoredRun, finding: FailureGroup): Shrunk
 /** Earlier releases left no link. Their shrunk run is recognized by its check and the size of the run that it reduced. */
 function unlinkedCaseOf({ folder, verdict }: StoredRun, { checker }: FailureGroup): ShrunkCase | undefined {
   const parent = `${dirname(folder.path)}-shrunk`;
-  return foldersIn(parent)
+  return listFolders(parent)
     .flatMap((name) => readShrunk(join(parent, name)))
     .find(
       ({ signature, violation, from, run }) =>
@@ -84,7 +84,7 @@ export function eventLines({ folder, verdict }: StoredRun): readonly string[] {
     const text = isClientOp(op)
       ? `op ${op.index}, process ${op.process}: ${operationText(op, completion)}${node}`
       : describeFault(op);
-    return text === undefined ? [] : `${moment(op.time / 1e6).padStart(9)}  ${text}`;
+    return text === undefined ? [] : `${formatRunTime(op.time / 1e6).padStart(9)}  ${text}`;
   });
 }
 

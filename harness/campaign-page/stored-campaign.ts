@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { explorationReportSchema } from '../explore/report-schema.ts';
 import type { ExplorationReport } from '../explore/report.ts';
 import { NoRunError } from '../report/run-report.ts';
-import { foldersIn } from '../store/folder-files.ts';
+import { listFolders } from '../store/folder-files.ts';
 import { isInside, whyUnsafe } from '../store/run-files.ts';
 
 const REPORT_NAME = 'report.json';
@@ -32,7 +32,7 @@ export function campaignFolderAt(path: string): string | undefined {
 /** Returns the campaign folders below `root`, newest first. */
 export function findCampaigns(root: string): readonly string[] {
   const below = (folder: string, depth: number): readonly string[] =>
-    foldersIn(folder).flatMap((name) => {
+    listFolders(folder).flatMap((name) => {
       const path = join(folder, name);
       if (FOLDER_NAME.test(name)) return [path];
       const isRun = existsSync(join(path, 'plan.yaml')) && existsSync(join(path, 'nodes'));

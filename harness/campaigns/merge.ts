@@ -1,5 +1,5 @@
 /** Groups shard records by campaign, and detects missing, duplicate and mismatched shards. */
-import { differenceOf, isSameCampaign, type Campaign, type FoundRecord } from './shard-record.ts';
+import { describeDifference, isSameCampaign, type Campaign, type FoundRecord } from './shard-record.ts';
 
 export interface MergedCampaign {
   readonly campaign: Campaign;
@@ -46,7 +46,7 @@ export function mergeShards(found: readonly FoundRecord[]): MergeResult {
       campaign,
       records,
       missing,
-      differs: isOther ? differenceOf(campaign, main!) : undefined,
+      differs: isOther ? describeDifference(campaign, main!) : undefined,
     });
   }
   return { campaigns };

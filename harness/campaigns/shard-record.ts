@@ -119,7 +119,7 @@ export function isSameCampaign(a: Campaign, b: Campaign): boolean {
 }
 
 /** Describes how `campaign` differs from `other`, such as `seed 2 instead of 1`. */
-export function differenceOf(campaign: Campaign, other: Campaign): string {
+export function describeDifference(campaign: Campaign, other: Campaign): string {
   const instead = (what: string, mine: unknown, theirs: unknown): readonly string[] =>
     isDeepStrictEqual(mine, theirs)
       ? []

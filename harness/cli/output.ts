@@ -2,8 +2,8 @@
  * All CLI output goes through this module, which a lint rule enforces. Text is escaped so that it cannot control the
  * terminal or be interpreted as a command by a CI server.
  */
-import { typeable } from '../words/own-name.ts';
-import { printableJson, printableLine, programLine, styledLine } from '../words/printable.ts';
+import { withRunnableCommands } from '../words/own-name.ts';
+import { printableJson, printableLine, printableProgramLine, styledLine } from '../words/printable.ts';
 
 export interface Output {
   readonly isTerminal: boolean;
@@ -54,7 +54,7 @@ export function printError(problem: string): void {
 }
 
 /** Escapes a line and rewrites any `faultline` commands in it so that they can be pasted into a shell. */
-const displayLine = (line: string): string => typeable(styledLine(line));
+const displayLine = (line: string): string => withRunnableCommands(styledLine(line));
 
 /** The parts of a process stream that `outputTo` uses. */
 type WritableLike = Pick<NodeJS.WriteStream, 'write' | 'isTTY' | 'columns'> & {
@@ -75,7 +75,7 @@ export function outputTo(stream: WritableLike): Output {
     line: (text) => write([displayLine(text)]),
     lines: (texts) => write(texts.map(displayLine)),
     block: (text) => write(text.replace(/\n$/, '').split('\n').map(displayLine)),
-    program: (text) => write(text.replace(/\n$/, '').split('\n').map(programLine)),
+    program: (text) => write(text.replace(/\n$/, '').split('\n').map(printableProgramLine)),
     help: (text) => write(text.replace(/\n$/, '').split('\n').map(styledLine)),
     json: (value) => write([printableJson(JSON.stringify(value, null, 2))]),
     jsonLines: (values) => write(values.map((value) => printableJson(JSON.stringify(value)))),

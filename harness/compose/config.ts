@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { SetupError } from '../hosts/prepare.ts';
-import { shownSystem } from '../hosts/system.ts';
-import { envFileBeside } from './env-file.ts';
+import { systemDisplayPath } from '../hosts/system.ts';
+import { prepareEnvFile } from './env-file.ts';
 
 const COMPOSE_COMMANDS = [['docker', 'compose'], ['docker-compose']];
 const TIMEOUT = 60_000;
@@ -26,11 +26,11 @@ export interface ServiceSelection {
 let composeCommand: readonly string[] | undefined;
 
 /** Calls `use` with the command that runs Compose on `files`. Rejects with `SetupError` if Compose is not installed. */
-export async function withCompose<T>(
+export async function withComposeCommand<T>(
   files: readonly string[],
   use: (command: readonly string[]) => Promise<T>,
 ): Promise<T> {
-  const envFile = envFileBeside(files[0]!);
+  const envFile = prepareEnvFile(files[0]!);
   try {
     return await use([...composeProgram(), ...envFile.options, ...repeatOption('--file', files)]);
   } finally {
@@ -44,13 +44,24 @@ export function readConfig(
   { services = [], profiles = [] }: ServiceSelection,
 ): ComposeConfig {
   const options = [...repeatOption('--file', files), ...repeatOption('--profile', profiles)];
-  const { stdout, warnings } = config(files, [...options, 'config', '--format', 'json', '--', ...services]);
-  return { model: modelIn(stdout), warnings };
+  const { stdout, warnings } = runComposeConfig(files, [
+    ...options,
+    'config',
+    '--format',
+    'json',
+    '--',
+    ...services,
+  ]);
+  return { model: parseConfigOutput(stdout), warnings };
 }
 
 /** Returns the profiles that the files mention. Throws `SetupError`. */
 export function profilesOf(files: readonly string[]): readonly string[] {
-  return config(files, [...repeatOption('--file', files), 'config', '--profiles']).stdout.match(/\S+/g) ?? [];
+  return (
+    runComposeConfig(files, [...repeatOption('--file', files), 'config', '--profiles']).stdout.match(
+      /\S+/g,
+    ) ?? []
+  );
 }
 
 /**
@@ -65,29 +76,31 @@ export function variablesOf(
   const environment = Object.fromEntries(names.map((name) => [name, null]));
   const input = JSON.stringify({ name: 'variables', services: { reader: { image: 'none', environment } } });
   const args = ['--project-directory', dirname(files[0]!), '--file', '-', 'config', '--format', 'json'];
-  const { services } = modelIn(config(files, args, input).stdout) as {
+  const { services } = parseConfigOutput(runComposeConfig(files, args, input).stdout) as {
     readonly services: { readonly reader: { readonly environment?: Record<string, string | null> } };
   };
   return Object.fromEntries(names.map((name) => [name, services.reader.environment?.[name] ?? undefined]));
 }
 
-function config(files: readonly string[], args: readonly string[], input?: string) {
+function runComposeConfig(files: readonly string[], args: readonly string[], input?: string) {
   const missing = files.find((file) => statSync(file, { throwIfNoEntry: false })?.isFile() !== true);
-  if (missing !== undefined) throw new SetupError(`there is no compose file ${shownSystem(missing)}`);
+  if (missing !== undefined) throw new SetupError(`there is no compose file ${systemDisplayPath(missing)}`);
   const program = composeProgram();
-  const envFile = envFileBeside(files[0]!);
+  const envFile = prepareEnvFile(files[0]!);
   const { status, stdout, stderr, error } = runProgram([...program, ...envFile.options, ...args], input);
   envFile.remove();
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
-  const warnings = [...new Set(lines.filter((line) => WARNING_LINE.test(line)).flatMap(warningIn))];
+  const warnings = [...new Set(lines.filter((line) => WARNING_LINE.test(line)).flatMap(parseWarning))];
   if (status === 0) return { stdout, warnings };
   const reason = error?.message ?? lines.filter((line) => !WARNING_LINE.test(line)).join(' ');
   const causes = warnings.length === 0 ? '' : ` (${warnings.join('; ')})`;
-  throw new SetupError(`Compose cannot read ${files.map(shownSystem).join(' with ')}: ${reason}${causes}`);
+  throw new SetupError(
+    `Compose cannot read ${files.map(systemDisplayPath).join(' with ')}: ${reason}${causes}`,
+  );
 }
 
 /** Omits the warning about `version`, which most files get and which has no consequence. */
-function warningIn(line: string): readonly string[] {
+function parseWarning(line: string): readonly string[] {
   const message = /msg="(.*)"/.exec(line)?.[1]?.replaceAll('\\"', '"') ?? line.replace(/^WARN\S*\s*/, '');
   const variable = /The "?(\w+)"? variable is not set/.exec(message)?.[1];
   if (variable !== undefined) return [`the variable ${variable} is not set, so it is empty`];
@@ -95,7 +108,7 @@ function warningIn(line: string): readonly string[] {
 }
 
 /** Compose doubles each `$`, so that its output can be read again as a compose file. */
-function modelIn(json: string): unknown {
+function parseConfigOutput(json: string): unknown {
   return JSON.parse(json.replaceAll('$$', () => '$'));
 }
 

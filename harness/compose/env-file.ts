@@ -15,7 +15,7 @@ export interface EnvFile {
 const UNCHANGED_ENV_FILE: EnvFile = { options: [], remove: () => undefined };
 
 /** Compose reads `.env` from the folder of the first compose file. Throws `SetupError` if the file is not text. */
-export function envFileBeside(composeFile: string): EnvFile {
+export function prepareEnvFile(composeFile: string): EnvFile {
   const file = join(dirname(composeFile), '.env');
   const isUsed =
     !process.env['COMPOSE_ENV_FILES'] && !/^(1|true)$/i.test(process.env['COMPOSE_DISABLE_ENV_FILE'] ?? '');

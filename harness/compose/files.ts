@@ -10,7 +10,7 @@ const OVERRIDE_NAMES = ['compose', 'docker-compose'].flatMap((stem) => [
   `${stem}.override.yaml`,
 ]);
 
-export function mainFileIn(folder: string): string | undefined {
+export function findMainFile(folder: string): string | undefined {
   return MAIN_NAMES.map((name) => join(folder, name)).find(existsSync);
 }
 

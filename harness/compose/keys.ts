@@ -1,19 +1,19 @@
 /** Sorts the keys of a service into those that take effect, those that are ignored, and the rest, which are refused. */
 import type { ServiceModel } from './model.ts';
 
-const setOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
+const wordSet = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 
-const SUPPORTED_KEYS = setOf(`
+const SUPPORTED_KEYS = wordSet(`
   image build platform pull_policy profiles command entrypoint environment env_file user group_add working_dir hostname
   domainname container_name links extra_hosts networks sysctls volumes tmpfs configs secrets depends_on healthcheck scale
   deploy stop_signal`);
 
 /** Keys that only describe a service to people or to other tools. */
-const DESCRIPTIVE_KEYS = setOf(
+const DESCRIPTIVE_KEYS = wordSet(
   'labels label_file annotations attach develop expose logging pull_refresh_after',
 );
 
-const IGNORED_KEYS = setOf(`
+const IGNORED_KEYS = wordSet(`
   ports restart tty stdin_open init read_only stop_grace_period cap_add cap_drop security_opt dns dns_opt dns_search
   mac_address ulimits shm_size pids_limit blkio_config storage_opt cgroup_parent oom_kill_disable oom_score_adj mem_limit
   mem_reservation mem_swappiness memswap_limit cpus cpuset cpu_count cpu_percent cpu_shares cpu_quota cpu_period
@@ -37,13 +37,13 @@ const REFUSAL_REASONS: { readonly [key: string]: string } = {
   post_start: 'use `prepare` in the plan instead',
 };
 
-export interface SortedKeys {
+export interface ClassifiedKeys {
   readonly ignored: readonly string[];
   /** Each entry names a key, and the reason if there is a specific one. */
   readonly refused: readonly string[];
 }
 
-export function sortKeys(service: ServiceModel): SortedKeys {
+export function classifyKeys(service: ServiceModel): ClassifiedKeys {
   const keys = Object.keys(service).filter((key) => isSet(service[key]) && !key.startsWith('x-'));
   const deploy = Object.entries(service.deploy ?? {}).filter(
     ([key, value]) => isSet(value) && !['replicas', 'labels', 'mode'].includes(key),

@@ -39,7 +39,7 @@ export interface Launches {
 }
 
 /** Returns the paths of the machine that the containers use. */
-export function pathsOf(launches: Launches | undefined): readonly string[] {
+export function mountedHostPaths(launches: Launches | undefined): readonly string[] {
   return [...Object.values(launches?.nodes ?? {}), ...Object.values(launches?.jobs ?? {})].flatMap(
     ({ container: { root, mounts } }) => [
       root,
@@ -66,7 +66,7 @@ export function launchOfImage({ name, id, root, config }: Image): LaunchSpec {
     },
     entrypoint: config.Entrypoint ?? [],
     command: config.Cmd ?? [],
-    health: healthOf(Test, Timeout / 1e6),
+    health: healthCheckCommand(Test, Timeout / 1e6),
     stop: signalOf(config.StopSignal),
     after: [],
     afterStart: [],
@@ -97,13 +97,13 @@ export function launchOfService(service: Service, image: Image, kinds: NodesByKi
       groups: model.group_add,
       workingDir: model.working_dir || container.workingDir,
       hostname: model.hostname,
-      hosts: hostsOf(model, kinds),
+      hosts: extraHostsOf(model, kinds),
       sysctls: Object.fromEntries(Object.entries(model.sysctls).filter(([name]) => isNodeSysctl(name))),
       mounts: withMounts(mounts, container.mounts),
     },
     entrypoint: model.entrypoint ?? base.entrypoint,
     command: model.command ?? (model.entrypoint ? [] : base.command),
-    health: disable ? undefined : healthOf(test ?? Test, millisecondsOf(timeout) || Timeout / 1e6),
+    health: disable ? undefined : healthCheckCommand(test ?? Test, millisecondsOf(timeout) || Timeout / 1e6),
     stop: signalOf(model.stop_signal) ?? base.stop,
     after: dependencies(false),
     afterStart: dependencies(true),
@@ -149,7 +149,7 @@ export function withMounts(mounts: readonly Mount[], defaults: readonly Mount[])
   return [...mounts, ...defaults.filter(({ target }) => !mounts.some((mount) => mount.target === target))];
 }
 
-function hostsOf({ extra_hosts: extra, links }: ServiceModel, kinds: NodesByKind): Container['hosts'] {
+function extraHostsOf({ extra_hosts: extra, links }: ServiceModel, kinds: NodesByKind): Container['hosts'] {
   const pairs = Array.isArray(extra)
     ? extra.map((entry) => entry.split(entry.includes('=') ? /=(.*)/ : /:(.*)/, 2) as [string, string])
     : Object.entries(extra).flatMap(([name, targets]) => [targets].flat().map((one) => [name, one] as const));
@@ -166,7 +166,7 @@ function hostsOf({ extra_hosts: extra, links }: ServiceModel, kinds: NodesByKind
 }
 
 /** `timeout` is in ms, or 0 for the default. */
-function healthOf([type, ...words]: readonly string[], timeout: number): Command | undefined {
+function healthCheckCommand([type, ...words]: readonly string[], timeout: number): Command | undefined {
   if (type !== 'CMD' && type !== 'CMD-SHELL') return undefined;
   return { argv: type === 'CMD' ? words : ['/bin/sh', '-c', ...words], timeout: timeout || HEALTH_TIMEOUT };
 }

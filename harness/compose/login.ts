@@ -3,7 +3,7 @@ import { VARIABLE_REFERENCE } from '../hosts/settings/attach.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { variablesOf } from './config.ts';
 import { cachedProject, kindOf, type ProjectChoice } from './project.ts';
-import { settingOf } from './settings.ts';
+import { findSetting } from './settings.ts';
 
 /** A reference to a setting of a service, such as `${db:POSTGRES_PASSWORD}` or `${cache:requirepass}`. */
 export const SERVICE_SETTING = /^\$\{([\w.-]+):([A-Za-z][\w.-]*)\}$/;
@@ -22,7 +22,7 @@ export function resolvedLogin(login: Login, choice: ProjectChoice): Login {
     if (name === undefined) return text;
     const service = cachedProject(choice).services.find(({ kind }) => kind === kindOf(name));
     if (service === undefined) throw new SetupError(`system.login.${field}: no service is named ${name}`);
-    const value = settingOf(service, setting);
+    const value = findSetting(service, setting);
     if (value) return value;
     throw new SetupError(
       `system.login.${field}: service ${name} has no value for ${setting} in its variables, its command or its mounted files`,

@@ -3,7 +3,7 @@ import { z } from 'zod';
 
 const stringList = z.array(z.string());
 const scalarSchema = z.union([z.string(), z.number(), z.boolean()]).transform(String);
-const recordOf = <T extends z.ZodType>(value: T) => z.record(z.string(), value);
+const recordSchemaOf = <T extends z.ZodType>(value: T) => z.record(z.string(), value);
 
 const volumeSchema = z.object({
   type: z.string(),
@@ -29,7 +29,7 @@ const serviceSchema = z.looseObject({
   profiles: stringList.default([]),
   command: stringList.nullish(),
   entrypoint: stringList.nullish(),
-  environment: recordOf(scalarSchema.nullable()).default({}),
+  environment: recordSchemaOf(scalarSchema.nullable()).default({}),
   user: z.string().optional(),
   group_add: z.array(scalarSchema).default([]),
   working_dir: z.string().optional(),
@@ -37,17 +37,17 @@ const serviceSchema = z.looseObject({
   domainname: z.string().optional(),
   container_name: z.string().optional(),
   links: stringList.default([]),
-  extra_hosts: z.union([stringList, recordOf(z.union([z.string(), stringList]))]).default([]),
-  networks: recordOf(
+  extra_hosts: z.union([stringList, recordSchemaOf(z.union([z.string(), stringList]))]).default([]),
+  networks: recordSchemaOf(
     z.looseObject({ aliases: stringList.optional(), ipv4_address: z.string().optional() }).nullable(),
   ).default({}),
   network_mode: z.string().optional(),
-  sysctls: recordOf(scalarSchema).default({}),
+  sysctls: recordSchemaOf(scalarSchema).default({}),
   volumes: z.array(volumeSchema).default([]),
   tmpfs: stringList.default([]),
   configs: z.array(referenceSchema).default([]),
   secrets: z.array(referenceSchema).default([]),
-  depends_on: recordOf(z.object({ condition: z.string() })).default({}),
+  depends_on: recordSchemaOf(z.object({ condition: z.string() })).default({}),
   healthcheck: z
     .object({ test: stringList.optional(), timeout: z.string().optional(), disable: z.boolean().optional() })
     .optional(),
@@ -67,18 +67,18 @@ const fileSourceSchema = z.object({
 
 export const modelSchema = z.object({
   name: z.string(),
-  services: recordOf(serviceSchema).default({}),
-  networks: recordOf(z.object({ name: z.string().optional() })).default({}),
-  volumes: recordOf(
+  services: recordSchemaOf(serviceSchema).default({}),
+  networks: recordSchemaOf(z.object({ name: z.string().optional() })).default({}),
+  volumes: recordSchemaOf(
     z.object({
       name: z.string().optional(),
       external: z.unknown().optional(),
       driver: z.string().optional(),
-      driver_opts: recordOf(scalarSchema).default({}),
+      driver_opts: recordSchemaOf(scalarSchema).default({}),
     }),
   ).default({}),
-  configs: recordOf(fileSourceSchema).default({}),
-  secrets: recordOf(fileSourceSchema).default({}),
+  configs: recordSchemaOf(fileSourceSchema).default({}),
+  secrets: recordSchemaOf(fileSourceSchema).default({}),
 });
 
 export type Model = z.output<typeof modelSchema>;

@@ -2,7 +2,7 @@
 import type { NodesByKind } from '../../systems/program.ts';
 import type { Image, ImageSource } from '../hosts/containers/images.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { withCompose } from './config.ts';
+import { withComposeCommand } from './config.ts';
 import { identitiesOf, launchOfImage, launchOfService, type LaunchSpec, type Launches } from './launches.ts';
 import { kindOf, readProject, type ProjectChoice, type Service } from './project.ts';
 
@@ -22,7 +22,7 @@ export async function launchesOfProject(
   const others = project.services.filter((service) => !jobs.includes(service));
   if (String(others.map(({ kind }) => kind).sort()) !== String(Object.keys(kinds).sort()))
     throw new SetupError('the services of the compose file have changed since the plan was loaded');
-  const images = await withCompose([choice.compose].flat(), (compose) =>
+  const images = await withComposeCommand([choice.compose].flat(), (compose) =>
     imagesOf(project.services, compose, source),
   );
   const active = project.services.map(({ kind }) => kind);

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import type { Image } from '../hosts/containers/images.ts';
 import { identitiesOf, launchOfService } from './launches.ts';
-import { projectOf } from './project.ts';
+import { projectFromConfig } from './project.ts';
 
-const projectWith = (services: object, rest: object = {}) => projectOf({ name: 'shop', services, ...rest });
+const projectWith = (services: object, rest: object = {}) =>
+  projectFromConfig({ name: 'shop', services, ...rest });
 
 const IMAGE: Image = {
   name: 'db',

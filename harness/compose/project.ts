@@ -7,7 +7,7 @@ import type { Mount } from '../../systems/container.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { readConfig, variablesOf, type ServiceSelection } from './config.ts';
 import { overrideOf } from './files.ts';
-import { sortKeys } from './keys.ts';
+import { classifyKeys } from './keys.ts';
 import { modelSchema, type Model, type ServiceModel } from './model.ts';
 import { mountsOf, type VariableValues } from './mounts.ts';
 
@@ -49,7 +49,7 @@ export interface ProjectChoice {
 /** Throws `SetupError` if Compose cannot read the files, or if they use a key that is refused. */
 export function readProject({ compose, services = [] }: ProjectChoice): Project {
   const files = [compose].flat();
-  const project = validateProject(surveyProject(files, { services: [services].flat() }));
+  const project = validateProject(readUnvalidatedProject(files, { services: [services].flat() }));
   const override = files.length === 1 ? overrideOf(files[0]!) : undefined;
   const forgotten =
     override === undefined ? [] : [`${basename(override)} applies only if \`compose\` lists it`];
@@ -57,7 +57,7 @@ export function readProject({ compose, services = [] }: ProjectChoice): Project 
 }
 
 /** Like `readProject`, but the project may have no services, or services with refused keys. */
-export function surveyProject(files: readonly string[], selection: ServiceSelection): Project {
+export function readUnvalidatedProject(files: readonly string[], selection: ServiceSelection): Project {
   const { model: config, warnings } = readConfig(files, selection);
   const model = parseModel(config);
   const names = [...Object.values(model.configs), ...Object.values(model.secrets)].flatMap(
@@ -78,12 +78,12 @@ export function cachedProject(choice: ProjectChoice): Project {
 }
 
 /** `config` is the output of `docker compose config`. */
-export function projectOf(config: unknown, variables: VariableValues = {}): Project {
+export function projectFromConfig(config: unknown, variables: VariableValues = {}): Project {
   return validateProject(translateModel(parseModel(config), variables));
 }
 
 /** Describes the refused keys of the services, as in "service db: `privileged`". */
-export function refusalsOf(services: readonly Service[]): string {
+export function describeRefusedKeys(services: readonly Service[]): string {
   const refusing = services.filter(({ refused }) => refused.length > 0);
   const reasons = new Set(refusing.map(({ refused }) => refused.join(', ')));
   const lines = [...reasons].map((reason) => {
@@ -99,7 +99,7 @@ function validateProject(project: Project): Project {
     throw new SetupError(
       'the compose file has no active service; select services of a profile with `services`',
     );
-  const refusals = refusalsOf(services);
+  const refusals = describeRefusedKeys(services);
   if (refusals !== '')
     throw new SetupError(
       `not supported in ${refusals}. Remove this in an override file, or list only the other services in \`services\``,
@@ -121,7 +121,7 @@ function translateModel(model: Model, variables: VariableValues): Project {
     .filter(([, service]) => replicasOf(service) > 0)
     .map(([name, service]) => serviceOf(name, service, model, variables));
   const networks = new Set(services.flatMap((service) => Object.keys(service.model.networks)));
-  const ignored = [...new Set(services.flatMap((service) => sortKeys(service.model).ignored))].sort();
+  const ignored = [...new Set(services.flatMap((service) => classifyKeys(service.model).ignored))].sort();
   if (networks.size > 1) ignored.push('the separation of networks');
   const volumes = services.flatMap((service) => service.model.volumes.flatMap(({ source }) => source ?? []));
   const external = [...new Set(volumes)].filter((name) => model.volumes[name]?.external);
@@ -148,7 +148,7 @@ function serviceOf(name: string, given: ServiceModel, model: Model, variables: V
     ),
     mounts: mounts.filter((mount) => typeof mount !== 'string'),
     refused: [
-      ...sortKeys(given).refused,
+      ...classifyKeys(given).refused,
       ...(addressesOf(given).length > 1 ? ['more than one `ipv4_address`'] : []),
       ...mounts.filter((mount) => typeof mount === 'string'),
     ],

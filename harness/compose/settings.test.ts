@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { projectOf } from './project.ts';
-import { settingOf } from './settings.ts';
+import { projectFromConfig } from './project.ts';
+import { findSetting } from './settings.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-settings-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -34,7 +34,7 @@ test.each([
 ])(
   'the setting of a service is read from its command or environment: in %j, %s is %j',
   (service, name, value) => {
-    const { services } = projectOf({ name: 'shop', services: { db: service } });
-    expect(settingOf(services[0]!, name)).toBe(value);
+    const { services } = projectFromConfig({ name: 'shop', services: { db: service } });
+    expect(findSetting(services[0]!, name)).toBe(value);
   },
 );

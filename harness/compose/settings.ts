@@ -16,7 +16,7 @@ const SHELL_WORD = /(?:[^\s"'\\;&|<>()]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/gs;
  * option, as in `--port 1` or `--port=1`, or else starts a line of a configuration file, as in `port 1` or `port = 1`.
  * A name with dots can also be a path in a YAML file.
  */
-export function settingOf(service: Service, name: string): string | undefined {
+export function findSetting(service: Service, name: string): string | undefined {
   const { environment } = service.model;
   if (name === name.toUpperCase()) {
     const file = environment[`${name}_FILE`];
@@ -36,9 +36,9 @@ export function settingOf(service: Service, name: string): string | undefined {
     const next = words[index + 1] ?? '';
     return attached ?? assigned ?? (next.startsWith('--') ? '' : next);
   }
-  const nested = name.includes('.') ? configurationOf(service).map((text) => valueAt(text, name)) : [];
+  const nested = name.includes('.') ? readConfigFiles(service).map((text) => valueAt(text, name)) : [];
   const line = new RegExp(`^[ \\t]*${pattern}(?:[ \\t]*[=:][ \\t]*|[ \\t]+|$)(.*?)[ \\t]*$`, 'gim');
-  const value = [...configurationOf(service).join('\n').matchAll(line)].at(-1)?.[1];
+  const value = [...readConfigFiles(service).join('\n').matchAll(line)].at(-1)?.[1];
   return value?.replace(/^(["'])(.*)\1$/, '$2') ?? nested.findLast((one) => one !== undefined);
 }
 
@@ -72,19 +72,19 @@ export function commandWordsOf(service: Service): readonly string[] {
 /** Returns the command, the variables' values, and the mounted scripts and configuration files that the service uses. */
 export function textOf(service: Service): string {
   const named = commandWordsOf(service).flatMap((word) => mountedText(service, word) ?? []);
-  const scripts = filesIn(service, (target) => target.startsWith('/docker-entrypoint-initdb.d'));
+  const scripts = readMountedFiles(service, (target) => target.startsWith('/docker-entrypoint-initdb.d'));
   const values = Object.values(service.model.environment);
   return [
     commandWordsOf(service).join(' '),
     ...values,
     ...named,
     ...scripts,
-    ...configurationOf(service),
+    ...readConfigFiles(service),
   ].join('\n');
 }
 
 /** Returns the configuration files that the command names or, if it names none, those that are mounted. */
-function configurationOf(service: Service): readonly string[] {
+function readConfigFiles(service: Service): readonly string[] {
   const paths = commandWordsOf(service).map((word) => word.replace(/^--?[\w.-]+=/, ''));
   const named = [...new Set(paths.filter((path) => CONFIG_FILE_NAME.test(path)))];
   const texts = named.flatMap((path) => mountedText(service, path) ?? []);
@@ -92,11 +92,11 @@ function configurationOf(service: Service): readonly string[] {
   // The official images of Redis read no file unless the command names it.
   const isUnread = (target: string): boolean =>
     /^(\/usr\/local)?\/etc\/(redis|valkey)/.test(target) && service.model.build === undefined;
-  return filesIn(service, (target) => CONFIG_FILE_NAME.test(target) && !isUnread(target));
+  return readMountedFiles(service, (target) => CONFIG_FILE_NAME.test(target) && !isUnread(target));
 }
 
 /** Returns the contents of the mounted files, and of the files directly in mounted folders, whose paths are wanted. */
-function filesIn(service: Service, isWanted: (target: string) => boolean): readonly string[] {
+function readMountedFiles(service: Service, isWanted: (target: string) => boolean): readonly string[] {
   const targets = service.mounts.flatMap((mount) => {
     const names = mount.type === 'bind' ? readOrUndefined(() => readdirSync(mount.source)) : undefined;
     return names?.map((name) => posix.join(mount.target, name)) ?? mount.target;

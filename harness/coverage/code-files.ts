@@ -5,7 +5,7 @@ import { makeFolder } from '../store/make-folder.ts';
 import { isSafeFile, replaceFile } from '../store/run-files.ts';
 import { codeSummary, neverEnteredText, type CodeReport } from './code-report.ts';
 import { coveredBinary } from './covered-functions.ts';
-import { lcovOf } from './lcov.ts';
+import { formatLcov } from './lcov.ts';
 import { ReachedCode, savedCodeSchema } from './reached-code.ts';
 
 export const CODE_FILES = {
@@ -21,9 +21,9 @@ export function saveCode(reached: ReachedCode, parent: () => string): CodeReport
     .flatMap((binary) => coveredBinary(binary) ?? [])
     .filter(({ functions }) => functions.some(({ isEntered }) => isEntered));
   if (binaries.length === 0) return undefined;
-  const [folder, lcov] = [join(parent(), 'coverage'), lcovOf(binaries)];
+  const [folder, lcov] = [join(parent(), 'coverage'), formatLcov(binaries)];
   makeFolder(folder);
-  replaceFile(join(folder, CODE_FILES.blocks), `${JSON.stringify(reached.saved())}\n`);
+  replaceFile(join(folder, CODE_FILES.blocks), `${JSON.stringify(reached.toSavedCode())}\n`);
   replaceFile(join(folder, CODE_FILES.neverEntered), neverEnteredText(binaries));
   if (lcov !== undefined) replaceFile(join(folder, CODE_FILES.lcov), lcov);
   return { ...codeSummary(binaries), folder, hasLcov: lcov !== undefined };

@@ -42,11 +42,11 @@ export type CodeReport = z.infer<typeof codeReportSchema>;
 type Counts = Pick<CodeReport, keyof typeof countFields>;
 
 export function codeSummary(binaries: readonly CoveredBinary[]): Omit<CodeReport, 'folder' | 'hasLcov'> {
-  const packages = [...packagesOf(binaries)].map(([name, functions]) => ({
+  const packages = [...functionsByPackage(binaries)].map(([name, functions]) => ({
     name,
     isOwn: functions.some(({ isOwn }) => isOwn),
     ...countsOf(functions),
-    neverEntered: neverEntered(functions).slice(0, MAX_NAMED_FUNCTIONS),
+    neverEntered: neverEnteredFunctions(functions).slice(0, MAX_NAMED_FUNCTIONS),
   }));
   return {
     ...countsOf(binaries.flatMap(({ functions }) => functions)),
@@ -64,14 +64,14 @@ export function codeSummary(binaries: readonly CoveredBinary[]): Omit<CodeReport
 
 /** Lists every named function that no seed entered, with its package, as lines of tab-separated values. */
 export function neverEnteredText(binaries: readonly CoveredBinary[]): string {
-  return [...packagesOf(binaries)]
-    .flatMap(([name, functions]) => neverEntered(functions).map((func) => `${name}\t${func}\n`))
+  return [...functionsByPackage(binaries)]
+    .flatMap(([name, functions]) => neverEnteredFunctions(functions).map((func) => `${name}\t${func}\n`))
     .sort()
     .join('');
 }
 
 /** Two binaries may contain the same function, as two releases of a server do. It counts once, with its best result. */
-function packagesOf(binaries: readonly CoveredBinary[]): Map<string, CoveredFunction[]> {
+function functionsByPackage(binaries: readonly CoveredBinary[]): Map<string, CoveredFunction[]> {
   const packages = new Map<string, Map<unknown, CoveredFunction>>();
   const rank = (func: CoveredFunction | undefined): number =>
     func === undefined ? -1 : func.reachedBlocks + Number(func.isEntered);
@@ -86,7 +86,7 @@ function packagesOf(binaries: readonly CoveredBinary[]): Map<string, CoveredFunc
   return new Map([...packages].map(([name, functions]) => [name, [...functions.values()]]));
 }
 
-function neverEntered(functions: readonly CoveredFunction[]): string[] {
+function neverEnteredFunctions(functions: readonly CoveredFunction[]): string[] {
   return functions
     .filter(({ name, isEntered }) => !isEntered && name !== undefined && !ANONYMOUS_FUNCTION.test(name))
     .sort((one, other) => other.blocks - one.blocks)

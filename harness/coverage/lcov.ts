@@ -2,7 +2,7 @@
 import type { CoveredBinary, CoveredFunction, CoveredLines } from './covered-functions.ts';
 
 /** Returns undefined if no binary has line information. */
-export function lcovOf(binaries: readonly CoveredBinary[]): string | undefined {
+export function formatLcov(binaries: readonly CoveredBinary[]): string | undefined {
   const lines: CoveredLines = new Map();
   const functions = new Map<string, Map<string, CoveredFunction>>();
   for (const binary of binaries) {
@@ -22,12 +22,12 @@ export function lcovOf(binaries: readonly CoveredBinary[]): string | undefined {
   }
   const files = [...lines.keys()].filter((file) => !file.includes('\n')).sort();
   const records = files.map((file) =>
-    recordOf(file, [...(functions.get(file) ?? [])], [...lines.get(file)!]),
+    formatFileRecord(file, [...(functions.get(file) ?? [])], [...lines.get(file)!]),
   );
   return records.length === 0 ? undefined : records.join('');
 }
 
-function recordOf(
+function formatFileRecord(
   file: string,
   functions: readonly (readonly [name: string, func: CoveredFunction])[],
   lines: readonly (readonly [line: number, isReached: boolean])[],

@@ -57,7 +57,7 @@ export class ReachedCode {
     return { level: 'blocks', hasMaps: true, skipped: Object.fromEntries(skipped) };
   }
 
-  saved(): SavedCode {
+  toSavedCode(): SavedCode {
     return [...this.binaries].map(([id, { path, map, blocks }]) => ({ id, path, map, blocks: [...blocks] }));
   }
 }

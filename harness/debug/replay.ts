@@ -54,7 +54,7 @@ export class Replay {
     this.#send({ target });
   }
 
-  order(order: DebugOrder): Promise<DebugReport> {
+  sendOrder(order: DebugOrder): Promise<DebugReport> {
     return this.#sendRequest({ order }) as Promise<DebugReport>;
   }
 

@@ -82,7 +82,7 @@ export class Reverse {
     const isEmpty = traps.breakpoints.length + traps.watches.length === 0;
     const { hits } = isEmpty
       ? { hits: [] }
-      : this.#session.arrive(await this.#search(stop.position, { traps }));
+      : this.#session.applyReport(await this.#search(stop.position, { traps }));
     return { stop, traps: key, hits, isComplete: hits.length < MAX_HITS };
   }
 
@@ -113,12 +113,12 @@ export class Reverse {
   }
 
   async #toStart(): Promise<ReverseStop> {
-    this.#session.arrive(await this.#session.restart({ kind: 'seek', moment: START_MOMENT }));
+    this.#session.applyReport(await this.#session.restart({ kind: 'seek', moment: START_MOMENT }));
     return { reason: 'start' };
   }
 
   async #goTo(position: Position): Promise<StopReport> {
-    return this.#session.arrive(await this.#session.restart({ kind: 'go to', position }));
+    return this.#session.applyReport(await this.#session.restart({ kind: 'go to', position }));
   }
 
   #search(

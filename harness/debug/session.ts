@@ -4,7 +4,7 @@ import {
   END,
   type Moment,
   type DebugOrder,
-  type ProgramSeen,
+  type SeenProgram,
   type DebugReport,
   type ResumeOrder,
   type StopReport,
@@ -60,14 +60,14 @@ export class Session {
       if (isEarly) return this.open(moment);
       report = await this.restart({ kind: 'go to', position: last });
     }
-    this.arrive(report);
+    this.applyReport(report);
     this.#target = { ...this.#target, program: this.stop.executable };
   }
 
   /** Resolves with undefined if the run ends. */
   async resume(order: ResumeOrder): Promise<StopReport | undefined> {
-    const report = await this.replay.order(order);
-    if (report.kind !== 'ended') return this.arrive(report);
+    const report = await this.replay.sendOrder(order);
+    if (report.kind !== 'ended') return this.applyReport(report);
     this.end = report.end;
     return undefined;
   }
@@ -76,13 +76,13 @@ export class Session {
   async restart(order: DebugOrder): Promise<DebugReport> {
     await this.#replay?.close();
     this.#replay = await Replay.start(this.recording, this.#target, join(this.folder, 'tracer'));
-    if (!this.#isClosed) return this.#replay.order(order);
+    if (!this.#isClosed) return this.#replay.sendOrder(order);
     await this.#replay.close();
     throw new ReplayClosed('the session was closed');
   }
 
   /** Makes a report the current stop. Throws if the replay did not get to where it was sent. */
-  arrive(report: DebugReport): StopReport {
+  applyReport(report: DebugReport): StopReport {
     if (report.kind === 'stop') return (this.stop = report);
     throw new SetupError(
       'two replays of the run differ, so it cannot be debugged; does the program change files that it reads?',
@@ -91,7 +91,7 @@ export class Session {
 
   /** Lets the run end, and compares it with the recording. */
   async finish(): Promise<Comparison | undefined> {
-    if (this.end === undefined) await this.replay.order({ kind: 'finish' });
+    if (this.end === undefined) await this.replay.sendOrder({ kind: 'finish' });
     return this.replay.comparison;
   }
 
@@ -100,7 +100,7 @@ export class Session {
     await this.#replay?.close();
   }
 
-  #chooseProgram(programs: readonly ProgramSeen[], end: TracerEnd): ProgramSeen {
+  #chooseProgram(programs: readonly SeenProgram[], end: TracerEnd): SeenProgram {
     const { node = 'the command', program } = this.#target;
     const [chosen] = programs
       .filter(

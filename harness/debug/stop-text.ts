@@ -4,7 +4,7 @@ import type { TracerEnd } from '../hosts/lockstep/index.ts';
 import { count } from '../words/text.ts';
 
 /** Returns `1.500031 s, step 4,211`. */
-export function whereText({ time, position, steps }: StopReport): string {
+export function formatStopPosition({ time, position, steps }: StopReport): string {
   const step =
     position.step === END.step ? `after the last step, ${count(steps)}` : `step ${count(position.step)}`;
   return `${(time / 1000).toFixed(6)} s, ${step}`;

@@ -1,7 +1,7 @@
 /** Explains a node that could not restart on its own data, from the details of the `nodes` check. */
 import { reasonLine, type NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
-import { moment } from '../words/text.ts';
+import { formatRunTime } from '../words/text.ts';
 import type { ProofPeriod } from './power-losses.ts';
 import type { ViolationText } from './phrases.ts';
 
@@ -20,7 +20,7 @@ export function explainFailedRestart(
   if (end?.failedRestart === undefined) return undefined;
   const { node, time, reason } = end;
   const { fault, faultTime, restartTime, isSecond } = end.failedRestart;
-  const at = (ns: number): string => moment(ns / 1e6);
+  const at = (ns: number): string => formatRunTime(ns / 1e6);
   const stop = `${node} was stopped by ${STOP_CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}`;
   return {
     pattern: 'failed restart',

@@ -2,7 +2,7 @@
 import { describeUndone, hasLostData } from '../../checkers/run/data-losses.ts';
 import type { NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
-import { moment, plural } from '../words/text.ts';
+import { formatRunTime, plural } from '../words/text.ts';
 
 const MAX_LISTED = 3;
 
@@ -40,7 +40,7 @@ export function powerLossSentences(
   const shown = during.length > 0 ? during.slice(0, MAX_LISTED) : losses.slice(-MAX_LISTED);
   const sentences = shown.map(
     (loss) =>
-      `The power loss of ${loss.node} requested at ${moment(loss.time / 1e6)} undid what was not synced: ${describeUndone(loss)}.`,
+      `The power loss of ${loss.node} requested at ${formatRunTime(loss.time / 1e6)} undid what was not synced: ${describeUndone(loss)}.`,
   );
   if (losses.length > shown.length) {
     sentences.push(

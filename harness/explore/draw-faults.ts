@@ -19,7 +19,7 @@ import {
 } from '../faults/drawing.ts';
 import { faultDefinitions } from '../faults/index.ts';
 import { nemesisEntry } from '../plan/index.ts';
-import { chance, logUniform, pick, wholeMagnitude } from '../faults/draw.ts';
+import { chance, logUniform, pick, logUniformInteger } from '../faults/draw.ts';
 
 /** Generates up to `lanes` nemesis entries from `seed`. */
 export function drawFaults(
@@ -113,22 +113,22 @@ export function drawLane(
   const fault = pick(able, random);
   const trigger =
     on ?? (space.triggers.length > 0 && chance(40, random) ? pick(space.triggers, random) : undefined);
-  const { mayBeAlways, mayBeInstant, isAtOnce } = faultDefinitions[fault].exploration;
+  const { mayBeAlways, mayBeInstant, takesEffectAtOnce } = faultDefinitions[fault].exploration;
   const always = mayBeAlways === true && trigger === undefined && chance(25, random);
   // Stopping a node right after a reply reveals whether the node replied before the data was durable.
   const isAfterReply =
     space.program !== undefined && trigger === undefined && mayBeInstant === true && chance(20, random);
   const triggered = trigger !== undefined || isAfterReply;
   // A fault that only affects traffic must last long enough to affect a message.
-  const least = isAtOnce ? 1 : longestDelay(scene) * 4;
+  const least = takesEffectAtOnce ? 1 : longestDelay(scene) * 4;
   const timing = always
     ? { always }
     : trigger !== undefined
-      ? onMark(trigger, least, scene, random)
+      ? drawMarkTiming(trigger, least, scene, random)
       : space.program === undefined
         ? periodicTiming(least, scene, random)
         : sparseTiming(scene, random, isAfterReply);
-  let parameters = drawParameters(fault, { space, scene, triggered, always, random });
+  let parameters = drawParameters(fault, { space, dimensions: scene, triggered, always, random });
   // Sometimes target all nodes: recovery differs when no running node is left to copy data from.
   if (space.program !== undefined && mayBeInstant === true && !triggered && chance(15, random))
     parameters = { ...parameters, target: 'all' };
@@ -149,7 +149,7 @@ export function fitsRun({ timing, ...entry }: NemesisEntry, scene: RunDimensions
 }
 
 function isPossible(fault: FaultName, { nodes }: RunDimensions): boolean {
-  return nodes >= (faultDefinitions[fault].exploration.leastNodes ?? 1);
+  return nodes >= (faultDefinitions[fault].exploration.minNodes ?? 1);
 }
 
 function latestStart({ after, every }: Extract<Timing, { kind: 'clock' }>): number {
@@ -162,12 +162,12 @@ function latestStart({ after, every }: Extract<Timing, { kind: 'clock' }>): numb
  */
 function periodicTiming(least: number, { time }: RunDimensions, random: Random): DrawnFields {
   const rarest = time / 3;
-  const every = wholeMagnitude(Math.min(rarest, Math.max(20, time / 40, 2 * least)), rarest, random);
+  const every = logUniformInteger(Math.min(rarest, Math.max(20, time / 40, 2 * least)), rarest, random);
   // Add jitter, so that lanes do not stay synchronized.
   const [shortest, most] = [Math.max(2, Math.floor(every * 0.7)), Math.max(3, Math.ceil(every * 1.3))];
   return {
     every: { min: formatRoundedDuration(shortest), max: formatRoundedDuration(most) },
-    for: formatRoundedDuration(wholeMagnitude(Math.max(least, shortest / 50), shortest * 0.8, random)),
+    for: formatRoundedDuration(logUniformInteger(Math.max(least, shortest / 50), shortest * 0.8, random)),
     ...(chance(50, random) && { after: formatRoundedDuration(Math.floor(logUniform(0, time / 2, random))) }),
   };
 }
@@ -178,10 +178,10 @@ function periodicTiming(least: number, { time }: RunDimensions, random: Random):
  */
 function sparseTiming({ time }: RunDimensions, random: Random, isAfterReply: boolean): DrawnFields {
   const length = Math.ceil(time * pick([0.02, 0.15, 0.4], random) * logUniform(0.7, 1.3, random));
-  const pause = chance(60, random) ? time : wholeMagnitude(time / 4, time / 2, random);
+  const pause = chance(60, random) ? time : logUniformInteger(time / 4, time / 2, random);
   return {
     ...(isAfterReply
-      ? { on: { after: 'reply', nth: wholeMagnitude(1, 10, random) } }
+      ? { on: { after: 'reply', nth: logUniformInteger(1, 10, random) } }
       : { after: formatRoundedDuration((time * (5 + random.int(65))) / 100) }),
     for: formatRoundedDuration(length),
     every: formatRoundedDuration(length + pause),
@@ -192,12 +192,12 @@ function needsRoles({ target, shape }: DrawnFields): boolean {
   return target === 'leader' || target === 'followers' || shape === 'isolate-leader';
 }
 
-function onMark(mark: string, least: number, { time }: RunDimensions, random: Random): DrawnFields {
+function drawMarkTiming(mark: string, least: number, { time }: RunDimensions, random: Random): DrawnFields {
   return {
     on: mark,
     for: formatRoundedDuration(
-      wholeMagnitude(Math.max(5, least), Math.max(10, time / 10, 2 * least), random),
+      logUniformInteger(Math.max(5, least), Math.max(10, time / 10, 2 * least), random),
     ),
-    every: formatRoundedDuration(wholeMagnitude(50, Math.max(100, time / 5), random)),
+    every: formatRoundedDuration(logUniformInteger(50, Math.max(100, time / 5), random)),
   };
 }

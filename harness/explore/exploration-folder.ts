@@ -23,7 +23,7 @@ export class ExplorationFolder {
   }
 
   /** Opens an existing folder, to resume an exploration. */
-  static at(path: string): ExplorationFolder {
+  static open(path: string): ExplorationFolder {
     const folder = new ExplorationFolder('', '', 0, new Date());
     folder.#createdPath = path;
     return folder;
@@ -44,12 +44,12 @@ export class ExplorationFolder {
   }
 
   /** Creates the folder if necessary and returns its path. Throws file system errors. */
-  make(): string {
+  ensureCreated(): string {
     return (this.#createdPath ??= this.#createFolder());
   }
 
   #write(name: string, text: (folder: string) => string): string {
-    const folder = this.make();
+    const folder = this.ensureCreated();
     const file = join(folder, name);
     replaceFile(file, text(folder));
     return file;

@@ -6,9 +6,9 @@ import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
 import { explore, type ExploreOptions, type SeedRunner } from './explore.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
 import type { JudgedSeed, SeedOutcome } from './outcome.ts';
-import { spaceOf } from './space.ts';
+import { buildSpace } from './space.ts';
 
-const searchSpace = spaceOf(planFrom(SMALL), catalogue);
+const searchSpace = buildSpace(planFrom(SMALL), catalogue);
 
 const judgedSeed = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   kind: 'judged',

@@ -24,7 +24,7 @@ import type { Space } from './space.ts';
 import { freshCandidate, type Candidate, type Strategy } from './strategy.ts';
 import { addToTally, EMPTY_TALLY, type Tally } from './tally.ts';
 import { TraitCounts } from './traits/trait-counts.ts';
-import { traitsIn } from './traits/traits-of.ts';
+import { createTraitExtractor } from './traits/traits-of.ts';
 import { triage, type FinishedSeed, type Triage } from './triage.ts';
 
 const SEED_RANGE = 2 ** 32;
@@ -119,7 +119,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   const failures = new Failures();
   const unknowns = new Failures(MAX_UNKNOWN);
   const known = new Failures(MAX_UNKNOWN);
-  const traits = new TraitCounts(await traitsIn(space, meetings), first, of);
+  const traits = new TraitCounts(await createTraitExtractor(space, meetings), first, of);
   const { lag = MAX_SEEDS_IN_FLIGHT, known: signatures = new Set() } = options;
   const search = new Search(space, signatures);
   const strategy = options.strategy ?? search;

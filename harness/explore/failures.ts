@@ -96,7 +96,7 @@ export class Failures {
 }
 
 /** Describes a seed that ended without a verdict. */
-export function errorOf(outcome: Extract<SeedOutcome, { kind: 'crashed' | 'hung' }>): Finding {
+export function describeSeedError(outcome: Extract<SeedOutcome, { kind: 'crashed' | 'hung' }>): Finding {
   const cause = (checker: string, summary: string): Finding => ({ checker, kind: kindOf(summary), summary });
   if (outcome.kind === 'hung') return cause('harness', `timed out after ${outcome.limit} ms of real time`);
   const error = outcome.error.split('\n', 1)[0]!;

@@ -30,13 +30,13 @@ const recordingRunner = (ran: number[]) => ({
 
 test('a resumed campaign reuses recorded outcomes and runs only the remaining seeds', async () => {
   const ran: number[] = [];
-  const first = Journal.begin(campaignFolder, journalHead).recording(recordingRunner(ran));
+  const first = Journal.begin(campaignFolder, journalHead).wrapRunner(recordingRunner(ran));
   for (const seed of [1, 2]) await first.run(plan(seed), signal);
   // Simulate a kill in the middle of writing a line.
   appendFileSync(join(campaignFolder, 'campaign.jsonl'), '[3,{"kind":"hu');
   const again = Journal.unfinished(parentFolder)!;
   expect([again.head, again.size]).toEqual([journalHead, 2]);
-  const rest = again.recording(recordingRunner(ran));
+  const rest = again.wrapRunner(recordingRunner(ran));
   for (const seed of [1, 2, 3])
     expect(await rest.run(plan(seed), signal)).toEqual({ kind: 'hung', limit: seed });
   expect(ran).toEqual([1, 2, 3]);
@@ -49,12 +49,12 @@ test('a journal with chunks out of order and a gap returns the recorded outcome 
     kind: 'crashed',
     error: `${seed}${'…'.repeat(800_000)}`,
   });
-  const first = Journal.begin(campaignFolder, journalHead).recording({
+  const first = Journal.begin(campaignFolder, journalHead).wrapRunner({
     run: ({ seed }) => Promise.resolve(outcomeOf(seed)),
   });
   for (const seed of [3, 1, 2, 7, 4, 6]) await first.run(plan(seed), signal);
   const ran: number[] = [];
-  const rest = Journal.unfinished(parentFolder)!.recording(recordingRunner(ran));
+  const rest = Journal.unfinished(parentFolder)!.wrapRunner(recordingRunner(ran));
   const seeds = [1, 2, 3, 4, 5, 6, 7];
   const outcomes = await Promise.all(seeds.map((seed) => rest.run(plan(seed), signal)));
   expect(seeds.filter((seed, at) => !isDeepStrictEqual(outcomes[at], outcomeOf(seed)))).toEqual([5]);
@@ -75,11 +75,11 @@ test('elapsed time accumulates across resumes', async () => {
   let now = 0;
   const takingASecond = { run: (one: Plan) => ((now += 1000), recordingRunner([]).run(one)) };
   await Journal.begin(campaignFolder, journalHead)
-    .recording(takingASecond, () => now)
+    .wrapRunner(takingASecond, () => now)
     .run(plan(1), signal);
   now += 60_000; // time passes while the campaign is stopped
   await Journal.unfinished(parentFolder)!
-    .recording(takingASecond, () => now)
+    .wrapRunner(takingASecond, () => now)
     .run(plan(2), signal);
   expect(Journal.unfinished(parentFolder)!.elapsed).toBe(2000);
 });

@@ -74,7 +74,7 @@ export class Journal {
   }
 
   /** Wraps `runner` to replay each journaled outcome once, and to append new outcomes as they arrive. */
-  recording(runner: SeedRunner, now: () => number = () => performance.now()): SeedRunner {
+  wrapRunner(runner: SeedRunner, now: () => number = () => performance.now()): SeedRunner {
     const begin = now() - this.elapsed;
     return {
       run: async (plan, signal) => {

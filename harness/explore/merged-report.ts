@@ -3,7 +3,7 @@ import { rarestFirst, type MarkCoverage } from './coverage.ts';
 import type { FailureGroup } from './failures.ts';
 import type { CoveredItem } from './variation-coverage.ts';
 import type { MarkSearchResult } from './reach.ts';
-import { speedOf, type ExplorationReport } from './report.ts';
+import { computeThroughput, type ExplorationReport } from './report.ts';
 import type { MutatorResult } from './search/search.ts';
 import type { Tally } from './tally.ts';
 import { mergedTraits } from './traits/trait-report.ts';
@@ -20,7 +20,7 @@ export function mergedReport(reports: readonly ExplorationReport[]): Exploration
     jobs: reports.reduce((sum, { jobs }) => sum + jobs, 0),
     tally,
     elapsed,
-    ...speedOf(tally, elapsed),
+    ...computeThroughput(tally, elapsed),
     peakMemory: Math.max(...reports.map((report) => report.peakMemory)),
     marks,
     reach: mergeMarkSearches(reports, marks),

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { FileTracer } from '../../nemesis/moments/file-trace.ts';
 import { momentText, parseOperation } from '../../nemesis/moments/moment.ts';
 import { planFrom, SMALL } from './fixtures/plans.ts';
-import { withPowerLossAt, momentsIn } from './moments.ts';
-import { sequencesIn } from './observed.ts';
+import { withPowerLossAt, candidateMoments } from './moments.ts';
+import { findOperationSequences } from './observed.ts';
 
 test('a crash is tried at each kind of file operation, and again at a common kind that follows a rare one', () => {
   const snapshot = (number: number): string[] => [
@@ -16,12 +16,12 @@ test('a crash is tried at each kind of file operation, and again at a common kin
   const tracer = new FileTracer();
   for (const text of operations) tracer.add(parseOperation(text)!, 0);
   const observed = {
-    ...sequencesIn({ n1: tracer.trace }),
+    ...findOperationSequences({ n1: tracer.trace }),
     writes: ['write log'],
     features: [],
     wasMomentHit: false,
   };
-  expect(momentsIn(observed).map(momentText)).toEqual([
+  expect(candidateMoments(observed).map(momentText)).toEqual([
     'after reply',
     'before sync log',
     'before rename received to db',

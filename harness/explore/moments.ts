@@ -12,7 +12,7 @@ import { repetitionOf, type Candidate, type Strategy } from './strategy.ts';
 const AFTER_REPLY: Moment = { when: 'after', operation: 'reply' };
 
 /** Returns the moments at which to inject faults: the most common file operation first, and then the rarest ones. */
-export function momentsIn({ operations, sequences, writes = [] }: RunObservations): readonly Moment[] {
+export function candidateMoments({ operations, sequences, writes = [] }: RunObservations): readonly Moment[] {
   const count = (text: string): number => operations[text] ?? 0;
   const at = (when: Moment['when'], text: string): Moment => ({ when, ...parseOperation(text)! });
   const kinds = Object.keys(operations).sort((a, b) => count(a) - count(b));

@@ -17,7 +17,7 @@ const hasNodeFailed = (outcome: SeedOutcome): boolean =>
  * Such a program fails in every seed that has breakpoints, so only the campaign's first failure of a node is examined.
  * `discard` removes what a run has left whose outcome is not used.
  */
-export function unlessNoticed(run: RunSeed, discard: (outcome: SeedOutcome) => void): RunSeed {
+export function withBreakpointFallback(run: RunSeed, discard: (outcome: SeedOutcome) => void): RunSeed {
   let isNoticed: Promise<boolean> | undefined;
   const without = ({ holds: _, ...plan }: Plan, coverage: boolean): Plan => ({
     ...plan,

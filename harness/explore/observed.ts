@@ -10,7 +10,7 @@ import { isFileMoment, operationText } from '../../nemesis/moments/moment.ts';
 import { readSummary } from '../hosts/lockstep/comparison.ts';
 import { readFileOperations } from '../store/file-operations.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import { outputIn } from '../trial/marks.ts';
+import { readOutputLines } from '../trial/marks.ts';
 import type { TrialRun } from '../trial/trial.ts';
 
 export interface RunObservations {
@@ -44,8 +44,8 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
   const folder = new RunFolder(path);
   const traces = readFileOperations(folder);
   return {
-    features: [...templatesIn(outputIn(folder)), ...roleChangesIn(history)],
-    ...sequencesIn(traces, time),
+    features: [...extractLogTemplates(readOutputLines(folder)), ...findRoleChanges(history)],
+    ...findOperationSequences(traces, time),
     writes: kindsOf(traces).flatMap((kind) => (kind.operation === 'write' ? operationText(kind) : [])),
     wasMomentHit: schedule.some(({ on }) => on !== undefined && isFileMoment(on)),
     start: (history.find(isClientOp)?.time ?? 0) / 1e6,
@@ -53,7 +53,7 @@ export function observeRun(path: string, { history, schedule }: TrialRun, time: 
   };
 }
 
-function templatesIn(lines: Iterable<string>): ReadonlySet<string> {
+function extractLogTemplates(lines: Iterable<string>): ReadonlySet<string> {
   const templates = new Set<string>();
   let count = 0;
   for (const line of lines) {
@@ -64,7 +64,7 @@ function templatesIn(lines: Iterable<string>): ReadonlySet<string> {
   return templates;
 }
 
-function roleChangesIn(history: readonly Op[]): ReadonlySet<string> {
+function findRoleChanges(history: readonly Op[]): ReadonlySet<string> {
   const roles = new Map<string | undefined, string>();
   const changes = new Set<string>();
   for (const { process, f, node, value } of history) {
@@ -79,7 +79,7 @@ function roleChangesIn(history: readonly Op[]): ReadonlySet<string> {
 }
 
 /** Leaves out the operations after `until`, in ms since the nodes were ready, because no fault can start then. */
-export function sequencesIn(
+export function findOperationSequences(
   traces: FileTraces,
   until = Infinity,
 ): Pick<RunObservations, 'operations' | 'sequences'> {
@@ -97,12 +97,15 @@ export function sequencesIn(
     }
   }
   const rarestFirst = [...sequences.values()].sort(
-    (a, b) => rarityOf(a, operations) - rarityOf(b, operations),
+    (a, b) => rarestOperationCount(a, operations) - rarestOperationCount(b, operations),
   );
   return { operations, sequences: rarestFirst.slice(0, MAX_SEQUENCES) };
 }
 
 /** Returns the count of the sequence's rarest operation. */
-export function rarityOf(sequence: readonly string[], counts: RunObservations['operations']): number {
+export function rarestOperationCount(
+  sequence: readonly string[],
+  counts: RunObservations['operations'],
+): number {
   return Math.min(...sequence.map((operation) => counts[operation] ?? 0));
 }

@@ -12,7 +12,7 @@ const CRASH_PATTERN = /\bSIG(SEGV|ABRT|BUS|ILL|FPE)\b|\bpanic(ked at|: )/;
 export function withOmissions(run: RunSeed, discard: (outcome: SeedOutcome) => void): RunSeed {
   return async (plan, signal) => {
     const outcome = await run(plan, signal);
-    const part = outcome.kind === 'crashed' ? obstacleIn(plan, outcome.error) : undefined;
+    const part = outcome.kind === 'crashed' ? findPartToOmit(plan, outcome.error) : undefined;
     if (outcome.kind !== 'crashed' || part === undefined) return outcome;
     discard(outcome);
     const again = await run(withoutPart(plan, part), signal);
@@ -31,7 +31,7 @@ export function withoutPart({ startup: _, ...plan }: Plan, part: OmittedPart): P
   return { ...plan, nemesis };
 }
 
-function obstacleIn({ startup, require }: Plan, error: string): OmittedPart | undefined {
+function findPartToOmit({ startup, require }: Plan, error: string): OmittedPart | undefined {
   // Only generated faults are optional.
   if (require.faults !== 'some') return undefined;
   // A function that an earlier seed reached may be in a library or a process that a ready node does not have yet.

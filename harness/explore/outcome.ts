@@ -8,7 +8,7 @@ import { findingsOf } from '../judge/findings.ts';
 import { firstCheckCrash } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
-import { faultsIn } from './variation-coverage.ts';
+import { faultsAndOverlaps } from './variation-coverage.ts';
 import { observeRun, type RunObservations } from './observed.ts';
 
 export type SeedOutcome =
@@ -30,7 +30,7 @@ export interface JudgedSeed {
   readonly marks: { readonly [mark: string]: number };
   /** When each mark was first reached, in ms. Only simulations record this. */
   readonly markTimes?: TrialRun['markTimes'];
-  /** Faults and overlapping pairs, as returned by `faultsIn`. */
+  /** Faults and overlapping pairs, as returned by `faultsAndOverlaps`. */
   readonly faults?: readonly string[];
   /** Set if faults were injected, but none reached a node that clients depend on. */
   readonly hitOnlyBystanders?: true;
@@ -80,7 +80,7 @@ export function outcomeOf(run: TrialRun, time = Infinity): SeedOutcome {
     ...(run.markTimes && { markTimes: run.markTimes }),
     virtual,
     events,
-    faults: faultsIn(run.schedule),
+    faults: faultsAndOverlaps(run.schedule),
     ...(load?.faults.relevant === 0 && load.faults.on > 0 && { hitOnlyBystanders: true }),
     ...(run.code && { code: run.code }),
     ...(recording && { observed: observeRun(recording.folder, run, time) }),

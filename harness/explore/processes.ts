@@ -6,11 +6,11 @@ import { rmSync } from 'node:fs';
 import pLimit from 'p-limit';
 import { keepTracers } from '../hosts/lockstep/index.ts';
 import type { Plan } from '../plan/index.ts';
-import { coveringTrials } from '../trial/covering.ts';
+import { createCoverageTrialRunner } from '../trial/covering.ts';
 import { userErrorText } from '../user-error.ts';
 import { withFallback } from './fallback.ts';
 import { withOmissions } from './omissions.ts';
-import { unlessNoticed } from './noticed-breakpoints.ts';
+import { withBreakpointFallback } from './noticed-breakpoints.ts';
 import { folderOf, outcomeOf, type SeedOutcome } from './outcome.ts';
 import type { Threads } from './threads.ts';
 
@@ -31,10 +31,10 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
   const whenFree = pLimit(jobs);
   const running = new Map<AbortController, Promise<SeedOutcome>>();
   const closeTracers = keepTracers();
-  const covering = coveringTrials();
+  const covering = createCoverageTrialRunner();
   let isClosed = false;
   const discard = (outcome: SeedOutcome): void => removeFolder(folderOf(outcome));
-  const runOnHost = withOmissions(unlessNoticed(runLimited, discard), discard);
+  const runOnHost = withOmissions(withBreakpointFallback(runLimited, discard), discard);
   const runSeed = fallback === undefined ? runOnHost : withFallback(runOnHost, fallback, discard);
   return {
     run: (plan, signal) => whenFree(runSeed, plan, signal),

@@ -1,10 +1,10 @@
 /** Defaults of the `explore` section for external programs, whose runs cost seconds and whose timeouts are long. */
 import type { FaultName } from '../../nemesis/faults.ts';
-import { threeDigits } from '../faults/draw.ts';
+import { roundToThreeDigits } from '../faults/draw.ts';
 import type { FaultSpace } from '../faults/drawing.ts';
 import { faultDefinitions } from '../faults/index.ts';
 import type { HostEntry, SystemEntry } from '../fields/catalogue.ts';
-import { hostNamed, runsPrograms } from '../hosts/registry.ts';
+import { findHost, runsPrograms } from '../hosts/registry.ts';
 import { canHoldThreads } from '../plan/holds-field.ts';
 import type { Exploration, Plan } from '../plan/index.ts';
 
@@ -27,7 +27,9 @@ export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry
   return {
     nodes: [plan.system.nodes],
     rate: DEFAULT_RATE,
-    opTimeout: variesTimeout ? TIMEOUT_FACTORS.map((factor) => threeDigits(factor * opTimeout)) : [opTimeout],
+    opTimeout: variesTimeout
+      ? TIMEOUT_FACTORS.map((factor) => roundToThreeDigits(factor * opTimeout))
+      : [opTimeout],
     lanes: [1, 2, 3, 4],
     options: alternativeOptions(plan, system),
     ...(faults.length > 0 && { faults }),
@@ -86,6 +88,6 @@ function defaultFaults(plan: Plan, { protocol }: SystemEntry): readonly FaultNam
   if (nemesis.length > 0) return [...new Set(nemesis.map(({ fault }) => fault))];
   if (protocol !== undefined) return MAELSTROM_FAULTS;
   // Delays on other machines need a kernel module that they may lack.
-  if (!isDense(plan) || hostNamed(host)?.needsMachines === true) return SERVER_FAULTS;
+  if (!isDense(plan) || findHost(host)?.needsMachines === true) return SERVER_FAULTS;
   return [...SERVER_FAULTS, ...MILD_FAULTS.filter((fault) => fault !== 'clock' || !dependsOnTime(plan))];
 }

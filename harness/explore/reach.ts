@@ -6,7 +6,7 @@
 import type { OptionSpec, OptionValue } from '../../systems/contract.ts';
 import { formatDuration, type Catalogue, type Plan } from '../plan/index.ts';
 import type { SeedRunner } from './explore.ts';
-import { spaceOf, systemEntryOf } from './space.ts';
+import { buildSpace, systemEntryOf } from './space.ts';
 import { freshCandidate } from './strategy.ts';
 import { shellWord } from '../words/shell-words.ts';
 
@@ -45,7 +45,7 @@ export async function searchForMarks(
     words: [change.words, '--set explore.faults=all --set explore.lanes=5'].filter(Boolean).join(' '),
     plan: { ...change.plan, explore: { ...change.plan.explore, faults: 'all', lanes: [5] } },
   });
-  const changes = [everyFault({ words: '', plan }), ...changesOf(plan, catalogue)];
+  const changes = [everyFault({ words: '', plan }), ...candidatePlanChanges(plan, catalogue)];
   for (const change of changes) await attempt(change);
   // A state that an option enables may also need a fault to occur.
   const helpful = new Set([...found.values()].map(({ by }) => by));
@@ -54,7 +54,7 @@ export async function searchForMarks(
 
   async function attempt({ words, plan }: PlanChange): Promise<void> {
     if (signal.aborted || found.size === marks.length) return;
-    const space = spaceOf(plan, catalogue, plan.host);
+    const space = buildSpace(plan, catalogue, plan.host);
     const seeds = Array.from({ length: SEEDS_PER_CHANGE }, (_, at) => plan.seed + at);
     const outcomes = await Promise.all(
       seeds.map((seed) => runner.run(freshCandidate(space, seed).plan, signal)),
@@ -67,7 +67,7 @@ export async function searchForMarks(
   }
 }
 
-function changesOf(plan: Plan, catalogue: Catalogue): readonly PlanChange[] {
+function candidatePlanChanges(plan: Plan, catalogue: Catalogue): readonly PlanChange[] {
   const system = systemEntryOf(plan, catalogue);
   const { explore = {} } = plan;
   return Object.entries(system.options)

@@ -97,7 +97,7 @@ export function reportOf(
     // Round to microseconds: the last digits of the sum depend on the order in which threads finish.
     tally: { ...tally, virtual: Math.round(tally.virtual * 1000) / 1000 },
     elapsed,
-    ...speedOf(tally, elapsed),
+    ...computeThroughput(tally, elapsed),
     marks: coverage.marks,
     met: meetings.all,
     ...(mutators.length > 0 && { mutators }),
@@ -108,7 +108,7 @@ export function reportOf(
   };
 }
 
-export function speedOf(
+export function computeThroughput(
   { seeds, virtual }: Tally,
   elapsed: number,
 ): Pick<ExplorationReport, 'seedsPerSecond' | 'virtualPerWall'> {

@@ -77,8 +77,8 @@ function shardFromEnvironment(env: Environment, total: number | undefined): Shar
 
 /** GitLab's `parallel` jobs count from 1. A job without `parallel` has only a total of 1. */
 function gitlabJob(env: Environment): ArrayJob | { readonly problem: string } | undefined {
-  const of = numberIn(env, 'CI_NODE_TOTAL');
-  const index = numberIn(env, 'CI_NODE_INDEX');
+  const of = readIntegerVariable(env, 'CI_NODE_TOTAL');
+  const index = readIntegerVariable(env, 'CI_NODE_INDEX');
   if (index === undefined) return of === 1 ? { name: 'CI_NODE_TOTAL', index: 1, of } : undefined;
   // Reject index 0: some CI servers use GitLab's variables but count from 0, which would silently shift their other
   // jobs by one.
@@ -90,12 +90,12 @@ function gitlabJob(env: Environment): ArrayJob | { readonly problem: string } | 
 /** Supports arrays such as `--array=1-8`, `0-7` or `0-14:2`. Task ids start at the array's lower bound. */
 function slurmJob(env: Environment): ArrayJob | { readonly problem: string } | undefined {
   const name = 'SLURM_ARRAY_TASK_ID';
-  const id = numberIn(env, name);
+  const id = readIntegerVariable(env, name);
   if (id === undefined) return undefined;
-  const count = numberIn(env, 'SLURM_ARRAY_TASK_COUNT');
-  const min = numberIn(env, 'SLURM_ARRAY_TASK_MIN');
-  const max = numberIn(env, 'SLURM_ARRAY_TASK_MAX');
-  const step = numberIn(env, 'SLURM_ARRAY_TASK_STEP') ?? 1;
+  const count = readIntegerVariable(env, 'SLURM_ARRAY_TASK_COUNT');
+  const min = readIntegerVariable(env, 'SLURM_ARRAY_TASK_MIN');
+  const max = readIntegerVariable(env, 'SLURM_ARRAY_TASK_MAX');
+  const step = readIntegerVariable(env, 'SLURM_ARRAY_TASK_STEP') ?? 1;
   if (count === undefined || min === undefined || max === undefined)
     return {
       problem: `${name} is set, but the number of tasks is not; specify the shard, such as 3/8`,
@@ -111,11 +111,11 @@ function slurmJob(env: Environment): ArrayJob | { readonly problem: string } | u
 /** Kubernetes counts from 0, and does not expose the total (`spec.completions`) to the pod. */
 function kubernetesJob(env: Environment): ArrayJob | undefined {
   const name = 'JOB_COMPLETION_INDEX';
-  const index = numberIn(env, name);
+  const index = readIntegerVariable(env, name);
   return index === undefined ? undefined : { name, index: index + 1, of: undefined };
 }
 
-function numberIn(env: Environment, name: string): number | undefined {
+function readIntegerVariable(env: Environment, name: string): number | undefined {
   const text = env[name] ?? '';
   return /^\d{1,9}$/.test(text) ? Number(text) : undefined;
 }

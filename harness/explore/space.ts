@@ -13,7 +13,7 @@ import { defaultSupportedWeights } from '../plan/offered.ts';
 import { entryOfSystem } from '../plan/program.ts';
 import { entryOfPlan } from '../plan/workload-entry.ts';
 import { formatDuration, type Catalogue, type Choice, type Exploration, type Plan } from '../plan/index.ts';
-import { clamp, isRange, threeDigits } from '../faults/draw.ts';
+import { clamp, isRange, roundToThreeDigits } from '../faults/draw.ts';
 import type { FaultSpace } from '../faults/drawing.ts';
 import { faultDefinitions } from '../faults/index.ts';
 import { fitsRun } from './draw-faults.ts';
@@ -80,7 +80,7 @@ export function systemEntryOf({ system }: Plan, { systems }: Catalogue): SystemE
 }
 
 /** Builds the parameter space of a plan. Throws `UnexplorableError` if the plan's own faults do not fit it. */
-export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 'sim'): Space {
+export function buildSpace(given: Plan, catalogue: Catalogue, host: Plan['host'] = 'sim'): Space {
   const system = systemEntryOf(given, catalogue);
   const isProgram = system.isProgram === true;
   const able = catalogue.hosts[host]!;
@@ -143,7 +143,7 @@ function fixedSimChoices({ latency, fsync, loss, duplicate, reorder }: Plan['sim
 
 /** Widens a span to a quarter of its minimum and four times its maximum. */
 function widenSpan({ min, max }: Span): Span {
-  return { min: threeDigits(min / 4), max: threeDigits(max * 4) };
+  return { min: roundToThreeDigits(min / 4), max: roundToThreeDigits(max * 4) };
 }
 
 /** Returns the faults to generate from. A plan with its own faults keeps them unless `explore.faults` is set. */

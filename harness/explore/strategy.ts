@@ -3,7 +3,7 @@ import { subSeed } from '../../nemesis/random.ts';
 import type { Plan } from '../plan/index.ts';
 import type { JudgedSeed } from './outcome.ts';
 import { UnexplorableError, type Space } from './space.ts';
-import { drawVariation, planOf, type Variation } from './variation.ts';
+import { drawVariation, planForVariation, type Variation } from './variation.ts';
 
 /** The plan of one seed, with what it was generated from. */
 export interface Candidate {
@@ -42,7 +42,7 @@ export function repetitionOf(plan: Plan, seed: number): Plan {
 export function validCandidate(space: Space, seed: number, vary: (seed: number) => Variation): Candidate {
   for (let attempt = 0; ; attempt++) {
     const variation = vary(attempt === 0 ? seed : subSeed(seed, `attempt ${attempt}`));
-    const plan = planOf(space, variation, seed);
+    const plan = planForVariation(space, variation, seed);
     const problem = space.whyInvalid?.(plan);
     if (problem === undefined) return { space, variation, plan };
     if (attempt === MAX_ATTEMPTS)

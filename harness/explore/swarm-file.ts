@@ -1,7 +1,7 @@
 /** Builds the parameter space for exploring a plan that was loaded from a file. */
 import { loadPlan, type Catalogue, type Overrides, type Plan } from '../plan/index.ts';
 import { UnexplorableError, type Space } from './space.ts';
-import { swarmOf, type SwarmOptions } from './swarm.ts';
+import { buildSwarmSpace, type SwarmOptions } from './swarm.ts';
 
 /** `overrides` are those with which `plan` was loaded. */
 export function swarmOfFile(
@@ -13,7 +13,7 @@ export function swarmOfFile(
 ): Space | { readonly problem: string } {
   const { host, seed } = plan;
   try {
-    return swarmOf(plan, {
+    return buildSwarmSpace(plan, {
       catalogue,
       host,
       pinned,

@@ -9,7 +9,7 @@ import type { JudgedSeed, SeedOutcome } from './outcome.ts';
 import type { Space } from './space.ts';
 import { freshCandidate } from './strategy.ts';
 import { isRestart } from './draw-faults.ts';
-import { swarmOf, type SwarmOptions } from './swarm.ts';
+import { buildSwarmSpace, type SwarmOptions } from './swarm.ts';
 
 const SERVER_PLAN = `
 system:
@@ -29,7 +29,7 @@ function swarmSpaceOf(text: string, set: readonly string[] = [], more: Partial<S
     resolvePlan(SERVER_PLAN + text, 'p.yaml', { set: [...set, ...settings] }, catalogue);
   const resolved = resolve([]);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
-  return swarmOf(resolved.plan, { catalogue, host: 'netns', resolve, ...more });
+  return buildSwarmSpace(resolved.plan, { catalogue, host: 'netns', resolve, ...more });
 }
 
 const plansOf = (space: Space, count = 30): Plan[] =>

@@ -7,7 +7,7 @@ import { stream, type Random } from '../../nemesis/random.ts';
 import { chance, pick } from '../faults/draw.ts';
 import type { Catalogue, Plan } from '../plan/index.ts';
 import type { ResolveResult } from '../plan/resolve.ts';
-import { spaceOf, UnexplorableError, type Space } from './space.ts';
+import { buildSpace, UnexplorableError, type Space } from './space.ts';
 
 export interface SwarmOptions {
   readonly catalogue: Catalogue;
@@ -34,8 +34,8 @@ export function hasChoices({ explore = {} }: Plan): boolean {
 }
 
 /** Returns the parameter space of a plan. Throws `UnexplorableError` if a choice never gives a valid plan. */
-export function swarmOf(plan: Plan, options: SwarmOptions): Space {
-  const root = spaceOf(plan, options.catalogue, options.host);
+export function buildSwarmSpace(plan: Plan, options: SwarmOptions): Space {
+  const root = buildSpace(plan, options.catalogue, options.host);
   const { variants = {} } = plan.explore ?? {};
   const { pinned = {} } = options;
   checkPinned(pinned, variants);
@@ -131,7 +131,7 @@ class Swarm {
       ? { ...chosenPlan, expect: 'valid', onViolation: 'continue' }
       : resolved.plan;
     return {
-      ...spaceOf({ ...base, nemesis: nemesis.slice(0, own) }, catalogue, host),
+      ...buildSpace({ ...base, nemesis: nemesis.slice(0, own) }, catalogue, host),
       ...(isDocumented && { documented: { expect, expectedFindings } }),
       extraFaults: nemesis.slice(own),
       ...(chosen.size > 0 && { variants: variants() }),

@@ -39,7 +39,7 @@ export function addToTrend(file: string, report: ExplorationReport, now: Date, s
   const { plan, tally, marks } = report;
   const host = isSimulator(report.host) ? undefined : report.host;
   const text = textOf(file);
-  const before = linesIn(text, file)
+  const before = parseTrendLines(text, file)
     .filter((line) => line.plan === plan && line.host === host && line.shard === shard)
     .at(-1);
   const seedsBy = seedsByName(report);
@@ -69,7 +69,7 @@ export function addToTrend(file: string, report: ExplorationReport, now: Date, s
 
 /** Reads the trend file. Throws `NoTrend` if the file has another format. */
 export function readTrend(file: string): readonly TrendLine[] {
-  return linesIn(textOf(file), file);
+  return parseTrendLines(textOf(file), file);
 }
 
 function seedsByName({ marks, met }: ExplorationReport): ReadonlyMap<string, number> {
@@ -87,7 +87,7 @@ function textOf(file: string): string {
   return new TextDecoder().decode(bytes); // strip a byte order mark
 }
 
-function linesIn(text: string, file: string): readonly TrendLine[] {
+function parseTrendLines(text: string, file: string): readonly TrendLine[] {
   return text.split('\n').flatMap((line, at) => {
     if (line.trim() === '') return [];
     if (line.startsWith('<<<<<<<'))

@@ -2,7 +2,7 @@
 import { explainsUnknown, isDocumented, type Expectation } from '../findings/expectation.ts';
 import { isListed, type Finding } from '../findings/finding.ts';
 import type { KnownSignatures } from '../findings/known.ts';
-import { errorOf } from './failures.ts';
+import { describeSeedError } from './failures.ts';
 import type { SeedOutcome } from './outcome.ts';
 
 export type FinishedSeed = Exclude<SeedOutcome, { kind: 'aborted' }>;
@@ -21,7 +21,8 @@ export function triage(
   known: KnownSignatures,
   variant: Expectation | undefined,
 ): Triage {
-  if (outcome.kind !== 'judged') return { status: outcome.kind, failures: [errorOf(outcome)], known: [] };
+  if (outcome.kind !== 'judged')
+    return { status: outcome.kind, failures: [describeSeedError(outcome)], known: [] };
   const { verdict, findings, undecided } = outcome;
   const isKnown = (finding: Finding): boolean =>
     isListed(finding, known) || (variant !== undefined && isDocumented(finding, variant));

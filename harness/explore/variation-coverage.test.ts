@@ -3,10 +3,10 @@ import { describe, expect, test } from 'vitest';
 import type { RecordedFault } from '../../nemesis/index.ts';
 import { resolvePlan, type Plan } from '../plan/index.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
-import { faultsIn, VariationCoverage } from './variation-coverage.ts';
+import { faultsAndOverlaps, VariationCoverage } from './variation-coverage.ts';
 import { searchForMarks } from './reach.ts';
-import { spaceOf } from './space.ts';
-import { drawVariation, planOf } from './variation.ts';
+import { buildSpace } from './space.ts';
+import { drawVariation, planForVariation } from './variation.ts';
 
 const PLAN_WITH_EXPLORE = `${SMALL}
 explore:
@@ -25,11 +25,11 @@ const recordedFault = (name: 'crash' | 'pause', at: number, until: number): Reco
 });
 
 test('overlapping faults count as a covered pair, and consecutive ones do not', () => {
-  expect(faultsIn([recordedFault('crash', 0, 10), recordedFault('pause', 10, 20)])).toEqual([
+  expect(faultsAndOverlaps([recordedFault('crash', 0, 10), recordedFault('pause', 10, 20)])).toEqual([
     'crash',
     'pause',
   ]);
-  expect(faultsIn([recordedFault('crash', 0, 10), recordedFault('pause', 9, 20)])).toEqual([
+  expect(faultsAndOverlaps([recordedFault('crash', 0, 10), recordedFault('pause', 9, 20)])).toEqual([
     'crash',
     'crash+pause',
     'pause',
@@ -37,13 +37,13 @@ test('overlapping faults count as a covered pair, and consecutive ones do not', 
 });
 
 describe('values and faults', () => {
-  const missing = (): VariationCoverage => new VariationCoverage(spaceOf(plan, catalogue));
+  const missing = (): VariationCoverage => new VariationCoverage(buildSpace(plan, catalogue));
 
   test('coverage counts the seeds of each value and fault, and a sampled value counts as covered', () => {
     const meetings = missing();
-    const space = spaceOf(plan, catalogue);
+    const space = buildSpace(plan, catalogue);
     for (let seed = 0; seed < 200; seed++)
-      meetings.add(planOf(space, drawVariation(space, seed), seed), ['crash']);
+      meetings.add(planForVariation(space, drawVariation(space, seed), seed), ['crash']);
     const seeds = new Map(meetings.all.map((met) => [met.name, met.seeds]));
     expect(seeds.get('nodes 3')! + seeds.get('nodes 5')!).toBe(200);
     expect(seeds.get('crash')).toBe(200);
@@ -57,9 +57,10 @@ describe('values and faults', () => {
       const set = reach.replace(/^--set /, '').replace(/^'(.*)'$/, '$1');
       const resolved = resolvePlan(PLAN_WITH_EXPLORE, 'small.yaml', { set: [set], host: 'sim' }, catalogue);
       if ('problems' in resolved) throw new Error(`${reach}: ${resolved.problems[0]!.message}`);
-      const space = spaceOf(resolved.plan, catalogue);
+      const space = buildSpace(resolved.plan, catalogue);
       const meetings = missing();
-      for (let seed = 0; seed < 5; seed++) meetings.add(planOf(space, drawVariation(space, seed), seed), []);
+      for (let seed = 0; seed < 5; seed++)
+        meetings.add(planForVariation(space, drawVariation(space, seed), seed), []);
       expect(
         meetings.all.find((met) => met.name === name)!.seeds,
         `${name}: ${reach}`,

@@ -6,7 +6,7 @@ import type { RecordedFault } from '../../nemesis/index.ts';
 import type { OptionValue } from '../../systems/contract.ts';
 import { formatDuration, type Choice, type Plan } from '../plan/index.ts';
 import { formatRate } from '../fields/units.ts';
-import { isRange, threeDigits } from '../faults/draw.ts';
+import { isRange, roundToThreeDigits } from '../faults/draw.ts';
 import type { Space } from './space.ts';
 import { shellWord } from '../words/shell-words.ts';
 
@@ -20,7 +20,7 @@ export interface CoveredItem {
 }
 
 /** Returns the sorted, distinct names of faults (`crash`) and of overlapping pairs (`crash+disk`). */
-export function faultsIn(schedule: readonly RecordedFault[]): readonly string[] {
+export function faultsAndOverlaps(schedule: readonly RecordedFault[]): readonly string[] {
   const found = new Set<string>(schedule.map(({ effect }) => effect.fault));
   for (const [at, one] of schedule.entries())
     for (const other of schedule.slice(at + 1))
@@ -32,7 +32,7 @@ export function faultsIn(schedule: readonly RecordedFault[]): readonly string[] 
 interface ValueBucket {
   readonly name: string;
   readonly reach: string;
-  readonly has: (plan: Plan, variants: readonly string[]) => boolean;
+  readonly matches: (plan: Plan, variants: readonly string[]) => boolean;
 }
 
 /** Number of buckets per range. Buckets are equal on a log scale, which matches how values are generated. */
@@ -65,7 +65,7 @@ export class VariationCoverage {
   }
 
   add(plan: Plan, faults: readonly string[], variants: readonly string[] = []): void {
-    for (const part of this.#values) if (part.has(plan, variants)) part.seeds++;
+    for (const part of this.#values) if (part.matches(plan, variants)) part.seeds++;
     for (const fault of faults) {
       const met = this.#faults.get(fault);
       if (met !== undefined) met.seeds++;
@@ -74,7 +74,7 @@ export class VariationCoverage {
 
   /** Returns the names of the plan values and variants that a seed has. */
   valuesOf(plan: Plan, variants: readonly string[] = []): readonly string[] {
-    const values = this.#values.filter((part) => part.has(plan, variants)).map(({ name }) => name);
+    const values = this.#values.filter((part) => part.matches(plan, variants)).map(({ name }) => name);
     return [...values, ...variants.map((variant) => `variant ${variant}`)];
   }
 
@@ -94,7 +94,7 @@ function variantsOf({ allVariants = [] }: Space): readonly ValueBucket[] {
   return allVariants.map((variant) => ({
     name: `variant ${variant}`,
     reach: `--variant ${shellWord(variant)}`,
-    has: (_, variants) => variants.includes(variant),
+    matches: (_, variants) => variants.includes(variant),
   }));
 }
 
@@ -104,7 +104,7 @@ interface VariedField {
   readonly name: string;
   readonly choice: Choice<OptionValue>;
   readonly valueIn: (plan: Plan) => OptionValue | undefined;
-  readonly show?: FormatValue;
+  readonly format?: FormatValue;
   /** Whether generated values are integers. */
   readonly isInteger?: boolean;
 }
@@ -116,15 +116,15 @@ function bucketsOf(space: Space): readonly ValueBucket[] {
   const fields: readonly VariedField[] = [
     { name: 'nodes', choice: space.nodes, valueIn: ({ system }) => system.nodes, isInteger: true },
     { name: 'clients', choice: space.clients, valueIn: ({ workload }) => workload.clients, isInteger: true },
-    { name: 'rate', choice: space.rate, valueIn: ({ workload }) => workload.rate, show: perSecond },
+    { name: 'rate', choice: space.rate, valueIn: ({ workload }) => workload.rate, format: perSecond },
     { name: 'keys', choice: space.keys, valueIn: ({ workload }) => workload.keys, isInteger: true },
     {
       name: 'opTimeout',
       choice: space.opTimeout,
       valueIn: ({ workload }) => workload.opTimeout,
-      show: duration,
+      format: duration,
     },
-    { name: 'time', choice: space.time, valueIn: ({ time }) => time, show: duration },
+    { name: 'time', choice: space.time, valueIn: ({ time }) => time, format: duration },
     ...(['loss', 'duplicate', 'reorder'] as const).map((name): VariedField => ({
       name: `sim.${name}`,
       choice: space.sim[name],
@@ -135,7 +135,7 @@ function bucketsOf(space: Space): readonly ValueBucket[] {
       choice,
       valueIn: ({ system }) => system.options[name],
       isInteger: space.counts.includes(name),
-      ...(durations.includes(name) && { show: duration }),
+      ...(durations.includes(name) && { format: duration }),
     })),
   ];
   return fields.flatMap((field) =>
@@ -144,20 +144,20 @@ function bucketsOf(space: Space): readonly ValueBucket[] {
 }
 
 function valueBuckets(
-  { name, valueIn, show = String }: VariedField,
+  { name, valueIn, format = String }: VariedField,
   choice: readonly OptionValue[],
 ): readonly ValueBucket[] {
   const all = [...new Set(choice)];
   if (all.length === 1) return []; // every seed has the same value
   return all.map((value) => ({
-    name: `${name} ${show(value)}`,
-    reach: `--set ${shellWord(`explore.${name}=${show(value)}`)}`,
-    has: (plan) => valueIn(plan) === value,
+    name: `${name} ${format(value)}`,
+    reach: `--set ${shellWord(`explore.${name}=${format(value)}`)}`,
+    matches: (plan) => valueIn(plan) === value,
   }));
 }
 
 function rangeBuckets(
-  { name, valueIn, show = String, isInteger = false }: VariedField,
+  { name, valueIn, format = String, isInteger = false }: VariedField,
   choice: { readonly min: OptionValue; readonly max: OptionValue },
 ): readonly ValueBucket[] {
   const [min, max] = [Number(choice.min), Number(choice.max)];
@@ -168,18 +168,18 @@ function rangeBuckets(
     { length: BUCKETS_PER_RANGE - 1 },
     (_, at) => least * (max / least) ** ((at + 1) / BUCKETS_PER_RANGE),
   );
-  const bounds = between.map((bound) => (isInteger ? Math.round(bound) : threeDigits(bound)));
+  const bounds = between.map((bound) => (isInteger ? Math.round(bound) : roundToThreeDigits(bound)));
   const starts = [min, ...new Set(bounds.filter((bound) => bound > min && bound <= max))];
   return starts.map((from, at) => {
     const next = starts[at + 1];
     const to = next === undefined ? max : isInteger ? next - 1 : next;
     return {
-      name: `${name} ${show(from)}${to === from ? '' : ` to ${show(to)}`}`,
+      name: `${name} ${format(from)}${to === from ? '' : ` to ${format(to)}`}`,
       reach:
         to === from
-          ? `--set explore.${name}=${show(from)}`
-          : `--set 'explore.${name}={min: ${show(from)}, max: ${show(to)}}'`,
-      has: (plan) => {
+          ? `--set explore.${name}=${format(from)}`
+          : `--set 'explore.${name}={min: ${format(from)}, max: ${format(to)}}'`,
+      matches: (plan) => {
         const value = Number(valueIn(plan));
         return value >= from && (next === undefined || value < next);
       },

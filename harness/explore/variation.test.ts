@@ -8,8 +8,8 @@ import { describe, expect, test } from 'vitest';
 import { formatProblems, stringifyPlan, type Plan } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
-import { spaceOf, UnexplorableError } from './space.ts';
-import { drawVariation, mutate, planOf } from './variation.ts';
+import { buildSpace, UnexplorableError } from './space.ts';
+import { drawVariation, mutate, planForVariation } from './variation.ts';
 import { draws } from '../../testing/same-draws.ts';
 
 const seedArbitrary = fc.nat(2 ** 32 - 1);
@@ -48,12 +48,12 @@ function roundTrip(plan: Plan): Plan {
 }
 
 describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
-  const space = spaceOf(planFrom(text), catalogue);
+  const space = buildSpace(planFrom(text), catalogue);
 
   test('every variation is a plan that can be saved, read again and run', () => {
     fc.assert(
       fc.property(seedArbitrary, (seed) => {
-        const plan = planOf(space, drawVariation(space, seed), seed);
+        const plan = planForVariation(space, drawVariation(space, seed), seed);
         expect(plan.host).toBe('sim');
         expect(plan.seed).toBe(seed);
         expect(roundTrip(plan)).toEqual(plan);
@@ -66,7 +66,7 @@ describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
     fc.assert(
       fc.property(seedArbitrary, seedArbitrary, seedArbitrary, (parent, child, grandchild) => {
         const one = mutate(space, drawVariation(space, parent), child);
-        const two = planOf(space, mutate(space, one, grandchild), grandchild);
+        const two = planForVariation(space, mutate(space, one, grandchild), grandchild);
         expect(roundTrip(two)).toEqual(two);
       }),
       { numRuns: draws(40) },
@@ -76,7 +76,7 @@ describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
   test('the same seed gives the same variation', () => {
     fc.assert(
       fc.property(seedArbitrary, (seed) => {
-        const again = spaceOf(planFrom(text), catalogue);
+        const again = buildSpace(planFrom(text), catalogue);
         expect(drawVariation(again, seed)).toEqual(drawVariation(space, seed));
       }),
       { numRuns: draws(20) },
@@ -85,7 +85,7 @@ describe.each(Object.entries(BASE_PLANS))('%s', (_, text) => {
 });
 
 const drawPlans = (text: string, count = 400) => {
-  const space = spaceOf(planFrom(text), catalogue);
+  const space = buildSpace(planFrom(text), catalogue);
   return Array.from({ length: count }, (_, seed) => drawVariation(space, seed));
 };
 const countDistinct = <T>(values: readonly T[]): number =>
@@ -176,7 +176,7 @@ describe('what varies', () => {
 
   test('a plan is rejected if its own faults are invalid for some explored cluster size', () => {
     const text = `${BASE_PLANS['its own faults']}explore: { nodes: [2, 5] }\n`;
-    expect(() => spaceOf(planFrom(text), catalogue)).toThrow(UnexplorableError);
+    expect(() => buildSpace(planFrom(text), catalogue)).toThrow(UnexplorableError);
   });
 
   test('changing the range of one dimension does not change the others', () => {
@@ -189,8 +189,8 @@ describe('what varies', () => {
 
 describe('the required number of operations', () => {
   const okOps = (text: string, rate: number, time: number): number => {
-    const space = spaceOf(planFrom(text), catalogue);
-    return planOf(space, { ...drawVariation(space, 1), rate, time }, 1).require.okOps;
+    const space = buildSpace(planFrom(text), catalogue);
+    return planForVariation(space, { ...drawVariation(space, 1), rate, time }, 1).require.okOps;
   };
   const text = `${SMALL}require: { okOps: 400 }\n`; // the plan invokes 2000 operations
 
@@ -205,7 +205,7 @@ describe('the required number of operations', () => {
 
 describe('a mutation', () => {
   test("a mutation keeps most of its parent's settings", () => {
-    const space = spaceOf(planFrom(BASE_PLANS.everything), catalogue);
+    const space = buildSpace(planFrom(BASE_PLANS.everything), catalogue);
     for (let seed = 0; seed < 100; seed++) {
       const parent = drawVariation(space, seed);
       const child = mutate(space, parent, seed + 1000);
@@ -219,13 +219,13 @@ describe('a mutation', () => {
 });
 
 test('variations never use a function to which the plan gives no weight', () => {
-  const functions = (text: string): string[] => Object.keys(spaceOf(planFrom(text), catalogue).ops).sort();
+  const functions = (text: string): string[] => Object.keys(buildSpace(planFrom(text), catalogue).ops).sort();
   expect(functions(SMALL.replace('keys: 3', 'keys: 3, ops: { get: 2, put: 1 }'))).toEqual(['get', 'put']);
   expect(functions(SMALL)).toEqual(['append', 'cas', 'delete', 'get', 'put']);
 });
 
 test('a variation with a compare-and-set also has a function that writes', () => {
-  const space = spaceOf(planFrom(SMALL), catalogue);
+  const space = buildSpace(planFrom(SMALL), catalogue);
   const drawn = Array.from({ length: 200 }, (_, seed) => drawVariation(space, seed).ops);
   const withCas = drawn.filter((ops) => 'cas' in ops);
   expect(withCas.length).toBeGreaterThan(20);

@@ -9,12 +9,12 @@ import type { OptionValues } from '../../systems/contract.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import { canHoldThreads } from '../plan/holds-field.ts';
 import type { Choice, Plan } from '../plan/index.ts';
-import { drawChoice, clamp, isRange, logUniform, pick, threeDigits } from '../faults/draw.ts';
+import { drawChoice, clamp, isRange, logUniform, pick, roundToThreeDigits } from '../faults/draw.ts';
 import type { RunDimensions } from '../faults/drawing.ts';
 import type { Burst } from '../plan/plan.ts';
 import type { StartupFaults } from '../plan/startup-field.ts';
 import { drawBurst } from './dense/burst.ts';
-import { endingInTime } from './dense/calm.ts';
+import { endBeforeCalmPeriod } from './dense/calm.ts';
 import { drawDenseFaults } from './dense/dense-faults.ts';
 import { drawStartup } from './dense/startup-faults.ts';
 import { drawFaults, drawLane, fitsRun } from './draw-faults.ts';
@@ -87,7 +87,7 @@ export function mutate(space: Space, parent: Variation, seed: number): Variation
 }
 
 /** Returns an ordinary plan, which runs the same way outside the exploration. */
-export function planOf(
+export function planForVariation(
   { base, faults, isProgram, extraFaults = [] }: Space,
   variation: Variation,
   seed: number,
@@ -112,7 +112,7 @@ export function planOf(
     system: { ...base.system, nodes, options: { ...base.system.options, ...options } },
     sim: isProgram ? base.sim : sim,
     workload: { ...base.workload, ...workload, ops, ...(burst && { burst }) },
-    nemesis: [...nemesis.map((entry) => (isDense ? endingInTime(entry, time) : entry)), ...extra],
+    nemesis: [...nemesis.map((entry) => (isDense ? endBeforeCalmPeriod(entry, time) : entry)), ...extra],
     ...(startup && { startup }),
     ...(canHoldThreads(base.host) && { holds: base.holds ?? true }),
     time,
@@ -125,7 +125,7 @@ function drawOptions({ options, counts }: Space, seed: number): OptionValues {
   return Object.fromEntries(
     Object.entries(options).map(([name, choice]) => {
       const random = stream(seed, 'explore', 'option', name);
-      return [name, drawChoice(choice, random, counts.includes(name) ? Math.round : threeDigits)];
+      return [name, drawChoice(choice, random, counts.includes(name) ? Math.round : roundToThreeDigits)];
     }),
   );
 }
@@ -155,12 +155,12 @@ function withWrites({ ops, isProgram }: Space, drawn: Variation['ops']): Variati
 function drawSim({ sim }: Space, seed: number): SimSettings {
   const span = ({ min, max }: Span, part: string): Span => {
     const random = stream(seed, 'explore', 'sim', part);
-    const draw = (): number => clamp(threeDigits(logUniform(min, max, random)), min, max);
+    const draw = (): number => clamp(roundToThreeDigits(logUniform(min, max, random)), min, max);
     const [a, b] = [draw(), draw()];
     return { min: Math.min(a, b), max: Math.max(a, b) };
   };
   const share = (choice: Choice<number>, part: string): number =>
-    drawChoice(choice, stream(seed, 'explore', 'sim', part), threeDigits);
+    drawChoice(choice, stream(seed, 'explore', 'sim', part), roundToThreeDigits);
   return {
     latency: span(sim.latency, 'latency'),
     loss: share(sim.loss, 'loss'),
@@ -215,7 +215,7 @@ function drawInteger(choice: Choice<number>, seed: number, part: string): number
 }
 
 function drawNumber(choice: Choice<number>, seed: number, part: string): number {
-  return drawChoice(choice, stream(seed, 'explore', part), threeDigits);
+  return drawChoice(choice, stream(seed, 'explore', part), roundToThreeDigits);
 }
 
 function maxOfChoice(choice: Choice<number>): number {

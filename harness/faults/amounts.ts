@@ -4,9 +4,10 @@ import { parseDuration, parseShare, type ParseResult } from '../fields/units.ts'
 import type { ValidationContext } from './definition.ts';
 
 type ParseAmount = (value: unknown) => ParseResult;
-export const asDuration: ParseAmount = (value) =>
+export const parseDurationAmount: ParseAmount = (value) =>
   parseDuration(value, { min: -Infinity, max: Infinity, negative: true });
-export const asShare: ParseAmount = (value) => parseShare(value, { min: -Infinity, max: Infinity, such: '' });
+export const parseShareAmount: ParseAmount = (value) =>
+  parseShare(value, { min: -Infinity, max: Infinity, expected: '' });
 
 /** Reports an amount or range that is zero, or a range whose minimum exceeds its maximum. */
 export function checkDrawn(

@@ -3,30 +3,30 @@ import { CLOCK_DEFAULTS, skewText } from '../../nemesis/clock-fault.ts';
 import { CLOCK_MODES } from '../../nemesis/entry.ts';
 import { faults, type EntryOf } from '../../nemesis/faults.ts';
 import { percent } from '../../nemesis/packet.ts';
-import { chance, logUniform, pick, threeDigits } from './draw.ts';
+import { chance, logUniform, pick, roundToThreeDigits } from './draw.ts';
 import { MAX_OFFSET, duration, fields, offset, share } from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { collapseSpan, formatDuration, formatShare, toSpan } from '../fields/units.ts';
 import { milliseconds } from '../words/text.ts';
-import { asDuration, asShare, checkDrawn, isZero } from './amounts.ts';
-import { MANUAL_TIMING, forTargets } from './manual.ts';
+import { parseDurationAmount, parseShareAmount, checkDrawn, isZero } from './amounts.ts';
+import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import { drawTarget, formatRoundedDuration as drawnDuration, type DrawnFields } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import {
-  belongsTo,
+  rejectFieldOfOtherMode,
   amountOrRange,
   faultField,
   targetSchema,
   timingFields,
-  when,
+  commonScheduleFields,
   TARGET_HELP,
 } from './fields.ts';
-import { spanWords, targetWords } from './words.ts';
+import { describeSpan, describeTarget } from './words.ts';
 
 const { defaults } = faults.clock;
 /** The range of `drift` keeps a clock advancing, at no more than twice the real speed. */
-const driftSchema = share({ min: -0.5, max: 1, such: 'a drift such as 2% or -0.5%' });
+const driftSchema = share({ min: -0.5, max: 1, expected: 'a drift such as 2% or -0.5%' });
 /** The largest jump in ms if the plan has not asked for clock faults. Systems that rely on clocks tolerate this much. */
 const MILD_JUMP = 200;
 const RATE_EXPECTATION = 'a positive number: clock ms per real ms';
@@ -57,7 +57,7 @@ const planEntrySchema = fields({
 });
 
 const scheduleEntrySchema = fields({
-  ...when('clock'),
+  ...commonScheduleFields('clock'),
   skews: z
     .record(
       z.string().regex(GROUP_NAME),
@@ -82,7 +82,7 @@ export const clock: FaultDefinition<
   z.output<typeof planEntrySchema>,
   z.output<typeof scheduleEntrySchema>
 > = {
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toEntry(written, timing) {
     const { fault, target, mode } = written;
     const { offset, drift, period } = { ...CLOCK_DEFAULTS, ...written };
@@ -102,20 +102,20 @@ export const clock: FaultDefinition<
     const period = entry.mode === 'strobe' && { period: entry.period };
     return { fault, target, mode, offset: collapseSpan(entry.offset), ...period };
   },
-  mistakes: (entry, around) => [
+  validate: (entry, around) => [
     ...foreignFields(entry, around),
     ...checkDrawn(entry, around, 'offset', {
-      parse: asDuration,
+      parse: parseDurationAmount,
       nothing: 'an offset of 0 has no effect',
     }),
     ...checkDrawn(entry, around, 'drift', {
-      parse: asShare,
+      parse: parseShareAmount,
       nothing: 'a drift of 0 has no effect',
     }),
   ],
 
-  scheduled: scheduleEntrySchema,
-  scheduledMistakes: checkSkews,
+  scheduleSchema: scheduleEntrySchema,
+  validateScheduled: checkSkews,
   toEffect({ fault, skews, period }) {
     const wrong = Object.entries(skews).map(([node, skew]) => `${node} ${skewText(skew)}`);
     const about = `${period > 0 ? 'back and forth ' : ''}${wrong.join(' ')}`;
@@ -127,7 +127,7 @@ export const clock: FaultDefinition<
     period,
   }),
 
-  describe: (entry) => `clock of ${targetWords(entry.target)} ${describeSkew(entry)}`,
+  describe: (entry) => `clock of ${describeTarget(entry.target)} ${describeSkew(entry)}`,
   evidence: () => '',
 
   exploration: {
@@ -142,19 +142,19 @@ export const clock: FaultDefinition<
       const mode = pick(CLOCK_MODES, random);
       const sign = chance(50, random) ? '-' : '';
       if (mode === 'drift')
-        return { target, mode, drift: `${sign}${threeDigits(logUniform(0.5, 20, random))}%` };
+        return { target, mode, drift: `${sign}${roundToThreeDigits(logUniform(0.5, 20, random))}%` };
       const offset = `${sign}${drawnDuration(logUniform(20, 5000, random))}`;
       const period = mode === 'strobe' && { period: drawnDuration(logUniform(20, 500, random)) };
       return { target, mode, offset, ...period };
     },
   },
-  byHand: (offer) =>
+  manualFaults: (offer) =>
     [
       { label: 'clock: a second ahead', offset: { min: 1000, max: 1000 } },
       { label: 'clock: a second behind', offset: { min: -1000, max: -1000 } },
     ].map(({ label, offset }) => ({
       label,
-      choices: forTargets(offer, (target) => ({
+      choices: choicesForTargets(offer, (target) => ({
         fault: 'clock',
         mode: 'bump',
         offset,
@@ -167,11 +167,11 @@ export const clock: FaultDefinition<
 function describeSkew(entry: EntryOf<'clock'>): string {
   switch (entry.mode) {
     case 'bump':
-      return `off by ${spanWords(entry.offset, milliseconds)}`;
+      return `off by ${describeSpan(entry.offset, milliseconds)}`;
     case 'drift':
-      return `drifts by ${spanWords(entry.drift, percent)}`;
+      return `drifts by ${describeSpan(entry.drift, percent)}`;
     case 'strobe':
-      return `jumps by ${spanWords(entry.offset, milliseconds)} every ${milliseconds(entry.period)}`;
+      return `jumps by ${describeSpan(entry.offset, milliseconds)} every ${milliseconds(entry.period)}`;
   }
 }
 
@@ -188,7 +188,7 @@ function foreignFields(entry: object, around: ValidationContext): readonly Diagn
   return Object.entries(MODES_BY_FIELD).flatMap(([field, modes]) =>
     modes.includes(mode)
       ? []
-      : belongsTo(entry, around, field, {
+      : rejectFieldOfOtherMode(entry, around, field, {
           what: `mode ${inBackticks(mode)}`,
           only: `mode ${modes.join(' or ')}`,
         }),
@@ -200,7 +200,7 @@ function checkSkews(entry: object, { path }: ValidationContext): readonly Diagno
   if (typeof skews !== 'object' || skews === null || Array.isArray(skews)) return [];
   const isNone = (skew: unknown): boolean =>
     typeof skew === 'object' &&
-    isZero(ownProperty(skew, 'offset') ?? 0, asDuration) &&
+    isZero(ownProperty(skew, 'offset') ?? 0, parseDurationAmount) &&
     (ownProperty(skew, 'rate') ?? 1) === 1;
   if (!Object.values(skews).every(isNone)) return [];
   const message = 'a clock fault that skews no clock has no effect';

@@ -2,11 +2,18 @@ import type { z } from 'zod';
 import { describeUndone, lossesIn } from '../../checkers/run/data-losses.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
-import { MANUAL_TIMING, forTargets } from './manual.ts';
+import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import type { FaultEvidence, FaultDefinition } from './definition.ts';
-import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
+import {
+  faultField,
+  scheduledNodesSchema,
+  targetSchema,
+  timingFields,
+  commonScheduleFields,
+  TARGET_HELP,
+} from './fields.ts';
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
-import { targetWords } from './words.ts';
+import { describeTarget } from './words.ts';
 
 const planEntrySchema = fields({
   fault: faultField('crash'),
@@ -14,7 +21,7 @@ const planEntrySchema = fields({
   ...timingFields('crash', {}),
 });
 
-const scheduleEntrySchema = fields({ ...when('crash', false), nodes: scheduledNodesSchema });
+const scheduleEntrySchema = fields({ ...commonScheduleFields('crash', false), nodes: scheduledNodesSchema });
 
 /** Describes the kind of crash and the data that was lost, on hosts that record this. */
 export function crashEvidence(evidence: FaultEvidence): string {
@@ -30,23 +37,23 @@ export const crash: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   ...nodeFaultEffect,
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toWritten: ({ timing: _, ...entry }) => entry,
 
-  scheduled: scheduleEntrySchema,
+  scheduleSchema: scheduleEntrySchema,
 
-  describe: ({ target }) => `crash ${targetWords(target)}`,
+  describe: ({ target }) => `crash ${describeTarget(target)}`,
   evidence: crashEvidence,
 
   exploration: {
-    isAtOnce: true,
+    takesEffectAtOnce: true,
     mayBeInstant: true,
     draw: drawNodeFault,
   },
-  byHand: (offer) => [
+  manualFaults: (offer) => [
     {
       label: 'crash: kill, restart when healed',
-      choices: forTargets(offer, (target) => ({ fault: 'crash', target, timing: MANUAL_TIMING })),
+      choices: choicesForTargets(offer, (target) => ({ fault: 'crash', target, timing: MANUAL_TIMING })),
     },
   ],
 };

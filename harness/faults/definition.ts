@@ -14,18 +14,18 @@ import type { DrawnFields, FaultDrawContext } from './drawing.ts';
 /** `Written` is a parsed entry of a plan's `nemesis`, and `Scheduled` a parsed entry of its `schedule`. */
 export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
   /** Schema of an entry in `nemesis`. */
-  readonly written: FieldsSchema<Written>;
+  readonly entrySchema: FieldsSchema<Written>;
   /** Converts a parsed entry to a nemesis entry with all defaults filled in. */
   toEntry(written: Written, timing: Timing): EntryOf<N>;
   /** The inverse of `toEntry`, without the timing fields. */
   toWritten(entry: EntryOf<N>): Omit<Written, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
   /** Reports fields that conflict or would have no effect. `entry` is the raw user input. */
-  mistakes(entry: object, around: ValidationContext): readonly Diagnostic[];
+  validate(entry: object, around: ValidationContext): readonly Diagnostic[];
 
   /** Schema of an entry in `schedule`, which has no random values. */
-  readonly scheduled: FieldsSchema<Scheduled>;
-  /** Like `mistakes`, for an entry of `schedule`. */
-  scheduledMistakes?(entry: object, around: ValidationContext): readonly Diagnostic[];
+  readonly scheduleSchema: FieldsSchema<Scheduled>;
+  /** Like `validate`, for an entry of `schedule`. */
+  validateScheduled?(entry: object, around: ValidationContext): readonly Diagnostic[];
   toEffect(scheduled: Omit<Scheduled, 'at' | 'for'>): EffectOf<N>;
   toScheduled(effect: EffectOf<N>): Omit<Scheduled, 'at' | 'for'>;
 
@@ -36,7 +36,7 @@ export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
 
   readonly exploration: FaultExploration;
   /** Returns the manual faults that the dashboard offers. */
-  byHand(offer: ManualFaultContext): readonly ManualFaultKind[];
+  manualFaults(offer: ManualFaultContext): readonly ManualFaultKind[];
 }
 
 type FieldsSchema<Parsed> = z.core.$ZodTypeDiscriminable & z.ZodType<Parsed>;
@@ -57,7 +57,7 @@ interface FaultExploration {
   /** Generates random parameters in plan syntax. Omitted fields take their defaults. */
   draw(drawing: FaultDrawContext): DrawnFields;
   /** The fault takes effect as soon as it starts. Other faults need traffic to be observed. */
-  readonly isAtOnce?: true;
+  readonly takesEffectAtOnce?: true;
   /** The fault may be generated as active during the whole run. */
   readonly mayBeAlways?: true;
   /** The fault may be generated with a duration of zero. */
@@ -67,5 +67,5 @@ interface FaultExploration {
   /** Never generated, because only a plan can supply the parameters. */
   readonly isNeverDrawn?: true;
   /** Minimum number of nodes. Defaults to 1. */
-  readonly leastNodes?: number;
+  readonly minNodes?: number;
 }

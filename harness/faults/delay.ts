@@ -8,11 +8,11 @@ import { linksField, pairedLinks } from '../fields/links.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration, nanoseconds } from '../fields/units.ts';
 import { milliseconds, plural } from '../words/text.ts';
-import { asDuration, isZero } from './amounts.ts';
-import { MANUAL_TIMING, forLinks } from './manual.ts';
+import { parseDurationAmount, isZero } from './amounts.ts';
+import { MANUAL_TIMING, choicesForLinks } from './manual.ts';
 import { drawLinks, formatRoundedDuration as drawnDuration, longestDelay } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { faultField, timingFields, when } from './fields.ts';
+import { faultField, timingFields, commonScheduleFields } from './fields.ts';
 
 const { defaults } = faults.delay;
 const JITTER_HELP = 'Maximum random delay added on top of `delay`, chosen per message.';
@@ -26,7 +26,7 @@ const planEntrySchema = fields({
 });
 
 const scheduleEntrySchema = fields({
-  ...when('delay'),
+  ...commonScheduleFields('delay'),
   links: linksField.describe('The links to delay.'),
   delay: duration().describe('Delay added to every message.'),
   jitter: duration().prefault('0s').describe(JITTER_HELP),
@@ -37,13 +37,13 @@ export const delay: FaultDefinition<
   z.output<typeof planEntrySchema>,
   z.output<typeof scheduleEntrySchema>
 > = {
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toEntry: ({ fault, links, delay, jitter }, timing) => ({ fault, links, delay, jitter, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes: checkAmounts,
+  validate: checkAmounts,
 
-  scheduled: scheduleEntrySchema,
-  scheduledMistakes: checkAmounts,
+  scheduleSchema: scheduleEntrySchema,
+  validateScheduled: checkAmounts,
   toEffect({ fault, delay, jitter, ...written }) {
     const links = pairedLinks(written.links).flat();
     const most = jitter > 0 ? ` to ${formatDuration(nanoseconds(delay + jitter))}` : '';
@@ -61,9 +61,9 @@ export const delay: FaultDefinition<
   exploration: {
     mayBeAlways: true,
     draw(drawing) {
-      const { scene, always, random } = drawing;
+      const { dimensions, always, random } = drawing;
       // A permanent delay must be short enough for the system to keep serving requests.
-      const most = always ? Math.min(20, longestDelay(scene)) : longestDelay(scene);
+      const most = always ? Math.min(20, longestDelay(dimensions)) : longestDelay(dimensions);
       return {
         links: drawLinks(drawing),
         delay: drawnDuration(logUniform(0.5, most, random)),
@@ -71,17 +71,24 @@ export const delay: FaultDefinition<
       };
     },
   },
-  byHand: () => [
+  manualFaults: () => [
     {
       label: 'delay: 50 ms on every message',
-      choices: forLinks((links) => ({ fault: 'delay', links, delay: 50, jitter: 0, timing: MANUAL_TIMING })),
+      choices: choicesForLinks((links) => ({
+        fault: 'delay',
+        links,
+        delay: 50,
+        jitter: 0,
+        timing: MANUAL_TIMING,
+      })),
     },
   ],
 };
 
 function checkAmounts(entry: object, { path }: ValidationContext): Diagnostic[] {
   const jitter = ownProperty(entry, 'jitter') ?? 0;
-  if (!isZero(ownProperty(entry, 'delay'), asDuration) || !isZero(jitter, asDuration)) return [];
+  if (!isZero(ownProperty(entry, 'delay'), parseDurationAmount) || !isZero(jitter, parseDurationAmount))
+    return [];
   const message = 'a delay of 0 without jitter has no effect';
   return [{ path: [...path, 'delay'], at: 'value', message }];
 }

@@ -39,13 +39,13 @@ const NOTICEABLE_LAG = 1e8;
 export function describeFault(op: Op): string | undefined {
   const [name, step] = op.f.split('.');
   const fault = op.process === `nemesis-${MANUAL_LANE_NAME}` ? `${name} by hand` : name;
-  const value = recordOf(op.value);
+  const value = objectOrEmpty(op.value);
   if (op.type === 'info' || op.type === 'fail') return `✗ ${op.f}: ${op.error ?? 'did not work'}`;
   if (op.type === 'invoke') return undefined;
   if (typeof value['skipped'] === 'string') return `· ${fault} skipped: ${value['skipped']}`;
   if (step === 'start') {
     const moment = typeof value['moment'] === 'string' ? ` (${value['moment']})` : '';
-    const since = recordOf(value['since'])['time'];
+    const since = objectOrEmpty(value['since'])['time'];
     const isLate = typeof since === 'number' && op.time - since >= NOTICEABLE_LAG;
     return `▼ ${fault} ${stringOrEmpty(value['about'])}${moment}${isLate ? ` (since ${(since / 1e9).toFixed(2)} s)` : ''}`;
   }
@@ -56,12 +56,12 @@ export function describeFault(op: Op): string | undefined {
         : value['idle'] === true
           ? '; it had nothing to affect'
           : ', but no effect was observed';
-    return `▲ ${fault} over${seen}${lookup(faultDefinitions, name)?.evidence(recordOf(value['evidence'])) ?? ''}`;
+    return `▲ ${fault} over${seen}${lookup(faultDefinitions, name)?.evidence(objectOrEmpty(value['evidence'])) ?? ''}`;
   }
   return undefined;
 }
 
-function recordOf(value: Json | undefined): { readonly [name: string]: Json } {
+function objectOrEmpty(value: Json | undefined): { readonly [name: string]: Json } {
   return isObject(value) ? value : {};
 }
 

@@ -9,19 +9,19 @@ import { duration, fields } from '../fields/fields.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration } from '../fields/units.ts';
 import { count, milliseconds } from '../words/text.ts';
-import { MANUAL_TIMING, forTargets } from './manual.ts';
+import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import { drawTarget, formatRoundedDuration as drawnDuration } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import {
-  belongsTo,
+  rejectFieldOfOtherMode,
   faultField,
   scheduledNodesSchema,
   targetSchema,
   timingFields,
-  when,
+  commonScheduleFields,
   TARGET_HELP,
 } from './fields.ts';
-import { targetWords } from './words.ts';
+import { describeTarget } from './words.ts';
 
 const { defaults } = faults.disk;
 const KINDS = '`slow` delays every sync, `fail` makes every sync fail, and `full` leaves no free space.';
@@ -36,7 +36,7 @@ const planEntrySchema = fields({
 });
 
 const scheduleEntrySchema = fields({
-  ...when('disk'),
+  ...commonScheduleFields('disk'),
   nodes: scheduledNodesSchema,
   trouble: z.enum(DISK_FAULT_KINDS).describe(KINDS),
   delay: duration({ positive: true }).optional().describe(DELAY_HELP),
@@ -47,14 +47,14 @@ export const disk: FaultDefinition<
   z.output<typeof planEntrySchema>,
   z.output<typeof scheduleEntrySchema>
 > = {
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toEntry: ({ fault, target, trouble, delay = SLOW_DISK }, timing) =>
     trouble === 'slow' ? { fault, target, trouble, delay, timing } : { fault, target, trouble, timing },
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes: checkDelay,
+  validate: checkDelay,
 
-  scheduled: scheduleEntrySchema,
-  scheduledMistakes: checkDelay,
+  scheduleSchema: scheduleEntrySchema,
+  validateScheduled: checkDelay,
   toEffect({ fault, nodes, trouble, delay = SLOW_DISK }) {
     const isSlow = trouble === 'slow';
     const about = `${trouble}${isSlow ? ` +${formatDuration(delay)}` : ''} ${nodes.join(' ')}`;
@@ -70,7 +70,7 @@ export const disk: FaultDefinition<
   describe(entry) {
     const how = { slow: 'slow', fail: 'fails', full: 'is full' }[entry.trouble];
     const by = entry.trouble === 'slow' ? ` by ${milliseconds(entry.delay)}` : '';
-    return `disk of ${targetWords(entry.target)} ${how}${by}`;
+    return `disk of ${describeTarget(entry.target)} ${how}${by}`;
   },
   evidence({ disks }) {
     if (!isObject(disks)) return '';
@@ -80,7 +80,7 @@ export const disk: FaultDefinition<
 
   exploration: {
     draw(drawing) {
-      const { space, scene, random } = drawing;
+      const { space, dimensions, random } = drawing;
       if (space.program?.isMild === true)
         return {
           target: drawTarget(drawing),
@@ -88,14 +88,14 @@ export const disk: FaultDefinition<
           delay: drawnDuration(logUniform(5, 1500, random)),
         };
       const trouble = pick(DISK_FAULT_KINDS, random);
-      const delay = drawnDuration(logUniform(1, Math.min(300, scene.time / 20), random));
+      const delay = drawnDuration(logUniform(1, Math.min(300, dimensions.time / 20), random));
       return { target: drawTarget(drawing), trouble, ...(trouble === 'slow' && { delay }) };
     },
   },
-  byHand: (offer) => [
+  manualFaults: (offer) => [
     {
       label: 'disk: 100 ms slower',
-      choices: forTargets(offer, (target) => ({
+      choices: choicesForTargets(offer, (target) => ({
         fault: 'disk',
         trouble: 'slow',
         delay: 100,
@@ -105,7 +105,7 @@ export const disk: FaultDefinition<
     },
     {
       label: 'disk: fails',
-      choices: forTargets(offer, (target) => ({
+      choices: choicesForTargets(offer, (target) => ({
         fault: 'disk',
         trouble: 'fail',
         target,
@@ -125,5 +125,8 @@ function sumDiskCounter(disks: { readonly [node: string]: Json }, name: string):
 function checkDelay(entry: object, around: ValidationContext): Diagnostic[] {
   const trouble = ownProperty(entry, 'trouble') ?? defaults.trouble;
   if (trouble !== 'fail' && trouble !== 'full') return [];
-  return belongsTo(entry, around, 'delay', { what: `trouble ${inBackticks(trouble)}`, only: 'trouble slow' });
+  return rejectFieldOfOtherMode(entry, around, 'delay', {
+    what: `trouble ${inBackticks(trouble)}`,
+    only: 'trouble slow',
+  });
 }

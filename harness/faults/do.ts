@@ -3,8 +3,15 @@ import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
 import { ownProperty, unknownWord, type Diagnostic } from '../fields/diagnostic.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
-import { targetWords } from './words.ts';
+import {
+  faultField,
+  scheduledNodesSchema,
+  targetSchema,
+  timingFields,
+  commonScheduleFields,
+  TARGET_HELP,
+} from './fields.ts';
+import { describeTarget } from './words.ts';
 
 const planEntrySchema = fields({
   fault: faultField('do'),
@@ -16,7 +23,7 @@ const planEntrySchema = fields({
 });
 
 const scheduleEntrySchema = fields({
-  ...when('do', false),
+  ...commonScheduleFields('do', false),
   nodes: scheduledNodesSchema,
   run: text('the name of an action').describe('The action to run.'),
 });
@@ -26,21 +33,21 @@ export const doFault: FaultDefinition<
   z.output<typeof planEntrySchema>,
   z.output<typeof scheduleEntrySchema>
 > = {
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toEntry: ({ fault, run, target }, timing) => ({ fault, run, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes: checkAction,
+  validate: checkAction,
 
-  scheduled: scheduleEntrySchema,
-  scheduledMistakes: checkAction,
+  scheduleSchema: scheduleEntrySchema,
+  validateScheduled: checkAction,
   toEffect: ({ fault, nodes, run }) => ({ fault, about: `${run} on ${nodes.join(' ')}`, nodes, run }),
   toScheduled: ({ fault, nodes, run }) => ({ fault, nodes: [...nodes], run }),
 
-  describe: ({ run, target }) => `${run} on ${targetWords(target)}`,
+  describe: ({ run, target }) => `${run} on ${describeTarget(target)}`,
   evidence: () => '',
 
   exploration: { isNeverDrawn: true, draw: () => ({}) },
-  byHand: () => [],
+  manualFaults: () => [],
 };
 
 function checkAction(entry: object, { path, actions }: ValidationContext): Diagnostic[] {

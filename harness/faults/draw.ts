@@ -36,7 +36,7 @@ export function logUniform(min: number, max: number, random: Random): number {
 }
 
 /** Returns a log-uniform integer from `min` to `max`, inclusive. */
-export function wholeMagnitude(min: number, max: number, random: Random): number {
+export function logUniformInteger(min: number, max: number, random: Random): number {
   return clamp(Math.round(logUniform(min, max, random)), min, max);
 }
 
@@ -56,7 +56,7 @@ export function isRange<T>(choice: Choice<T>): choice is { readonly min: T; read
 }
 
 /** Rounds to three significant digits, which is precise enough for a rate or time and easy to read. */
-export function threeDigits(value: number): number {
+export function roundToThreeDigits(value: number): number {
   return Number(value.toPrecision(3));
 }
 

@@ -9,7 +9,7 @@ import {
 import type { FaultName } from '../../nemesis/faults.ts';
 import type { CutMode } from '../../nemesis/host.ts';
 import type { Random } from '../../nemesis/random.ts';
-import { chance, pick, threeDigits } from './draw.ts';
+import { chance, pick, roundToThreeDigits } from './draw.ts';
 import { formatDuration } from '../fields/units.ts';
 
 /** The run for which faults are generated. */
@@ -50,7 +50,7 @@ interface DenseSpace {
 
 export interface FaultDrawContext {
   readonly space: FaultSpace;
-  readonly scene: RunDimensions;
+  readonly dimensions: RunDimensions;
   /** Whether a mark triggers the fault. */
   readonly triggered: boolean;
   /** Whether the fault is active during the whole run. */
@@ -63,10 +63,10 @@ export type DrawnFields = {
   readonly [field: string]: string | boolean | { readonly [part: string]: string | number };
 };
 
-export function drawTarget({ scene, triggered, random }: FaultDrawContext): NamedTarget {
+export function drawTarget({ dimensions, triggered, random }: FaultDrawContext): NamedTarget {
   if (triggered && chance(60, random)) return 'trigger';
   return pick(
-    NAMED_TARGETS.filter((name) => name !== 'trigger' && (NODES_FOR_TARGET[name] ?? 1) <= scene.nodes),
+    NAMED_TARGETS.filter((name) => name !== 'trigger' && (NODES_FOR_TARGET[name] ?? 1) <= dimensions.nodes),
     random,
   );
 }
@@ -81,5 +81,5 @@ export function longestDelay({ time }: RunDimensions): number {
 }
 
 export function formatRoundedDuration(ms: number): string {
-  return formatDuration(threeDigits(ms));
+  return formatDuration(roundToThreeDigits(ms));
 }

@@ -96,7 +96,7 @@ export function timingFields(fault: FaultName, lasts: DurationLimits = { positiv
 }
 
 /** Common fields of a schedule entry: start time, duration and fault name. */
-export function when<Name extends FaultName>(fault: Name, positive = true) {
+export function commonScheduleFields<Name extends FaultName>(fault: Name, positive = true) {
   return {
     at: duration().describe('Start time.'),
     on: momentFields
@@ -114,7 +114,7 @@ export const scheduledNodesSchema = z
   .describe('The nodes to affect.');
 
 /** Reports `field` if it is present, for a field that only another mode accepts. */
-export function belongsTo(
+export function rejectFieldOfOtherMode(
   entry: object,
   { path }: ValidationContext,
   field: string,

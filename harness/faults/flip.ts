@@ -6,8 +6,15 @@ import { minorityOf } from '../../nemesis/grudge.ts';
 import { fields } from '../fields/fields.ts';
 import { plural } from '../words/text.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
-import { targetWords } from './words.ts';
+import {
+  faultField,
+  scheduledNodesSchema,
+  targetSchema,
+  timingFields,
+  commonScheduleFields,
+  TARGET_HELP,
+} from './fields.ts';
+import { describeTarget } from './words.ts';
 
 const POSITION_EXPECTATION = 'a number from 0 (inclusive) to 1 (exclusive)';
 /** A node with corrupt data may be lost permanently, so the cluster must tolerate losing one. */
@@ -22,7 +29,7 @@ const planEntrySchema = fields({
 });
 
 const scheduleEntrySchema = fields({
-  ...when('flip', false),
+  ...commonScheduleFields('flip', false),
   nodes: scheduledNodesSchema,
   where: z
     .number({ error: POSITION_EXPECTATION })
@@ -36,21 +43,21 @@ export const flip: FaultDefinition<
   z.output<typeof planEntrySchema>,
   z.output<typeof scheduleEntrySchema>
 > = {
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toEntry: ({ fault, target }, timing) => ({ fault, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes(_, { path, nodes }) {
+  validate(_, { path, nodes }) {
     if (nodes === undefined || minorityOf(nodes) > 0) return [];
     const message = `a flipped bit can disable a node permanently, and a cluster of ${plural(nodes, 'node')} cannot lose one`;
     const expected = `a system of at least ${MIN_NODES} nodes`;
     return [{ path: [...path, 'fault'], at: 'value', message, expected }];
   },
 
-  scheduled: scheduleEntrySchema,
+  scheduleSchema: scheduleEntrySchema,
   toEffect: ({ fault, nodes, where }) => ({ fault, about: nodes.join(' '), nodes, where }),
   toScheduled: ({ fault, nodes, where }) => ({ fault, nodes: [...nodes], where }),
 
-  describe: ({ target }) => `flip a bit on the disk of ${targetWords(target)}`,
+  describe: ({ target }) => `flip a bit on the disk of ${describeTarget(target)}`,
   evidence({ places, after }) {
     if (!isObject(places)) return '';
     const told = Object.entries(places).map(([node, place]) =>
@@ -61,9 +68,9 @@ export const flip: FaultDefinition<
     return ` (${told.join('; ')})`;
   },
 
-  exploration: { onlyIfAsked: true, leastNodes: MIN_NODES, draw: () => ({}) },
+  exploration: { onlyIfAsked: true, minNodes: MIN_NODES, draw: () => ({}) },
   // Not offered as a manual fault, because a flip cannot be undone.
-  byHand: () => [],
+  manualFaults: () => [],
 };
 
 function stringOrEmpty(value: Json | undefined): string {

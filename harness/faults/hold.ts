@@ -3,8 +3,8 @@ import { isHarnessMoment } from '../../nemesis/moments/moment.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { fields } from '../fields/fields.ts';
 import type { FaultDefinition, ValidationContext } from './definition.ts';
-import { faultField, scheduledNodesSchema, timingFields, when } from './fields.ts';
-import { operationIn } from './moment-fields.ts';
+import { faultField, scheduledNodesSchema, timingFields, commonScheduleFields } from './fields.ts';
+import { rawOperationOf } from './moment-fields.ts';
 import { nodeFaultEffect } from './node-fault.ts';
 
 const planEntrySchema = fields({
@@ -13,11 +13,11 @@ const planEntrySchema = fields({
   ...timingFields('hold'),
 });
 
-const scheduleEntrySchema = fields({ ...when('hold'), nodes: scheduledNodesSchema });
+const scheduleEntrySchema = fields({ ...commonScheduleFields('hold'), nodes: scheduledNodesSchema });
 
 function checkHoldEntry(entry: object, { path }: ValidationContext): readonly Diagnostic[] {
   const on = ownProperty(entry, 'on');
-  if (typeof on !== 'object' || isHarnessMoment({ operation: operationIn(on) })) {
+  if (typeof on !== 'object' || isHarnessMoment({ operation: rawOperationOf(on) })) {
     const message =
       '`hold` delays the thread that enters a function, changes a file or uses a connection, so it needs such a moment';
     const field = on === undefined ? 'fault' : 'on';
@@ -34,16 +34,16 @@ export const hold: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   ...nodeFaultEffect,
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toWritten: ({ fault }) => ({ fault, target: 'trigger' }),
-  mistakes: checkHoldEntry,
+  validate: checkHoldEntry,
 
-  scheduled: scheduleEntrySchema,
-  scheduledMistakes: checkHoldEntry,
+  scheduleSchema: scheduleEntrySchema,
+  validateScheduled: checkHoldEntry,
 
   describe: () => 'hold a thread',
   evidence: () => '',
 
-  exploration: { isAtOnce: true, isNeverDrawn: true, draw: () => ({}) },
-  byHand: () => [],
+  exploration: { takesEffectAtOnce: true, isNeverDrawn: true, draw: () => ({}) },
+  manualFaults: () => [],
 };

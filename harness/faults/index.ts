@@ -36,8 +36,8 @@ const catalogue = {
   hold,
 };
 
-type WrittenFault<N extends FaultName> = z.output<(typeof catalogue)[N]['written']>;
-type ScheduledFields<N extends FaultName> = z.output<(typeof catalogue)[N]['scheduled']>;
+type WrittenFault<N extends FaultName> = z.output<(typeof catalogue)[N]['entrySchema']>;
+type ScheduledFields<N extends FaultName> = z.output<(typeof catalogue)[N]['scheduleSchema']>;
 export type WrittenEntry = WrittenFault<FaultName>;
 export type ScheduledEntry = ScheduledFields<FaultName>;
 
@@ -56,13 +56,13 @@ const allDefinitions = Object.values(catalogue);
 
 /** An entry of a plan's `nemesis`. */
 export const writtenSchema: z.ZodType<WrittenEntry> = faultUnion(
-  allDefinitions.map(({ written }) => written),
+  allDefinitions.map(({ entrySchema }) => entrySchema),
   'a mapping such as { fault: pause, target: one, every: 5s, for: 1s }',
 );
 
 /** An entry of a plan's `schedule`. */
 export const scheduledSchema: z.ZodType<ScheduledEntry> = faultUnion(
-  allDefinitions.map(({ scheduled }) => scheduled),
+  allDefinitions.map(({ scheduleSchema }) => scheduleSchema),
   'a mapping such as { at: 1s, for: 300ms, fault: pause, nodes: [n1] }',
 );
 

@@ -22,7 +22,7 @@ export interface ManualFaultContext {
 /** Placeholder timing. A manual fault lasts until it is healed. */
 export const MANUAL_TIMING = { kind: 'always' } as const;
 
-export function forTargets(
+export function choicesForTargets(
   { nodes, leaderRole }: ManualFaultContext,
   entryOf: (target: Target) => NemesisEntry,
 ): readonly ManualFaultChoice[] {
@@ -38,7 +38,7 @@ export function forTargets(
 
 const LINK_SET_LABELS = { nodes: 'links between nodes', clients: 'client links', all: 'all links' } as const;
 
-export function forLinks(entryOf: (links: LinkSet) => NemesisEntry): readonly ManualFaultChoice[] {
+export function choicesForLinks(entryOf: (links: LinkSet) => NemesisEntry): readonly ManualFaultChoice[] {
   return (['nodes', 'clients', 'all'] as const).map((links) => ({
     label: LINK_SET_LABELS[links],
     entry: entryOf(links),

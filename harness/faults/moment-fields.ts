@@ -62,7 +62,7 @@ export const momentFields = fields({
 export type WrittenMoment = z.output<typeof momentFields>;
 
 /** Returns the operation of a raw moment. */
-export function operationIn(moment: unknown): unknown {
+export function rawOperationOf(moment: unknown): unknown {
   if (ownProperty(moment, 'enter') !== undefined) return 'enter';
   return ownProperty(moment, 'before') ?? ownProperty(moment, 'after') ?? ownProperty(moment, 'during');
 }

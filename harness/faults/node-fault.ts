@@ -7,7 +7,7 @@ interface NodeFaultEffect<Name> {
 }
 
 export const nodeFaultEffect = {
-  mistakes: (): [] => [],
+  validate: (): [] => [],
   toEntry: <Entry extends { readonly fault: string; readonly target: unknown }, Timing>(
     { fault, target }: Entry,
     timing: Timing,

@@ -3,48 +3,50 @@ import { LINK_SETS } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { linkSetText } from '../../nemesis/link-sets.ts';
 import { probabilitiesText } from '../../nemesis/packet.ts';
-import { chance, logUniform, threeDigits } from './draw.ts';
+import { chance, logUniform, roundToThreeDigits } from './draw.ts';
 import { fields, share } from '../fields/fields.ts';
 import { linksField, pairedLinks } from '../fields/links.ts';
 import { ownProperty, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { formatShare } from '../fields/units.ts';
 import { count, plural } from '../words/text.ts';
-import { asShare, isZero } from './amounts.ts';
-import { MANUAL_TIMING, forLinks } from './manual.ts';
+import { parseShareAmount, isZero } from './amounts.ts';
+import { MANUAL_TIMING, choicesForLinks } from './manual.ts';
 import { drawLinks } from './drawing.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, timingFields, when } from './fields.ts';
+import { faultField, timingFields, commonScheduleFields } from './fields.ts';
 
 const { defaults } = faults.packet;
 const PROBABILITY_FIELDS = ['loss', 'duplicate', 'reorder'] as const;
 
-const perMessage = share({ min: 0, max: 1, such: 'a probability such as 5% or 0.05' });
+const probabilitySchema = share({ min: 0, max: 1, expected: 'a probability such as 5% or 0.05' });
 const planEntrySchema = fields({
   fault: faultField('packet'),
   links: z.enum(LINK_SETS).prefault(defaults.links).describe('The links to affect.'),
-  loss: perMessage
+  loss: probabilitySchema
     .optional()
     .describe(
       `Probability that a message is lost. Defaults to 0, or to ${formatShare(defaults.loss)} if no other probability is set.`,
     ),
-  duplicate: perMessage
+  duplicate: probabilitySchema
     .optional()
     .describe(
       'Probability that a message is duplicated. Client requests are never duplicated. Defaults to 0.',
     ),
-  reorder: perMessage
+  reorder: probabilitySchema
     .optional()
     .describe('Probability that a message is overtaken by later ones. Defaults to 0.'),
   ...timingFields('packet'),
 });
 
-const chanceOf = share({ min: 0, max: 1, such: 'a probability such as 5%' }).prefault('0%');
+const scheduledProbabilitySchema = share({ min: 0, max: 1, expected: 'a probability such as 5%' }).prefault(
+  '0%',
+);
 const scheduleEntrySchema = fields({
-  ...when('packet'),
+  ...commonScheduleFields('packet'),
   links: linksField.describe('The links to affect.'),
-  loss: chanceOf.describe('Probability that a message is lost.'),
-  duplicate: chanceOf.describe('Probability that a message is duplicated.'),
-  reorder: chanceOf.describe('Probability that a message is overtaken by later ones.'),
+  loss: scheduledProbabilitySchema.describe('Probability that a message is lost.'),
+  duplicate: scheduledProbabilitySchema.describe('Probability that a message is duplicated.'),
+  reorder: scheduledProbabilitySchema.describe('Probability that a message is overtaken by later ones.'),
 });
 
 export const packet: FaultDefinition<
@@ -52,7 +54,7 @@ export const packet: FaultDefinition<
   z.output<typeof planEntrySchema>,
   z.output<typeof scheduleEntrySchema>
 > = {
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toEntry({ fault, links, loss, duplicate = 0, reorder = 0 }, timing) {
     const isLossMeant = duplicate === 0 && reorder === 0;
     return {
@@ -65,17 +67,20 @@ export const packet: FaultDefinition<
     };
   },
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes(entry, { path }) {
+  validate(entry, { path }) {
     const chances = PROBABILITY_FIELDS.filter((field) => ownProperty(entry, field) !== undefined);
-    if (!chances.includes('loss') || !chances.every((field) => isZero(ownProperty(entry, field), asShare)))
+    if (
+      !chances.includes('loss') ||
+      !chances.every((field) => isZero(ownProperty(entry, field), parseShareAmount))
+    )
       return [];
-    return [noEffect([...path, 'loss'])];
+    return [noEffectDiagnostic([...path, 'loss'])];
   },
 
-  scheduled: scheduleEntrySchema,
-  scheduledMistakes: (entry, { path }) =>
-    PROBABILITY_FIELDS.every((field) => isZero(ownProperty(entry, field) ?? 0, asShare))
-      ? [noEffect([...path, 'fault'])]
+  scheduleSchema: scheduleEntrySchema,
+  validateScheduled: (entry, { path }) =>
+    PROBABILITY_FIELDS.every((field) => isZero(ownProperty(entry, field) ?? 0, parseShareAmount))
+      ? [noEffectDiagnostic([...path, 'fault'])]
       : [],
   toEffect({ fault, loss, duplicate, reorder, ...written }) {
     const links = pairedLinks(written.links).flat();
@@ -101,14 +106,16 @@ export const packet: FaultDefinition<
       const drawn = kinds.length > 0 ? kinds : (['loss'] as const);
       return {
         links: drawLinks(drawing),
-        ...Object.fromEntries(drawn.map((kind) => [kind, `${threeDigits(logUniform(1, 30, random))}%`])),
+        ...Object.fromEntries(
+          drawn.map((kind) => [kind, `${roundToThreeDigits(logUniform(1, 30, random))}%`]),
+        ),
       };
     },
   },
-  byHand: () => [
+  manualFaults: () => [
     {
       label: 'packets: lose one in twenty',
-      choices: forLinks((links) => ({
+      choices: choicesForLinks((links) => ({
         fault: 'packet',
         links,
         timing: MANUAL_TIMING,
@@ -120,7 +127,7 @@ export const packet: FaultDefinition<
   ],
 };
 
-function noEffect(path: Path): Diagnostic {
+function noEffectDiagnostic(path: Path): Diagnostic {
   const message = 'a packet fault with all probabilities at 0 has no effect';
   return { path, at: 'value', message, expected: 'loss, duplicate or reorder above 0' };
 }

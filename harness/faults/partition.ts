@@ -10,7 +10,7 @@ import { lookup, oneOf, ownProperty, inBackticks, type Diagnostic } from '../fie
 import { count } from '../words/text.ts';
 import { MANUAL_TIMING, type ManualFaultChoice } from './manual.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { faultField, targetSchema, timingFields, when } from './fields.ts';
+import { faultField, targetSchema, timingFields, commonScheduleFields } from './fields.ts';
 
 const { defaults } = faults.partition;
 const MODE_HELP =
@@ -34,7 +34,7 @@ const planEntrySchema = fields({
 });
 
 const scheduleEntrySchema = fields({
-  ...when('partition'),
+  ...commonScheduleFields('partition'),
   links: linksField.describe('The links to cut.'),
   mode: z.enum(CUT_MODES).prefault(defaults.mode).describe(MODE_HELP),
 });
@@ -47,7 +47,7 @@ export const partition: FaultDefinition<
   z.output<typeof planEntrySchema>,
   z.output<typeof scheduleEntrySchema>
 > = {
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toEntry: ({ fault, shape, direction, mode, target }, timing) => ({
     fault,
     shape,
@@ -57,9 +57,9 @@ export const partition: FaultDefinition<
     timing,
   }),
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes: checkShape,
+  validate: checkShape,
 
-  scheduled: scheduleEntrySchema,
+  scheduleSchema: scheduleEntrySchema,
   toEffect({ fault, links, mode }) {
     const cut = pairedLinks(links).flat();
     return { fault, ...describeCut(cut), links: cut, mode };
@@ -76,14 +76,14 @@ export const partition: FaultDefinition<
   },
 
   exploration: {
-    isAtOnce: true,
-    draw({ space, scene, triggered, random }) {
+    takesEffectAtOnce: true,
+    draw({ space, dimensions, triggered, random }) {
       // Usually isolate just the node that reached the mark, since that node is at the critical moment.
-      const lone = triggered && shapes.one.minNodes <= scene.nodes && chance(60, random);
+      const lone = triggered && shapes.one.minNodes <= dimensions.nodes && chance(60, random);
       const shape = lone
         ? 'one'
         : pick(
-            [...SHAPES, ...PREFERRED_SHAPES].filter((name) => shapes[name].minNodes <= scene.nodes),
+            [...SHAPES, ...PREFERRED_SHAPES].filter((name) => shapes[name].minNodes <= dimensions.nodes),
             random,
           );
       const { sided, targeted } = shapes[shape];
@@ -95,7 +95,7 @@ export const partition: FaultDefinition<
       };
     },
   },
-  byHand({ nodes, leaderRole }) {
+  manualFaults({ nodes, leaderRole }) {
     const cut = { fault: 'partition', direction: 'both', mode: 'stall', timing: MANUAL_TIMING } as const;
     const alone = nodes.map((node): ManualFaultChoice => ({
       label: `${node} alone`,

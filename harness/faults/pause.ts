@@ -1,11 +1,18 @@
 import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
-import { MANUAL_TIMING, forTargets } from './manual.ts';
+import { MANUAL_TIMING, choicesForTargets } from './manual.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
+import {
+  faultField,
+  scheduledNodesSchema,
+  targetSchema,
+  timingFields,
+  commonScheduleFields,
+  TARGET_HELP,
+} from './fields.ts';
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
-import { targetWords } from './words.ts';
+import { describeTarget } from './words.ts';
 
 const planEntrySchema = fields({
   fault: faultField('pause'),
@@ -13,7 +20,7 @@ const planEntrySchema = fields({
   ...timingFields('pause'),
 });
 
-const scheduleEntrySchema = fields({ ...when('pause'), nodes: scheduledNodesSchema });
+const scheduleEntrySchema = fields({ ...commonScheduleFields('pause'), nodes: scheduledNodesSchema });
 
 export const pause: FaultDefinition<
   'pause',
@@ -21,22 +28,22 @@ export const pause: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   ...nodeFaultEffect,
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toWritten: ({ timing: _, ...entry }) => entry,
 
-  scheduled: scheduleEntrySchema,
+  scheduleSchema: scheduleEntrySchema,
 
-  describe: ({ target }) => `pause ${targetWords(target)}`,
+  describe: ({ target }) => `pause ${describeTarget(target)}`,
   evidence: () => '',
 
   exploration: {
-    isAtOnce: true,
+    takesEffectAtOnce: true,
     draw: drawNodeFault,
   },
-  byHand: (offer) => [
+  manualFaults: (offer) => [
     {
       label: 'pause: stop processes',
-      choices: forTargets(offer, (target) => ({ fault: 'pause', target, timing: MANUAL_TIMING })),
+      choices: choicesForTargets(offer, (target) => ({ fault: 'pause', target, timing: MANUAL_TIMING })),
     },
   ],
 };

@@ -7,8 +7,15 @@ import { crashEvidence } from './crash.ts';
 import { pick } from './draw.ts';
 import { drawTarget } from './drawing.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
-import { targetWords } from './words.ts';
+import {
+  faultField,
+  scheduledNodesSchema,
+  targetSchema,
+  timingFields,
+  commonScheduleFields,
+  TARGET_HELP,
+} from './fields.ts';
+import { describeTarget } from './words.ts';
 
 const { defaults } = faults['power-loss'];
 const SEED_EXPECTATION = `an integer from 0 to ${MAX_SEED}`;
@@ -28,7 +35,7 @@ const planEntrySchema = fields({
 });
 
 const scheduleEntrySchema = fields({
-  ...when('power-loss', false),
+  ...commonScheduleFields('power-loss', false),
   nodes: scheduledNodesSchema,
   loses: lossesSchema,
   seed: z
@@ -44,20 +51,20 @@ export const powerLoss: FaultDefinition<
   z.output<typeof planEntrySchema>,
   z.output<typeof scheduleEntrySchema>
 > = {
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toEntry: ({ fault, target, loses }, timing) => ({ fault, target, loses, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes: () => [],
+  validate: () => [],
 
-  scheduled: scheduleEntrySchema,
+  scheduleSchema: scheduleEntrySchema,
   toEffect: ({ fault, nodes, loses, seed }) => ({ fault, about: nodes.join(' '), nodes, loses, seed }),
   toScheduled: ({ fault, nodes, loses, seed }) => ({ fault, nodes: [...nodes], loses, seed }),
 
-  describe: ({ target, loses }) => `cut the power of ${targetWords(target)} (loses: ${loses})`,
+  describe: ({ target, loses }) => `cut the power of ${describeTarget(target)} (loses: ${loses})`,
   evidence: crashEvidence,
 
   exploration: {
-    isAtOnce: true,
+    takesEffectAtOnce: true,
     mayBeInstant: true,
     // The modes `pages` and `folders` are not generated, because file systems and programs differ in what they assume.
     draw: (drawing) => ({
@@ -65,5 +72,5 @@ export const powerLoss: FaultDefinition<
       loses: pick(['unsynced', 'unsynced', 'torn', 'names'], drawing.random),
     }),
   },
-  byHand: () => [],
+  manualFaults: () => [],
 };

@@ -3,20 +3,20 @@ import { QUIET_EFFECT } from '../../nemesis/quiet.ts';
 import { fields } from '../fields/fields.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, timingFields, when } from './fields.ts';
+import { faultField, timingFields, commonScheduleFields } from './fields.ts';
 
 const planEntrySchema = fields({ fault: faultField('quiet'), ...timingFields('quiet') });
-const scheduleEntrySchema = fields(when('quiet'));
+const scheduleEntrySchema = fields(commonScheduleFields('quiet'));
 
 export const quiet: FaultDefinition<
   'quiet',
   z.output<typeof planEntrySchema>,
   z.output<typeof scheduleEntrySchema>
 > = {
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toEntry: ({ fault }, timing) => ({ fault, timing }),
   toWritten: ({ fault }) => ({ fault }),
-  mistakes: (entry, { path }) =>
+  validate: (entry, { path }) =>
     ownProperty(entry, 'always') === true
       ? [
           {
@@ -27,13 +27,13 @@ export const quiet: FaultDefinition<
         ]
       : [],
 
-  scheduled: scheduleEntrySchema,
+  scheduleSchema: scheduleEntrySchema,
   toEffect: () => QUIET_EFFECT,
   toScheduled: ({ fault }) => ({ fault }),
 
   describe: () => 'invoke no operations',
   evidence: () => '',
 
-  exploration: { isAtOnce: true, onlyIfAsked: true, draw: () => ({}) },
-  byHand: () => [],
+  exploration: { takesEffectAtOnce: true, onlyIfAsked: true, draw: () => ({}) },
+  manualFaults: () => [],
 };

@@ -2,9 +2,16 @@ import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
+import {
+  faultField,
+  scheduledNodesSchema,
+  targetSchema,
+  timingFields,
+  commonScheduleFields,
+  TARGET_HELP,
+} from './fields.ts';
 import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
-import { targetWords } from './words.ts';
+import { describeTarget } from './words.ts';
 
 const planEntrySchema = fields({
   fault: faultField('shutdown'),
@@ -12,7 +19,10 @@ const planEntrySchema = fields({
   ...timingFields('shutdown', {}),
 });
 
-const scheduleEntrySchema = fields({ ...when('shutdown', false), nodes: scheduledNodesSchema });
+const scheduleEntrySchema = fields({
+  ...commonScheduleFields('shutdown', false),
+  nodes: scheduledNodesSchema,
+});
 
 export const shutdown: FaultDefinition<
   'shutdown',
@@ -20,15 +30,15 @@ export const shutdown: FaultDefinition<
   z.output<typeof scheduleEntrySchema>
 > = {
   ...nodeFaultEffect,
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toWritten: ({ timing: _, ...entry }) => entry,
 
-  scheduled: scheduleEntrySchema,
+  scheduleSchema: scheduleEntrySchema,
 
-  describe: ({ target }) => `shut down ${targetWords(target)}`,
+  describe: ({ target }) => `shut down ${describeTarget(target)}`,
   evidence: ({ killed }) =>
     Array.isArray(killed) ? ` (${killed.join(' ')} ignored the signal and had to be killed)` : '',
 
-  exploration: { isAtOnce: true, mayBeInstant: true, draw: drawNodeFault },
-  byHand: () => [],
+  exploration: { takesEffectAtOnce: true, mayBeInstant: true, draw: drawNodeFault },
+  manualFaults: () => [],
 };

@@ -3,7 +3,7 @@ import { stallOf } from '../../nemesis/stall.ts';
 import { MAX_CLIENTS, count, fields } from '../fields/fields.ts';
 import { pick } from './draw.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, timingFields, when } from './fields.ts';
+import { faultField, timingFields, commonScheduleFields } from './fields.ts';
 
 const planEntrySchema = fields({
   fault: faultField('stall'),
@@ -15,7 +15,7 @@ const planEntrySchema = fields({
 });
 
 const scheduleEntrySchema = fields({
-  ...when('stall'),
+  ...commonScheduleFields('stall'),
   clients: z
     .array(count(0, MAX_CLIENTS - 1), { error: 'a list of client numbers' })
     .min(1, { error: 'at least one client' })
@@ -29,12 +29,12 @@ export const stall: FaultDefinition<
   z.output<typeof planEntrySchema>,
   z.output<typeof scheduleEntrySchema>
 > = {
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toEntry: ({ fault, target }, timing) => ({ fault, clients: target === 'clients' ? 'all' : target, timing }),
   toWritten: ({ fault, clients }) => ({ fault, target: clients }),
-  mistakes: () => [],
+  validate: () => [],
 
-  scheduled: scheduleEntrySchema,
+  scheduleSchema: scheduleEntrySchema,
   toEffect: ({ clients }) => stallOf(clients),
   toScheduled: ({ fault, clients }) => ({ fault, clients: [...clients] }),
 
@@ -42,9 +42,9 @@ export const stall: FaultDefinition<
   evidence: () => '',
 
   exploration: {
-    isAtOnce: true,
+    takesEffectAtOnce: true,
     onlyIfAsked: true,
     draw: ({ random }) => ({ target: pick(['clients', 'one', 'random'], random) }),
   },
-  byHand: () => [],
+  manualFaults: () => [],
 };

@@ -4,8 +4,15 @@ import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
 import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, scheduledNodesSchema, targetSchema, timingFields, when, TARGET_HELP } from './fields.ts';
-import { targetWords } from './words.ts';
+import {
+  faultField,
+  scheduledNodesSchema,
+  targetSchema,
+  timingFields,
+  commonScheduleFields,
+  TARGET_HELP,
+} from './fields.ts';
+import { describeTarget } from './words.ts';
 
 const releaseFolderSchema = text('a folder').describe(
   'Folder that holds the executables of the other release, as in `system.bin`. Relative to the plan.',
@@ -19,7 +26,7 @@ const planEntrySchema = fields({
 });
 
 const scheduleEntrySchema = fields({
-  ...when('upgrade', false),
+  ...commonScheduleFields('upgrade', false),
   nodes: scheduledNodesSchema,
   to: releaseFolderSchema,
 });
@@ -29,10 +36,10 @@ export const upgrade: FaultDefinition<
   z.output<typeof planEntrySchema>,
   z.output<typeof scheduleEntrySchema>
 > = {
-  written: planEntrySchema,
+  entrySchema: planEntrySchema,
   toEntry: ({ fault, to, target }, timing) => ({ fault, to, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
-  mistakes(entry, { path }): Diagnostic[] {
+  validate(entry, { path }): Diagnostic[] {
     if (ownProperty(entry, 'always') !== true) return [];
     return [
       {
@@ -44,11 +51,11 @@ export const upgrade: FaultDefinition<
     ];
   },
 
-  scheduled: scheduleEntrySchema,
+  scheduleSchema: scheduleEntrySchema,
   toEffect: ({ fault, nodes, to }) => ({ fault, about: nodes.join(' '), nodes, to }),
   toScheduled: ({ fault, nodes, to }) => ({ fault, nodes: [...nodes], to }),
 
-  describe: ({ to, target }) => `upgrade ${targetWords(target)} to ${to}, one at a time`,
+  describe: ({ to, target }) => `upgrade ${describeTarget(target)} to ${to}, one at a time`,
   evidence({ versions }) {
     const [change] = Object.values(versions ?? {});
     return change === undefined
@@ -57,5 +64,5 @@ export const upgrade: FaultDefinition<
   },
 
   exploration: { isNeverDrawn: true, draw: () => ({}) },
-  byHand: () => [],
+  manualFaults: () => [],
 };

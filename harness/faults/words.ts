@@ -1,7 +1,7 @@
 /** Human-readable descriptions of targets and spans. */
 import type { Span, Target } from '../../nemesis/entry.ts';
 
-export function targetWords(target: Target): string {
+export function describeTarget(target: Target): string {
   if (typeof target === 'object' && 'node' in target) return target.node;
   // Node and process names, which end in a digit or contain a dot, take no article.
   if (typeof target === 'object') return /\d$|\./.test(target.role) ? target.role : `the ${target.role}`;
@@ -17,7 +17,7 @@ export function targetWords(target: Target): string {
   }[target];
 }
 
-export function spanWords({ min, max }: Span, text: (value: number) => string): string {
+export function describeSpan({ min, max }: Span, text: (value: number) => string): string {
   const signed = (value: number): string => (value < 0 ? `−${text(-value)}` : text(value));
   return min === max ? signed(min) : `${signed(min)}…${signed(max)}`;
 }

@@ -16,7 +16,7 @@ export interface Catalogue {
    * True if plans are only being read, not run. Custom modules are then not imported, because importing would execute
    * whatever code the plan names.
    */
-  readonly isToRead?: boolean;
+  readonly isForReading?: boolean;
   /** True if the plan is that of a recorded run, which is being replayed. */
   readonly isReplay?: boolean;
   readonly workloads: { readonly [name: string]: WorkloadEntry };

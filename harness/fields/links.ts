@@ -15,7 +15,7 @@ function splitLink(text: string): readonly string[] {
 }
 
 /** Returns the two ends of a written link, or undefined if the text is not a link. */
-export function endsOf(text: string): readonly string[] | undefined {
+export function parseLinkEnds(text: string): readonly string[] | undefined {
   const [from, , to] = splitLink(text);
   return from === undefined || to === undefined ? undefined : [from, to];
 }

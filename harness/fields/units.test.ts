@@ -170,7 +170,7 @@ describe('durations that may be negative', () => {
 });
 
 describe('fractions', () => {
-  const limits = { min: 0, max: 1, such: 'a probability such as 5% or 0.05' };
+  const limits = { min: 0, max: 1, expected: 'a probability such as 5% or 0.05' };
   test.each<[unknown, number | string]>([
     ['5%', 0.05],
     [' 0.5 % ', 0.005],

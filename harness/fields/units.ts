@@ -54,7 +54,7 @@ export interface ShareLimits {
   readonly min: number;
   readonly max: number;
   /** The expected value for error messages: "a probability such as 5% or 0.05". */
-  readonly such: string;
+  readonly expected: string;
 }
 
 /** Parses a duration (`1s`, `1.5s`, `150ms`, `1m30s`, `0`) to ms, rounded to nanoseconds. */
@@ -152,7 +152,7 @@ export function formatRate(perSecond: number): string {
 }
 
 /** Parses a fraction (`5%`, `0.05`, `-0.5%`). `5%` becomes 0.05. */
-export function parseShare(input: unknown, { min, max, such }: ShareLimits): ParseResult {
+export function parseShare(input: unknown, { min, max, expected: such }: ShareLimits): ParseResult {
   const wrong = (expected: string, hint?: string): ParseResult => parseFailure(input, expected, hint);
   let value: number;
   if (typeof input === 'number') value = input;

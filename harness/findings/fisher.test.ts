@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { fisher } from './fisher.ts';
+import { fisherExactTest } from './fisher.ts';
 
 function binomial(n: number, k: number): bigint {
   let result = 1n;
@@ -16,5 +16,5 @@ test.each([
 ])("Fisher's test of %i of %i against %i of %i equals the exact sum", (a, m, b, n) => {
   let ways = 0n;
   for (let k = a; k <= Math.min(m, a + b); k++) ways += binomial(m, k) * binomial(n, a + b - k);
-  expect(fisher(a, m, b, n) / (Number(ways) / Number(binomial(m + n, a + b)))).toBeCloseTo(1, 8);
+  expect(fisherExactTest(a, m, b, n) / (Number(ways) / Number(binomial(m + n, a + b)))).toBeCloseTo(1, 8);
 });

@@ -1,7 +1,7 @@
 /** Fisher's exact test, one-sided: whether one group of runs has a property more often than another by chance. */
 
 /** Returns the probability that at least `a` of `m` items have a property that `a + b` of `m + n` items have. */
-export function fisher(a: number, m: number, b: number, n: number): number {
+export function fisherExactTest(a: number, m: number, b: number, n: number): number {
   const total = a + b;
   if (a > m || b > n) return 1; // only a damaged report has such counts
   let logTerm = logChoose(m, a) + logChoose(n, b) - logChoose(m + n, total);

@@ -1,6 +1,6 @@
 /** What the two ways of running a Go test have in common: WebAssembly, and natively under the tracer. */
 import type { Engine, RunSettings, SeedFinding, SeedRun, TestCase } from '../seeds/engine.ts';
-import type { ExplainOptions, HoldsExplained } from '../seeds/explain-holds.ts';
+import type { ExplainOptions, HoldExplanation } from '../seeds/explain-holds.ts';
 import type { HoldNotes } from '../seeds/hold-notes.ts';
 
 export interface GoFinding extends SeedFinding {
@@ -32,7 +32,7 @@ export interface GoEngine extends Engine<TestRun> {
   /** Defined if the tests run with their threads held. */
   readonly holds?: {
     readonly notes: HoldNotes;
-    explain(testCase: TestCase, options: ExplainOptions): Promise<HoldsExplained | undefined>;
+    explain(testCase: TestCase, options: ExplainOptions): Promise<HoldExplanation | undefined>;
   };
 }
 

@@ -1,5 +1,5 @@
 /** Extracts the reason for a failure from a test's output. */
-import { elided } from '../words/text.ts';
+import { elideMiddle } from '../words/text.ts';
 import type { TestRun } from './engine.ts';
 
 export interface Failure {
@@ -23,7 +23,7 @@ const STANDARD_FUNCTION =
 
 export function failureOf({ status, output }: Pick<TestRun, 'status' | 'output'>): Failure {
   const { message, place } = status === 'hung' ? describeHang(output) : reportedFailure(output);
-  return { message: elided(message.trim(), MAX_MESSAGE_LENGTH), ...(place !== undefined && { place }) };
+  return { message: elideMiddle(message.trim(), MAX_MESSAGE_LENGTH), ...(place !== undefined && { place }) };
 }
 
 /** Whether the output shows a panic, a fatal error of the runtime or a timeout. */

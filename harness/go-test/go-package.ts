@@ -40,7 +40,11 @@ export async function openPackage(path: string, scratch: string, signal?: AbortS
 }
 
 /** Returns a sentence if the tests can start processes or load plugins, which WebAssembly does not support. */
-export async function processUse({ root, context, buildFlags }: GoPackage): Promise<string | undefined> {
+export async function describeProcessUse({
+  root,
+  context,
+  buildFlags,
+}: GoPackage): Promise<string | undefined> {
   const format = '{{if not .Standard}}{{.Dir}}{{range .Imports}}\t{{.}}{{end}}{{end}}';
   const listed = await runGo(['list', ...buildFlags, '-e', '-deps', '-test', '-f', format, '.'], context);
   for (const line of listed.split(/\r?\n/)) {

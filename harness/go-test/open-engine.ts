@@ -2,7 +2,7 @@
 import { hosts } from '../hosts/registry.ts';
 import { holdsThreads } from '../seeds/hold-settings.ts';
 import type { EngineOptions, GoEngine } from './engine.ts';
-import { processUse, type GoPackage } from './go-package.ts';
+import { describeProcessUse, type GoPackage } from './go-package.ts';
 import { testFilesOf } from './test-files.ts';
 import { GoTestError } from './toolchain.ts';
 import { WASM_TARGET } from './wasm/compile.ts';
@@ -10,7 +10,7 @@ import { wasmEngine } from './wasm/engine.ts';
 
 export interface OpenEngine extends GoEngine {
   /** The files whose tests build constraints exclude. */
-  readonly leftOut: readonly string[];
+  readonly excludedFiles: readonly string[];
 }
 
 /**
@@ -24,8 +24,8 @@ export async function openEngine(
 ): Promise<OpenEngine> {
   const need = await whyNativeOnly(goPackage, options);
   const wasm = await testFilesOf(goPackage, WASM_TARGET);
-  const native = wasm.leftOut.length === 0 && need === undefined ? wasm : await testFilesOf(goPackage);
-  const nativeOnly = wasm.leftOut.filter((name) => !native.leftOut.includes(name));
+  const native = wasm.excludedFiles.length === 0 && need === undefined ? wasm : await testFilesOf(goPackage);
+  const nativeOnly = wasm.excludedFiles.filter((name) => !native.excludedFiles.includes(name));
   if (need !== undefined || nativeOnly.length > 0) {
     const reason = need ?? `the tests in ${nativeOnly.join(', ')} cannot be built for WebAssembly`;
     const availability = await hosts.lockstep.available?.();
@@ -34,7 +34,7 @@ export async function openEngine(
       const { execEngine } = await import('./exec/engine.ts');
       return {
         ...(native.isAnyBuilt ? await execEngine(goPackage, options) : NO_TESTS),
-        leftOut: native.leftOut,
+        excludedFiles: native.excludedFiles,
       };
     }
     if (need !== undefined)
@@ -43,13 +43,16 @@ export async function openEngine(
       );
   }
   if (options.settings.cpus !== undefined) onNote('--cpus has no effect on tests that run as WebAssembly');
-  return { ...(wasm.isAnyBuilt ? await wasmEngine(goPackage, options) : NO_TESTS), leftOut: wasm.leftOut };
+  return {
+    ...(wasm.isAnyBuilt ? await wasmEngine(goPackage, options) : NO_TESTS),
+    excludedFiles: wasm.excludedFiles,
+  };
 }
 
 /** Returns why no test of the package can run as WebAssembly. */
 async function whyNativeOnly(goPackage: GoPackage, { settings }: EngineOptions): Promise<string | undefined> {
   if (holdsThreads(settings)) return 'the threads of these tests are held';
-  const use = await processUse(goPackage);
+  const use = await describeProcessUse(goPackage);
   return use && `these tests start processes (${use})`;
 }
 

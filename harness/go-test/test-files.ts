@@ -7,7 +7,7 @@ import { runGo } from './toolchain.ts';
 export interface TestFiles {
   readonly isAnyBuilt: boolean;
   /** The files that declare tests and are not built. */
-  readonly leftOut: readonly string[];
+  readonly excludedFiles: readonly string[];
 }
 
 const DECLARES_TEST = /^func (?:Test(?!Main\b)|Example|Fuzz)\w*\(/m;
@@ -26,5 +26,5 @@ export async function testFilesOf(
   const leftOut = readdirSync(folder)
     .filter((name) => /^[^._].*_test\.go$/.test(name) && !built.includes(name))
     .filter((name) => DECLARES_TEST.test(readFileSync(join(folder, name), 'utf8')));
-  return { isAnyBuilt: built.length > 0, leftOut: leftOut.sort() };
+  return { isAnyBuilt: built.length > 0, excludedFiles: leftOut.sort() };
 }

@@ -24,7 +24,7 @@ export function locateExecutables(needs: readonly Executable[], path: string): R
 }
 
 /** Like `locateExecutables`, but searches only the folders of one release, so that a run never mixes releases. */
-export function locateIn(
+export function locateInFolders(
   needs: readonly Executable[],
   folders: readonly string[],
 ): ReadonlyMap<string, string> {
@@ -57,7 +57,7 @@ export function findExecutable(name: string, path: string): string | undefined {
 }
 
 /** Returns the executable that a command needs from PATH; none if the command names it by a path. */
-export function needsOf([program = '']: readonly string[]): readonly Executable[] {
+export function requiredExecutables([program = '']: readonly string[]): readonly Executable[] {
   return program.includes('/') ? [] : [{ name: program }];
 }
 

@@ -85,7 +85,7 @@ export class NodeLifecycle<P extends Incarnation> {
   }
 
   /** Runs `work` after all earlier changes have settled. Rejects if the host was stopped by then. */
-  change<T>(work: () => Promise<T>): Promise<T> {
+  enqueueChange<T>(work: () => Promise<T>): Promise<T> {
     const change = this.#changeQueue.then(() => {
       this.checkNotStopped();
       return work();
@@ -104,7 +104,7 @@ export class NodeLifecycle<P extends Incarnation> {
   }
 
   /** Returns the current process, or throws an error that names `action`. */
-  running(action: string): P {
+  requireProcess(action: string): P {
     if (this.#process === undefined) throw new Error(`${this.#id} is ${this.#state}: nothing to ${action}`);
     return this.#process;
   }
@@ -124,22 +124,22 @@ export class NodeLifecycle<P extends Incarnation> {
 
   /** Pauses the node. `meanwhile` is called after the signal was sent, without waiting for the process to stop. */
   pause(meanwhile?: () => Promise<void> | undefined): Promise<void> {
-    return this.change(async () => {
-      await Promise.all([this.running('pause').pause(), meanwhile?.()]);
+    return this.enqueueChange(async () => {
+      await Promise.all([this.requireProcess('pause').pause(), meanwhile?.()]);
       if (this.#process !== undefined) this.#state = 'paused';
     });
   }
 
   /** Resumes the node, and runs `then` before any other change of the node's state can start. */
   resume(then?: () => Promise<void>): Promise<void> {
-    return this.change(async () => {
-      await this.running('resume').resume();
+    return this.enqueueChange(async () => {
+      await this.requireProcess('resume').resume();
       if (this.#process !== undefined) this.#state = 'up';
       await then?.();
     });
   }
 
-  /** Kills the process, if there is one, and waits for its end. Does not wait for other changes: use it in `change`. */
+  /** Kills the process, if there is one, and waits for its end. Does not wait for other changes: use it in `enqueueChange`. */
   async kill(): Promise<void> {
     const process = (this.#endingProcess = this.#process);
     await process?.kill();
@@ -148,8 +148,8 @@ export class NodeLifecycle<P extends Incarnation> {
 
   /** Shuts the node down with `end`, which resolves after the process has exited. */
   shutDown<T>(end: (process: P) => Promise<T>): Promise<T> {
-    return this.change(async () => {
-      const result = await end((this.#endingProcess = this.running('shut down')));
+    return this.enqueueChange(async () => {
+      const result = await end((this.#endingProcess = this.requireProcess('shut down')));
       this.markDown();
       return result;
     });

@@ -26,19 +26,19 @@ export const hosts: Readonly<Record<HostName, HostDefinition>> = registry;
 export const HOSTS = Object.keys(registry) as [HostName, ...HostName[]];
 
 /** Returns undefined for a name that this release does not know, as in an unvalidated plan or a stored verdict. */
-export function hostNamed(name: string | undefined): HostDefinition | undefined {
+export function findHost(name: string | undefined): HostDefinition | undefined {
   return name !== undefined && Object.hasOwn(hosts, name) ? hosts[name as HostName] : undefined;
 }
 
 export function runsPrograms(name: string): boolean {
-  return hostNamed(name)?.runs === 'programs';
+  return findHost(name)?.runs === 'programs';
 }
 
 export function isVirtual(name: string | undefined): boolean {
-  return hostNamed(name)?.isVirtual === true;
+  return findHost(name)?.isVirtual === true;
 }
 
 /** Returns whether the host is the simulator, which runs nodes without processes. */
 export function isSimulator(name: string | undefined): boolean {
-  return hostNamed(name)?.start.kind === 'simulation';
+  return findHost(name)?.start.kind === 'simulation';
 }

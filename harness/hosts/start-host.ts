@@ -2,7 +2,7 @@
 import type { Host } from './host.ts';
 
 /** Resolves with the host once it has started. If that fails, stops the host before it rejects. */
-export async function startOrStop(host: Host & { start(): Promise<void> }): Promise<Host> {
+export async function startOrCleanUp(host: Host & { start(): Promise<void> }): Promise<Host> {
   try {
     await host.start();
     return host;

@@ -58,7 +58,7 @@ function realFolder(folder: string): string {
 }
 
 /** Returns the system path for display, relative to the working directory if it is below it. */
-export function shownSystem(name: string): string {
+export function systemDisplayPath(name: string): string {
   return systemPathFor(name, process.cwd());
 }
 
@@ -69,9 +69,9 @@ const builtInCache = new Map<string, AnySystem>();
  * Loads a system. Rejects with `SetupError`, which explains the failure and how to fix it. The export is not validated
  * here, because that happened when the plan was validated (`system-shape.ts`).
  */
-export async function systemNamed(name: string): Promise<AnySystem> {
+export async function loadSystem(name: string): Promise<AnySystem> {
   if (isSystemPath(name))
-    return (await exportedAt(absoluteSystem(name, process.cwd()), 'system')) as AnySystem;
+    return (await importUserExport(absoluteSystem(name, process.cwd()), 'system')) as AnySystem;
   const known = builtInCache.get(name);
   if (known !== undefined) return known;
   const entry = Object.hasOwn(systems, name) ? systems[name] : undefined;
@@ -81,27 +81,32 @@ export async function systemNamed(name: string): Promise<AnySystem> {
   return system;
 }
 
-/** Like `systemNamed`, but rejects if the system is an external program. */
-export async function nodesNamed(name: string): Promise<System> {
-  const system = await systemNamed(name);
+/** Like `loadSystem`, but rejects if the system is an external program. */
+export async function loadModuleSystem(name: string): Promise<System> {
+  const system = await loadSystem(name);
   if (!isProgram(system)) return system;
   throw new SetupError(`${system.name} is an external program, which this host cannot run`);
 }
 
 /** Imports a user's module. Rejects with `SetupError`, which includes the location of the error. */
-export async function importedAt(path: string, name: string): Promise<{ readonly [name: string]: unknown }> {
+export async function importUserModule(
+  path: string,
+  name: string,
+): Promise<{ readonly [name: string]: unknown }> {
   const file = fileOf(path, name);
   try {
     return (await import(pathToFileURL(file).href)) as { readonly [name: string]: unknown };
   } catch (error) {
-    throw new SetupError(`the ${name} module ${shownSystem(file)} can't be loaded: ${reasonOf(error, file)}`);
+    throw new SetupError(
+      `the ${name} module ${systemDisplayPath(file)} can't be loaded: ${describeImportError(error, file)}`,
+    );
   }
 }
 
 /** Returns the export `name` of a user's module. Rejects with `SetupError`. */
-export async function exportedAt(path: string, name: 'system' | 'workload'): Promise<unknown> {
-  const module = await importedAt(path, name);
-  const shown = shownSystem(fileOf(path, name));
+export async function importUserExport(path: string, name: 'system' | 'workload'): Promise<unknown> {
+  const module = await importUserModule(path, name);
+  const shown = systemDisplayPath(fileOf(path, name));
   if (module[name] === undefined) {
     const found = Object.keys(module);
     const example = name === 'system' ? '. "faultline init" creates an example' : '';
@@ -121,13 +126,13 @@ function fileOf(path: string, name: string): string {
   if (found !== undefined) return found;
   throw new SetupError(
     isFolder
-      ? `the ${name} folder ${shownSystem(path)} has none of ${INDEX_FILES.join(', ')}`
-      : `there is no ${name} module at ${shownSystem(path)}; paths are relative to the plan's folder`,
+      ? `the ${name} folder ${systemDisplayPath(path)} has none of ${INDEX_FILES.join(', ')}`
+      : `there is no ${name} module at ${systemDisplayPath(path)}; paths are relative to the plan's folder`,
   );
 }
 
 /** Formats an import error as one line, with its location in the user's code. */
-function reasonOf(error: unknown, file: string): string {
+function describeImportError(error: unknown, file: string): string {
   if (!(error instanceof Error)) return String(error);
   if ('code' in error && error.code === 'ERR_UNKNOWN_FILE_EXTENSION') {
     return `Node ${process.versions.node} cannot load this file; TypeScript needs Node 22.18, or has to be compiled to .js first`;
@@ -147,5 +152,5 @@ function errorLocationOf(error: Error, file: string): string | undefined {
   if (where === undefined) return undefined;
   const path = where.startsWith('file:') ? fileURLToPath(where) : where;
   // A location outside the module's folder is in the harness's own code.
-  return path.startsWith(dirname(file)) ? `${shownSystem(path)}:${line}` : undefined;
+  return path.startsWith(dirname(file)) ? `${systemDisplayPath(path)}:${line}` : undefined;
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { blocksIn, blockWith } from './testing/blocks.ts';
+import { readCodeBlocks, findCodeBlock } from './testing/blocks.ts';
 import { installPackage, repositoryRoot } from './testing/install.ts';
 
 const CHECKER_README = 'checkers/porcupine/README.md';
@@ -35,7 +35,7 @@ const EXAMPLES = {
 
 function exampleCodeOf(name: keyof typeof EXAMPLES): string {
   const [page, text] = EXAMPLES[name];
-  return blockWith(page, text);
+  return findCodeBlock(page, text);
 }
 
 test('every JavaScript example of a model or a client in the documentation has a test', () => {
@@ -45,7 +45,7 @@ test('every JavaScript example of a model or a client in the documentation has a
   const known = new Set(Object.keys(EXAMPLES).map((name) => exampleCodeOf(name as keyof typeof EXAMPLES)));
   // `.ci/tutorial.mjs` runs the blocks whose fence names a file.
   const missing = ['README.md', CHECKER_README, EXAMPLES.model[0], ...pages.map((page) => `docs/${page}`)]
-    .flatMap(blocksIn)
+    .flatMap(readCodeBlocks)
     .filter(
       ({ fence, code }) =>
         /^[jt]s$/.test(fence) && /\bstep\(|createClient|function (get|put)\(|'faultline/.test(code),

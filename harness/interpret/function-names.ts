@@ -58,8 +58,8 @@ export function matchingFunction(f: string, known: readonly string[]): string | 
  * Maps each function of a history to a name in `known`, using `--map`, the function's name or its usage. Throws
  * `AmbiguousHistoryError` if `--map` names an unknown function.
  */
-export function namesFor(
-  functions: ReadonlyMap<string, { readonly asked: ReadonlySet<Shape> }>,
+export function resolveFunctionNames(
+  functions: ReadonlyMap<string, { readonly argumentShapes: ReadonlySet<Shape> }>,
   known: readonly string[],
   said: FunctionNames,
   about: string,
@@ -80,7 +80,7 @@ export function namesFor(
   const names = new Map<string, string>();
   for (const f of functions.keys()) {
     // Jepsen's long-fork workload calls its transactions `read` and `write`.
-    const isTransaction = about === 'transactions' && functions.get(f)!.asked.has('steps');
+    const isTransaction = about === 'transactions' && functions.get(f)!.argumentShapes.has('steps');
     const name =
       said.get(f) ?? matchingFunction(f, [...known, ...imported]) ?? (isTransaction ? 'txn' : undefined);
     if (name !== undefined) names.set(f, name);
@@ -90,8 +90,8 @@ export function namesFor(
   const taken = new Set(names.values());
   const [one, ...others] = theirs;
   if (one === undefined || others.length > 0) return names;
-  const [f, { asked }] = one;
-  const hasArgument = [...asked].some((shape) => shape !== 'nothing');
+  const [f, { argumentShapes }] = one;
+  const hasArgument = [...argumentShapes].some((shape) => shape !== 'nothing');
   // Do not guess for a numeric code or a name with a known, different meaning.
   if (KNOWN_FUNCTIONS.has(normalizeName(f)) || /^\d+$/.test(f)) return names;
   const free = known.filter((name) => !taken.has(name) && needsArgument(name) === hasArgument);

@@ -16,15 +16,15 @@ export function shapeOf(value: Json | undefined): Shape {
 }
 
 /** Returns the value if it is a pair `[key value]` whose key is a string, a number or a keyword. */
-export function pairOf(value: Json | undefined): readonly [Json, Json] | undefined {
+export function asKeyValuePair(value: Json | undefined): readonly [Json, Json] | undefined {
   return isList(value) && value.length === 2 && shapeOf(value[0]) === 'plain'
     ? (value as readonly [Json, Json])
     : undefined;
 }
 
 /** Converts the argument `[key expected new]` of a cas to `[key [expected new]]`. */
-export function keyedCas(value: Json | undefined): readonly [Json, Json] | undefined {
-  return isList(value) && value.length === 3 ? pairOf([value[0]!, value.slice(1)]) : undefined;
+export function casTripleToKeyValue(value: Json | undefined): readonly [Json, Json] | undefined {
+  return isList(value) && value.length === 3 ? asKeyValuePair([value[0]!, value.slice(1)]) : undefined;
 }
 
 export function isPresent(shape: Shape): boolean {

@@ -10,7 +10,7 @@ import { KeyNames } from '../../history/formats/key-names.ts';
 import { isClientOp, MISMATCH, type Op, type ProcessId } from '../../history/op.ts';
 import { needsArgument, type FunctionNames } from './function-names.ts';
 import { stepsOf } from '../../history/steps.ts';
-import { keyedCas, pairOf } from './shapes.ts';
+import { casTripleToKeyValue, asKeyValuePair } from './shapes.ts';
 
 /** The translation settings. */
 export interface TranslationSettings {
@@ -162,7 +162,7 @@ export class Translator {
   #withKey({ value, ...op }: Op): Op | string {
     if (op.key !== undefined) return value === undefined ? op : extendObject(op, { value });
     if (value === undefined || value === null) return op;
-    const pair = pairOf(value) ?? (op.f === 'cas' ? keyedCas(value) : undefined);
+    const pair = asKeyValuePair(value) ?? (op.f === 'cas' ? casTripleToKeyValue(value) : undefined);
     if (pair !== undefined) {
       const isAsked = op.type === 'invoke' && !needsArgument(op.f) && pair[1] === null;
       const key = this.#keyNames.of(pair[0]);

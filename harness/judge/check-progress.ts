@@ -9,7 +9,7 @@ export interface Progress {
   clear(): void;
 }
 
-export function progressOf(terminal: StatusOutput): Progress {
+export function createProgress(terminal: StatusOutput): Progress {
   const status = statusLine(terminal);
   return {
     read: (history, bytes) => status.show(() => `${history}: ${(bytes / 2 ** 20).toFixed(0)} MiB read`),

@@ -11,14 +11,15 @@ import type { Json, Op } from '../../history/op.ts';
 export type OpConversion = (op: Op) => Op;
 
 const CONVERSION_BY_CHECK: { readonly [name: string]: OpConversion } = {
-  set: convertResults('read', (value) => listOf(value)),
-  'set-full': convertResults('read', (value) => listOf(value ?? [])),
-  everywhere: convertResults('read', (value) => listOf(value ?? [])),
-  'total-queue': convertResults('drain', (value) => listOf(value ?? [])),
+  set: convertResults('read', (value) => unwrapSet(value)),
+  'set-full': convertResults('read', (value) => unwrapSet(value ?? [])),
+  everywhere: convertResults('read', (value) => unwrapSet(value ?? [])),
+  'total-queue': convertResults('drain', (value) => unwrapSet(value ?? [])),
   bank: convertResults('read', balancesOf),
-  echo: convertResults('echo', echoOf),
-  'final-sum': asAddition,
-  'multi-register': (op) => (op.value === undefined ? op : { ...op, value: stepsOrRegisters(op.value) }),
+  echo: convertResults('echo', extractEcho),
+  'final-sum': incDecToAdd,
+  'multi-register': (op) =>
+    op.value === undefined ? op : { ...op, value: convertStepsOrRegisters(op.value) },
 };
 
 /** Returns undefined if the model or checker `name` takes values as they are. */
@@ -27,7 +28,7 @@ export function conversionFor(name: string): OpConversion | undefined {
 }
 
 /** Rewrites `inc` and `dec`, with or without an amount, as `add`. */
-export function asAddition(op: Op): Op {
+export function incDecToAdd(op: Op): Op {
   if (op.f !== 'inc' && op.f !== 'dec') return op;
   if (op.type !== 'invoke') return { ...op, f: 'add' };
   const amount = op.value ?? 1;
@@ -46,7 +47,7 @@ function convertResults(f: string, convert: (value: Json) => Json): OpConversion
     op.f === f && op.type === 'ok' && op.value !== undefined ? { ...op, value: convert(op.value) } : op;
 }
 
-function listOf(value: Json): Json {
+function unwrapSet(value: Json): Json {
   return unwrapTag(value, '#set') ?? value;
 }
 
@@ -64,12 +65,12 @@ function balancesOf(value: Json): Json {
 }
 
 /** Maelstrom records the whole reply, not only its `echo` field. */
-function echoOf(value: Json): Json {
+function extractEcho(value: Json): Json {
   const reply = new Map(entriesOf(value)?.map(([name, field]) => [nameOf(name), field]));
   return reply.has('echo') && (reply.has('type') || reply.has('in_reply_to')) ? reply.get('echo')! : value;
 }
 
-function stepsOrRegisters(value: Json): Json {
+function convertStepsOrRegisters(value: Json): Json {
   const entries = entriesOf(value);
   if (entries !== undefined) return Object.fromEntries(entries.map(([key, held]) => [nameOf(key), held]));
   if (!isList(value)) return value;

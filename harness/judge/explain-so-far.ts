@@ -4,7 +4,7 @@
  */
 import type { Model } from 'porcupine-ts';
 import { Linearizable } from '../../checkers/linearizable/linearizable.ts';
-import { systemNamed } from '../hosts/system.ts';
+import { loadSystem } from '../hosts/system.ts';
 import { explainFile, type Explanation } from '../explain/index.ts';
 import { isClientOp } from '../../history/op.ts';
 import { readOps } from '../../history/reader.ts';
@@ -35,6 +35,6 @@ export async function explainSoFar(
     if (op.index === index) process = op.process;
     else if (op.process === process) isOver = true;
   });
-  const leaderRole = asked.leaderRole ?? (await systemNamed(system)).leaderRole;
+  const leaderRole = asked.leaderRole ?? (await loadSystem(system)).leaderRole;
   return explainFile(file, [await check.finish()], {}, { leaderRole });
 }

@@ -7,7 +7,7 @@ import { KEY_MEMBER } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { Plan } from '../plan/index.ts';
-import { asAddition, conversionFor, nilAsZero, withoutNilReads, type OpConversion } from './edn-words.ts';
+import { incDecToAdd, conversionFor, nilAsZero, withoutNilReads, type OpConversion } from './edn-words.ts';
 import type { JudgeOptions } from './judge.ts';
 import { goalsOf, requirementsOf } from './plan-options.ts';
 import type { FailedCas, Interpretation } from './interpretation.ts';
@@ -28,7 +28,7 @@ export function historyJudgeOptions(
     ...(initial.value !== null && { initial: initial.value as Value }),
     ...(nilReads.value === 'unknown' && { nullReads: 'unknown' }),
   };
-  const model = own ?? (meaning.model && modelOf(meaning.model.value, modelOptions));
+  const model = own ?? (meaning.model && findModel(meaning.model.value, modelOptions));
   if (meaning.model !== undefined && meaning.model.from !== 'plan' && model === undefined) {
     const own = workloads[meaning.model.value]?.checks[0];
     throw new AmbiguousHistoryError(
@@ -80,7 +80,7 @@ function translationSettingsOf(
   const name = model?.value ?? checks[0]!;
   const isAddition = model === undefined ? name === 'counter' : hasAmounts;
   const words = isAddition
-    ? asAddition
+    ? incDecToAdd
     : (conversionFor(name) ?? (readsHaveValues ? withoutArgument : undefined));
   // Models ignore reads of nil themselves.
   const nil = isNilZero
@@ -127,7 +127,7 @@ function failedCasOf(failedCas: FailedCas): ((op: Op) => Op) | undefined {
 }
 
 /** Returns the model called `name`, or else the model of the workload called `name`. */
-function modelOf(name: string, options: ModelOptions): Model | undefined {
+function findModel(name: string, options: ModelOptions): Model | undefined {
   try {
     return modelNamed(name, options) ?? workloads[name]?.model;
   } catch (error) {

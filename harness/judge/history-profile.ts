@@ -4,15 +4,15 @@ import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { asksForArgument, matchingFunction } from '../interpret/function-names.ts';
 import { stepsOf } from '../../history/steps.ts';
-import { keyedCas, pairOf, shapeOf, type Shape } from '../interpret/shapes.ts';
+import { casTripleToKeyValue, asKeyValuePair, shapeOf, type Shape } from '../interpret/shapes.ts';
 
-/** The argument shapes (`asked`) and result shapes (`answered`) of a function. */
+/** The shapes of the arguments and results of a function. */
 export interface FunctionShapes {
-  readonly asked: ReadonlySet<Shape>;
+  readonly argumentShapes: ReadonlySet<Shape>;
   /** The shapes of `ok` values that differ from the invocation's value. */
-  readonly answered: ReadonlySet<Shape>;
+  readonly resultShapes: ReadonlySet<Shape>;
   /** The shapes of the second elements of those values that are pairs. */
-  readonly answeredInPairs?: ReadonlySet<Shape>;
+  readonly pairedResultShapes?: ReadonlySet<Shape>;
 }
 
 export interface HistoryProfile {
@@ -83,7 +83,7 @@ export class HistoryProfiler {
     const use = this.#shapesOf(op.f);
     if (type === 'invoke') {
       this.#openOperations.set(process, op);
-      use.asked.add(shapeOf(value));
+      use.argumentShapes.add(shapeOf(value));
       this.#lookForKey(op);
       return;
     }
@@ -93,14 +93,14 @@ export class HistoryProfiler {
       return;
     }
     this.#hasNilAnswers ||= value === null && (asked ?? null) === null;
-    if (!this.#hasNilReads && (pairOf(value) ?? [null, value])[1] === null)
+    if (!this.#hasNilReads && (asKeyValuePair(value) ?? [null, value])[1] === null)
       this.#hasNilReads = matchingFunction(op.f, ['read']) !== undefined;
     if (isSameValue(asked, value)) return;
-    if (typeof (pairOf(value)?.[1] ?? value) === 'number') this.#returnNumbers.add(op.f);
-    use.answered.add(shapeOf(value));
-    const pair = pairOf(value);
+    if (typeof (asKeyValuePair(value)?.[1] ?? value) === 'number') this.#returnNumbers.add(op.f);
+    use.resultShapes.add(shapeOf(value));
+    const pair = asKeyValuePair(value);
     if (pair !== undefined) {
-      use.answeredInPairs.add(shapeOf(pair[1]));
+      use.pairedResultShapes.add(shapeOf(pair[1]));
       this.#hasCounterEvidence = true;
     } else if (value !== undefined && value !== null) this.#areAllValuesPairs = false;
   }
@@ -130,15 +130,18 @@ export class HistoryProfiler {
   #shapesOf(f: string): ShapeSets {
     let use = this.#functions.get(f);
     if (use === undefined)
-      this.#functions.set(f, (use = { asked: new Set(), answered: new Set(), answeredInPairs: new Set() }));
+      this.#functions.set(
+        f,
+        (use = { argumentShapes: new Set(), resultShapes: new Set(), pairedResultShapes: new Set() }),
+      );
     return use;
   }
 
   /** A keyed read is invoked with `[key nil]`, and a keyed cas with `[key [expected new]]`. */
   #lookForKey({ f, value }: Op): void {
-    const pair = pairOf(value);
+    const pair = asKeyValuePair(value);
     const isCas = matchingFunction(f, ['cas']) !== undefined;
-    if (isCas && keyedCas(value) !== undefined) this.#hasKeyEvidence = true;
+    if (isCas && casTripleToKeyValue(value) !== undefined) this.#hasKeyEvidence = true;
     else if (pair === undefined) {
       if (value === undefined || value === null) this.#hasEmptyInvocation = true;
       else this.#areAllValuesPairs = false;

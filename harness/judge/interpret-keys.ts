@@ -6,7 +6,7 @@ import { isPresent } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
-export function keysOf(
+export function interpretKeys(
   profile: HistoryProfile,
   model: string | undefined,
   names: FunctionNames,
@@ -38,12 +38,12 @@ export function keysOf(
 
 /** Returns a function that has an unexpected argument, possibly a key, as in `read x` or `acquire door`. */
 function functionWithPossibleKey({ functions }: HistoryProfile, names: FunctionNames): string | undefined {
-  for (const [f, { asked, answered }] of functions) {
+  for (const [f, { argumentShapes, resultShapes }] of functions) {
     const name = names.get(f) ?? f;
     const isLock = name === 'acquire';
     // A read's invocation may hold its result, filled in afterwards, so check such reads too.
-    const isRead = (name === 'read' || name === 'get') && [...answered].some(isPresent);
-    if ((isLock || isRead) && [...asked].some(isPresent)) return f;
+    const isRead = (name === 'read' || name === 'get') && [...resultShapes].some(isPresent);
+    if ((isLock || isRead) && [...argumentShapes].some(isPresent)) return f;
   }
   return undefined;
 }

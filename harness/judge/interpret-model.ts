@@ -1,5 +1,5 @@
 /** Chooses the model of a history: from an option, from the plan, or from the history's functions and values. */
-import { codesAdvice, fittingOptions } from './suggestions.ts';
+import { adviceForNumericFunctions, suggestOptions } from './suggestions.ts';
 import { entriesOf } from '../../history/edn-json.ts';
 import { ETCD_MODEL, isEtcdFunction } from '../../history/etcd.ts';
 import { workloads } from '../../workloads/index.ts';
@@ -25,7 +25,7 @@ export function withResultCheckingModel(
   return hasResults ? { value: 'atomic-counter', from: 'history' } : model;
 }
 
-export function modelOf(
+export function selectModel(
   profile: HistoryProfile,
   plan: Plan | undefined,
   userOptions: UserOptions,
@@ -61,7 +61,7 @@ function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOpti
   if (transactions === 'many') throw new AmbiguousHistoryError(UNSUPPORTED_STEPS_MESSAGE);
   // Only `multi-register` supports per-key initial values.
   if (transactions === 'single') return entriesOf(init) !== undefined ? 'multi-register' : 'register';
-  const shapes = (has: 'asked' | 'answered', wanted: Shape): boolean =>
+  const shapes = (has: 'argumentShapes' | 'resultShapes', wanted: Shape): boolean =>
     [...functions.values()].some((use) => use[has].has(wanted));
   const names = [...functions.keys()].map((f) => map.get(f) ?? f);
   const fits = modelsFor(names);
@@ -71,7 +71,7 @@ function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOpti
   if (
     isRegister &&
     !hasKeys &&
-    shapes('asked', 'map') &&
+    shapes('argumentShapes', 'map') &&
     names.some((f) => matchingFunction(f, ['write']) === 'write')
   ) {
     throw new AmbiguousHistoryError(
@@ -85,10 +85,11 @@ function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOpti
   }
   if (fits.length === 1) return fits[0]!;
   const options =
-    fittingOptions(profile, map) ??
+    suggestOptions(profile, map) ??
     `--model (${Object.keys(MODELS).join(', ')}), and map the function names with --map`;
   throw new AmbiguousHistoryError(
-    codesAdvice(profile, map) ?? `${AMBIGUOUS_MODEL_MESSAGE} (${listed}); choose one with ${options}`,
+    adviceForNumericFunctions(profile, map) ??
+      `${AMBIGUOUS_MODEL_MESSAGE} (${listed}); choose one with ${options}`,
   );
 }
 
@@ -96,11 +97,12 @@ function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOpti
 function readsDifferFromWrites(functions: HistoryProfile['functions'], map: FunctionNames): boolean {
   const written = new Set<Shape>();
   const read = new Set<Shape>();
-  for (const [f, { asked, answered }] of functions) {
+  for (const [f, { argumentShapes, resultShapes }] of functions) {
     const name = map.get(f) ?? f;
     if (matchingFunction(name, ['cas']) !== undefined) continue;
     const needs = asksForArgument(name);
-    for (const shape of needs ? [...asked, ...answered] : answered) (needs ? written : read).add(shape);
+    for (const shape of needs ? [...argumentShapes, ...resultShapes] : resultShapes)
+      (needs ? written : read).add(shape);
   }
   const found = [...read].filter(isPresent);
   const isNew = (shape: Shape): boolean => !written.has(shape);

@@ -4,7 +4,7 @@
  * thrown with the alternatives.
  */
 import { refuseUnusedOptions } from './unused-options.ts';
-import { codesAdvice, fittingOptions } from './suggestions.ts';
+import { adviceForNumericFunctions, suggestOptions } from './suggestions.ts';
 import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
 import { entriesOf, nameOf } from '../../history/edn-json.ts';
 import type { Json } from '../../history/op.ts';
@@ -13,15 +13,20 @@ import { DEFAULT_LEVEL } from '../../checkers/transactions/transactions.ts';
 import type { FormatName } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Plan } from '../plan/index.ts';
-import { asksForArgument, needsArgument, namesFor, type FunctionNames } from '../interpret/function-names.ts';
+import {
+  asksForArgument,
+  needsArgument,
+  resolveFunctionNames,
+  type FunctionNames,
+} from '../interpret/function-names.ts';
 import type { SourcedSetting, KeyInterpretation, Interpretation, UserOptions } from './interpretation.ts';
 import { MODELS } from './models.ts';
 import { isPresent } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { shellWord } from '../words/shell-words.ts';
-import { withResultCheckingModel, modelOf } from './interpret-model.ts';
-import { keysOf } from './interpret-keys.ts';
+import { withResultCheckingModel, selectModel } from './interpret-model.ts';
+import { interpretKeys } from './interpret-keys.ts';
 
 /** Returns the interpretation of a history. Throws `AmbiguousHistoryError` if an option is needed to decide. */
 export function interpretationOf(
@@ -51,18 +56,18 @@ function interpret(
   plan: Plan | undefined,
   userOptions: UserOptions,
 ): Omit<Interpretation, 'aliases'> {
-  const checks = checksOf(profile, plan, userOptions);
+  const checks = selectChecks(profile, plan, userOptions);
   const isTransactional = checks.includes('transactions');
   const needsModel = checks.some((check) => checkersByName[check].functions === undefined);
   const model = needsModel
-    ? withResultCheckingModel(modelOf(profile, plan, userOptions), profile, userOptions)
+    ? withResultCheckingModel(selectModel(profile, plan, userOptions), profile, userOptions)
     : undefined;
   const known = userOptions.ownModel === undefined ? supportedFunctions(model?.value, checks) : undefined;
   const names =
     plan !== undefined || known === undefined
       ? (plan === undefined && userOptions.map) || new Map<string, string>()
-      : namesFor(
-          isTransactional ? profile.functions : functionsOf(profile, model?.value),
+      : resolveFunctionNames(
+          isTransactional ? profile.functions : effectiveFunctions(profile, model?.value),
           known,
           userOptions.map ?? new Map(),
           model?.value ?? checks[0]!,
@@ -74,7 +79,7 @@ function interpret(
     ? { value: { from: 'nowhere' }, from: 'history' }
     : plan !== undefined && userOptions.key === undefined
       ? fromPlan()
-      : keysOf(profile, model?.value, names, userOptions);
+      : interpretKeys(profile, model?.value, names, userOptions);
   return {
     checks,
     model,
@@ -108,7 +113,8 @@ function interpret(
     readsHaveValues:
       ['register', 'cas-register', 'kv'].includes(model?.value ?? '') &&
       [...profile.functions].some(
-        ([f, { asked }]) => !asksForArgument(names.get(f) ?? f) && [...asked].some(isPresent),
+        ([f, { argumentShapes }]) =>
+          !asksForArgument(names.get(f) ?? f) && [...argumentShapes].some(isPresent),
       ),
     isFaultlineRun: plan !== undefined || profile.isFaultlineRun,
     mayNilBeUnknown: (format === 'edn' || format === 'jepsen-log') && !profile.hasUnansweredReads,
@@ -121,11 +127,14 @@ function interpret(
     hasAmounts:
       model?.value.endsWith('counter') === true &&
       [...profile.functions].some(
-        ([f, { asked }]) => ['inc', 'dec'].includes(names.get(f) ?? f) && [...asked].some(isPresent),
+        ([f, { argumentShapes }]) =>
+          ['inc', 'dec'].includes(names.get(f) ?? f) && [...argumentShapes].some(isPresent),
       ),
     hasLateArguments: [...profile.functions].some(
-      ([f, { asked, answered }]) =>
-        needsArgument(names.get(f) ?? f) && asked.has('nothing') && [...answered].some(isPresent),
+      ([f, { argumentShapes, resultShapes }]) =>
+        needsArgument(names.get(f) ?? f) &&
+        argumentShapes.has('nothing') &&
+        [...resultShapes].some(isPresent),
     ),
   };
 }
@@ -134,7 +143,7 @@ function interpret(
  * Selects the checks. Transactions on lists or registers default to the `transactions` checker. Single-step
  * transactions are treated as register operations unless an isolation level is given.
  */
-function checksOf(
+function selectChecks(
   profile: HistoryProfile,
   plan: Plan | undefined,
   userOptions: UserOptions,
@@ -181,11 +190,11 @@ function supportedFunctions(
 }
 
 const STEP_FUNCTIONS: HistoryProfile['functions'] = new Map(
-  ['read', 'write'].map((f) => [f, { asked: new Set(), answered: new Set() }]),
+  ['read', 'write'].map((f) => [f, { argumentShapes: new Set(), resultShapes: new Set() }]),
 );
 
 /** Treats single-step transactions as plain reads and writes. */
-function functionsOf(
+function effectiveFunctions(
   { functions, transactions }: HistoryProfile,
   model: string | undefined,
 ): HistoryProfile['functions'] {
@@ -201,8 +210,8 @@ function refuseUnknown(
 ): void {
   const unknown = [...profile.functions.keys()].filter((f) => !names.has(f));
   if (unknown.length === 0) return;
-  const fitting = fittingOptions(profile, names);
-  const advice = codesAdvice(profile, names) ?? (fitting && `use ${fitting}`);
+  const fitting = suggestOptions(profile, names);
+  const advice = adviceForNumericFunctions(profile, names) ?? (fitting && `use ${fitting}`);
   // If another model would fit, do not throw: the reader reports the first unsupported op with its line number.
   if (model !== undefined && (advice === undefined || advice.startsWith('use --model'))) return;
   const subject = model === undefined ? `check ${checker}` : `model ${model}`;

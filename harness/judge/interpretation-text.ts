@@ -14,7 +14,7 @@ export function describeInterpretation(meaning: Interpretation): string {
       : `${isAbsolute(model.value) ? relative('', model.value) : model.value}${startsEmpty(meaning) ? '' : ` from ${formatValue(initial.value ?? (model.value.endsWith('counter') ? 0 : null))}`}`;
   return [
     held,
-    keysOf(meaning),
+    describeKeys(meaning),
     ...(nilReads.value === 'unknown' ? ['nil reads ignored'] : []),
     ...(meaning.isNilZero && meaning.hasNilReads ? ['nil read as 0'] : []),
     ...(failedCas.from === 'option' ? [`failed cas ${failedCas.value}`] : []),
@@ -30,7 +30,7 @@ const SOURCE_LABELS: { readonly [source in SettingSource]: string } = {
 };
 
 /** Returns a line that gives the source of each choice. */
-export function sourcesOf(meaning: Interpretation): string {
+export function describeSources(meaning: Interpretation): string {
   const { model, keys, initial, nilReads, functions, level } = meaning;
   const of = (what: string, { from }: SourcedSetting<unknown>, option = ''): string =>
     `${what}: ${SOURCE_LABELS[from]}${from === 'default' ? ` (set with ${option})` : ''}`;
@@ -65,7 +65,7 @@ export function interpretationAsJson({
   };
 }
 
-function keysOf({
+function describeKeys({
   keys: { value: keys },
   hasKeys,
 }: {

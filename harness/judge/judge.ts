@@ -25,7 +25,7 @@ import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
 import { composeVerdicts, type Checker, type CheckResult } from '../../checkers/types.ts';
 import { builtModule } from '../built.ts';
-import { logsBeside, sdkOutputsBeside } from './logs.ts';
+import { readRunLogs, readSdkOutputs } from './logs.ts';
 import { canSegment, LongHistory, looksLong } from './long-history.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import { threadPool } from '../thread-pool.ts';
@@ -108,7 +108,7 @@ export interface JudgeResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'check
 
 /** Checks a history file. Throws `HistoryFormatError` if the file is not a history. */
 export async function judge(file: string, judgeOptions: JudgeOptions): Promise<JudgeResult> {
-  const asked = { logs: () => logsBeside(file), sdkOutputs: () => sdkOutputsBeside(file), ...judgeOptions };
+  const asked = { logs: () => readRunLogs(file), sdkOutputs: () => readSdkOutputs(file), ...judgeOptions };
   // Do not check in segments if a witness is requested: it lists every operation, so it cannot be built in bounded
   // memory.
   const maySegment = canSegment(asked.checks, asked.workload.model) && !asked.linearizable?.witness;

@@ -80,7 +80,7 @@ export async function judgePrepared(
     return { prepared, judged, explanation, otherChoice: other };
   } catch (error) {
     // The sampled start may not represent the rest, so retry with an interpretation of the whole history.
-    if (!(error instanceof HistoryFormatError) || prepared.isSure) throw error;
+    if (!(error instanceof HistoryFormatError) || prepared.isBasedOnAllOps) throw error;
     return judgePrepared(
       await prepare(prepared.history, checkRequest, true, progress),
       checkRequest,

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { NODE_LOG, type LogLines } from '../../checkers/run/log-lines.ts';
 import { SDK_OUTPUT } from '../hosts/program/sdk-output.ts';
-import { nodesIn } from '../store/node-logs.ts';
+import { listNodes } from '../store/node-logs.ts';
 import { isSafeFile, whyUnsafe } from '../store/run-files.ts';
 
 /** The output of a node's process. A node with several processes has one file for each. */
@@ -14,9 +14,9 @@ const CHUNK_BYTES = 1 << 16;
 const MAX_LINE_LENGTH = 1 << 20;
 
 /** Yields nothing if the history is not in a run folder. */
-export function* logsBeside(history: string): Generator<LogLines> {
+export function* readRunLogs(history: string): Generator<LogLines> {
   const folder = join(dirname(history), 'nodes');
-  for (const node of nodesIn(folder)) {
+  for (const node of listNodes(folder)) {
     const files = statSync(join(folder, node)).isDirectory() ? readdirSync(join(folder, node)) : [];
     for (const file of [NODE_LOG, ...files.filter((name) => OUTPUT_FILE_NAME.test(name)).sort()]) {
       const path = join(folder, node, file);
@@ -26,9 +26,9 @@ export function* logsBeside(history: string): Generator<LogLines> {
 }
 
 /** Returns the files that the nodes wrote through an Antithesis SDK. */
-export function sdkOutputsBeside(history: string): readonly LogLines[] {
+export function readSdkOutputs(history: string): readonly LogLines[] {
   const run = dirname(history);
-  return nodesIn(join(run, 'nodes')).flatMap((node) => {
+  return listNodes(join(run, 'nodes')).flatMap((node) => {
     const folder = join(run, 'nodes', node, SDK_OUTPUT);
     const files = existsSync(folder) && statSync(folder).isDirectory() ? readdirSync(folder).sort() : [];
     return files

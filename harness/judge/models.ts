@@ -3,7 +3,7 @@
  * with its position.
  */
 import { models } from 'porcupine-ts';
-import { asAddition, conversionFor } from './edn-words.ts';
+import { incDecToAdd, conversionFor } from './edn-words.ts';
 import { ByFunction } from '../../checkers/by-function.ts';
 import { OperationReader } from '../../checkers/linearizable/operations.ts';
 import { excerpt } from '../../history/notation.ts';
@@ -101,7 +101,7 @@ function modelProbe(name: string): (op: Op) => string | undefined {
   const model = entry.make();
   const initial = model.init();
   const reader = new OperationReader(model);
-  const convert = name.endsWith('counter') ? asAddition : (conversionFor(name) ?? ((op: Op): Op => op));
+  const convert = name.endsWith('counter') ? incDecToAdd : (conversionFor(name) ?? ((op: Op): Op => op));
   const invocations = new Map<ProcessId, Op>();
   return (read) => {
     const op = convert(read);

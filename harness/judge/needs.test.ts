@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { loadCatalogue, loadPlan } from '../plan/index.ts';
-import { needsOf, type AvailableResources, type Needs } from './needs.ts';
+import { estimateNeeds, type AvailableResources, type ResourceNeeds } from './needs.ts';
 
 const GB = 2 ** 30;
 const PLAN_PATH = fileURLToPath(new URL('../../plans/raft-kv.yaml', import.meta.url));
@@ -10,10 +10,10 @@ const SOAK_OVERRIDES = ['time=8h', 'workload.rate=5000/s'];
 async function needsWith(
   set: readonly string[],
   available: Partial<AvailableResources> = {},
-): Promise<Needs | undefined> {
+): Promise<ResourceNeeds | undefined> {
   const loaded = loadPlan(PLAN_PATH, { set }, await loadCatalogue([PLAN_PATH], { set }));
   if (!('plan' in loaded)) throw new Error(JSON.stringify(loaded.problems));
-  return needsOf(loaded.plan, () => ({ disk: 100 * GB, memory: 16 * GB, heap: 4 * GB, ...available }));
+  return estimateNeeds(loaded.plan, () => ({ disk: 100 * GB, memory: 16 * GB, heap: 4 * GB, ...available }));
 }
 
 test('a short run gets no warning about memory or disk space', async () => {

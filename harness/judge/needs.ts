@@ -19,7 +19,7 @@ export interface AvailableResources {
   readonly heap: number;
 }
 
-export interface Needs {
+export interface ResourceNeeds {
   readonly operations: number;
   /** The disk space that the run needs, in bytes. */
   readonly disk: number;
@@ -49,7 +49,7 @@ const STREAMING_CHECKS: readonly CheckerName[] = ['log-pattern', 'answers', 'inv
  * Estimates the resources that a long run needs, without loading any user module. Returns undefined for a run that is
  * not long.
  */
-export function needsOf(plan: Plan, available: () => AvailableResources): Needs | undefined {
+export function estimateNeeds(plan: Plan, available: () => AvailableResources): ResourceNeeds | undefined {
   const { workload, time, checks } = plan;
   const rate = workload.rate === Infinity ? ASSUMED_RATE : workload.rate;
   const operations = workload.operations?.length ?? Math.round((rate * time) / 1000);
@@ -79,7 +79,7 @@ export function needsOf(plan: Plan, available: () => AvailableResources): Needs 
 }
 
 function resourceWarnings(
-  needs: Pick<Needs, 'disk' | 'memory' | 'bounded'>,
+  needs: Pick<ResourceNeeds, 'disk' | 'memory' | 'bounded'>,
   available: AvailableResources,
 ): string[] {
   const warnings: string[] = [];
@@ -112,7 +112,7 @@ export function tooLongToShrink(
 }
 
 /** Returns the disk space and memory available to a run under the folder `out`, which need not exist yet. */
-export function availableAt(out: string): () => AvailableResources {
+export function availableResourcesAt(out: string): () => AvailableResources {
   return () => {
     let folder = resolve(out);
     while (!existsSync(folder)) folder = dirname(folder);

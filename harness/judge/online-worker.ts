@@ -4,7 +4,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { onlineChecks } from '../../checkers/online-checks.ts';
 import { AppendedLines, type AppendedRange } from '../../history/history-file.ts';
 import type { Op } from '../../history/op.ts';
-import { systemNamed } from '../hosts/system.ts';
+import { loadSystem } from '../hosts/system.ts';
 import { workloadNamed } from '../plan/workload-named.ts';
 import { connect } from '../rpc.ts';
 import { explainSoFar } from './explain-so-far.ts';
@@ -29,7 +29,7 @@ const {
   leaderRole,
 } = workerData as OnlineThreadOptions;
 const { model } = await workloadNamed(workload);
-const invariants = checks.includes('invariants') ? (await systemNamed(system)).invariants : undefined;
+const invariants = checks.includes('invariants') ? (await loadSystem(system)).invariants : undefined;
 const checker = onlineChecks({ checks, model, invariants, isolation });
 if (checker === undefined) throw new Error('this plan has no check that can run online');
 const history = new AppendedLines(file);

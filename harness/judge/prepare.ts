@@ -45,7 +45,7 @@ export interface PreparedHistory {
   /** A description of the format, model and keys. */
   readonly about: string;
   /** Whether the interpretation is based on all ops, not a sample. */
-  readonly isSure: boolean;
+  readonly isBasedOnAllOps: boolean;
   judgeOptions(progress: Progress): JudgeOptions;
 }
 
@@ -60,7 +60,7 @@ export async function prepare(
   progress: Progress,
 ): Promise<PreparedHistory> {
   const history = historyAt(path);
-  const plan = await planBeside(history, checkRequest);
+  const plan = await readRunFolderPlan(history, checkRequest);
   const found = await interpretFile(history, plan, checkRequest, whole, progress);
   const { format, meaning } = found;
   const invariants = meaning.checks.includes('invariants') ? await invariantsOf(history, plan) : undefined;
@@ -79,7 +79,7 @@ export async function prepare(
     model: meaning.model?.value ?? 'register',
     initial: meaning.initial.value,
     about: `${FORMATS[format]}, ${describeInterpretation(meaning)}`,
-    isSure: found.isWhole,
+    isBasedOnAllOps: found.isBasedOnAllOps,
     judgeOptions: (progress) => ({
       ...asked,
       isTimeoutDefault: checkRequest.isTimeoutDefault === true,
@@ -118,7 +118,7 @@ export function limitsOf(
 interface InterpretedFile {
   readonly format: FormatName;
   readonly meaning: Interpretation;
-  readonly isWhole: boolean;
+  readonly isBasedOnAllOps: boolean;
 }
 
 /** Interprets the history from a sample, and falls back to the whole file if the sample is ambiguous. */
@@ -132,7 +132,12 @@ async function interpretFile(
   const { format, profile, isWhole } = await profileHistory(history, checkRequest, whole, progress);
   const isEnough = isWhole || plan !== undefined || hasResults(profile);
   try {
-    if (isEnough) return { format, isWhole, meaning: interpretationOf(profile, format, plan, checkRequest) };
+    if (isEnough)
+      return {
+        format,
+        isBasedOnAllOps: isWhole,
+        meaning: interpretationOf(profile, format, plan, checkRequest),
+      };
   } catch (error) {
     if (!(error instanceof AmbiguousHistoryError)) throw error;
     if (isWhole) throw new AmbiguousHistoryError(`${history}: ${error.message}`);
@@ -141,7 +146,7 @@ async function interpretFile(
 }
 
 function hasResults({ functions }: HistoryProfile): boolean {
-  return [...functions.values()].some(({ answered }) => answered.size > 0);
+  return [...functions.values()].some(({ resultShapes }) => resultShapes.size > 0);
 }
 
 async function profileHistory(
@@ -187,15 +192,15 @@ async function invariantsOf(history: string, plan: Plan | undefined): Promise<Sy
       `${history}: checking invariants requires the run’s plan; pass a run folder`,
     );
   }
-  const { invariantsBeside } = await recordedPlan();
-  return invariantsBeside(plan, folder.verdict);
+  const { loadRecordedInvariants } = await recordedPlan();
+  return loadRecordedInvariants(plan, folder.verdict);
 }
 
 /**
  * Returns the plan in the history's run folder, if any. Throws `AmbiguousHistoryError` if the plan is unreadable,
  * because it may require more checks than the history suggests.
  */
-async function planBeside(
+async function readRunFolderPlan(
   history: string,
   { checker, model, workload }: CheckRequest,
 ): Promise<Plan | undefined> {

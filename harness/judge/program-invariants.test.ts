@@ -14,7 +14,7 @@ import { resolvePlan } from '../plan/resolve.ts';
 import { stringifyPlan } from '../plan/stringify.ts';
 import { pathsRead } from '../programs/invariant-fields.ts';
 import { lineReader } from '../programs/status-lines.ts';
-import { statusIn } from '../programs/status.ts';
+import { parseStatus } from '../programs/status.ts';
 import { programInvariants } from './program-invariants.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultline-invariants-'));
@@ -88,7 +88,7 @@ async function checkInvariants(system: object, steps: readonly Step[]): Promise<
     };
     if (event === 'restart') incarnations.set(node, incarnation + 1);
     else if (typeof event === 'object')
-      record(node, { ...statusIn(JSON.stringify(event), status, context), incarnation });
+      record(node, { ...parseStatus(JSON.stringify(event), status, context), incarnation });
     else {
       const read = lineReader(status)(event, () => context);
       if (read !== undefined) lines.add(node, read, incarnation);

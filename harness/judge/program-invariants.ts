@@ -15,7 +15,7 @@ import {
 } from '../programs/chosen-invariants.ts';
 import type { PlanProgramFields } from '../programs/extended.ts';
 import { declaredRules, type RuleFields } from '../programs/invariant-fields.ts';
-import { systemNamed } from '../hosts/system.ts';
+import { loadSystem } from '../hosts/system.ts';
 import { isUserModule, ruleInModule } from './rule-module.ts';
 
 /**
@@ -34,7 +34,7 @@ export async function programInvariants(
     return { system, invariants: [], missing: unloaded(system) };
   const { leaderRole, invariants: builtIn = [] } = described
     ? { leaderRole: described.leader ?? 'leader', invariants: [] }
-    : await systemNamed(system);
+    : await loadSystem(system);
   const consensus = consensusInvariantsOf(fields).map(
     (name): MakeInvariant =>
       () =>

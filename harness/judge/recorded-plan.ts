@@ -3,7 +3,7 @@
  * and loading would execute arbitrary code. The run's recorded verdict is reported instead.
  */
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
-import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
+import { isSystemPath, systemDisplayPath, loadSystem } from '../hosts/system.ts';
 import { catalogueToRead, formatProblems, loadPlan, type Plan } from '../plan/index.ts';
 import { readVerdict } from '../store/read-verdict.ts';
 import { programInvariants } from './program-invariants.ts';
@@ -18,18 +18,18 @@ export async function readPlan(
 }
 
 /** Returns the invariants of the system that the plan names. */
-export async function invariantsBeside(plan: Plan, verdictFile: string): Promise<SystemInvariants> {
+export async function loadRecordedInvariants(plan: Plan, verdictFile: string): Promise<SystemInvariants> {
   const { name } = plan.system;
   const ofProgram = await programInvariants(plan, (module) =>
     whyNotCheckedAgain('invariants', module, verdictFile),
   );
   if (ofProgram !== undefined) return ofProgram;
   if (!isSystemPath(name)) {
-    const { invariants = [] } = await systemNamed(name);
+    const { invariants = [] } = await loadSystem(name);
     return { system: name, invariants };
   }
   return {
-    system: shownSystem(name),
+    system: systemDisplayPath(name),
     invariants: [],
     missing: whyNotCheckedAgain('invariants', name, verdictFile),
   };
@@ -42,5 +42,5 @@ export function whyNotCheckedAgain(check: string, name: string, verdictFile: str
   const what = check === 'invariants' ? 'them' : 'it';
   const told =
     found === undefined ? `has no verdict on ${what}` : `found ${what} ${found.verdict}: ${found.summary}`;
-  return `not checked again, because the plan’s module ${shownSystem(name)} was not loaded; the run ${told}`;
+  return `not checked again, because the plan’s module ${systemDisplayPath(name)} was not loaded; the run ${told}`;
 }

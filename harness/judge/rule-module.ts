@@ -6,7 +6,7 @@ import type { GroupRule } from '../../checkers/invariants/status/observation.ts'
 import { systems } from '../../systems/index.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { importedAt, systemNamed } from '../hosts/system.ts';
+import { importUserModule, loadSystem } from '../hosts/system.ts';
 import { userError } from '../programs/user-code.ts';
 
 export function isUserModule(module: string): boolean {
@@ -16,12 +16,12 @@ export function isUserModule(module: string): boolean {
 /** Rejects with `SetupError` if the module cannot be loaded or lacks the rule. */
 export async function ruleInModule(name: string, module: string, folder: string): Promise<() => GroupRule> {
   const exported: { readonly [name: string]: unknown } = isUserModule(module)
-    ? await importedAt(resolve(folder, module), 'invariant')
-    : { system: await systemNamed(module) };
+    ? await importUserModule(resolve(folder, module), 'invariant')
+    : { system: await loadSystem(module) };
   const listed = [
     exported['invariants'] ?? ownProperty(exported['system'], 'invariants') ?? [],
   ].flat() as MakeInvariant[];
-  const names = namesOf(listed, module);
+  const names = invariantNames(listed, module);
   if (names.includes(name)) return listed[names.indexOf(name)]!;
   const identifier = name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
   const check = exported[identifier] ?? exported[name] ?? exported['default'];
@@ -33,7 +33,7 @@ export async function ruleInModule(name: string, module: string, folder: string)
   );
 }
 
-function namesOf(invariants: readonly MakeInvariant[], module: string): readonly string[] {
+function invariantNames(invariants: readonly MakeInvariant[], module: string): readonly string[] {
   try {
     return invariants.map((make) => make().name);
   } catch (error) {

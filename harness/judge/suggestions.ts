@@ -18,11 +18,13 @@ const READ_SHAPES: { readonly [name: string]: Shape } = {
 export const KEYLESS_CHECKS: readonly CheckerName[] = ['everywhere', 'final-sum'];
 
 /** For example `--model set, --checker set or --checker set-full`. Returns undefined if nothing fits. */
-export function fittingOptions(profile: HistoryProfile, map: FunctionNames = new Map()): string | undefined {
+export function suggestOptions(profile: HistoryProfile, map: FunctionNames = new Map()): string | undefined {
   const names = [...profile.functions.keys()].map((f) => map.get(f) ?? f);
   const read = [...profile.functions]
     .filter(([f]) => matchingFunction(map.get(f) ?? f, ['read']) !== undefined)
-    .flatMap(([, use]) => [...(profile.keysInValues === 'yes' ? (use.answeredInPairs ?? []) : use.answered)])
+    .flatMap(([, use]) => [
+      ...(profile.keysInValues === 'yes' ? (use.pairedResultShapes ?? []) : use.resultShapes),
+    ])
     .filter((shape) => shape !== 'nothing');
   const fitsReads = (name: string): boolean =>
     !Object.hasOwn(READ_SHAPES, name) || read.every((shape) => shape === READ_SHAPES[name]);
@@ -46,7 +48,7 @@ export function fittingOptions(profile: HistoryProfile, map: FunctionNames = new
 }
 
 /** Returns the advice for a history whose functions are numeric codes, or undefined if they have names. */
-export function codesAdvice(
+export function adviceForNumericFunctions(
   { functions }: HistoryProfile,
   map: FunctionNames = new Map(),
 ): string | undefined {

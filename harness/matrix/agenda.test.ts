@@ -25,10 +25,10 @@ function writePlans(files: { readonly [path: string]: string }): string {
 
 function agendaFor(files: { readonly [path: string]: string }) {
   const folder = writePlans(files);
-  const { aims, swarms } = agendaOf(folder, catalogue);
+  const { targets, swarms } = agendaOf(folder, catalogue);
   const short = (file: string | undefined) => file && relative(folder, file);
   return {
-    aims: aims.map(({ bug, own, swarm, host }) => [bug, short(own), short(swarm), host]),
+    aims: targets.map(({ bug, ownPlan, swarmPlan, host }) => [bug, short(ownPlan), short(swarmPlan), host]),
     swarms: swarms.map(({ file }) => short(file)),
   };
 }
@@ -85,12 +85,12 @@ test('the matrix rejects an invalid plan', () => {
 
 test('every built-in seeded bug has a plan that enables it, and a swarm', { tags: ['deep'] }, async () => {
   const all = await loadCatalogue();
-  const { aims } = agendaOf(shippedPlans()!, all);
-  expect(aims.length).toBeGreaterThanOrEqual(16);
-  for (const { system, bug, own, swarm } of aims) {
-    expect(own, `${system} ${bug}`).toBeDefined();
-    expect(swarm, `${system} ${bug}`).toBeDefined();
-    const loaded = loadPlan(own!, {}, all);
+  const { targets } = agendaOf(shippedPlans()!, all);
+  expect(targets.length).toBeGreaterThanOrEqual(16);
+  for (const { system, bug, ownPlan, swarmPlan } of targets) {
+    expect(ownPlan, `${system} ${bug}`).toBeDefined();
+    expect(swarmPlan, `${system} ${bug}`).toBeDefined();
+    const loaded = loadPlan(ownPlan!, {}, all);
     if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
     const { expect: expected, system: of } = loaded.plan;
     expect({ of: of.name, bugs: of.bugs, expected }).toEqual({

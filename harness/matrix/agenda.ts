@@ -15,8 +15,8 @@ export interface BugTarget {
   readonly system: string;
   readonly bug: string;
   /** Paths of the bug's own plan and its swarm plan. Undefined if the plan does not exist. */
-  readonly own: string | undefined;
-  readonly swarm: string | undefined;
+  readonly ownPlan: string | undefined;
+  readonly swarmPlan: string | undefined;
   /** The host of the bug's own plan. */
   readonly host: HostName | undefined;
 }
@@ -28,7 +28,7 @@ export interface Swarm {
 }
 
 export interface Agenda {
-  readonly aims: readonly BugTarget[];
+  readonly targets: readonly BugTarget[];
   readonly swarms: readonly Swarm[];
 }
 
@@ -39,17 +39,19 @@ export class BadPlan extends Error {
 
 /** Lists the bugs and exploration plans below `plans`. Throws `BadPlan` if a plan is missing or invalid. */
 export function agendaOf(plans: string, catalogue: Catalogue): Agenda {
-  const explored = swarmsIn(join(plans, 'explore'), catalogue).filter(({ plan }) => !runsPrograms(plan.host));
+  const explored = readSwarmFiles(join(plans, 'explore'), catalogue).filter(
+    ({ plan }) => !runsPrograms(plan.host),
+  );
   const aims = Object.entries(catalogue.systems).flatMap(([system, { bugs }]) =>
     Object.keys(bugs).map((bug): BugTarget => {
       const own = bugPlan(system, bug, plans);
-      const plan = own === undefined ? undefined : planIn(own, catalogue);
+      const plan = own === undefined ? undefined : readPlanFile(own, catalogue);
       const swarm = plan?.explore ? own : swarmFor(system, bug, explored, plans);
-      return { system, bug, own, swarm, host: plan?.host };
+      return { system, bug, ownPlan: own, swarmPlan: swarm, host: plan?.host };
     }),
   );
   const correct = explored.filter(({ plan }) => plan.expect === 'valid' && plan.system.bugs.length === 0);
-  return { aims, swarms: correct.map(({ file, plan }) => ({ file, system: plan.system.name })) };
+  return { targets: aims, swarms: correct.map(({ file, plan }) => ({ file, system: plan.system.name })) };
 }
 
 interface SwarmFile {
@@ -57,12 +59,12 @@ interface SwarmFile {
   readonly plan: Plan;
 }
 
-function swarmsIn(folder: string, catalogue: Catalogue): readonly SwarmFile[] {
+function readSwarmFiles(folder: string, catalogue: Catalogue): readonly SwarmFile[] {
   if (!existsSync(folder)) return [];
   const names = readdirSync(folder).filter((name) => name.endsWith('.yaml'));
   return names.sort().map((name) => {
     const file = join(folder, name);
-    return { file, plan: planIn(file, catalogue) };
+    return { file, plan: readPlanFile(file, catalogue) };
   });
 }
 
@@ -78,7 +80,7 @@ function swarmFor(
   return (made ?? usual)?.file;
 }
 
-function planIn(file: string, catalogue: Catalogue): Plan {
+function readPlanFile(file: string, catalogue: Catalogue): Plan {
   const loaded = loadPlan(file, {}, catalogue);
   if ('problems' in loaded) throw new BadPlan(formatProblems(loaded.problems));
   return loaded.plan;

@@ -9,7 +9,7 @@ const parseArguments = (text: string) =>
   );
 
 test('by default the matrix runs everything except seeds of correct systems', () => {
-  const { sections, seeds, tries, duration, isAsked, systems, json } = parseArguments('');
+  const { sections, seeds, tries, duration, isSelected, systems, json } = parseArguments('');
   expect({ sections, seeds, tries, duration, json }).toEqual({
     sections: ['plan', 'processes', 'swarm'],
     seeds: 20_000,
@@ -18,11 +18,11 @@ test('by default the matrix runs everything except seeds of correct systems', ()
     json: false,
   });
   expect(systems).toEqual(['raft-kv', 'log']);
-  expect(isAsked({ system: 'raft-kv', bug: 'stale-read' })).toBe(true);
+  expect(isSelected({ system: 'raft-kv', bug: 'stale-read' })).toBe(true);
 });
 
 test('the matrix options select only the requested systems, bugs and methods', () => {
-  const { isAsked, systems, sections, seed, duration, correct } = parseArguments(
+  const { isSelected, systems, sections, seed, duration, correct } = parseArguments(
     '--system raft-kv --bug stale-read --only swarm --only plan --seed 0 --for 4m',
   );
   expect({ systems, sections, seed, duration, correct }).toEqual({
@@ -32,9 +32,9 @@ test('the matrix options select only the requested systems, bugs and methods', (
     duration: 240_000,
     correct: 2000,
   });
-  expect(isAsked({ system: 'raft-kv', bug: 'stale-read' })).toBe(true);
-  expect(isAsked({ system: 'raft-kv', bug: 'vote-not-persisted' })).toBe(false);
-  expect(isAsked({ system: 'log', bug: 'stale-read' })).toBe(false);
+  expect(isSelected({ system: 'raft-kv', bug: 'stale-read' })).toBe(true);
+  expect(isSelected({ system: 'raft-kv', bug: 'vote-not-persisted' })).toBe(false);
+  expect(isSelected({ system: 'log', bug: 'stale-read' })).toBe(false);
   expect(parseArguments('--correct 50')).toMatchObject({
     correct: 50,
     sections: ['plan', 'processes', 'swarm', 'correct'],

@@ -30,7 +30,7 @@ export type Section = (typeof SECTIONS)[number];
 
 export interface Arguments {
   readonly help: boolean;
-  readonly isAsked: (aim: Pick<BugTarget, 'system' | 'bug'>) => boolean;
+  readonly isSelected: (aim: Pick<BugTarget, 'system' | 'bug'>) => boolean;
   /** The systems to search. Defaults to all. */
   readonly systems: readonly string[];
   readonly sections: readonly Section[];
@@ -76,7 +76,7 @@ export function argumentsFrom(argv: readonly string[], { systems }: Pick<Catalog
   if ('problem' in duration) throw new BadArguments(`--for: ${duration.problem}`);
   return {
     help: values.help,
-    isAsked: ({ system, bug }) =>
+    isSelected: ({ system, bug }) =>
       (onlySystems.length === 0 || onlySystems.includes(system)) &&
       (onlyBugs.length === 0 || onlyBugs.includes(bug)),
     systems: onlySystems.length > 0 ? onlySystems : Object.keys(systems),

@@ -1,14 +1,17 @@
 /** Explores a correct system with one of its exploration plans (swarms). No seed may cause a violation or stall. */
 import { relative } from 'node:path';
 import { explore } from '../explore/explore.ts';
-import { spaceOf } from '../explore/space.ts';
+import { buildSpace } from '../explore/space.ts';
 import { formatProblems, loadPlan } from '../plan/index.ts';
 import { subSeed } from '../../nemesis/random.ts';
 import { BadPlan, type Swarm } from './agenda.ts';
 import type { CorrectRow } from './rows.ts';
 import type { SearchOptions } from './search.ts';
 
-export async function correctSeeds({ system, file }: Swarm, options: SearchOptions): Promise<CorrectRow> {
+export async function exploreCorrectSystem(
+  { system, file }: Swarm,
+  options: SearchOptions,
+): Promise<CorrectRow> {
   const { jobs, seeds, duration, signal, threads, catalogue, folder, onSeeds } = options;
   const plan = relative(process.cwd(), file);
   const first = subSeed(options.seed, plan) >>> 0;
@@ -19,7 +22,7 @@ export async function correctSeeds({ system, file }: Swarm, options: SearchOptio
   );
   if ('problems' in loaded) throw new BadPlan(formatProblems(loaded.problems));
   const begin = performance.now();
-  const { tally, failures } = await explore(spaceOf(loaded.plan, catalogue), {
+  const { tally, failures } = await explore(buildSpace(loaded.plan, catalogue), {
     runner: threads,
     first,
     seeds,

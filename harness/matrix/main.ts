@@ -18,7 +18,7 @@ import { environment } from '../runner/environment.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { agendaOf, BadPlan, type Agenda } from './agenda.ts';
 import { argumentsFrom, BadArguments, HELP_TEXT, type Arguments, type Section } from './arguments.ts';
-import { correctSeeds } from './correct.ts';
+import { exploreCorrectSystem } from './correct.ts';
 import { matrixPasses, isClean, type CorrectRow, type MatrixResult, type Row } from './rows.ts';
 import { searchForBug, type SearchOptions } from './search.ts';
 import { matrixTable } from './table.ts';
@@ -82,12 +82,12 @@ async function main(argv: readonly string[]): Promise<number> {
 
 /** Runs the requested searches in turn. An interrupted search produces no row. */
 async function runSearches(
-  { aims, swarms }: Agenda,
-  { isAsked, sections, systems, correct }: Arguments,
+  { targets, swarms }: Agenda,
+  { isSelected, sections, systems, correct }: Arguments,
   options: Omit<SearchOptions, 'onSeeds'>,
   say: (line: string) => void,
 ): Promise<Pick<MatrixResult, 'bugs' | 'correct'>> {
-  const asked = aims.filter(isAsked);
+  const asked = targets.filter(isSelected);
   const searches = SEARCH_METHODS.filter(([section]) => sections.includes(section)).flatMap(
     ([section, way, host]) =>
       asked.flatMap((aim) => (section === 'processes' && aim.host !== host ? [] : [{ aim, way, host }])),
@@ -112,11 +112,11 @@ async function runSearches(
     const at = found.length + rows.length + 1;
     const onSeeds = (seeds: number): void =>
       progress.show(() => `[${at}/${total}] ${swarm.system}, correct: ${count(seeds)} seeds`);
-    const row = await correctSeeds(swarm, { ...options, seeds: correct, onSeeds });
+    const row = await exploreCorrectSystem(swarm, { ...options, seeds: correct, onSeeds });
     progress.clear();
     if (options.signal.aborted) break;
     rows.push(row);
-    say(`[${at}/${total}] ${correctLine(row)}`);
+    say(`[${at}/${total}] ${formatCorrectRow(row)}`);
     for (const summary of row.summaries) say(`        ${printable(summary)}`);
   }
   return { bugs: found, correct: rows };
@@ -128,7 +128,7 @@ function formatRow({ system, bug, way, host, plan, found, seeds, wall, checkers 
   return `${system.padEnd(14)} ${bug.padEnd(28)} ${how} ${count(seeds).padStart(6)} seeds ${milliseconds(wall).padStart(8)}  ${by}`;
 }
 
-function correctLine(row: CorrectRow): string {
+function formatCorrectRow(row: CorrectRow): string {
   const { system, plan, seeds, valid, unknown, invalid, failed, wall } = row;
   const said = isClean(row) ? 'clean' : 'NOT CLEAN';
   return `${system.padEnd(14)} ${plan}: ${count(seeds)} seeds in ${milliseconds(wall)}, ${count(valid)} valid, ${count(unknown)} inconclusive, ${count(invalid)} violations, ${count(failed)} crashed or hung: ${said}`;

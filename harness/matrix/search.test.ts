@@ -12,7 +12,7 @@ import { seedThreads } from '../explore/threads.ts';
 import { loadCatalogue, loadPlan } from '../plan/index.ts';
 import { simulate } from '../runner/run-in-memory.ts';
 import type { BugTarget } from './agenda.ts';
-import { correctSeeds } from './correct.ts';
+import { exploreCorrectSystem } from './correct.ts';
 import { searchForBug, type SearchOptions } from './search.ts';
 
 const catalogue = await loadCatalogue();
@@ -41,7 +41,7 @@ function setUpSearch(options: Partial<SearchOptions> = {}): {
   writeFileSync(file, PLAN);
   return {
     file,
-    aim: { system: 'raft-kv', bug: 'ack-before-commit', own: file, swarm: file, host: 'sim' },
+    aim: { system: 'raft-kv', bug: 'ack-before-commit', ownPlan: file, swarmPlan: file, host: 'sim' },
     options: {
       catalogue,
       threads,
@@ -86,7 +86,7 @@ test('a bug that does not appear within the seed limit is reported as not found'
 
 test('a bug without a plan is reported as not found', async () => {
   const { aim, options } = setUpSearch();
-  expect(await searchForBug({ ...aim, own: undefined }, 'plan', 'sim', options)).toMatchObject({
+  expect(await searchForBug({ ...aim, ownPlan: undefined }, 'plan', 'sim', options)).toMatchObject({
     found: false,
     seeds: 0,
     plan: null,
@@ -95,7 +95,7 @@ test('a bug without a plan is reported as not found', async () => {
 
 test('the matrix reports no violation for seeds of a correct system', async () => {
   const { file, options } = setUpSearch({ seeds: 5 });
-  const row = await correctSeeds({ system: 'raft-kv', file }, options);
+  const row = await exploreCorrectSystem({ system: 'raft-kv', file }, options);
   expect(row).toMatchObject({ seeds: 5, invalid: 0, failed: 0, summaries: [] });
   expect(row.valid).toBeGreaterThan(0);
   expect(existsSync(join(options.out, 'plans'))).toBe(false);

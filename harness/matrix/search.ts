@@ -9,7 +9,7 @@ import { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { explore } from '../explore/explore.ts';
 import { hasVerdict } from '../explore/failures.ts';
 import type { JudgedSeed } from '../explore/outcome.ts';
-import { spaceOf } from '../explore/space.ts';
+import { buildSpace } from '../explore/space.ts';
 import type { Threads } from '../explore/threads.ts';
 import type { Finding } from '../findings/finding.ts';
 import { findingsOf } from '../judge/findings.ts';
@@ -49,13 +49,13 @@ export async function searchForBug(
 ): Promise<Row> {
   const { system, bug } = aim;
   const first = subSeed(options.seed, `${system}/${bug}/${way}/${host}`) >>> 0;
-  const file = way === 'plan' ? aim.own : aim.swarm;
+  const file = way === 'plan' ? aim.ownPlan : aim.swarmPlan;
   const begin = performance.now();
   const found =
     file === undefined
       ? NOT_FOUND
-      : await (way === 'swarm' ? bySwarm : isSimulator(host) ? bySeeds : onProcesses)(
-          planWith(file, aim, host, first, options.catalogue),
+      : await (way === 'swarm' ? searchWithSwarm : isSimulator(host) ? searchWithSeeds : searchOnProcesses)(
+          loadPlanWithBug(file, aim, host, first, options.catalogue),
           first,
           options,
         );
@@ -81,7 +81,7 @@ const NOT_FOUND: SearchOutcome = {
 };
 
 /** Loads a plan with the bug, host and seed overridden, set to expect a violation and stop at the first one. */
-function planWith(
+function loadPlanWithBug(
   file: string,
   { system, bug }: BugTarget,
   host: Row['host'],
@@ -96,9 +96,9 @@ function planWith(
   return loaded.plan;
 }
 
-async function bySwarm(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
+async function searchWithSwarm(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
   const { jobs, seeds, duration, signal, catalogue, threads, onSeeds } = options;
-  const { tally, failures } = await explore(spaceOf(plan, catalogue), {
+  const { tally, failures } = await explore(buildSpace(plan, catalogue), {
     runner: threads,
     first,
     seeds,
@@ -125,7 +125,7 @@ async function bySwarm(plan: Plan, first: number, options: SearchOptions): Promi
 }
 
 /** Simulates the unchanged plan with consecutive seeds, on all threads. */
-async function bySeeds(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
+async function searchWithSeeds(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
   const { jobs, threads, signal, onSeeds } = options;
   const deadline = performance.now() + options.duration;
   const stop = new AbortController();
@@ -156,7 +156,7 @@ async function bySeeds(plan: Plan, first: number, options: SearchOptions): Promi
 }
 
 /** Runs the plan on real processes, one run at a time so that runs do not compete for the machine. */
-async function onProcesses(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
+async function searchOnProcesses(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
   const { signal, onSeeds, out, tries, duration } = options;
   const deadline = performance.now() + duration;
   let runs = 0;

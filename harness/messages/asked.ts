@@ -2,7 +2,7 @@
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import type { TracedOperation } from './trace.ts';
 
-export class AskedOps {
+export class OperationFinder {
   readonly #wantedIndices: readonly number[];
   readonly #openOperations = new Map<ProcessId, Op>();
   readonly #foundOperations = new Map<number, TracedOperation>();

@@ -5,7 +5,7 @@ import { identity } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
 import { jsonText } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
-import { milliseconds, moment, plural } from '../words/text.ts';
+import { milliseconds, formatRunTime, plural } from '../words/text.ts';
 import { leafValues } from './payload-matcher.ts';
 import { isClient, isService } from './recorded.ts';
 import type { TracedMessage, MessageTrace } from './trace.ts';
@@ -119,7 +119,8 @@ function describeDelivery({ sent, at, fate, again, message }: TracedMessage): st
   const took = (at - sent) / 1e6;
   if (fate === 'ok') return took < MIN_SHOWN_TRANSIT_MS ? '' : ` (${milliseconds(took)} in transit)`;
   const how = { cut: 'partition', lost: 'lost in transit', down: `${message.dest} was down` }[fate];
-  const more = again === undefined ? '' : `, and ${again.times} more until ${moment(again.last / 1e6)}`;
+  const more =
+    again === undefined ? '' : `, and ${again.times} more until ${formatRunTime(again.last / 1e6)}`;
   return ` ✗ ${how}${more}`;
 }
 

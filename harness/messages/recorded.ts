@@ -18,7 +18,7 @@ export interface RecordedMessage {
 }
 
 /** Returns the path of the message log next to `history`, or undefined if there is none. */
-export function messagesBeside(history: string): string | undefined {
+export function findMessageLog(history: string): string | undefined {
   const file = join(dirname(history), MESSAGES_FILE);
   return isSafeFile(dirname(history), file) ? file : undefined;
 }

@@ -7,10 +7,10 @@ import { loadCatalogue } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { runPlan } from '../runner/run.ts';
 import { relevantOps } from '../report/relevant-ops.ts';
-import { AskedOps } from './asked.ts';
+import { OperationFinder } from './asked.ts';
 import { drawTrace } from './diagram.ts';
 import { isClient } from './recorded.ts';
-import { traceOf, type MessageTrace } from './trace.ts';
+import { traceOperation, type MessageTrace } from './trace.ts';
 
 let folder: string;
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'faultline-way-'))));
@@ -53,7 +53,10 @@ test.each(['ok', 'fail'] as const)(
     10 c1 n0 {"type":"write"}
     10 c2 n0 {"type":"read"}
     14 n0 c2 {"type":"answer"}`);
-    const trace = await traceOf(file, { invocation: op(10, 'invoke', {}), completion: op(15, type, {}) });
+    const trace = await traceOperation(file, {
+      invocation: op(10, 'invoke', {}),
+      completion: op(15, type, {}),
+    });
     expect(trace!.hops.map(({ message }) => `${message.src}→${message.dest}`)).toEqual(['c2→n0', 'n0→c2']);
   },
 );
@@ -72,7 +75,7 @@ test('the message trace follows a value to every node that lacked it, and ignore
     35 n0 n2 lost {"type":"gossip","round":12,"seen":[1,2]}
     36 n1 n0 {"type":"gossip","round":13,"seen":[1,2]}`);
   const invocation = op(10, 'invoke', { f: 'add', value: 2 });
-  const way = await traceOf(file, { invocation, completion: op(13, 'ok', { f: 'add', value: 2 }) });
+  const way = await traceOperation(file, { invocation, completion: op(13, 'ok', { f: 'add', value: 2 }) });
   expect(traceLines(way)).toEqual([
     '             client    n0      n1      n2',
     '   0.00 ms      ├───────▶       │       │     broadcast message 2',
@@ -94,7 +97,7 @@ test("the diagram shows a node's requests to a service, and omits columns in a n
     18 n0 c1 {"type":"add_ok","in_reply_to":1}
     19 n0 n1 {"type":"hello"}`);
   const invocation = op(10, 'invoke', { f: 'add', value: 3 });
-  const way = await traceOf(file, { invocation, completion: op(20, 'ok', { f: 'add', value: 3 }) });
+  const way = await traceOperation(file, { invocation, completion: op(20, 'ok', { f: 'add', value: 3 }) });
   expect(traceLines(way, 60)).toEqual([
     '',
     '   0.00 ms  client ─▶ n0      add delta 3',
@@ -105,7 +108,9 @@ test("the diagram shows a node's requests to a service, and omits columns in a n
     '   8.00 ms  n0 ─▶ client      add_ok',
     '            The response may depend on these messages; some may be unrelated.',
   ]);
-  expect(await traceOf(file, { invocation: op(30, 'invoke', {}), completion: undefined })).toBeUndefined();
+  expect(
+    await traceOperation(file, { invocation: op(30, 'invoke', {}), completion: undefined }),
+  ).toBeUndefined();
 });
 
 const PLAN = `
@@ -138,11 +143,11 @@ describe('the messages show that a write reached a majority before Raft acknowle
     const { folder: path } = await run(PLAN, `host=${host}`);
     const ops = opsOf(path);
     const puts = ops.filter(({ f, type }) => f === 'put' && type === 'ok').filter((_, at) => at % 5 === 0);
-    const asked = new AskedOps(puts.map(({ index }) => index));
+    const asked = new OperationFinder(puts.map(({ index }) => index));
     for (const one of ops) asked.push(one);
     expect(asked.found.length).toBeGreaterThan(5);
     for (const operation of asked.found) {
-      const { hops = [] } = (await traceOf(join(path, 'messages.jsonl'), operation)) ?? {};
+      const { hops = [] } = (await traceOperation(join(path, 'messages.jsonl'), operation)) ?? {};
       const answer = hops.findLast(({ message }) => isClient(message.dest))!;
       const had = hops.filter(
         ({ at, fate, message }) =>
@@ -167,8 +172,8 @@ test('the trace of a stale read shows a leader that contacted no other node', as
     readFileSync('plans/bugs/raft-kv/stale-read.yaml', 'utf8'),
     'host=sim',
   );
-  const asked = new AskedOps(telling.slice(0, 1));
+  const asked = new OperationFinder(telling.slice(0, 1));
   for (const one of opsOf(path)) asked.push(one);
-  const way = await traceOf(join(path, 'messages.jsonl'), asked.found[0]!);
+  const way = await traceOperation(join(path, 'messages.jsonl'), asked.found[0]!);
   expect(way!.hops.every(({ message }) => isClient(message.src) || isClient(message.dest))).toBe(true);
 });

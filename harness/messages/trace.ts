@@ -40,7 +40,7 @@ const UNANSWERED_TRACE_NS = 10e9;
 const MAX_MESSAGES = 100_000;
 
 /** Traces an operation. Returns undefined if none of its messages were recorded. */
-export async function traceOf(
+export async function traceOperation(
   file: string,
   { invocation, completion }: TracedOperation,
 ): Promise<MessageTrace | undefined> {
@@ -55,7 +55,7 @@ export async function traceOf(
   const request = meanwhile.find(({ message }) => message.src === client)!;
   const answer = meanwhile.findLast(({ message }) => message.dest === client);
   const answered = answer?.sent ?? until;
-  const spread = await propagationOf(file, request, value);
+  const spread = await tracePropagation(file, request, value);
   if (spread !== undefined) {
     const ofClient = meanwhile.filter(({ message }) => message.src === client || message.dest === client);
     // Ignore messages to the node that received the request, which already has the value.
@@ -136,7 +136,7 @@ interface Propagation {
  * For a request that broadcasts a value that no other request has, returns the messages between nodes that carry the
  * value, however late. Returns undefined for any other request.
  */
-async function propagationOf(
+async function tracePropagation(
   file: string,
   request: RecordedMessage,
   value: Json,

@@ -124,7 +124,7 @@ export const exploreSchema = fields({
     .describe(
       'Continues after a failing seed, like `--keep-going`, unless `--no-keep-going` is given. Suits a release with several bugs.',
     ),
-  maxUnknown: share({ min: 0, max: 1, such: 'a fraction such as 20% or 0.2' })
+  maxUnknown: share({ min: 0, max: 1, expected: 'a fraction such as 20% or 0.2' })
     .optional()
     .describe('The share of seeds that may be unknown before the campaign is unknown. Defaults to 20%.'),
   coverage: z

@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import type { Invocation } from '../../systems/contract.ts';
 import type { Generator, Workload } from '../../workloads/types.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { shownSystem } from '../hosts/system.ts';
+import { systemDisplayPath } from '../hosts/system.ts';
 import { describeNonJsonPart } from '../programs/clients/results.ts';
 import { userError } from '../programs/user-code.ts';
 
@@ -12,7 +12,7 @@ type ResultCheck = (result: unknown) => string | undefined;
 
 export function guardedWorkload(workload: Workload): Workload {
   const subject = (method: string): string =>
-    `${method}() of the workload module ${shownSystem(workload.name)}`;
+    `${method}() of the workload module ${systemDisplayPath(workload.name)}`;
   const guard = <Owner, Method extends keyof Owner & string>(
     owner: Owner,
     method: Method,

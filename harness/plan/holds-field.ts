@@ -1,13 +1,13 @@
 /** The plan's `holds`, and the host that thread holds and failpoints need. */
 import { z } from 'zod';
 import { isThreadMoment } from '../../nemesis/moments/moment.ts';
-import { operationIn } from '../faults/moment-fields.ts';
+import { rawOperationOf } from '../faults/moment-fields.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import { fields, oneOrMore } from '../fields/fields.ts';
 import { STARTUP_PHASES } from '../hosts/host.ts';
 import { holdSchema } from '../hosts/lockstep/holds/hold-schema.ts';
 import type { Hold, HoldOptions } from '../hosts/lockstep/holds/hold.ts';
-import { hostNamed, HOSTS } from '../hosts/registry.ts';
+import { findHost, HOSTS } from '../hosts/registry.ts';
 
 export type PlanHolds =
   | boolean
@@ -36,7 +36,7 @@ export const holdsSchema = z
     'Holds threads of the nodes for a moment at instructions that the seed picks, in lockstep. Defaults to true in `explore`, and otherwise to false.',
   );
 
-export const canHoldThreads = (host: string): boolean => hostNamed(host)?.faults.includes('hold') === true;
+export const canHoldThreads = (host: string): boolean => findHost(host)?.faults.includes('hold') === true;
 
 /** The host that can hold threads. */
 export const holdingHost = HOSTS.find(canHoldThreads)!;
@@ -52,7 +52,7 @@ export function needsHoldingHost(data: unknown): boolean {
     entries.some(
       (entry) =>
         ownProperty(entry, 'fault') === 'hold' ||
-        isThreadMoment({ operation: operationIn(ownProperty(entry, 'on')) }),
+        isThreadMoment({ operation: rawOperationOf(ownProperty(entry, 'on')) }),
     )
   );
 }

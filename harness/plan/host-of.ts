@@ -2,7 +2,7 @@
 import type { Catalogue, SystemEntry } from '../fields/catalogue.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import type { SystemKind } from '../hosts/definition.ts';
-import { hostNamed, HOSTS, hosts as definitions, type HostName } from '../hosts/registry.ts';
+import { findHost, HOSTS, hosts as definitions, type HostName } from '../hosts/registry.ts';
 import { holdingHost, needsHoldingHost } from './holds-field.ts';
 
 type SystemHostTraits =
@@ -31,7 +31,7 @@ export function hostOf(data: unknown, system: SystemHostTraits, hosts: Catalogue
 }
 
 export function runsOn(system: SystemHostTraits, name: string): boolean {
-  const host = hostNamed(name);
+  const host = findHost(name);
   if ((host?.needsMachines === true) !== (system?.hasMachines === true)) return false;
   if (system?.hasImages === true && host?.runsImages !== true) return false;
   return host?.runs === kindOf(system) && (host.needsPorts !== true || system?.hasPorts === true);

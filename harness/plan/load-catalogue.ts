@@ -12,7 +12,7 @@ import type { HostDefinition, SystemKind } from '../hosts/definition.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { HOSTS, hosts as definitions } from '../hosts/registry.ts';
 import { systemProblemText } from '../hosts/system-shape.ts';
-import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
+import { isSystemPath, systemDisplayPath, loadSystem } from '../hosts/system.ts';
 import type { Catalogue, HostEntry, ProgramShape, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { kindOf } from './host-of.ts';
 import { draftOf, modulePathIn, type RawSections, type PlanSource } from './load.ts';
@@ -61,7 +61,7 @@ export async function loadCatalogue(
 
 /** Returns a catalogue that imports no custom modules, for reading the plan of a recorded run. */
 export async function catalogueToRead(plan: PlanSource): Promise<Catalogue> {
-  return { ...(await builtInCatalogue([draftOf(plan, {})])), isToRead: true };
+  return { ...(await builtInCatalogue([draftOf(plan, {})])), isForReading: true };
 }
 
 async function builtInCatalogue(plans: readonly RawSections[]): Promise<Catalogue> {
@@ -140,10 +140,10 @@ async function modulesOf(plans: readonly RawSections[]): Promise<UserModules> {
 }
 
 async function systemAt(path: string): Promise<SystemEntry> {
-  const system = await systemNamed(path);
+  const system = await loadSystem(path);
   const wrong = systemProblemText(system);
   if (wrong === undefined) return entryOfLoadedSystem(system);
-  throw new SetupError(`${shownSystem(path)} exports an invalid \`system\`: ${wrong}`);
+  throw new SetupError(`${systemDisplayPath(path)} exports an invalid \`system\`: ${wrong}`);
 }
 
 async function workloadAt(path: string): Promise<WorkloadEntry> {
@@ -153,7 +153,7 @@ async function workloadAt(path: string): Promise<WorkloadEntry> {
   } catch (error) {
     if (error instanceof SetupError) throw error;
     const why = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-    throw new SetupError(`the generator of ${shownSystem(path)} can't be used: ${why}`);
+    throw new SetupError(`the generator of ${systemDisplayPath(path)} can't be used: ${why}`);
   }
 }
 

@@ -26,7 +26,7 @@ test.each([
   'a scheduled fault without effect, { %s }, is rejected in a plan, but accepted in a recorded run',
   (fields, message) => {
     expect(problemsOf(planWithScheduledFault(fields))).toContain(message);
-    expect(problemsOf(planWithScheduledFault(fields), { ...catalogue, isToRead: true })).toBe('');
+    expect(problemsOf(planWithScheduledFault(fields), { ...catalogue, isForReading: true })).toBe('');
     expect(problemsOf(planWithScheduledFault(fields), { ...catalogue, isReplay: true })).toBe('');
   },
 );

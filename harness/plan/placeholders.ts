@@ -1,11 +1,11 @@
 /** Validates the `{placeholders}` in the strings of a plan. */
-import { placeholdersIn } from '../programs/template-vars.ts';
+import { findPlaceholders } from '../programs/template-vars.ts';
 import { didYouMean, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 
 /** Reports unknown `{placeholders}` in a string, or recursively in a list or mapping. */
 export function checkPlaceholders(path: Path, value: unknown, known: readonly string[]): Diagnostic[] {
   if (typeof value === 'string') {
-    const unknown = [...new Set(placeholdersIn(value))].filter((word) => !known.includes(word));
+    const unknown = [...new Set(findPlaceholders(value))].filter((word) => !known.includes(word));
     return unknown.slice(0, 1).map((word) => ({
       path,
       at: 'value',

@@ -54,7 +54,7 @@ export function resolvePlan(
   }
   // Ignore `extends` in the plan of a recorded run: that plan is complete, and must not make Faultline read other
   // files.
-  const bases = catalogue.isToRead ? { sources: [], problems: [] } : applyBases({ file, text, doc });
+  const bases = catalogue.isForReading ? { sources: [], problems: [] } : applyBases({ file, text, doc });
   if (bases.problems.length > 0) return { problems: bases.problems };
   const planned = doc.get('time') ?? DEFAULTS.time;
   const { settings, mistakes: misfits } = applyOverrides(doc, overrides);

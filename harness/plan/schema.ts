@@ -288,7 +288,7 @@ export const planSchema = fields({
     })
       .optional()
       .describe('Maximum time until an element added to a set is visible on all nodes.'),
-    availability: share({ min: 0, max: 1, such: 'a fraction such as 99.9% or 0.999' })
+    availability: share({ min: 0, max: 1, expected: 'a fraction such as 99.9% or 0.999' })
       .optional()
       .describe('Minimum fraction of operations that must succeed.'),
   })

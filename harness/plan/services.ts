@@ -17,10 +17,10 @@ export interface WithServices {
 }
 
 /** `data` is a raw plan whose paths are absolute. */
-export function withServices(data: unknown, { isToRead }: Catalogue): WithServices {
+export function withServices(data: unknown, { isForReading }: Catalogue): WithServices {
   const system = ownProperty(data, 'system');
   const unchanged = { data, mistakes: [], notes: [] };
-  if (!isMapping(system) || isToRead === true) return unchanged;
+  if (!isMapping(system) || isForReading === true) return unchanged;
   // The schema reports values of the wrong type.
   const compose = composeFields.compose.safeParse(system['compose']).data;
   if (compose === undefined) return unchanged;

@@ -5,7 +5,11 @@ import { duration, fields, share } from '../fields/fields.ts';
 import { formatDuration, formatShare } from '../fields/units.ts';
 
 /** A probability for background faults. Capped at 90%, so that some messages always arrive. */
-export const backgroundProbability = share({ min: 0, max: 0.9, such: 'a probability such as 5% or 0.05' });
+export const backgroundProbability = share({
+  min: 0,
+  max: 0.9,
+  expected: 'a probability such as 5% or 0.05',
+});
 
 /** A `{ min, max }` range of durations. */
 export function durationRangeSchema() {

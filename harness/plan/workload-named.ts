@@ -5,16 +5,16 @@
 import { workloadOf } from '../../workloads/index.ts';
 import type { Workload } from '../../workloads/types.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { absoluteSystem, exportedAt, isSystemPath, shownSystem } from '../hosts/system.ts';
+import { absoluteSystem, importUserExport, isSystemPath, systemDisplayPath } from '../hosts/system.ts';
 import type { PlanWorkload } from './plan.ts';
 
 /** Returns the plan's workload. Rejects with `SetupError` if a custom module is invalid. */
 export async function workloadNamed({ name, own }: Pick<PlanWorkload, 'name' | 'own'>): Promise<Workload> {
   if (own !== undefined || !isSystemPath(name)) return workloadOf({ name, own });
-  const exported = await exportedAt(absoluteSystem(name, process.cwd()), 'workload');
+  const exported = await importUserExport(absoluteSystem(name, process.cwd()), 'workload');
   // Imported lazily, so that threads without a custom module start faster.
   const { usableWorkload } = await import('./user-workload.ts');
   const workload = usableWorkload(name, exported);
   if (!('wrong' in workload)) return workload;
-  throw new SetupError(`${shownSystem(name)} exports an invalid \`workload\`: ${workload.wrong}`);
+  throw new SetupError(`${systemDisplayPath(name)} exports an invalid \`workload\`: ${workload.wrong}`);
 }

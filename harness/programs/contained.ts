@@ -30,7 +30,7 @@ type PortableHooks = Pick<Program, 'ready' | 'status' | 'prepare'>;
  * `launches` is defined only in the sandbox; without it, the system can be checked but not started. `isOwn` is true if
  * the plan describes the program.
  */
-export function inContainers(
+export function containerizeSystem(
   system: ProgramSystem,
   fields: NodeFields,
   launches: Launches | undefined,
@@ -40,19 +40,23 @@ export function inContainers(
   const change = (program: Program): Program =>
     fields.compose === undefined
       ? programInImages(program, fields, launches, isOwn)
-      : composedProgram(program, hooksOf(system, program, fields), fields, launches);
-  if (!isSqlSystem(system)) return withSentinels({ ...system, program: change(system.program) }, fields);
+      : composedProgram(program, portableHooksOf(system, program, fields), fields, launches);
+  if (!isSqlSystem(system)) return withSentinelKinds({ ...system, program: change(system.program) }, fields);
   const { server, client } = system.sql;
   return withSqlClient({ ...server, program: change(server.program) }, client);
 }
 
-function hooksOf({ attach }: ProgramSystem, { status }: Program, { client }: NodeFields): PortableHooks {
+function portableHooksOf(
+  { attach }: ProgramSystem,
+  { status }: Program,
+  { client }: NodeFields,
+): PortableHooks {
   const ready = sqlReadiness(client);
   return attach?.hooks ?? (status ? { status } : { ...(ready && { ready }) });
 }
 
 /** The client of `redis-sentinel` expects the kinds `redis` and `sentinel`, but services can have any names. */
-function withSentinels(system: ProgramSystem, { client }: NodeFields): ProgramSystem {
+function withSentinelKinds(system: ProgramSystem, { client }: NodeFields): ProgramSystem {
   if (client?.sentinels?.services === undefined) return system;
   const services = [client.sentinels.services].flat();
   const renamed = (env: ProgramEnv): ProgramEnv => ({
@@ -83,7 +87,8 @@ function composedProgram(
     const isServer = clientsTo?.some((to) => to === name || names.includes(to)) ?? true;
     const isSentinel = [fields.client?.sentinels?.services].flat().includes(name);
     const kind: Kind = {
-      ...(launch && nodeOf(launch, fieldsOfKind(fields, name), [...launch.entrypoint, ...launch.command])),
+      ...(launch &&
+        containerNodeProgram(launch, fieldsOfKind(fields, name), [...launch.entrypoint, ...launch.command])),
       ...(isServer && status && { status }),
       nodes: { default: names.length, min: names.length, max: names.length },
       after: [...(launch?.after ?? []), ...[after].flat()],
@@ -144,7 +149,7 @@ function programInImages(
     const argv = [...launch.entrypoint, ...(own.args?.length ? [] : launch.command)];
     const ready: NodeProgram['ready'] = (_, nodes, runOn) =>
       checkHealth(launch, nodes, runOn).then(() => true);
-    return { ...node, ...nodeOf(launch, own, argv), ready };
+    return { ...node, ...containerNodeProgram(launch, own, argv), ready };
   };
   const kinds = Object.entries(program.kinds ?? {}).map(([name, kind]) => [name, inImage(kind, name)]);
   const isAllInImages = fields.image !== undefined;
@@ -160,7 +165,7 @@ function versionCommandOf({ needs: [first] }: Program): Pick<NodeProgram, 'versi
   return typeof first?.version === 'object' ? { versionCommand: [first.name, ...first.version] } : {};
 }
 
-function nodeOf(launch: LaunchSpec, fields: NodeFields, argv: readonly string[]): NodeProgram {
+function containerNodeProgram(launch: LaunchSpec, fields: NodeFields, argv: readonly string[]): NodeProgram {
   if (argv.length === 0 && !fields.args?.length)
     throw new SetupError(`the image ${launch.container.image} has no default command; set \`command\``);
   return {

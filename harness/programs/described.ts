@@ -2,11 +2,11 @@
 import type { Executable, Kind, NodeProgram, ProgramNode, ProgramSystem } from '../../systems/program.ts';
 import type { Launches } from '../compose/launches.ts';
 import { withAbsoluteFiles } from '../hosts/executables.ts';
-import { inContainers } from './contained.ts';
+import { containerizeSystem } from './contained.ts';
 import { imagesOf } from './container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
 import { extendedSystem, type PlanProgramFields } from './extended.ts';
-import { fillIn } from './template-vars.ts';
+import { expandTemplate } from './template-vars.ts';
 import { expandCommand } from './node-templates.ts';
 
 export const DESCRIBED_NODES = { default: 3, min: 1, max: 250 };
@@ -58,7 +58,7 @@ export function describedSystem(
     },
   };
   const fields = { ...described, args };
-  return extendedSystem(inContainers(bare, fields, launches, true), fields);
+  return extendedSystem(containerizeSystem(bare, fields, launches, true), fields);
 }
 
 function commandsOf(fields: NodeFields): NodeProgram {
@@ -86,7 +86,7 @@ function executablesOf(
   { version, folder }: ProgramSpec,
 ): readonly Executable[] {
   const nameOf = (words: readonly string[]): string =>
-    fillIn(withAbsoluteFiles(words, folder)[0] ?? '', { folder });
+    expandTemplate(withAbsoluteFiles(words, folder)[0] ?? '', { folder });
   const asked = version === undefined ? undefined : nameOf(version);
   const names = new Set([...commands.map(nameOf), ...(asked === undefined ? [] : [asked])]);
   return [...names]

@@ -4,9 +4,9 @@ import type { Command, NodeProgram, ProgramEnv, ProgramNode, RunOn } from '../..
 import type { KindFields, ProgramFields } from './fields.ts';
 import { pathsRead } from './invariant-fields.ts';
 import { expandCommand, expandTexts, expandWords, type TemplateFields } from './node-templates.ts';
-import { acceptsConnections, sendProbe, requestMatching, type ProbeTarget } from './probes.ts';
+import { acceptsConnections, sendProbe, probeAndMatch, type ProbeTarget } from './probes.ts';
 import { lineReader } from './status-lines.ts';
-import { contextOf, hasProbe, statusOf } from './status.ts';
+import { statusContextOf, hasProbe, fetchStatus } from './status.ts';
 
 /** The fields of a plan's `system` that apply to one kind of node. */
 export type NodeFields = ProgramFields & TemplateFields & Pick<KindFields, 'args'>;
@@ -74,9 +74,11 @@ export function extendedNode<Base extends NodeProgram>(
     ...(ready?.within !== undefined && { within: ready.within }),
     ...(status &&
       hasProbe(status) && {
-        status: (env, node, runOn) => statusOf(status, probed(env, node, runOn), reading),
+        status: (env, node, runOn) => fetchStatus(status, probed(env, node, runOn), reading),
       }),
-    ...(readLine && { statusIn: (line, env, node) => readLine(line, () => contextOf(env, node, reading)) }),
+    ...(readLine && {
+      statusIn: (line, env, node) => readLine(line, () => statusContextOf(env, node, reading)),
+    }),
     ...(stop && { stop }),
     ...(user !== undefined && { user }),
   };
@@ -87,10 +89,10 @@ export function extendedNode<Base extends NodeProgram>(
 async function checkReady({ ready = {}, status, client }: NodeFields, probed: ProbeTarget): Promise<void> {
   const { port, http, body, command, send, match, log } = ready;
   const { env, node } = probed;
-  if (send !== undefined) await requestMatching({ send, port, match }, probed);
+  if (send !== undefined) await probeAndMatch({ send, port, match }, probed);
   else if (port !== undefined) await acceptsConnections(env.reach(node, port));
-  if (http !== undefined) await requestMatching({ http, body, match }, probed);
-  if (command !== undefined) await requestMatching({ command, match }, probed);
+  if (http !== undefined) await probeAndMatch({ http, body, match }, probed);
+  if (command !== undefined) await probeAndMatch({ command, match }, probed);
   if ((port ?? http ?? command ?? log) !== undefined) return;
   const servesClients = [client?.to ?? node]
     .flat()

@@ -6,7 +6,7 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { Action, Executable, Program, ProgramEnv, ProgramSystem, RunOn } from '../../systems/program.ts';
 import { errorText } from '../../systems/programs/kit/outcome.ts';
 import { lookup } from '../fields/diagnostic.ts';
-import { needsOf, withAbsoluteFiles } from '../hosts/executables.ts';
+import { requiredExecutables, withAbsoluteFiles } from '../hosts/executables.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { operationsOf, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
@@ -15,7 +15,7 @@ import { extendedNode, fieldsOfKind, type NodeFields } from './extended-node.ts'
 import { definesClient, type ProgramFields } from './fields.ts';
 import { portsOf } from './ports.ts';
 import type { PrepareStep, Probe } from './probe-fields.ts';
-import { requestMatching } from './probes.ts';
+import { probeAndMatch } from './probes.ts';
 
 /** Timeout in ms of an action's request. Shorter than the time for which the nemesis waits for the action. */
 const ACTION_TIMEOUT = 20_000;
@@ -68,10 +68,12 @@ function extendedProgram({ program, leaderRole }: ProgramSystem, fields: NodeFie
       name,
       {
         about: probe.http ?? probe.send ?? probe.command?.join(' ') ?? '',
-        run: (env, node, runOn) => actOn(probe, fields, env, node, runOn),
+        run: (env, node, runOn) => runProbeOnNode(probe, fields, env, node, runOn),
       },
     ]);
-  const tools = toolsOf(fields).filter(({ name }) => !program.needs.some((need) => need.name === name));
+  const tools = probeExecutables(fields).filter(
+    ({ name }) => !program.needs.some((need) => need.name === name),
+  );
   const ports = program.ports === undefined && fields.ports === undefined ? undefined : portsOf(fields);
   return {
     ...extendedNode(program, fields, leaderRole),
@@ -106,19 +108,19 @@ function checkProbeFiles({ ready, status, setup, files = {}, folder }: NodeField
 }
 
 /** Returns the executables that probes and `prepare` need. A missing one would otherwise look like a node failure. */
-function toolsOf(system: NodeFields): readonly Executable[] {
+function probeExecutables(system: NodeFields): readonly Executable[] {
   const probes = kindsOnMachine(system)
     .filter(({ env }) => env?.['PATH'] === undefined)
     .flatMap(({ ready, status, prepare = [] }) => [ready, status, ...[prepare].flat()]);
   const needs = probes.flatMap((probe) =>
-    probe?.command ? needsOf(withAbsoluteFiles(probe.command, system.folder)) : [],
+    probe?.command ? requiredExecutables(withAbsoluteFiles(probe.command, system.folder)) : [],
   );
   const names = new Set(needs.map(({ name }) => name).filter((name) => !name.includes('{')));
   return [...names].map((name) => ({ name, isTool: true }));
 }
 
 /** Runs an action or a preparation step on a node, and returns the response. Rejects if the request fails. */
-async function actOn(
+async function runProbeOnNode(
   probe: Probe,
   fields: NodeFields,
   env: ProgramEnv,
@@ -126,7 +128,7 @@ async function actOn(
   runOn: RunOn,
 ): Promise<string> {
   const templates = fieldsOfKind(fields, env.describe?.(node).kind);
-  const answer = await requestMatching(probe, { node, env, runOn, templates, timeout: ACTION_TIMEOUT });
+  const answer = await probeAndMatch(probe, { node, env, runOn, templates, timeout: ACTION_TIMEOUT });
   return probe.http === undefined ? answer.trim() : answer;
 }
 
@@ -141,7 +143,7 @@ async function prepareStep(
   const deadline = env.now() + within;
   for (;;) {
     try {
-      await actOn(step, fields, env, node, runOn);
+      await runProbeOnNode(step, fields, env, node, runOn);
       return;
     } catch (error) {
       if (env.now() > deadline)

@@ -12,7 +12,7 @@ export function memberAt(json: Json, path: readonly string[]): Json | undefined 
 }
 
 /** Returns undefined if the text is not JSON. */
-export function parsedJson(text: string): Json | undefined {
+export function tryParseJson(text: string): Json | undefined {
   try {
     return JSON.parse(text) as Json;
   } catch {

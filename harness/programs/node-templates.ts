@@ -3,7 +3,7 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { Command, ProgramNode } from '../../systems/program.ts';
 import { withAbsoluteFiles } from '../hosts/executables.ts';
 import type { ProgramFields } from './fields.ts';
-import { fillIn, type TemplateVars } from './template-vars.ts';
+import { expandTemplate, type TemplateVars } from './template-vars.ts';
 
 export interface TemplateFields extends Pick<ProgramFields, 'lists' | 'env'> {
   /** The absolute path of the folder that relative paths refer to. */
@@ -29,7 +29,7 @@ export function expandWords(
   templates: TemplateFields,
 ): readonly string[] {
   const fillings = templateVarsFor(node, templates);
-  return words.map((word) => fillIn(word, fillings));
+  return words.map((word) => expandTemplate(word, fillings));
 }
 
 export function expandTexts(
@@ -39,7 +39,7 @@ export function expandTexts(
 ): TextsByName {
   const fillings = templateVarsFor(node, templates);
   return Object.fromEntries(
-    Object.entries(texts ?? {}).map(([name, text]) => [name, fillIn(text, fillings)]),
+    Object.entries(texts ?? {}).map(([name, text]) => [name, expandTemplate(text, fillings)]),
   );
 }
 
@@ -60,7 +60,7 @@ function templateVarsFor(node: ProgramNode, { lists = {}, folder }: TemplateFiel
   const expanded = Object.entries(lists).map(([name, { of, self = of !== 'others', each, join }]) => {
     const members = kinds.find(([kind]) => kind === of)?.[1] ?? node.nodes;
     const listed = members.filter((id) => self || id !== node.id);
-    return [name, listed.map((id) => fillIn(each, { ...own, ...about(id) })).join(join)];
+    return [name, listed.map((id) => expandTemplate(each, { ...own, ...about(id) })).join(join)];
   });
   return { ...own, ...(Object.fromEntries(expanded) as TemplateVars) };
 }

@@ -15,10 +15,10 @@ const PORT_IN_REQUEST = /^[A-Z]+ :(\d{1,5})\//;
 export function portsOf(system: unknown): readonly number[] {
   if (typeof system !== 'object' || system === null) return [];
   const { ports, ready, client, ...rest } = system as { readonly [field: string]: unknown };
-  const listed = numbersIn(ports);
+  const listed = parsePortNumbers(ports);
   if (listed.length > 0) return listed;
   const described = Object.entries(rest).filter(([field]) => Object.hasOwn(programFields, field));
-  const texts = textsIn([...described, ready]);
+  const texts = collectStrings([...described, ready]);
   const named = texts.flatMap((text) => [
     ...text.matchAll(PORT_AFTER_HOST),
     ...[PORT_IN_REQUEST.exec(text)].filter((found) => found !== null),
@@ -27,10 +27,10 @@ export function portsOf(system: unknown): readonly number[] {
   const sqlPort = typeof given[0] === 'number' ? undefined : dialectOf(client)?.login.port;
   const clientPorts = given.flatMap((port) => (typeof port === 'object' ? Object.values(port ?? {}) : port));
   const asked = [...probedPorts([...described, ready]), memberOf(client, 'http'), ...clientPorts, sqlPort];
-  return [...new Set([...numbersIn(asked), ...named.map(([, port]) => Number(port))])];
+  return [...new Set([...parsePortNumbers(asked), ...named.map(([, port]) => Number(port))])];
 }
 
-function numbersIn(values: unknown): readonly number[] {
+function parsePortNumbers(values: unknown): readonly number[] {
   if (!Array.isArray(values)) return [];
   const numbers = values.map((value) => Number(String(value).replace(/^:/, '')));
   return numbers.filter((number) => Number.isInteger(number) && number > 0 && number < 65_536);
@@ -41,7 +41,7 @@ function probedPorts(value: unknown): readonly unknown[] {
   return Object.entries(value).flatMap(([field, inner]) => (field === 'port' ? [inner] : probedPorts(inner)));
 }
 
-function textsIn(value: unknown): readonly string[] {
+function collectStrings(value: unknown): readonly string[] {
   if (typeof value === 'string') return [value];
-  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(collectStrings) : [];
 }

@@ -5,7 +5,7 @@ import type { Address, ProgramEnv, RunOn } from '../../systems/program.ts';
 import { sendOnce, statusText } from '../../systems/programs/kit/http.ts';
 import { errorText } from '../../systems/programs/kit/outcome.ts';
 import { openSocket } from '../../systems/programs/wire/socket.ts';
-import { elided } from '../words/text.ts';
+import { elideMiddle } from '../words/text.ts';
 import { expandCommand, expandWords, type TemplateFields } from './node-templates.ts';
 import type { Probe } from './probe-fields.ts';
 
@@ -26,11 +26,11 @@ export interface ProbeTarget {
 }
 
 /** Returns the node's response. Rejects with the reason if the request fails or the response does not match. */
-export async function requestMatching(probe: Probe, probed: ProbeTarget): Promise<string> {
+export async function probeAndMatch(probe: Probe, probed: ProbeTarget): Promise<string> {
   const answer = await sendProbe(probe, probed, probe.match);
   if (probe.match === undefined || patternOf(probe.match).test(answer)) return answer;
   throw new Error(
-    `${probed.node} answered ${elided(JSON.stringify(answer))}, which does not match /${probe.match}/`,
+    `${probed.node} answered ${elideMiddle(JSON.stringify(answer))}, which does not match /${probe.match}/`,
   );
 }
 

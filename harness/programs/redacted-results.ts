@@ -2,11 +2,11 @@
 import type { Client } from '../../systems/contract.ts';
 import type { ProgramSystem } from '../../systems/program.ts';
 import { ResultRedactor } from '../hosts/attached/result-secrets.ts';
-import { redactorOf } from '../hosts/attached/secrets.ts';
+import { createRedactor } from '../hosts/attached/secrets.ts';
 import type { PlanProgramFields } from './extended.ts';
 
 export function withRedactedResults(system: ProgramSystem, fields: PlanProgramFields): ProgramSystem {
-  const redactor = new ResultRedactor(redactorOf(fields));
+  const redactor = new ResultRedactor(createRedactor(fields));
   return {
     ...system,
     createClient(env, config): Client {
@@ -14,7 +14,7 @@ export function withRedactedResults(system: ProgramSystem, fields: PlanProgramFi
       return {
         invoke(invocation, timeout, done) {
           redactor.onInvocation(invocation);
-          client.invoke(invocation, timeout, (completion) => done(redactor.hideIn(completion)));
+          client.invoke(invocation, timeout, (completion) => done(redactor.redactCompletion(completion)));
         },
         ...(client.waited && { waited: () => client.waited!() }),
         close: () => client.close(),

@@ -1,9 +1,9 @@
 /** Reads a node's status from a line of its output, as a plan's `status.log` describes. */
 import type { Json } from '../../systems/contract.ts';
 import type { PrintedStatus } from '../../systems/program.ts';
-import { parsedJson } from './json-path.ts';
+import { tryParseJson } from './json-path.ts';
 import type { StatusFields } from './probe-fields.ts';
-import { statusFrom, type StatusContext } from './status.ts';
+import { statusFromJson, type StatusContext } from './status.ts';
 
 /** Returns a function that gives the status in a line, or undefined for any other line. */
 export function lineReader(
@@ -14,19 +14,19 @@ export function lineReader(
     for (const pattern of patterns) {
       const found = pattern.exec(line);
       if (found === null) continue;
-      const json = found.groups ? groupsOf(found.groups) : objectIn(line, found.index);
-      if (json !== undefined) return statusFrom(json, fields, context(), found.groups !== undefined);
+      const json = found.groups ? matchedGroups(found.groups) : findJsonObject(line, found.index);
+      if (json !== undefined) return statusFromJson(json, fields, context(), found.groups !== undefined);
     }
     return undefined;
   };
 }
 
-function groupsOf(groups: { readonly [name: string]: string | undefined }): Json {
+function matchedGroups(groups: { readonly [name: string]: string | undefined }): Json {
   return Object.fromEntries(Object.entries(groups).filter(([, value]) => value !== undefined)) as Json;
 }
 
 /** Returns the object that ends the line and starts after `from`, or else the object that contains `from`. */
-function objectIn(line: string, from: number): Json | undefined {
+function findJsonObject(line: string, from: number): Json | undefined {
   const starts = [line.indexOf('{', from), line.indexOf('{')].filter((start) => start >= 0);
-  return starts.reduce<Json | undefined>((json, start) => json ?? parsedJson(line.slice(start)), undefined);
+  return starts.reduce<Json | undefined>((json, start) => json ?? tryParseJson(line.slice(start)), undefined);
 }

@@ -3,7 +3,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ProgramEnv } from '../../systems/program.ts';
 import type { StatusFields } from './probe-fields.ts';
-import { statusIn, statusOf } from './status.ts';
+import { parseStatus, fetchStatus } from './status.ts';
 
 const NODES_BY_HOST: { readonly [host: string]: string } = {
   n1: 'n1',
@@ -48,7 +48,7 @@ test.each<[string, StatusFields, object]>([
   ['is_leader 0\n', { match: '^is_leader 1$' }, followerStatus(null)],
   ['anything', {}, { role: 'up', leader: null }],
 ])('the status response %j is parsed with the fields %j', (answer, fields, expected) => {
-  expect(statusIn(answer, fields, statusContext)).toEqual(expected);
+  expect(parseStatus(answer, fields, statusContext)).toEqual(expected);
 });
 
 test.each<[string, StatusFields, string]>([
@@ -56,7 +56,7 @@ test.each<[string, StatusFields, string]>([
   ['{"state":"leader"}', { role: 'role' }, 'has no field role'],
   ['busy', { match: 'Mode: (\\w+)' }, 'does not match'],
 ])('the status response %j is reported as having no role, with the reason', (answer, fields, expected) => {
-  expect(() => statusIn(answer, fields, statusContext)).toThrow(expected);
+  expect(() => parseStatus(answer, fields, statusContext)).toThrow(expected);
 });
 
 test('a status probe reads from a server that sends a greeting and keeps the connection open', async () => {
@@ -75,7 +75,7 @@ test('a status probe reads from a server that sends a greeting and keeps the con
     templates: { folder: '/' },
     timeout: 30_000,
   };
-  const status = await statusOf({ port, send: 'INFO', match: 'role:(\\w+)' }, probed, {
+  const status = await fetchStatus({ port, send: 'INFO', match: 'role:(\\w+)' }, probed, {
     leaderRole: 'master',
   });
   expect(status).toEqual({ role: 'master', leader: 'n1' });

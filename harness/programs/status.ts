@@ -3,8 +3,8 @@ import { numberOf } from '../../checkers/invariants/status/observation.ts';
 import { valueAt } from '../../history/json.ts';
 import type { Json, NodeId, ProgramStatus } from '../../systems/contract.ts';
 import type { PrintedStatus, ProgramEnv } from '../../systems/program.ts';
-import { elided } from '../words/text.ts';
-import { parsedJson } from './json-path.ts';
+import { elideMiddle } from '../words/text.ts';
+import { tryParseJson } from './json-path.ts';
 import type { StatusFields } from './probe-fields.ts';
 import { sendProbe, patternOf, type ProbeTarget } from './probes.ts';
 
@@ -24,7 +24,7 @@ export interface StatusContext {
 /** What a status depends on, apart from its node. */
 export type StatusSettings = Pick<StatusContext, 'leaderRole' | 'kept'>;
 
-export function contextOf(env: ProgramEnv, node: NodeId, reading: StatusSettings): StatusContext {
+export function statusContextOf(env: ProgramEnv, node: NodeId, reading: StatusSettings): StatusContext {
   const hostsOf = (id: NodeId): readonly unknown[] => [id, env.reach(id, 0).host, env.describe?.(id).address];
   return {
     ...reading,
@@ -40,23 +40,23 @@ export function hasProbe({ http, command, send }: StatusFields): boolean {
 }
 
 /** Rejects with the reason if the node does not respond or its response cannot be read. */
-export async function statusOf(
+export async function fetchStatus(
   fields: StatusFields,
   probed: ProbeTarget,
   reading: StatusSettings,
 ): Promise<ProgramStatus> {
   const answer = await sendProbe(fields, probed, hasGroups(fields.match) ? fields.match : undefined);
-  return statusIn(answer, fields, contextOf(probed.env, probed.node, reading));
+  return parseStatus(answer, fields, statusContextOf(probed.env, probed.node, reading));
 }
 
 /** Parses a node's status from its response. Throws if the response lacks the role. */
-export function statusIn(answer: string, fields: StatusFields, context: StatusContext): ProgramStatus {
+export function parseStatus(answer: string, fields: StatusFields, context: StatusContext): ProgramStatus {
   const { node, plainRole, kept = [] } = context;
   const isRead = (fields.role ?? fields.leads ?? fields.match ?? fields.term ?? fields.commit) !== undefined;
   if (!isRead && kept.length === 0) return { role: plainRole, leader: null };
   const unreadable = (problem: string): Error =>
-    new Error(`the status of ${node} ${problem}: ${elided(JSON.stringify(answer))}`);
-  const json = fields.match === undefined ? parsedJson(answer) : groupsIn(answer, fields.match);
+    new Error(`the status of ${node} ${problem}: ${elideMiddle(JSON.stringify(answer))}`);
+  const json = fields.match === undefined ? tryParseJson(answer) : matchStatusFields(answer, fields.match);
   if (json === undefined)
     throw unreadable(fields.match === undefined ? 'is not JSON' : `does not match /${fields.match}/`);
   // With `log`, the paths may be meant for the lines alone.
@@ -65,12 +65,12 @@ export function statusIn(answer: string, fields: StatusFields, context: StatusCo
     throw unreadable(`has no field ${fields.role}`);
   // Many servers omit a flag that is false, and the leader's name while there is no leader.
   const hasLeads = fields.leads !== undefined || fields.match !== undefined;
-  const status = statusFrom(json, fields, context, fields.match !== undefined);
+  const status = statusFromJson(json, fields, context, fields.match !== undefined);
   return { role: hasLeads ? 'follower' : plainRole, leader: null, ...status };
 }
 
 /** Returns the fields that `json` has. The groups of a pattern (`isGroups`) are named after the fields by default. */
-export function statusFrom(
+export function statusFromJson(
   json: Json,
   fields: StatusFields,
   context: StatusContext,
@@ -82,7 +82,7 @@ export function statusFrom(
     return value === undefined && isGroups ? valueAt(json, name) : value;
   };
   const [reported, leads] = [read('role'), read('leads')];
-  const leader = leaderIn(leads, read('id'), context);
+  const leader = resolveLeader(leads, read('id'), context);
   const named = reported === undefined ? undefined : roleNamed(reported, fields, leaderRole);
   const role = leader === node ? leaderRole : (named ?? (leads === undefined ? undefined : 'follower'));
   const [term, commit, commitTerm] = [read('term'), read('commit'), read('commitTerm')].map(numberOf);
@@ -116,7 +116,7 @@ function roleNamed(reported: Json, { roles = {} }: StatusFields, leaderRole: str
 }
 
 /** `leads` is a flag, an ID to compare with `id`, or a name, address or URL such as `rabbit@n2` or `http://n2:80/`. */
-function leaderIn(
+function resolveLeader(
   leads: Json | undefined,
   id: Json | undefined,
   { node, nodeAt }: StatusContext,
@@ -133,7 +133,7 @@ function hasGroups(match: string | undefined): boolean {
 }
 
 /** Returns the groups of a match as the fields of a status. */
-function groupsIn(answer: string, match: string): Json | undefined {
+function matchStatusFields(answer: string, match: string): Json | undefined {
   const found = patternOf(match).exec(answer);
   if (!hasGroups(match)) return { leads: found !== null };
   if (found === null) return undefined;

@@ -3,9 +3,9 @@ import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import type { Launches } from '../compose/launches.ts';
 import type { Layout } from '../fields/topology.ts';
-import { systemNamed } from '../hosts/system.ts';
+import { loadSystem } from '../hosts/system.ts';
 import { withoutServerHooks, withKeyPrefix } from './attached.ts';
-import { inContainers } from './contained.ts';
+import { containerizeSystem } from './contained.ts';
 import { describedSystem, type ProgramSpec } from './described.ts';
 import { extendedSystem, type PlanProgramFields } from './extended.ts';
 import { maelstromSystem } from './maelstrom/system.ts';
@@ -43,10 +43,12 @@ async function systemWithPlanFields({
     return described.protocol !== undefined
       ? maelstromSystem(described)
       : withPlanSql(describedSystem(described, args, launches), described);
-  const named = await systemNamed(name);
+  const named = await loadSystem(name);
   if (!isProgram(named) || (extension ?? args) === undefined) return named;
   const fields = { folder: process.cwd(), ...extension, args };
   const system =
-    extension?.at === undefined ? inContainers(named, fields, launches, false) : withoutServerHooks(named);
+    extension?.at === undefined
+      ? containerizeSystem(named, fields, launches, false)
+      : withoutServerHooks(named);
   return extendedSystem(extension ? withPlanSql(system, extension) : system, fields);
 }

@@ -8,7 +8,7 @@ export const NODE_WORDS = ['node', 'number', 'kind', 'index', 'ip', 'host', 'dat
 /** Placeholders available in a client's request. */
 export const REQUEST_WORDS = ['key', 'value', 'old', 'new', 'from', 'to', 'amount'] as const;
 
-export function fillIn(
+export function expandTemplate(
   text: string,
   fillings: TemplateVars,
   write = (value: string): string => value,
@@ -20,6 +20,6 @@ export function fillIn(
 }
 
 /** Returns the names of the placeholders in `text`. */
-export function placeholdersIn(text: string): readonly string[] {
+export function findPlaceholders(text: string): readonly string[] {
   return [...text.matchAll(PLACEHOLDER_PATTERN)].flatMap(([, , word]) => word ?? []);
 }

@@ -4,7 +4,7 @@ import { dirname, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { SetupError } from '../hosts/prepare.ts';
-import { isSystemPath, shownSystem } from '../hosts/system.ts';
+import { isSystemPath, systemDisplayPath } from '../hosts/system.ts';
 import type { ProgramFields } from './fields.ts';
 
 /** The folder that contains Faultline's compiled code. */
@@ -32,8 +32,8 @@ export function userCodeOf({ system, workload }: NamedModules): string | undefin
   const client = (system.described ?? system.extension)?.client?.module;
   const modules = [
     ...(client === undefined ? [] : [`the client module ${client}`]),
-    ...(isSystemPath(system.name) ? [`the system module ${shownSystem(system.name)}`] : []),
-    ...(isSystemPath(workload.name) ? [`the workload module ${shownSystem(workload.name)}`] : []),
+    ...(isSystemPath(system.name) ? [`the system module ${systemDisplayPath(system.name)}`] : []),
+    ...(isSystemPath(workload.name) ? [`the workload module ${systemDisplayPath(workload.name)}`] : []),
   ];
   return modules.length === 0 ? undefined : modules.join(' or ');
 }

@@ -2,11 +2,11 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { systems } from '../../systems/index.ts';
-import { hostNamed } from '../hosts/registry.ts';
+import { findHost } from '../hosts/registry.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import { isPlanName, type Plan } from '../plan/index.ts';
 import { digestOf } from './identity.ts';
-import { movedPlan, type CampaignNotice } from './wire.ts';
+import { relocatePlan, type CampaignNotice } from './wire.ts';
 
 export interface WorkerAbilities {
   readonly faultline: string;
@@ -41,7 +41,7 @@ export function whyIneligible(
 }
 
 function startsPrograms(host: string): boolean {
-  return hostNamed(host)?.runs !== 'modules';
+  return findHost(host)?.runs !== 'modules';
 }
 
 /** Resolves a module path in the allowed folder. Returns undefined if it is missing or leads outside that folder. */
@@ -66,7 +66,7 @@ export function resolveQueuedPlan(
     isPlanName(plan.name) &&
     [host, fallback].includes(plan.host)
   )
-    return project === undefined ? plan : movedPlan(plan, project, programs);
+    return project === undefined ? plan : relocatePlan(plan, project, programs);
   const { name, described, program, bin, args } = plan.system;
   const isOurs = !isSystemPath(name) && Object.hasOwn(systems, name);
   const isOdd =

@@ -1,7 +1,7 @@
 /** Saves a worker's run as if it had run locally. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { isSystemPath, shownSystem, systemPathFor } from '../hosts/system.ts';
+import { isSystemPath, systemDisplayPath, systemPathFor } from '../hosts/system.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
 import { packageVersion } from '../runner/environment.ts';
 import type { RunOutcome } from '../runner/run.ts';
@@ -39,16 +39,19 @@ export function fetchedRun(
   const folder = createRunFolder(out, plan.name, plan.seed, new Date(), isLatest);
   unpackFolder(run.folder, folder.path);
   const module = isSystemPath(name)
-    ? { fromFolder: systemPathFor(name, folder.path), fromProject: shownSystem(name) }
+    ? { fromFolder: systemPathFor(name, folder.path), fromProject: systemDisplayPath(name) }
     : undefined;
   folder.write(folder.about, metadataText(packageVersion(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
-  const verdict = { ...verdictIn(folder), reproduce: [...followUpCommands(folder, reproduce(folder.path))] };
+  const verdict = {
+    ...readFolderVerdict(folder),
+    reproduce: [...followUpCommands(folder, reproduce(folder.path))],
+  };
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   return { folder: folder.path, verdict, plan };
 }
 
-function verdictIn(folder: RunFolder): RunOutcome['verdict'] {
+function readFolderVerdict(folder: RunFolder): RunOutcome['verdict'] {
   return runVerdictSchema.parse(JSON.parse(readFileSync(folder.verdict, 'utf8')));
 }
 

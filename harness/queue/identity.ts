@@ -31,7 +31,7 @@ export function digestOf(path: string): string {
   const root = resolve(isFolder ? path : dirname(path));
   const hash = createHash('sha256');
   // A Set also iterates over the items that are added during the loop.
-  const files = new Set(codeIn(root, isFolder));
+  const files = new Set(listCodeFiles(root, isFolder));
   for (const file of files) {
     const content = readFileSync(file);
     hash.update(relative(root, file).replaceAll(sep, '/')).update(content);
@@ -45,13 +45,13 @@ export function digestOf(path: string): string {
   return hash.digest('hex').slice(0, 8);
 }
 
-function codeIn(folder: string, isRecursive: boolean): string[] {
+function listCodeFiles(folder: string, isRecursive: boolean): string[] {
   return readdirSync(folder, { withFileTypes: true })
     .filter(({ name }) => !EXCLUDED_FILES.test(name))
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .flatMap((entry) => {
       const path = join(folder, entry.name);
-      if (entry.isDirectory()) return isRecursive ? codeIn(path, true) : [];
+      if (entry.isDirectory()) return isRecursive ? listCodeFiles(path, true) : [];
       return /\.([cm]?js|ts)$/.test(entry.name) ? [path] : [];
     });
 }

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { catalogue, planFrom, SMALL } from '../explore/fixtures/plans.ts';
-import { spaceOf } from '../explore/space.ts';
-import { drawVariation, planOf } from '../explore/variation.ts';
+import { buildSpace } from '../explore/space.ts';
+import { drawVariation, planForVariation } from '../explore/variation.ts';
 import type { Plan } from '../plan/index.ts';
 import { resolveQueuedPlan, whyIneligible } from './eligibility.ts';
 import { digestOf } from './identity.ts';
 import { omittedFilesMessage, packFolder, unpackFolder } from './packed-folder.ts';
-import { reasonOf } from './redis.ts';
+import { describeConnectionError } from './redis.ts';
 import { packedPlan, unpackedPlan, type CampaignNotice } from './wire.ts';
 
 let folder: string;
@@ -22,9 +22,9 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const plan: Plan = { ...planFrom(SMALL), host: 'sim' };
 
 test('plans round-trip through the queue, including an unlimited rate', () => {
-  const space = spaceOf(plan, catalogue);
+  const space = buildSpace(plan, catalogue);
   for (let seed = 0; seed < 50; seed++) {
-    const drawn = planOf(space, drawVariation(space, seed), seed);
+    const drawn = planForVariation(space, drawVariation(space, seed), seed);
     const fast = { ...drawn, workload: { ...drawn.workload, rate: Infinity } };
     for (const one of [drawn, fast]) expect(unpackedPlan(packedPlan(one))).toEqual(one);
   }
@@ -163,5 +163,5 @@ test.each([
   [new Error("OOM command not allowed when used memory > 'maxmemory'."), /out of memory/],
   [new Error('something new'), /^Redis at h:1: something new$/],
 ])('the connection error %s is reported with advice', (error, said) =>
-  expect(reasonOf(error, 'h:1')).toMatch(said),
+  expect(describeConnectionError(error, 'h:1')).toMatch(said),
 );

@@ -58,7 +58,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
       memory: 0,
       idle: Infinity,
       signal: end.signal,
-      able: { faultline: '1', modules: undefined },
+      abilities: { faultline: '1', modules: undefined },
       onEvent: () => undefined,
       startThreads: () => ({
         run: ({ seed }) => Promise.resolve({ kind: 'hung', limit: ran.push(seed) }),

@@ -13,11 +13,11 @@ import { unlessAborted } from '../grace.ts';
 import type { Plan } from '../plan/index.ts';
 import { trialOf } from '../trial/index.ts';
 import { WorkerRegistry, sleepUnlessAborted } from './worker-registry.ts';
-import { QueueUnusable, reasonOf, type Server } from './redis.ts';
+import { QueueUnusable, describeConnectionError, type Server } from './redis.ts';
 import {
   SEEDS_PER_BATCH,
   packedPlan,
-  queueOf,
+  queueNameOf,
   type CampaignNotice,
   type PackedRun,
   type Result,
@@ -75,7 +75,7 @@ export class QueueClient implements SeedRunner {
   constructor(options: QueueClientOptions) {
     this.#options = options;
     const { server, campaign } = options;
-    this.#queue = new server.bull.Queue(queueOf(campaign.id), {
+    this.#queue = new server.bull.Queue(queueNameOf(campaign.id), {
       connection: server.client,
       skipVersionCheck: true,
       // Keep finished jobs in Redis until their results are fetched.
@@ -93,7 +93,7 @@ export class QueueClient implements SeedRunner {
   }
 
   /** Aborts, with the reason, when the queue becomes unusable. */
-  get broken(): AbortSignal {
+  get failureSignal(): AbortSignal {
     return this.#failureController.signal;
   }
 
@@ -122,9 +122,13 @@ export class QueueClient implements SeedRunner {
   }
 
   /** Has a worker record or shrink a plan. Returns the run folder, or undefined if none was produced. */
-  async folder(kind: 'record' | 'shrink', plan: Plan, signal: AbortSignal): Promise<PackedRun | undefined> {
+  async requestRunFolder(
+    kind: 'record' | 'shrink',
+    plan: Plan,
+    signal: AbortSignal,
+  ): Promise<PackedRun | undefined> {
     const request = this.#submit(`${kind}-${plan.name}-${plan.seed}`, { kind, plan: packedPlan(plan) }, true);
-    const result = await unlessAborted(request, AbortSignal.any([signal, this.broken]));
+    const result = await unlessAborted(request, AbortSignal.any([signal, this.failureSignal]));
     if (result instanceof Error) throw result;
     return result?.kind === 'run' ? result.run : undefined;
   }
@@ -281,9 +285,9 @@ export class QueueClient implements SeedRunner {
 
   #failAll(error: unknown): void {
     if (this.#endController.signal.aborted) return;
-    const { shown } = this.#options.server;
+    const { displayUrl } = this.#options.server;
     this.#failureController.abort(
-      error instanceof QueueUnusable ? error : new QueueUnusable(reasonOf(error, shown)),
+      error instanceof QueueUnusable ? error : new QueueUnusable(describeConnectionError(error, displayUrl)),
     );
   }
 }

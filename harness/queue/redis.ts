@@ -19,13 +19,13 @@ export interface Server {
   readonly bull: BullMq;
   readonly client: Redis;
   /** The address without a password. */
-  readonly shown: string;
+  readonly displayUrl: string;
   /** A warning about the server's settings. */
-  readonly remark: string | undefined;
+  readonly warning: string | undefined;
   /** Aborts with a `QueueUnusable` when the server has not responded for too long. All connections are then closed. */
   readonly lost: AbortSignal;
   /** Returns how long the server has not responded, ms. */
-  silence(): number;
+  silenceMs(): number;
   close(): void;
 }
 
@@ -76,7 +76,7 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
       throw new QueueUnusable(
         `Redis at ${shown}: no TLS handshake within ${CONNECT_MS / 1000} s; use redis:// instead of rediss:// if the server has no TLS, or check for a firewall`,
       );
-    throw new QueueUnusable(reasonOf(lastError ?? error, shown));
+    throw new QueueUnusable(describeConnectionError(lastError ?? error, shown));
   } finally {
     clearTimeout(timer);
     if (info === undefined) client.disconnect();
@@ -100,7 +100,7 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
       const how =
         lastError === undefined
           ? `did not respond for ${seconds} s`
-          : `was unreachable for ${seconds} s: ${reasonOf(lastError, shown)}`;
+          : `was unreachable for ${seconds} s: ${describeConnectionError(lastError, shown)}`;
       lost.abort(new QueueUnusable(`Redis at ${shown} ${how}`));
       close();
     },
@@ -108,10 +108,10 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
   return {
     bull,
     client,
-    shown,
-    remark: settingsWarning(info),
+    displayUrl: shown,
+    warning: settingsWarning(info),
     lost: lost.signal,
-    silence: () => heartbeat.silenceMs,
+    silenceMs: () => heartbeat.silenceMs,
     close,
   };
 }
@@ -187,7 +187,7 @@ const ERROR_ADVICE: readonly (readonly [pattern: RegExp, said: string])[] = [
 ];
 
 /** Returns one line that says why the server cannot be used and what to do. */
-export function reasonOf(error: unknown, shown: string): string {
+export function describeConnectionError(error: unknown, shown: string): string {
   const { message = String(error), code = '' } = error as { message?: string; code?: string };
   const text = `${code} ${message}`;
   const said = ERROR_ADVICE.find(([pattern]) => pattern.test(text))?.[1];

@@ -70,7 +70,7 @@ export function unpackedPlan(text: string): Plan {
 }
 
 /** Returns the plan with every path below the folder `from` moved below the folder `to`. */
-export function movedPlan(plan: Plan, from: string, to: string): Plan {
+export function relocatePlan(plan: Plan, from: string, to: string): Plan {
   const moved = (_: string, value: unknown): unknown =>
     typeof value === 'string' && `${value}${sep}`.startsWith(`${from}${sep}`)
       ? to + value.slice(from.length)
@@ -78,6 +78,6 @@ export function movedPlan(plan: Plan, from: string, to: string): Plan {
   return unpackedPlan(JSON.stringify(JSON.parse(packedPlan(plan), moved)));
 }
 
-export function queueOf(campaign: string): string {
+export function queueNameOf(campaign: string): string {
   return `faultline-${campaign}`;
 }

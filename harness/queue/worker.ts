@@ -13,7 +13,7 @@ import { RunFolder } from '../store/run-folder.ts';
 import { folderOf } from '../explore/outcome.ts';
 import { seedProcesses } from '../explore/processes.ts';
 import { seedThreads, type Threads } from '../explore/threads.ts';
-import { afterGrace, unlessAborted } from '../grace.ts';
+import { abortAfterGrace, unlessAborted } from '../grace.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
 import { trialOf } from '../trial/index.ts';
@@ -24,9 +24,9 @@ import { packFolder } from './packed-folder.ts';
 import { QueueUnusable, type Server } from './redis.ts';
 import {
   SEEDS_PER_BATCH,
-  movedPlan,
+  relocatePlan,
   packedPlan,
-  queueOf,
+  queueNameOf,
   unpackedPlan,
   type CampaignNotice,
   type PackedRun,
@@ -40,7 +40,7 @@ export interface WorkerOptions {
   readonly server: Server;
   /** Unique, human-readable worker name: host and process. */
   readonly name: string;
-  readonly able: WorkerAbilities;
+  readonly abilities: WorkerAbilities;
   readonly threads: number;
   /** Starts the threads for one campaign. Defaults to `seedThreads`. */
   readonly startThreads?: typeof seedThreads;
@@ -71,10 +71,10 @@ interface ServedCampaign {
 
 /** Resolves when idle for too long or aborted. Rejects with `QueueUnusable` if the server is lost. */
 export async function runWorker(options: WorkerOptions): Promise<void> {
-  const { server, name, able, threads, idle, onEvent, startThreads = seedThreads } = options;
+  const { server, name, abilities, threads, idle, onEvent, startThreads = seedThreads } = options;
   const signal = AbortSignal.any([options.signal, server.lost]);
   /** Aborts when batches in progress are to be handed back unfinished. */
-  const giveUp = AbortSignal.any([afterGrace(options.signal), server.lost]);
+  const giveUp = AbortSignal.any([abortAfterGrace(options.signal), server.lost]);
   setMaxListeners(0, giveUp);
   const campaigns = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
   const notices = new WorkerRegistry<WorkerNotice>(server.client, 'workers');
@@ -92,7 +92,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     const there = await unlessAborted(campaigns.read(), signal).catch(() => undefined);
     for (const [id, campaign] of there ?? []) {
       if (served.has(id) || refuses[id] !== undefined) continue;
-      const why = whyIneligible(campaign, able);
+      const why = whyIneligible(campaign, abilities);
       if (why === undefined) served.set(id, serve(campaign));
       else refuses[id] = why;
       onEvent(why === undefined ? { kind: 'joined', campaign } : { kind: 'refused', campaign, why });
@@ -122,7 +122,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
       ? startThreads({ threads, limit, memory: options.memory })
       : seedProcesses({ jobs, limit, fallback, out, reproduce: () => [] });
     const worker = new server.bull.Worker<JobPayload, Result>(
-      queueOf(campaign.id),
+      queueNameOf(campaign.id),
       async (job, token) => {
         busy++;
         try {
@@ -166,7 +166,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     const { data } = job;
     const fitted = (text: string): Plan => {
       try {
-        return resolveQueuedPlan(unpackedPlan(text), campaign, able);
+        return resolveQueuedPlan(unpackedPlan(text), campaign, abilities);
       } catch (error) {
         // Every other worker would reject the plan too, so do not retry.
         throw new server.bull.UnrecoverableError(error instanceof Error ? error.message : String(error));
@@ -174,12 +174,16 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     };
     /** Serializes a plan with its paths mapped back to the machine that started the campaign. */
     const returned = (plan: Plan): string =>
-      packedPlan(campaign.project && able.programs ? movedPlan(plan, able.programs, campaign.project) : plan);
+      packedPlan(
+        campaign.project && abilities.programs
+          ? relocatePlan(plan, abilities.programs, campaign.project)
+          : plan,
+      );
     const isCheap = trialOf(campaign).cost === 'thread';
     if (data.kind !== 'seeds') {
       const task = { kind: data.kind, plan: fitted(data.plan), out: join(out, randomUUID()) };
       try {
-        const run = await (isCheap ? inThread(task, options.memory, giveUp) : makeRunFolder(task, signal));
+        const run = await (isCheap ? runInThread(task, options.memory, giveUp) : makeRunFolder(task, signal));
         if (!isCheap) signal.throwIfAborted();
         return { kind: 'run', run: run && { ...run, plan: returned(unpackedPlan(run.plan)) } };
       } finally {
@@ -216,7 +220,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
 const FOLDER_WORKER = builtModule(import.meta.url, 'folder-worker');
 
 /** Runs the task on a thread. It can take a minute, during which the worker must keep renewing its lock. */
-async function inThread(
+async function runInThread(
   task: FolderTask,
   memory: number,
   signal: AbortSignal,

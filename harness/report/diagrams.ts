@@ -1,9 +1,9 @@
 /** Draws message diagrams for the operations most relevant to a violation, for the HTML report. */
 import { formatValue } from '../../history/notation.ts';
 import { drawTrace } from '../messages/diagram.ts';
-import { messagesBeside } from '../messages/recorded.ts';
-import { traceOf, type TracedOperation } from '../messages/trace.ts';
-import { moment } from '../words/text.ts';
+import { findMessageLog } from '../messages/recorded.ts';
+import { traceOperation, type TracedOperation } from '../messages/trace.ts';
+import { formatRunTime } from '../words/text.ts';
 import type { Diagram } from './page/data.ts';
 
 const WIDTH = 130;
@@ -13,11 +13,11 @@ export async function diagramsOf(
   history: string,
   operations: readonly TracedOperation[],
 ): Promise<readonly Diagram[]> {
-  const file = messagesBeside(history);
+  const file = findMessageLog(history);
   if (file === undefined) return [];
   const diagrams: Diagram[] = [];
   for (const asked of operations) {
-    const way = await traceOf(file, asked);
+    const way = await traceOperation(file, asked);
     if (way === undefined) continue;
     diagrams.push({ title: titleOf(asked), lines: drawTrace(way, WIDTH) });
   }
@@ -30,5 +30,5 @@ export function titleOf({ invocation, completion }: TracedOperation): string {
   const did = [f, key, value === undefined || value === null ? undefined : formatValue(value)];
   const what = did.filter((part) => part !== undefined).join(' ');
   const node = completion?.node === undefined ? '' : ` by ${completion.node}`;
-  return `op ${index}, process ${process}, ${what}, ${moment(time / 1e6)}: ${completion?.type ?? 'never ended'}${node}`;
+  return `op ${index}, process ${process}, ${what}, ${formatRunTime(time / 1e6)}: ${completion?.type ?? 'never ended'}${node}`;
 }

@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { readChunksSync } from '../../history/chunks.ts';
-import { nodesIn, timedLogIn } from '../store/node-logs.ts';
+import { listNodes, timestampedLogPath } from '../store/node-logs.ts';
 import { isSafeFile } from '../store/run-files.ts';
 import type { LogLine } from './page/data.ts';
 
@@ -33,8 +33,8 @@ export function logsAround(
 
 /** `folder` is the `nodes` folder of a run. */
 export function logFilesIn(folder: string): readonly { readonly node: string; readonly file: string }[] {
-  return nodesIn(folder)
-    .map((node) => ({ node, file: timedLogIn(join(folder, node)) }))
+  return listNodes(folder)
+    .map((node) => ({ node, file: timestampedLogPath(join(folder, node)) }))
     .filter(({ file }) => isSafeFile(dirname(folder), file));
 }
 

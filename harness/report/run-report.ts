@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isClientOp } from '../../history/op.ts';
 import { readOps } from '../../history/reader.ts';
-import { AskedOps } from '../messages/asked.ts';
+import { OperationFinder } from '../messages/asked.ts';
 import { logEpochOf } from '../store/log-epoch.ts';
 import { readVerdict } from '../store/read-verdict.ts';
 import type { RunFolder } from '../store/run-folder.ts';
@@ -91,7 +91,7 @@ async function readRunHistory(
 ): Promise<Pick<RunPage, 'history' | 'series' | 'faults' | 'diagrams'> & { readonly invoked: number }> {
   const evidence = verdict === 'invalid' ? evidenceOf(checks, explanation) : undefined;
   const relevant = relevantOps(checks);
-  const traced = new AskedOps(
+  const traced = new OperationFinder(
     relevant.length > 0 ? relevant : (evidence?.indexes.slice(0, MAX_DIAGRAMS) ?? []),
   );
   const [series, descriptions] = [new Series(), new FaultDescriptions()];

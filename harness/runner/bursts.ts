@@ -13,7 +13,7 @@ export class BurstClock {
   }
 
   /** Converts the run's time to the source's time. */
-  at(now: number): number {
+  toSourceTime(now: number): number {
     const { after, every, for: length } = this.#burst;
     const since = Math.max(0, now - after);
     const inBursts = Math.floor(since / every) * length + Math.min(since % every, length);

@@ -29,7 +29,7 @@ export class ClientHolds implements Clients {
         this.#holds.delete(hold);
         const results = [...this.#results];
         this.#results.clear();
-        for (const [client, deliver] of results) this.whenListening(client, deliver);
+        for (const [client, deliver] of results) this.deliverWhenReleased(client, deliver);
         this.#onChange();
         return { invoked: hold.invoked, delayed: hold.delayed };
       },
@@ -52,7 +52,7 @@ export class ClientHolds implements Clients {
   }
 
   /** Calls `deliver` immediately, or after the end of the fault that withholds the client's results. */
-  whenListening(client: number, deliver: () => void): void {
+  deliverWhenReleased(client: number, deliver: () => void): void {
     for (const hold of this.#holds) {
       if (!hold.holdsResults || !hold.clients.has(client)) continue;
       hold.delayed++;

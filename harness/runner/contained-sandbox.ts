@@ -7,7 +7,11 @@ import { EventEmitter } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
 import type { SandboxEnd, SandboxProcess } from '../hosts/definition.ts';
-import { inOuterContainer, nodeIn, type OuterContainer } from '../hosts/containers/outer-container.ts';
+import {
+  inOuterContainer,
+  nodeExecutableFor,
+  type OuterContainer,
+} from '../hosts/containers/outer-container.ts';
 import { StreamChannel } from '../stream-channel.ts';
 import type { SandboxStartRequest } from './sandbox-process.ts';
 
@@ -22,7 +26,7 @@ const MACHINE_VARIABLES = /^(PATH|HOME|SHELL|LANG|LC_\w+|LD_\w+|DYLD_\w+|NODE_PA
 export function startContainedSandbox(container: OuterContainer, start: SandboxStartRequest): SandboxProcess {
   const main = fileURLToPath(builtModule(import.meta.url, 'container-main'));
   const paths = { readOnly: start.run.visiblePaths, writable: start.run.folder };
-  const [program = '', ...args] = inOuterContainer(container, paths, [nodeIn(container), main]);
+  const [program = '', ...args] = inOuterContainer(container, paths, [nodeExecutableFor(container), main]);
   const client = spawn(program, args, { detached: true });
   const relay = new StreamChannel(client.stdout, client.stdin);
   const post = (message: ToContainer): void => relay.postMessage(message);

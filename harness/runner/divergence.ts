@@ -37,13 +37,13 @@ export async function firstDivergence(one: string, two: string): Promise<Diverge
 }
 
 function readLines(file: string): AsyncIterator<string, undefined> {
-  return createInterface({ input: Readable.from(copiesOf(file)), crlfDelay: Infinity })[
+  return createInterface({ input: Readable.from(readChunkCopies(file)), crlfDelay: Infinity })[
     Symbol.asyncIterator
   ]() as AsyncIterator<string, undefined>;
 }
 
 /** Copies each chunk, because a stream reads ahead and `readRunChunksSync` reuses its buffer. */
-function* copiesOf(file: string): Generator<Buffer> {
+function* readChunkCopies(file: string): Generator<Buffer> {
   for (const chunk of readRunChunksSync(file)) yield Buffer.from(chunk);
 }
 

@@ -80,13 +80,13 @@ interface EventReporter {
 const doNothing = (): void => {};
 
 /** Converts a host event about a node that ended by itself to a history entry. */
-export function hostEntry({ node, state, reason, isRestarting }: HostEvent): Entry {
+export function hostEventToEntry({ node, state, reason, isRestarting }: HostEvent): Entry {
   const value = isRestarting !== undefined && { value: { restarting: isRestarting } };
   return { process: 'host', type: 'info', f: `node.${state}`, node, error: reason, ...value };
 }
 
 /** Runs the experiment. Resolves with the faults that were injected. */
-export async function experiment(
+export async function runExperiment(
   plan: Plan,
   stage: RunContext,
   options: ExperimentOptions,
@@ -113,10 +113,14 @@ export async function experiment(
   const isRecorded = recordsStatuses(plan);
   const every = needsFrequentPolls(plan) || live ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
   const over = new AbortController();
-  const onLook = live && ((look: PolledNode) => onEvent({ kind: 'look', look, ms: ms() }));
+  const onPolled = live && ((look: PolledNode) => onEvent({ kind: 'look', look, ms: ms() }));
   const asking =
     isRecorded || live
-      ? pollStatuses(stage, { record: isRecorded, every, onLook }, AbortSignal.any([signal, over.signal]))
+      ? pollStatuses(
+          stage,
+          { record: isRecorded, intervalMs: every, onPolled },
+          AbortSignal.any([signal, over.signal]),
+        )
       : Promise.resolve();
   asking.catch(() => undefined); // awaited below; avoids an unhandled rejection until then
   // Aborted at the step limit, or when the user ends the run from the dashboard.
@@ -319,7 +323,7 @@ function makeLoad(
     timeline,
     history,
     clientEnv: (process, client) => host.clientEnv(subSeed(clientSeed, String(process)), client, process),
-    readsOn: system.readsEachNode === true ? host.nodes : undefined,
+    finalReadNodes: system.readsEachNode === true ? host.nodes : undefined,
     onFailure,
     onTrace: statements?.record.bind(statements),
     onCompletion: (completion, latency, request, { f }) => {

@@ -58,8 +58,8 @@ export async function finalOperations(
     // One successful write shows that the system answers, and so that its data is unreadable.
     const probe = signal.aborted || timeline.isVirtual ? undefined : await attemptWrite(0);
     return {
-      write: probe?.completion.type === 'ok' ? writeEntry(probe) : undefined,
-      stuck: areReadsStuck ? stuckEntry(unanswered, limit) : undefined,
+      write: probe?.completion.type === 'ok' ? finalWriteEntry(probe) : undefined,
+      stuck: areReadsStuck ? unansweredReadsEntry(unanswered, limit) : undefined,
     };
   }
   const write = await attemptWrite(limit);
@@ -67,8 +67,8 @@ export async function finalOperations(
   const hasFailed = write.completion.type !== 'ok';
   return {
     // A simulation must reproduce the histories of earlier releases, which have no final write.
-    write: hasFailed || !timeline.isVirtual ? writeEntry(write) : undefined,
-    stuck: hasFailed && isDecided() ? stuckEntry([], limit) : undefined,
+    write: hasFailed || !timeline.isVirtual ? finalWriteEntry(write) : undefined,
+    stuck: hasFailed && isDecided() ? unansweredReadsEntry([], limit) : undefined,
   };
 }
 
@@ -104,7 +104,7 @@ async function finalReads(
   return unanswered;
 }
 
-function writeEntry({
+function finalWriteEntry({
   invocation: { f, key },
   completion: { type, node, error },
   attempts,
@@ -113,7 +113,7 @@ function writeEntry({
   return { process: 'runner', type: 'info', f: 'final-write', value, node, error };
 }
 
-function stuckEntry(unanswered: readonly Invocation[], within: number): Entry {
+function unansweredReadsEntry(unanswered: readonly Invocation[], within: number): Entry {
   const reads = unanswered.map(({ f, key }) => (key === undefined ? f : `${f} ${key}`));
   return { process: 'runner', type: 'info', f: 'stuck', value: { reads, within } };
 }

@@ -43,7 +43,7 @@ export async function whyNotCopied({ system: settings }: Plan): Promise<string |
     : `${system.name} cannot start again after all of its nodes have shut down`;
 }
 
-export function fromCopy(running: RunExecutor): RunExecutor {
+export function withClusterCopy(running: RunExecutor): RunExecutor {
   return async (plan, folder, options) => {
     const problem = await whyNotCopied(plan);
     if (problem !== undefined) throw new SetupError(`\`fromCopy\` is not possible: ${problem}`);
@@ -55,7 +55,7 @@ export function fromCopy(running: RunExecutor): RunExecutor {
       // The run that began the preparation may have been aborted while this one goes on.
       if (ending.interrupted && !options.signal.aborted) {
         forgetPreparation(preparation);
-        return await fromCopy(running)(plan, folder, options);
+        return await withClusterCopy(running)(plan, folder, options);
       }
       if (!isUsable) {
         folder.write(folder.history, '');

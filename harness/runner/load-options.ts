@@ -27,7 +27,7 @@ export interface LoadOptions {
   /** Returns a new env for each logical process. `client` is the index of its worker. */
   readonly clientEnv: (process: number, client: number) => ClientEnv;
   /** The nodes on which each final read is done; undefined if any node will do. */
-  readonly readsOn?: readonly NodeId[] | undefined;
+  readonly finalReadNodes?: readonly NodeId[] | undefined;
   /** Called for each completion; `latency` in ms. */
   readonly onCompletion: (
     completion: Completion,

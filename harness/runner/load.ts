@@ -82,8 +82,10 @@ export class Load {
    */
   async finalReads(timeout: number, limit = timeout): Promise<readonly Invocation[]> {
     this.#phase = 'final';
-    const { source, readsOn } = this.#options;
-    const reads = source.final().flatMap((read) => readsOn?.map((node) => ({ ...read, node })) ?? [read]);
+    const { source, finalReadNodes } = this.#options;
+    const reads = source
+      .final()
+      .flatMap((read) => finalReadNodes?.map((node) => ({ ...read, node })) ?? [read]);
     this.#finalReads.begin(reads, timeout, limit);
     this.#pump();
     await this.#allIdle();
@@ -198,7 +200,7 @@ export class Load {
     connection.invoke(request, opTimeout, (answer) => {
       if (this.holds.isEmpty) this.#receive(worker, pending, answer);
       else if (worker.current === pending)
-        this.holds.whenListening(worker.client, () => this.#receive(worker, pending, answer));
+        this.holds.deliverWhenReleased(worker.client, () => this.#receive(worker, pending, answer));
     });
   }
 

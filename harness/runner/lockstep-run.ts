@@ -10,7 +10,7 @@ import { nodeNames, workloadNamed, type Plan } from '../plan/index.ts';
 import { systemOf } from '../programs/system-of.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { HistoryWriter } from '../../history/writer.ts';
-import { hostEntry } from './experiment.ts';
+import { hostEventToEntry } from './experiment.ts';
 import type { ExecutionResult, RunOptions } from './executor.ts';
 import { seedOf } from './seeds.ts';
 import {
@@ -21,13 +21,13 @@ import {
 } from './simulation.ts';
 import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 
-interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | 'trace' | 'onOver'> {
+interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | 'trace' | 'onEnd'> {
   /** Parent directory of the nodes' folders. */
   readonly directory: string;
   readonly listeners?: StdioListeners;
 }
 
-async function inLockstep(
+async function runPlanInLockstep(
   plan: Plan,
   options: LockstepOptions,
 ): Promise<Omit<SimulationEnding, 'marks' | 'markTimes' | 'events'>> {
@@ -50,7 +50,7 @@ async function inLockstep(
     now: ms,
     lockstep,
     onEvent: (event) => {
-      history.record(hostEntry(event));
+      history.record(hostEventToEntry(event));
       onEvent?.({ kind: 'host', event, ms: ms() });
     },
     onMisfit: (node, what) => {
@@ -69,7 +69,7 @@ async function inLockstep(
 }
 
 /** Runs a plan in lockstep and records the history and the fault schedule in the run folder. */
-export async function recordedInLockstep(
+export async function recordInLockstep(
   plan: Plan,
   folder: RunFolder,
   { signal, onEvent, schedule }: RunOptions,
@@ -83,7 +83,7 @@ export async function recordedInLockstep(
   };
   let history: HistoryWriter | undefined;
   try {
-    const ending = await inLockstep(plan, {
+    const ending = await runPlanInLockstep(plan, {
       recorder: (now) => (history = new HistoryWriter(folder.history, now, fail)),
       watched: true,
       signal: AbortSignal.any([signal, stop.signal]),

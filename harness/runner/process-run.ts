@@ -13,7 +13,7 @@ import { attributeError, catchUncaught, userCodeOf } from '../programs/user-code
 import { nodeNames, workloadNamed, type Plan } from '../plan/index.ts';
 import { writeFileOperations } from '../store/file-operations.ts';
 import type { RunFolder } from '../store/run-folder.ts';
-import { experiment, hostEntry } from './experiment.ts';
+import { runExperiment, hostEventToEntry } from './experiment.ts';
 import { LineFile } from './line-file.ts';
 import { watchMachine } from './machine-load.ts';
 import { messageLine } from './message-line.ts';
@@ -118,7 +118,7 @@ export async function runInRealTime(
       seed: seedOf(plan, 'nodes', 'nodes'),
       branching: branchingOf(plan.branches, ms),
       onEvent: (event) => {
-        history.record(hostEntry(event));
+        history.record(hostEventToEntry(event));
         onEvent({ kind: 'host', event, ms: ms() });
         // A node that exited by itself is never restarted, so end the run once all nodes have exited.
         if (event.state === 'exited') exited.add(event.node);
@@ -154,7 +154,7 @@ export async function runInRealTime(
       const { performTask } = await import('../sql/task.ts');
       result = await performTask(options.task, system, host.clientEnv(0, 0, 0) as ProgramEnv, signal);
     } else if (!signal.aborted && options.copy?.kind !== 'save') {
-      const happened = await experiment(
+      const happened = await runExperiment(
         plan,
         { system, workload, host, timeline, history, statements },
         { signal, onEvent, schedule, live, onFailure: (error) => fail(attributeError(userCode, error)) },

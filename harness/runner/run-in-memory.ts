@@ -12,7 +12,7 @@ import { RunningCheck } from '../judge/judge.ts';
 import { CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { planJudgeOptions } from '../judge/plan-options.ts';
 import { withOnlineConfirmation } from './confirm.ts';
-import { simulation } from './simulation.ts';
+import { runSimulation } from './simulation.ts';
 
 export interface SimulationResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   readonly history: readonly Op[];
@@ -53,7 +53,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     trace,
   } = options;
   let history: MemoryHistory | undefined;
-  const ending = await simulation(plan, {
+  const ending = await runSimulation(plan, {
     recorder: (now) => (history = new MemoryHistory(now)),
     watched,
     signal,

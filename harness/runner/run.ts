@@ -9,7 +9,7 @@ import type { HostStart } from '../hosts/definition.ts';
 import { stackLines } from '../hosts/lockstep/stacks/stack-text.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
-import { isSystemPath, shownSystem, systemPathFor } from '../hosts/system.ts';
+import { isSystemPath, systemDisplayPath, systemPathFor } from '../hosts/system.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { nodeNames, runsPrograms, stringifyPlan, workloadNamed, type Plan } from '../plan/index.ts';
 import { metadataText } from '../store/about-run.ts';
@@ -35,11 +35,11 @@ export interface RunOutcome {
 async function executorOf(start: HostStart): Promise<RunExecutor> {
   switch (start.kind) {
     case 'simulation':
-      return (await import('./simulated-run.ts')).onSimulation;
+      return (await import('./simulated-run.ts')).simulationExecutor;
     case 'maelstrom':
-      return (await import('./stdio-run.ts')).onStdio;
+      return (await import('./stdio-run.ts')).stdioExecutor;
     case 'sandbox':
-      return (await import('./sandboxed-run.ts')).inSandbox;
+      return (await import('./sandboxed-run.ts')).sandboxExecutor;
     case 'direct': {
       const { runInRealTime: realRun } = await import('./process-run.ts');
       return (...run) => realRun((_system, options) => start.host(options), ...run);
@@ -129,7 +129,7 @@ export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recor
   const folder = createRunFolder(options.out, plan.name, plan.seed, started, options.isLatest);
   const { name } = plan.system;
   const module = isSystemPath(name)
-    ? { fromFolder: systemPathFor(name, folder.path), fromProject: shownSystem(name) }
+    ? { fromFolder: systemPathFor(name, folder.path), fromProject: systemDisplayPath(name) }
     : undefined;
   folder.write(folder.about, metadataText(packageVersion(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
@@ -137,7 +137,8 @@ export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recor
   const nodes = nodeNames(plan);
   options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
   const executor = await executorOf(hosts[plan.host].start);
-  const running = plan.fromCopy === true ? (await import('./from-copy.ts')).fromCopy(executor) : executor;
+  const running =
+    plan.fromCopy === true ? (await import('./from-copy.ts')).withClusterCopy(executor) : executor;
   const programs: ProgramVersion[] = [];
   const onEvent: RunOptions['onEvent'] = (event) => {
     if (event.kind === 'programs') programs.push(...event.programs);

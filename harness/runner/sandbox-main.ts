@@ -3,9 +3,9 @@ import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import { resetRunState } from '../../systems/programs/kit/run-state.ts';
 import { withCredentials } from '../hosts/attached/access.ts';
-import { redactorOf } from '../hosts/attached/secrets.ts';
+import { createRedactor } from '../hosts/attached/secrets.ts';
 import { portResolver } from '../programs/client-ports.ts';
-import { diskPlanOf, momentsIn } from '../hosts/program/disk/disk-plan.ts';
+import { diskPlanOf, plannedMoments } from '../hosts/program/disk/disk-plan.ts';
 import { startProgramHost } from '../hosts/program/host.ts';
 import { restoreCertificates } from '../hosts/sandbox/certificates.ts';
 import type { SandboxRun } from '../hosts/definition.ts';
@@ -18,7 +18,7 @@ import { hosts } from '../hosts/registry.ts';
 import type { RunExecutor, RunOptions } from './executor.ts';
 import { runInRealTime } from './process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
-import { sandboxRunOf, sandboxStartOf, upgradesIn } from './sandbox-run-of.ts';
+import { sandboxRunOf, sandboxStartOf, upgradeFolders } from './sandbox-run-of.ts';
 
 restoreCertificates();
 let stopController = new AbortController();
@@ -66,15 +66,15 @@ async function startHost(
     topology,
     portOf,
     aliasesOf: (node) => run.identities[node]?.aliases ?? [],
-    redact: redactorOf(described ?? extension ?? {}),
-    upgrades: upgradesIn(run.faults),
+    redact: createRedactor(described ?? extension ?? {}),
+    upgrades: upgradeFolders(run.faults),
     executable: program,
     bin: plan.system.bin,
     user,
     copy,
     planFolder: (described ?? extension)?.folder,
     secure: withCredentials({ folder: '/', ...(described ?? extension) }),
-    moments: momentsIn([...plan.nemesis, ...(plan.schedule ?? [])]),
+    moments: plannedMoments([...plan.nemesis, ...(plan.schedule ?? [])]),
     disks: diskPlanOf([...plan.nemesis, ...(plan.schedule ?? []), ...schedule], plan.traceFiles),
   });
 }
@@ -106,7 +106,7 @@ async function executeRequest({
   try {
     const running =
       hosts[plan.host].runs === 'maelstrom'
-        ? (await import('./stdio-run.ts')).onTracedStdio
+        ? (await import('./stdio-run.ts')).tracedStdioExecutor
         : programExecutor;
     const ending = await running(plan, new RunFolder(folder), {
       out: folder,

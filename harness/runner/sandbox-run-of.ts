@@ -1,6 +1,6 @@
 /** Translates a plan into what its host needs to set up a sandbox. Both the harness and the sandbox process use it. */
 import { codeFolder } from '../built.ts';
-import { pathsOf } from '../compose/launches.ts';
+import { mountedHostPaths } from '../compose/launches.ts';
 import type { SandboxRun, SandboxStart } from '../hosts/definition.ts';
 import { canHoldThreads, holdOptionsOf } from '../plan/holds-field.ts';
 import { executionOf } from '../hosts/execution.ts';
@@ -50,13 +50,13 @@ export function sandboxRunOf(
     visiblePaths: [
       ...own,
       ...named.flatMap((path) => path ?? []),
-      ...upgradesIn(faults),
-      ...pathsOf(system.launches),
+      ...upgradeFolders(faults),
+      ...mountedHostPaths(system.launches),
     ],
   };
 }
 
 /** Returns the folders of the releases that the faults upgrade to. */
-export function upgradesIn(faults: SandboxRun['faults']): readonly string[] {
+export function upgradeFolders(faults: SandboxRun['faults']): readonly string[] {
   return faults.flatMap((one) => (one.fault === 'upgrade' && 'to' in one ? [String(one.to)] : []));
 }

@@ -7,7 +7,11 @@ import { localImageCache } from '../hosts/containers/image-cache.ts';
 import { ImageSource } from '../hosts/containers/images.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { hosts } from '../hosts/registry.ts';
-import { ensureImage, imageCacheIn, type OuterContainer } from '../hosts/containers/outer-container.ts';
+import {
+  ensureImage,
+  containerImageCache,
+  type OuterContainer,
+} from '../hosts/containers/outer-container.ts';
 import { sandboxPlace } from '../hosts/containers/place.ts';
 import { planTopology, type Plan } from '../plan/index.ts';
 import { hasImages, imagesOf } from '../programs/container-fields.ts';
@@ -63,7 +67,7 @@ async function launchesOf(
   if ('why' in engine) throw new SetupError(`images need a container engine, but ${engine.why}`);
   const source = new ImageSource({
     engine,
-    cache: container === undefined ? localImageCache() : imageCacheIn(container),
+    cache: container === undefined ? localImageCache() : containerImageCache(container),
     onStep: (text) => onEvent({ kind: 'notice', text }),
     signal,
   });

@@ -3,10 +3,10 @@
  * (`hosts/sandbox/enter.ts`). This module relays the child's events and forwards commands to the child.
  */
 import { appendFileSync } from 'node:fs';
-import { redactorOf, secretsInLogs, streamRedactorOf } from '../hosts/attached/secrets.ts';
+import { createRedactor, secretsInLogs, createStreamRedactor } from '../hosts/attached/secrets.ts';
 import type { SandboxProcess } from '../hosts/definition.ts';
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
-import { withoutRedirections } from '../hosts/sandbox/environment.ts';
+import { withoutRedirectingVariables } from '../hosts/sandbox/environment.ts';
 import { MAX_OUTPUT } from '../hosts/os/output-limit.ts';
 import { executionOf } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
@@ -31,7 +31,7 @@ const OUTPUT_TAIL = 20_000;
 /** Time in ms for the sandbox to exit after an interrupt. Needed if a client module is stuck in an endless loop. */
 const END_TIMEOUT = 15_000;
 
-export const inSandbox: RunExecutor = async (plan, folder, options) => {
+export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   const { signal, schedule, onEvent } = options;
   // Ignore the dashboard in a deterministic run: its commands arrive in real time, so the run could not be repeated.
   const live = executionOf(plan).isDeterministic ? undefined : options.live;
@@ -41,15 +41,15 @@ export const inSandbox: RunExecutor = async (plan, folder, options) => {
     return { interrupted: true, seen: undefined };
   }
   const fields = sandbox.plan.system.described ?? sandbox.plan.system.extension ?? {};
-  const redact = redactorOf(fields);
-  const output = captureOutput(sandbox, folder.clientLog, () => streamRedactorOf(fields));
+  const redact = createRedactor(fields);
+  const output = captureOutput(sandbox, folder.clientLog, () => createStreamRedactor(fields));
   let ending: ExecutionResult | undefined;
   let failure: SerializedError | undefined;
   const peer: Peer<SandboxApi> = connect<SandboxApi, SandboxOwner>(sandbox.channel, {
     calls: { mayEnd: (violation) => live?.mayEnd?.(violation) ?? true },
     events: {
       event: onEvent,
-      controllable: () => live?.onHandle(handleOf(peer)),
+      controllable: () => live?.onHandle(forwardingRunHandle(peer)),
       over: (result) => void (ending = result),
       failed: (error) =>
         void (failure = {
@@ -118,7 +118,7 @@ async function startSandboxFor(
   const isShipped = given.system.described === undefined && !isSystemPath(given.system.name);
   const isTraced = 'spawn' in sandboxStartOf(given);
   const { plan, env, alias } = recordSurroundings(
-    { plan: setup.plan, env: withoutRedirections(sandboxEnvironment(), { isShipped }) },
+    { plan: setup.plan, env: withoutRedirectingVariables(sandboxEnvironment(), { isShipped }) },
     { folder, isTraced, recording: options.recording, usesOwnVariables: options.usesOwnVariables },
   );
   const isReusable = isTraced && options.task === undefined && (await isSandboxReusable(setup.plan));
@@ -128,7 +128,7 @@ async function startSandboxFor(
 }
 
 /** Returns a handle that forwards dashboard commands to the sandbox. */
-function handleOf(sandbox: Peer<SandboxApi>): RunHandle {
+function forwardingRunHandle(sandbox: Peer<SandboxApi>): RunHandle {
   return {
     pauseWorkload: () => void sandbox.emit('command', 'pauseWorkload'),
     resumeWorkload: () => void sandbox.emit('command', 'resumeWorkload'),

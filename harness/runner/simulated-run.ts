@@ -9,7 +9,7 @@ import { LatestLines } from './latest-lines.ts';
 import { LineFile } from './line-file.ts';
 import { messageLine } from './message-line.ts';
 import type { RunExecutor } from './executor.ts';
-import { simulation } from './simulation.ts';
+import { runSimulation } from './simulation.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 
 /** Size limits of a node's log and of the trace, in characters. */
@@ -18,7 +18,7 @@ const MAX_TRACE_CHARS = 1024 * 1024 * 1024;
 /** Size limit of the message log. The latest messages are kept, because they precede a violation that ends the run. */
 const MAX_MESSAGES = 16 * 1024 * 1024;
 
-export const onSimulation: RunExecutor = async (plan, folder, options) => {
+export const simulationExecutor: RunExecutor = async (plan, folder, options) => {
   const { onEvent, schedule } = options;
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
@@ -40,7 +40,7 @@ export const onSimulation: RunExecutor = async (plan, folder, options) => {
   let now = (): number => 0;
   let seen: SeenViolation | undefined;
   try {
-    const ending = await simulation(plan, {
+    const ending = await runSimulation(plan, {
       recorder: (time) => {
         now = time;
         return (history = new HistoryWriter(folder.history, time, fail));
@@ -53,7 +53,7 @@ export const onSimulation: RunExecutor = async (plan, folder, options) => {
       onFate: (fate, sent, src, dest, body) =>
         messages.push(messageLine(fate, Math.round(sent * 1e6), now(), { src, dest, body })),
       trace: trace && ((line) => trace.write(line)),
-      onOver: (host) => writeDisks(host, folder),
+      onEnd: (host) => writeDisks(host, folder),
     });
     ({ seen } = ending);
     folder.write(folder.schedule, `${JSON.stringify(ending.schedule, null, 2)}\n`);
@@ -72,7 +72,7 @@ export const onSimulation: RunExecutor = async (plan, folder, options) => {
 /** Writes each simulated disk to the node's data folder, in the same layout as the process host. */
 function writeDisks(host: SimHost, folder: RunFolder): void {
   for (const node of host.nodes) {
-    const { disk } = host.at(node);
+    const { disk } = host.getNode(node);
     const data = join(nodeFolder(folder, node), 'data');
     mkdirSync(data, { recursive: true });
     for (const [index, file] of disk.list().entries()) {

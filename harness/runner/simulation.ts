@@ -10,10 +10,10 @@ import type { Recorder } from '../../history/recorder.ts';
 import type { TraceListener } from '../hosts/sim/draws.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
 import { SimHost, type FateListener } from '../hosts/sim/index.ts';
-import { nodesNamed } from '../hosts/system.ts';
+import { loadModuleSystem } from '../hosts/system.ts';
 import { workloadNamed, type Plan } from '../plan/index.ts';
 import type { RunEvent } from './events.ts';
-import { experiment, hostEntry, type RunContext } from './experiment.ts';
+import { runExperiment, hostEventToEntry, type RunContext } from './experiment.ts';
 import { longestDuration } from './final-phase.ts';
 import { watchRequiredMarks } from './reached.ts';
 import { seedOf } from './seeds.ts';
@@ -36,7 +36,7 @@ export interface SimulationOptions {
   readonly onFate?: FateListener;
   readonly trace?: TraceListener | undefined;
   /** Called after the run with the host in its final state. */
-  readonly onOver?: (host: SimHost) => void;
+  readonly onEnd?: (host: SimHost) => void;
 }
 
 /** Result of a simulation, in addition to the history. */
@@ -53,9 +53,9 @@ export interface SimulationEnding {
   readonly seen: FoundViolation | undefined;
 }
 
-export async function simulation(plan: Plan, options: SimulationOptions): Promise<SimulationEnding> {
+export async function runSimulation(plan: Plan, options: SimulationOptions): Promise<SimulationEnding> {
   const { onEvent, onLog, onFate, trace } = options;
-  const system = await nodesNamed(plan.system.name);
+  const system = await loadModuleSystem(plan.system.name);
   await prepareSystem(system, plan.system);
   const workload = await workloadNamed(plan.workload);
   const host = new SimHost({
@@ -70,7 +70,7 @@ export async function simulation(plan: Plan, options: SimulationOptions): Promis
     },
     branches: plan.branches,
     onEvent: (event) => {
-      history.record(hostEntry(event));
+      history.record(hostEventToEntry(event));
       onEvent?.({ kind: 'host', event, ms: timeline.now() });
     },
     ...(onLog && { onLog: (node, event, data) => onLog(node, timeline.now(), event, data) }),
@@ -87,7 +87,7 @@ export async function simulation(plan: Plan, options: SimulationOptions): Promis
     watching,
     (limit, work) => host.drive(limit, work),
   );
-  options.onOver?.(host);
+  options.onEnd?.(host);
   await host.stop();
   return { ...ending, marks: host.marks, markTimes: host.markTimes, events: host.queue.executedCount };
 }
@@ -124,7 +124,7 @@ export function createCheckedRecorder(
   return { signal, seen: () => seen, history };
 }
 
-/** Runs the experiment on a started host while `drive` advances virtual time. */
+/** Runs the experiment on a started host while `driveSimulation` advances virtual time. */
 export async function runInVirtualTime(
   plan: Plan,
   stage: RunContext,
@@ -138,7 +138,7 @@ export async function runInVirtualTime(
   onEvent?.({ kind: 'up', ms: timeline.now() });
   const limit = longestDuration(plan) + MARGIN_MS;
   try {
-    const happened = await drive(limit, experiment(plan, stage, { signal, onEvent, schedule }));
+    const happened = await drive(limit, runExperiment(plan, stage, { signal, onEvent, schedule }));
     return { schedule: happened, virtual: timeline.now(), seen: seen() };
   } finally {
     // Node.js retains a derived signal while it has a listener, so waiting for an unreached mark would leak the run.

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Plan } from '../plan/index.ts';
 import type { SqlResults, SqlTask } from '../sql/task.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import { inSandbox } from './sandboxed-run.ts';
+import { sandboxExecutor } from './sandboxed-run.ts';
 
 export interface TaskOutcome<Result> {
   /** Undefined if the task was interrupted before it had a result. */
@@ -27,7 +27,7 @@ export async function runSqlTask<Task extends SqlTask>(
   try {
     // Make the folder traversable, because the server may run as another user.
     await chmod(folder.path, 0o755);
-    const { result } = await inSandbox({ ...unscheduled, nemesis: [], checks: [] }, folder, {
+    const { result } = await sandboxExecutor({ ...unscheduled, nemesis: [], checks: [] }, folder, {
       out: folder.path,
       signal,
       task,

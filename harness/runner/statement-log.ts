@@ -4,7 +4,7 @@ import type { Op } from '../../history/op.ts';
 import type { Trace } from '../../systems/contract.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 import type { RunFolder } from '../store/run-folder.ts';
-import { readStatements, statementsBeside, type OpStatements } from '../store/statements.ts';
+import { readStatements, findStatementsFile, type OpStatements } from '../store/statements.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { answerText, statementLine } from '../words/statements.ts';
 import { LineFile } from './line-file.ts';
@@ -44,7 +44,7 @@ export async function withStatements(
   history: string,
 ): Promise<RunVerdict['checks']> {
   const check = checks.find(({ checker, verdict }) => checker === 'transactions' && verdict === 'invalid');
-  const file = statementsBeside(history);
+  const file = findStatementsFile(history);
   if (check === undefined || file === undefined) return checks;
   // The cast is safe: the `transactions` checker documents this type for its details.
   const details = check.details as unknown as TransactionsDetails;

@@ -38,9 +38,9 @@ interface StatusContext {
 /** Polls all nodes concurrently and records their statuses in node order, not response order. */
 export async function recordStatuses(
   { host, history }: StatusContext,
-  onLook: (look: PolledNode) => void = () => {},
+  onPolled: (look: PolledNode) => void = () => {},
 ): Promise<void> {
-  const looks = await Promise.all(host.nodes.map((node) => pollNode(host, node, onLook)));
+  const looks = await Promise.all(host.nodes.map((node) => pollNode(host, node, onPolled)));
   for (const { node, status } of looks) history.record(statusEntry(node, host.state(node), status));
 }
 
@@ -63,14 +63,14 @@ export function needsFrequentPolls({ checks, system }: Plan): boolean {
 async function pollNode(
   host: StatusContext['host'],
   node: NodeId,
-  onLook: (look: PolledNode) => void,
+  onPolled: (look: PolledNode) => void,
 ): Promise<PolledNode> {
   // Report a node that cannot respond right away, without waiting for the request to time out.
   const state = host.state(node);
-  if (state !== 'up') onLook({ node, state, status: undefined });
+  if (state !== 'up') onPolled({ node, state, status: undefined });
   const status = await host.status(node);
   const look = { node, state: host.state(node), status };
-  onLook(look);
+  onPolled(look);
   return look;
 }
 
@@ -78,22 +78,22 @@ export interface PollOptions {
   /** Whether to record statuses in the history. */
   readonly record: boolean;
   /** Interval in ms. Defaults to `POLL_INTERVAL_MS`. */
-  readonly every?: number;
+  readonly intervalMs?: number;
   /** Called for each node as soon as it has responded or failed to respond. */
-  readonly onLook?: ((look: PolledNode) => void) | undefined;
+  readonly onPolled?: ((look: PolledNode) => void) | undefined;
 }
 
 /** Polls all nodes in non-overlapping rounds until `signal` aborts. */
 export async function pollStatuses(
   scene: StatusContext & { timeline: Timeline },
-  { record, every = POLL_INTERVAL_MS, onLook }: PollOptions,
+  { record, intervalMs = POLL_INTERVAL_MS, onPolled }: PollOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const { timeline, host } = scene;
   for (;;) {
-    await timeline.sleepUntil(timeline.now() + every, signal);
+    await timeline.sleepUntil(timeline.now() + intervalMs, signal);
     if (signal.aborted) return;
-    if (record) await recordStatuses(scene, onLook);
-    else await Promise.all(host.nodes.map((node) => pollNode(host, node, onLook ?? (() => {}))));
+    if (record) await recordStatuses(scene, onPolled);
+    else await Promise.all(host.nodes.map((node) => pollNode(host, node, onPolled ?? (() => {}))));
   }
 }

@@ -10,12 +10,12 @@ export function stdioOptions({
   system,
   network = PERFECT_NETWORK,
   workload,
-}: Plan): Pick<StdioHostOptions, 'command' | 'isLab' | 'network' | 'topology'> {
+}: Plan): Pick<StdioHostOptions, 'command' | 'usesLabRpc' | 'network' | 'topology'> {
   const command = commandOf(system.described!);
   const [program = '', ...args] = command.argv;
   return {
     command: { ...command, argv: [system.program ?? program, ...args, ...(system.args ?? [])] },
-    isLab: system.described?.protocol === 'labrpc',
+    usesLabRpc: system.described?.protocol === 'labrpc',
     network,
     topology: workload.name === 'broadcast' ? (system.described?.topology ?? 'grid') : undefined,
   };

@@ -3,7 +3,7 @@ import { executionOf } from '../hosts/execution.ts';
 import { lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { startStdioHost } from '../hosts/stdio/host.ts';
 import { LineFile } from './line-file.ts';
-import { recordedInLockstep } from './lockstep-run.ts';
+import { recordInLockstep } from './lockstep-run.ts';
 import { messageLine } from './message-line.ts';
 import { runInRealTime } from './process-run.ts';
 import type { ExecutionResult, RunExecutor } from './executor.ts';
@@ -13,19 +13,19 @@ import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 const MAX_MESSAGES = 256 * 1024 * 1024;
 
 /** In lockstep, the nodes run under the tracer if it is available. Otherwise only message delivery is in lockstep. */
-export const onStdio: RunExecutor = async (plan, folder, options) => {
-  if (!executionOf(plan).isTraced) return withNodes('real time', plan, folder, options);
+export const stdioExecutor: RunExecutor = async (plan, folder, options) => {
+  if (!executionOf(plan).isTraced) return runStdioNodes('real time', plan, folder, options);
   if (options.avoidsTracer === true || !(await lockstepAvailability()).available)
-    return withNodes('lockstep messages', plan, folder, options);
-  return (await import('./sandboxed-run.ts')).inSandbox(plan, folder, options);
+    return runStdioNodes('lockstep messages', plan, folder, options);
+  return (await import('./sandboxed-run.ts')).sandboxExecutor(plan, folder, options);
 };
 
 /**
  * Runs Maelstrom nodes under the tracer. Must be called in the process that drives the tracer, where time is virtual.
  */
-export const onTracedStdio: RunExecutor = (...run) => withNodes('traced', ...run);
+export const tracedStdioExecutor: RunExecutor = (...run) => runStdioNodes('traced', ...run);
 
-async function withNodes(
+async function runStdioNodes(
   mode: 'real time' | 'lockstep messages' | 'traced',
   ...[plan, folder, options]: Parameters<RunExecutor>
 ): Promise<ExecutionResult> {
@@ -42,7 +42,7 @@ async function withNodes(
     onOutput: log.includes('stderr') ? print : undefined,
   };
   try {
-    if (mode === 'lockstep messages') return await recordedInLockstep(plan, folder, options, listeners);
+    if (mode === 'lockstep messages') return await recordInLockstep(plan, folder, options, listeners);
     return await runInRealTime(
       (_system, { now = () => performance.now(), ...host }) =>
         startStdioHost({

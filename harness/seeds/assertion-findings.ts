@@ -19,7 +19,7 @@ export function assertionFindings(lines: Iterable<string>): readonly SeedFinding
 }
 
 /** `folder` is that of a run under the tracer. */
-export function assertionFindingsIn(folder: string): readonly SeedFinding[] {
+export function readAssertionFindings(folder: string): readonly SeedFinding[] {
   const file = join(folder, ASSERTIONS_FILE);
   return existsSync(file) ? assertionFindings(readLogLines(folder, file)) : [];
 }

@@ -6,11 +6,11 @@ import { kindOfQuote } from '../../checkers/run/log-template.ts';
 import type { TracerEnd } from '../hosts/lockstep/protocol.ts';
 import { readLogLines } from '../judge/logs.ts';
 import { milliseconds } from '../words/text.ts';
-import { assertionFindingsIn } from './assertion-findings.ts';
+import { readAssertionFindings } from './assertion-findings.ts';
 import type { SeedFinding } from './engine.ts';
-import { failedTestsIn, type FailedTest } from './failed-tests.ts';
+import { parseFailedTests, type FailedTest } from './failed-tests.ts';
 import { kindOfMessage } from './message-pattern.ts';
-import { testCountsIn } from './test-counts.ts';
+import { parseTestCounts } from './test-counts.ts';
 import type { TracedRun } from './traced-runs.ts';
 
 export interface CommandOutcome {
@@ -42,7 +42,7 @@ export function outcomeOf(
 ): CommandOutcome {
   const output = (): Iterable<string> => readLogLines(folder, outputFile);
   const reason = describeEnd(end, timeout);
-  const assertions = assertionFindingsIn(folder);
+  const assertions = readAssertionFindings(folder);
   // A crash in this output may be the result of a refused system call.
   if (end.kind === 'unsupported') return { status: 'unknown', reason, findings: assertions };
   if (end.kind !== 'exited' || end.code !== 0)
@@ -51,7 +51,7 @@ export function outcomeOf(
   const findings = [...assertions, ...(failOnCrash ? crashes.map(crashFinding) : [])];
   const [first] = findings;
   if (first !== undefined) return { status: 'failed', reason: `${reason}, but ${first.summary}`, findings };
-  const tests = testCountsIn(withoutColors(output()));
+  const tests = parseTestCounts(withoutColors(output()));
   return {
     ...(tests?.passed === 0
       ? { status: 'skipped', reason: `${reason}, but no test ran` }
@@ -83,12 +83,12 @@ function crashFinding({ text, template }: CrashReport): SeedFinding {
 
 /** Returns at least one finding for a command that has failed. */
 function failureFindings(end: TracerEnd, timeout: number, output: OutputLines): readonly SeedFinding[] {
-  const failed = failedTestsIn(withoutColors(output()));
+  const failed = parseFailedTests(withoutColors(output()));
   const tests = failed.tests.map(testFinding);
   const crashes = crashReportsIn(output());
   const summary = describeEnd(end, timeout);
   if (end.kind === 'deadlock' || end.kind === 'timeout') {
-    const kind = end.kind === 'timeout' ? 'timeout' : `deadlock in ${callsIn(end.reason)}`;
+    const kind = end.kind === 'timeout' ? 'timeout' : `deadlock in ${deadlockedCalls(end.reason)}`;
     return [...tests, ...crashes.map(crashFinding), { checker: 'stall', kind, summary }];
   }
   // Failed tests explain an exit code, but not a signal.
@@ -123,7 +123,7 @@ function testFinding({ name, cause }: FailedTest): SeedFinding {
 }
 
 /** Returns the system calls that the threads of a deadlock wait in. Their number and order vary between seeds. */
-function callsIn(reason: string): string {
+function deadlockedCalls(reason: string): string {
   const calls = [...reason.matchAll(/ in (\w+)(?:,|$)/g)].map(([, call]) => call!);
   return calls.length === 0 ? kindOfQuote(reason) : [...new Set(calls)].sort().join(', ');
 }

@@ -5,7 +5,7 @@ import { fewestHolds } from '../shrink/fewest-holds.ts';
 import { outcomeOf } from './command-findings.ts';
 import type { TracedRun, TracedRuns } from './traced-runs.ts';
 
-export interface HoldsExplained {
+export interface HoldExplanation {
   /** The number of holds in the seed. */
   readonly before: number;
   readonly held: readonly HeldThread[];
@@ -24,7 +24,7 @@ export interface ExplainOptions {
   readonly onShrunk?: (run: TracedRun) => void;
 }
 
-class OutOfTime extends Error {}
+class OutOfTimeError extends Error {}
 
 /** Resolves with undefined if the seed does not fail again, as when it has changed files that it reads. */
 export async function explainHolds(
@@ -32,7 +32,7 @@ export async function explainHolds(
   argv: readonly string[],
   seed: number,
   { budget, signal, onProgress, onShrunk }: ExplainOptions,
-): Promise<HoldsExplained | undefined> {
+): Promise<HoldExplanation | undefined> {
   const deadline = performance.now() + budget;
   const original = await runs
     .run(argv, seed, signal, (run) => ({ signatures: signaturesOf(run), holds: holdsOf(run) }))
@@ -45,7 +45,7 @@ export async function explainHolds(
   let [best, count, isMinimal] = [original.holds, 0, true];
   try {
     best = await fewestHolds(best, async (list) => {
-      if (performance.now() > deadline) throw new OutOfTime();
+      if (performance.now() > deadline) throw new OutOfTimeError();
       onProgress?.(best.length, count++);
       const held = await runs.runWith(argv, seed, { list }, signal, (run) =>
         recurs(run) ? holdsOf(run) : undefined,
@@ -54,7 +54,7 @@ export async function explainHolds(
       return held;
     });
   } catch (error) {
-    if (!(error instanceof OutOfTime) && !signal.aborted) throw error;
+    if (!(error instanceof OutOfTimeError) && !signal.aborted) throw error;
     isMinimal = false;
   }
   return runs.runWith(argv, seed, { list: best, locates: true }, undefined, (run) => {

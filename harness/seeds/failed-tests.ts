@@ -80,7 +80,7 @@ const CONTEXT_LINES = 100;
 const MAX_TESTS = 1000;
 const MAX_LINE_LENGTH = 1000;
 
-export function failedTestsIn(output: Iterable<string>): FailedTests {
+export function parseFailedTests(output: Iterable<string>): FailedTests {
   const tests = new Map<string, FailedTest>();
   let recent: string[] = [];
   let open: { readonly test: FailedTest; readonly after: RegExp } | undefined;

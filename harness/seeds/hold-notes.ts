@@ -25,7 +25,7 @@ export class HoldNotes {
   }
 
   /** Set if `--holds-in` or `--holds-from` had no effect in any seed, so that the seeds have not tested what was meant. */
-  get mistake(): string | undefined {
+  get ineffectiveOptionError(): string | undefined {
     if (!this.#hasHoldList || this.#hasHeld) return unmatchedText('--holds-in', this.#unmatchedNames);
     return '--holds-from: none of the holds took place; they apply only to the binary for which they were saved';
   }

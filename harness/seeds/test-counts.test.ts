@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { testCountsIn } from './test-counts.ts';
+import { parseTestCounts } from './test-counts.ts';
 
 test.each<[string, string, number, number]>([
   ['Go', '--- SKIP: TestA (0.00s)\n--- PASS: TestB (0.00s)\nPASS', 1, 1],
@@ -24,9 +24,9 @@ test.each<[string, string, number, number]>([
   ['CTest', '1/2 Test #1: a ....***Skipped   0.00 sec\n2/2 Test #2: b ....   Passed    0.00 sec', 1, 1],
   ['Maven', '[WARNING] Tests run: 2, Failures: 0, Errors: 0, Skipped: 2', 0, 2],
 ])('the output of %s gives the numbers of passed and skipped tests', (_, output, passed, skipped) => {
-  expect(testCountsIn(output.split('\n'))).toEqual({ passed, skipped });
+  expect(parseTestCounts(output.split('\n'))).toEqual({ passed, skipped });
 });
 
 test('the output of a program that is not a test runner gives no counts', () => {
-  expect(testCountsIn(['OK', '3 skipped records', '...', 'PASS'])).toBeUndefined();
+  expect(parseTestCounts(['OK', '3 skipped records', '...', 'PASS'])).toBeUndefined();
 });

@@ -12,32 +12,35 @@ interface SummaryFormat {
 
 const countBeforeWord = (word: string, text: string): number =>
   Number(new RegExp(`(\\d+) (?:${word})\\b`).exec(text)?.[1] ?? 0);
-const fromWords = ([text]: RegExpExecArray): TestCounts => ({
+const countsFromWords = ([text]: RegExpExecArray): TestCounts => ({
   passed: countBeforeWord('passed', text) + countBeforeWord('xfailed|xpassed|measured', text),
   skipped: countBeforeWord('skipped|ignored', text) + countBeforeWord('todo', text),
 });
-const passedIn = ([, number]: RegExpExecArray): Partial<TestCounts> => ({ passed: Number(number) });
-const skippedIn = ([, number]: RegExpExecArray): Partial<TestCounts> => ({ skipped: Number(number) });
+const parsePassedCount = ([, number]: RegExpExecArray): Partial<TestCounts> => ({ passed: Number(number) });
+const parseSkippedCount = ([, number]: RegExpExecArray): Partial<TestCounts> => ({ skipped: Number(number) });
 
 const SUMMARY_FORMATS: readonly SummaryFormat[] = [
   // Rust, pytest, Jest and Vitest
-  { line: /^test result: ok\. \d+ passed;.*/, counts: fromWords },
-  { line: /^(?:=+ )?\d+ (?:passed|skipped|xfailed|xpassed|deselected)\b.* in [\d.]+s\b/, counts: fromWords },
-  { line: /^\s*Tests:? +\d+ (?:passed|skipped|todo)\b.*/, counts: fromWords },
+  { line: /^test result: ok\. \d+ passed;.*/, counts: countsFromWords },
+  {
+    line: /^(?:=+ )?\d+ (?:passed|skipped|xfailed|xpassed|deselected)\b.* in [\d.]+s\b/,
+    counts: countsFromWords,
+  },
+  { line: /^\s*Tests:? +\d+ (?:passed|skipped|todo)\b.*/, counts: countsFromWords },
   // `node --test` and Mocha
-  { line: /^[#ℹ] pass +(\d+)$/, counts: passedIn },
-  { line: /^[#ℹ] skipped (\d+)$/, counts: skippedIn },
-  { line: /^ {2}(\d+) passing \(/, counts: passedIn },
-  { line: /^ {2}(\d+) pending$/, counts: skippedIn },
+  { line: /^[#ℹ] pass +(\d+)$/, counts: parsePassedCount },
+  { line: /^[#ℹ] skipped (\d+)$/, counts: parseSkippedCount },
+  { line: /^ {2}(\d+) passing \(/, counts: parsePassedCount },
+  { line: /^ {2}(\d+) pending$/, counts: parseSkippedCount },
   // GoogleTest, CTest, JUnit 4 and Maven
-  { line: /^\[ {2}PASSED {2}\] (\d+) tests?\./, counts: passedIn },
-  { line: /^\[ {2}SKIPPED \] (\d+) tests?, listed/, counts: skippedIn },
+  { line: /^\[ {2}PASSED {2}\] (\d+) tests?\./, counts: parsePassedCount },
+  { line: /^\[ {2}SKIPPED \] (\d+) tests?, listed/, counts: parseSkippedCount },
   { line: /^ *\d+\/\d+ Test +#\d+: .* Passed /, counts: () => ({ passed: 1 }) },
   {
     line: /^ *\d+\/\d+ Test +#\d+: .*\*\*\*(?:Skipped|Not Run \(Disabled\))/,
     counts: () => ({ skipped: 1 }),
   },
-  { line: /^OK \((\d+) tests?\)$/, counts: passedIn },
+  { line: /^OK \((\d+) tests?\)$/, counts: parsePassedCount },
   {
     line: /Tests run: (\d+), Failures: 0, Errors: 0, Skipped: (\d+)$/,
     counts: ([, all, skipped]) => ({ passed: Number(all) - Number(skipped), skipped: Number(skipped) }),
@@ -55,7 +58,7 @@ const UNITTEST_PASS = /^[sx]*\.[.sx]*$|\.\.\. ok$/;
 const MAX_LINE_LENGTH = 300;
 
 /** Returns undefined if the output has no report of a known runner. */
-export function testCountsIn(output: Iterable<string>): TestCounts | undefined {
+export function parseTestCounts(output: Iterable<string>): TestCounts | undefined {
   let total: TestCounts | undefined;
   const add = ({ passed = 0, skipped = 0 }: Partial<TestCounts>): void => {
     total = { passed: (total?.passed ?? 0) + passed, skipped: (total?.skipped ?? 0) + skipped };

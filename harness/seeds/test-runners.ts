@@ -28,7 +28,7 @@ interface TestRunner {
   /** The variables that the tool sets for its programs. */
   readonly variables: RegExp;
   /** Returns the arguments with which a program reports the tests that it skips. */
-  readonly reportingSkips: (args: readonly string[]) => readonly string[];
+  readonly withSkipReporting: (args: readonly string[]) => readonly string[];
 }
 
 const GO_RUNNER: TestRunner = {
@@ -40,7 +40,7 @@ const GO_RUNNER: TestRunner = {
   variables: /^(?:PATH|GODEBUG)$/,
   // Only a test program gets `-test.` flags. A later `-test.v` of the user's has priority, except the one for `-json`,
   // whose control characters are meant for the tool.
-  reportingSkips: (args) =>
+  withSkipReporting: (args) =>
     args[0]?.startsWith('-test.') === true
       ? ['-test.v=true', ...args.filter((arg) => arg !== '-test.v=test2json')]
       : args,
@@ -51,7 +51,7 @@ const CARGO_RUNNER: TestRunner = {
     return argv.toSpliced(verbIndex(argv) + 1, 0, '--config', setting);
   },
   variables: /^(?:CARGO(?:_(?:PKG|MANIFEST|BIN_EXE)_.*)?|LD_LIBRARY_PATH|OUT_DIR|RUSTUP_TOOLCHAIN)$/,
-  reportingSkips: (args) => args,
+  withSkipReporting: (args) => args,
 };
 
 /** Saves the program, which the tool may delete, with its folder, arguments and environment. */
@@ -72,7 +72,7 @@ function runnerOf(argv: readonly string[]): TestRunner | undefined {
   return tool === 'go' ? GO_RUNNER : tool === 'cargo' ? CARGO_RUNNER : undefined;
 }
 
-export const buildsFirst = (argv: readonly string[]): boolean => runnerOf(argv) !== undefined;
+export const needsBuildStep = (argv: readonly string[]): boolean => runnerOf(argv) !== undefined;
 
 /**
  * Builds the programs into `folder`, at the same paths each time, because a path can affect the run. Returns a command
@@ -119,7 +119,7 @@ export async function buildTests(
   }
 }
 
-function readRecord(folder: string, { variables, reportingSkips }: TestRunner) {
+function readRecord(folder: string, { variables, withSkipReporting }: TestRunner) {
   const read = (name: string): string[] => readFileSync(join(folder, name), 'utf8').split('\0').slice(0, -1);
   const [cwd = '', path = '', ...args] = read('command');
   const program = join(folder, 'program');
@@ -129,7 +129,7 @@ function readRecord(folder: string, { variables, reportingSkips }: TestRunner) {
     original: resolve(cwd, path),
     name,
     cwd,
-    args: reportingSkips(args.filter((arg) => !TEMPORARY_ARGUMENT.test(arg))),
+    args: withSkipReporting(args.filter((arg) => !TEMPORARY_ARGUMENT.test(arg))),
     variables: read('environment')
       .filter((entry) => variables.test(entry.split('=', 1)[0]!))
       .sort(),

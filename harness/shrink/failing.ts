@@ -9,7 +9,7 @@ export interface FailingRun {
 }
 
 /** Converts a history time to plan time (ms since the load started). Returns undefined if no client ran. */
-export function listedTime({ plan, run }: FailingRun, time: number): number | undefined {
+export function toPlanTime({ plan, run }: FailingRun, time: number): number | undefined {
   const first = run.history.find(isClientOp);
   return first && (time - first.time) / 1e6 + (plan.workload.operations?.[0]?.at ?? 0);
 }

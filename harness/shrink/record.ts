@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { afterGrace } from '../grace.ts';
+import { abortAfterGrace } from '../grace.ts';
 import { formatProblems, loadCatalogue, loadPlan, type Catalogue } from '../plan/index.ts';
 import type { Op } from '../../history/op.ts';
 import { readHistory } from '../../history/reader.ts';
@@ -49,7 +49,7 @@ async function recordAgain(
   { out, reproduce }: RecordOptions,
   interrupt: AbortSignal,
 ): Promise<RecordedShrink> {
-  const signal = afterGrace(interrupt);
+  const signal = abortAfterGrace(interrupt);
   const outcome = await runPlan(shrunk.smallest.plan, {
     out,
     reproduce,

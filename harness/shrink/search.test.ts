@@ -45,7 +45,7 @@ async function runShrink(
   let runs = 0;
   const found = await search(failingRun(from), isNotLinearizable, {
     passes: [fewerFaults, fewerOperations, removeUnusedIds],
-    goOn: () => true,
+    hasTimeLeft: () => true,
     signal: new AbortController().signal,
     onProgress: () => undefined,
     ...options,
@@ -160,7 +160,7 @@ test('when the time limit is reached, the smallest plan so far is kept and is no
   let left = 6;
   const { smallest, minimal, runs } = await runShrink(initialPlan, {
     judge: (plan) => resultOf(plan, hasAllThreeCauses(plan)),
-    goOn: () => left-- > 0,
+    hasTimeLeft: () => left-- > 0,
   });
   expect(minimal).toBe(false);
   expect(runs).toBeLessThanOrEqual(6);

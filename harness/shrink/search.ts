@@ -44,7 +44,7 @@ export interface SearchOptions {
   /** Called for each candidate that fails. */
   readonly onFailing?: (failing: FailingRun) => void;
   /** Whether there is time for another attempt. */
-  readonly goOn: () => boolean;
+  readonly hasTimeLeft: () => boolean;
   readonly signal: AbortSignal;
   readonly onProgress: (progress: Progress) => void;
 }
@@ -67,7 +67,7 @@ export async function search(
   shows: (run: TrialRun) => boolean,
   options: SearchOptions,
 ): Promise<SearchResult> {
-  const { passes, stages = EXTRA_SEEDS, signal, goOn, onProgress } = options;
+  const { passes, stages = EXTRA_SEEDS, signal, hasTimeLeft, onProgress } = options;
   /** Number of network seeds with which each candidate did not fail, by digest. */
   const missed = new Map<string, number>();
   /** The crashes of the original run. A candidate with any other crash fails for a different reason. */
@@ -78,7 +78,7 @@ export async function search(
   let tried = 0;
   let failed = 0;
   let running = '';
-  const isOver = (): boolean => signal.aborted || !goOn();
+  const isOver = (): boolean => signal.aborted || !hasTimeLeft();
 
   const attempt = async (candidate: Plan, redraws: number): Promise<FailingRun | undefined> => {
     const key = digest(candidate);

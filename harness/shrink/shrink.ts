@@ -79,7 +79,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
       passes: passesFor(system, finding.checker, trial),
       // In real time, a candidate that passed once gets a second run.
       ...(trial.cost === 'processes' && { stages: trial.isDeterministic ? [0] : [0, 1] }),
-      goOn: () => elapsed() < budget,
+      hasTimeLeft: () => elapsed() < budget,
       signal,
       onProgress,
       onFailing: (smaller) => kept.keepRun(smaller),

@@ -5,7 +5,7 @@ import { isList, memberOf } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { readOps } from '../../history/reader.ts';
 import { isReadStep } from '../../systems/programs/kit/outcome.ts';
-import { readStatements, statementsBeside } from '../store/statements.ts';
+import { readStatements, findStatementsFile } from '../store/statements.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import type { AnomalyEvidence, RecordedTransaction } from './reproducer.ts';
 
@@ -13,13 +13,13 @@ import type { AnomalyEvidence, RecordedTransaction } from './reproducer.ts';
 const MAX_OTHER_TRANSACTIONS = 150;
 
 /** Returns undefined unless the run has recorded statements and violates its isolation level. */
-export async function evidenceOf(
+export async function collectEvidence(
   history: string,
   { checks }: RunVerdict,
   budget: number,
 ): Promise<AnomalyEvidence | undefined> {
   const check = checks.find(({ checker, verdict }) => checker === 'transactions' && verdict === 'invalid');
-  const file = statementsBeside(history);
+  const file = findStatementsFile(history);
   if (check === undefined || file === undefined) return undefined;
   const { level, broken } = check.details as unknown as TransactionsDetails;
   const proof = broken[0]!;
@@ -53,13 +53,16 @@ export async function evidenceOf(
     level,
     anomaly: titleOf(proof),
     isOfLists: [...invocations.keys()].some((index) => stepsAt(index).some(([f]) => f === 'append')),
-    transactions: [...transactions, ...maintenanceIn(actions, Math.min(...times), Math.max(...times))],
+    transactions: [
+      ...transactions,
+      ...overlappingSqlActions(actions, Math.min(...times), Math.max(...times)),
+    ],
     budget,
   };
 }
 
 /** Returns the SQL actions that overlap the interval, given in ms. An action's answer lists its statements. */
-function maintenanceIn(ops: readonly Op[], from: number, to: number): readonly RecordedTransaction[] {
+function overlappingSqlActions(ops: readonly Op[], from: number, to: number): readonly RecordedTransaction[] {
   const started = new Map<Op['process'], { sent: number; answered: number }>();
   return ops.flatMap(({ process, f, type, time, value }): RecordedTransaction[] => {
     const ms = time / 1e6;

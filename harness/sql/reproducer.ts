@@ -70,7 +70,7 @@ export async function findReproducer(
       aborts: differsFromRecording,
       isFinished: (one) => hasCommitted(one) || one.text === 'rollback',
     });
-    if (proofOf(evidence, played) === undefined) return false;
+    if (proveAnomaly(evidence, played) === undefined) return false;
     best = played;
     return true;
   };
@@ -175,7 +175,7 @@ function hasCommitted(played: PlayedStatement<ReproducerStep>): boolean {
 }
 
 /** Builds the history of a script that was played, and returns its proof of the anomaly. */
-function proofOf(
+function proveAnomaly(
   { transactions, level, anomaly, isOfLists }: AnomalyEvidence,
   played: readonly PlayedStatement<ReproducerStep>[],
 ) {
@@ -223,7 +223,7 @@ function proofOf(
 
 /** Builds the final script, in which each session has the name of its transaction in the proof. */
 function scriptOf(evidence: AnomalyEvidence, played: readonly PlayedStatement<ReproducerStep>[]) {
-  const { transactions, sentences } = proofOf(evidence, played)!;
+  const { transactions, sentences } = proveAnomaly(evidence, played)!;
   const owners = [
     ...new Set([
       ...transactions.map(({ process }) => process),

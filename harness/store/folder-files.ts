@@ -10,8 +10,8 @@ export interface FolderFile {
 }
 
 /** Returns the files down to `depth` levels of subfolders, and the folders below that level. Files come first. */
-export function filesIn(folder: string, depth: number): readonly FolderFile[] {
-  const entries = namesIn(folder).map((name) => ({
+export function listFiles(folder: string, depth: number): readonly FolderFile[] {
+  const entries = listNames(folder).map((name) => ({
     name,
     stats: lstatSync(join(folder, name), { throwIfNoEntry: false }),
   }));
@@ -19,17 +19,17 @@ export function filesIn(folder: string, depth: number): readonly FolderFile[] {
   const nested = entries.flatMap(({ name, stats }) => {
     if (!stats?.isDirectory()) return [];
     if (depth === 0) return { name, size: undefined };
-    return filesIn(join(folder, name), depth - 1).map((file) => ({ ...file, name: join(name, file.name) }));
+    return listFiles(join(folder, name), depth - 1).map((file) => ({ ...file, name: join(name, file.name) }));
   });
   return [...files, ...nested];
 }
 
 /** Returns the names of a folder's subfolders. */
-export function foldersIn(folder: string): readonly string[] {
-  return filesIn(folder, 0).flatMap(({ name, size }) => (size === undefined ? name : []));
+export function listFolders(folder: string): readonly string[] {
+  return listFiles(folder, 0).flatMap(({ name, size }) => (size === undefined ? name : []));
 }
 
-function namesIn(folder: string): readonly string[] {
+function listNames(folder: string): readonly string[] {
   try {
     return readdirSync(folder).sort(new Intl.Collator('en', { numeric: true }).compare);
   } catch {

@@ -38,7 +38,7 @@ function readInputs(folder: string): readonly Input[] {
 }
 
 /** Returns the inputs of the run in `folder` whose paths now have other contents. */
-export function changedOnDisk(folder: string): readonly ChangedInput[] {
+export function inputsChangedOnDisk(folder: string): readonly ChangedInput[] {
   return readInputs(folder).flatMap(({ path, kind, sha256, isContained }) => {
     const now = isContained === true ? undefined : hashOfFile(path);
     return now === undefined || now === sha256 ? [] : [{ path, kind, recorded: sha256, now }];
@@ -46,7 +46,7 @@ export function changedOnDisk(folder: string): readonly ChangedInput[] {
 }
 
 /** Returns the inputs of a replay that differ from those of its recording, which may have had them in another folder. */
-export function changedBetween(recording: string, replay: string): readonly ChangedInput[] {
+export function inputsChangedBetween(recording: string, replay: string): readonly ChangedInput[] {
   const [before, after] = [readInputs(recording), readInputs(replay)];
   const paths = new Set(after.map(({ path }) => path));
   // The names of libraries end with their versions.

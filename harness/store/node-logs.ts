@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { TIMED_OUTPUT } from '../hosts/log-files.ts';
 
 /** Returns the names of the nodes in a run's `nodes` folder, sorted. */
-export function nodesIn(folder: string): readonly string[] {
+export function listNodes(folder: string): readonly string[] {
   return existsSync(folder) && statSync(folder).isDirectory() ? readdirSync(folder).sort() : [];
 }
 
 /** Returns the path of the log that has one timestamped JSON object per line. */
-export function timedLogIn(nodeFolder: string): string {
+export function timestampedLogPath(nodeFolder: string): string {
   const output = join(nodeFolder, TIMED_OUTPUT);
   return existsSync(output) ? output : join(nodeFolder, 'node.log');
 }

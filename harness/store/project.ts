@@ -16,7 +16,7 @@ export function isWithin(path: string, folder: string): boolean {
 export function projectOf(
   planFolder: string,
   runFolder: string,
-  root = rootOf(planFolder),
+  root = findProjectRoot(planFolder),
 ): RecordedProject | undefined {
   if (root === '/' || !isWithin(planFolder, root)) return undefined;
   const files = entriesOf(planFolder)
@@ -47,7 +47,7 @@ export function withFolderReplaced(text: string, from: string, to: string): stri
   return text.replace(new RegExp(String.raw`(?<![\w.~}-])${escaped}(?![\w.+@~-])`, 'g'), () => to);
 }
 
-function rootOf(planFolder: string): string {
+function findProjectRoot(planFolder: string): string {
   const workTree = ancestorsOf(planFolder).find((folder) => existsSync(join(folder, '.git')));
   return workTree ?? (isWithin(planFolder, process.cwd()) ? process.cwd() : planFolder);
 }

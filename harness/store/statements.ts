@@ -42,7 +42,7 @@ export interface OpStatements {
 }
 
 /** Returns the statements file of the run that a history belongs to, if there is one. */
-export function statementsBeside(history: string): string | undefined {
+export function findStatementsFile(history: string): string | undefined {
   const file = join(dirname(history), STATEMENTS);
   return isSafeFile(dirname(history), file) ? file : undefined;
 }

@@ -10,7 +10,7 @@ import type { Trial } from './trial.ts';
  * A run skips only what runs that started before it have reached. So whoever adds the results to a `ReachedCode` in
  * order of start gets the same values, however the runs overlap.
  */
-export function coveringTrials(): Trial['run'] {
+export function createCoverageTrialRunner(): Trial['run'] {
   const reached = new ReachedCode();
   return async (plan, options) => {
     const coverage = plan.explore?.coverage === false ? undefined : reached.nextOptions();

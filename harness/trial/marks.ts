@@ -6,14 +6,14 @@ import type { AssertionsDetails } from '../../checkers/run/assertions.ts';
 import { memberOf } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { isProgram } from '../../systems/program.ts';
-import { logsBeside } from '../judge/logs.ts';
+import { readRunLogs } from '../judge/logs.ts';
 import type { Plan } from '../plan/index.ts';
 import { systemOf } from '../programs/system-of.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 /** Returns how often each mark was reached: those of the plan, and those of the program's own assertions. */
-export async function markCountsIn(
+export async function readMarkCounts(
   folder: RunFolder,
   plan: Plan,
   checks: RunVerdict['checks'],
@@ -27,14 +27,14 @@ export async function markCountsIn(
     | undefined;
   const marks: Record<string, number> = { ...asserted?.marks };
   if (patterns.length === 0) return marks;
-  for (const line of outputIn(folder))
+  for (const line of readOutputLines(folder))
     for (const [mark, pattern] of patterns) if (pattern.test(line)) marks[mark] = (marks[mark] ?? 0) + 1;
   return marks;
 }
 
 /** Yields the lines that the nodes' programs printed. */
-export function* outputIn(folder: RunFolder): Generator<string> {
-  for (const { file, lines } of logsBeside(folder.history))
+export function* readOutputLines(folder: RunFolder): Generator<string> {
+  for (const { file, lines } of readRunLogs(folder.history))
     if (file === 'node.log') for (const line of lines) yield printedText(line);
 }
 

@@ -11,7 +11,7 @@ import { unwindIfNew } from '../runner/dumps.ts';
 import { runPlan } from '../runner/run.ts';
 import type { ReplaySettings, RunOptions } from '../runner/executor.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import { markCountsIn } from './marks.ts';
+import { readMarkCounts } from './marks.ts';
 import type { Trial, TrialOptions, TrialRun } from './trial.ts';
 
 export function recordedTrial(isDeterministic: boolean): Trial {
@@ -63,10 +63,10 @@ async function runAndRecord(
     ops,
     checks,
     history,
-    schedule: scheduleIn(folder),
+    schedule: readInjectedFaults(folder),
     held: readHolds(folder.path)?.held,
     code: options.coverage && readCoverage(folder.path),
-    marks: await markCountsIn(folder, plan, checks),
+    marks: await readMarkCounts(folder, plan, checks),
     virtual: (history.at(-1)?.time ?? 0) / 1e6,
     events: 0,
     recording,
@@ -74,7 +74,7 @@ async function runAndRecord(
 }
 
 /** Returns the faults that a run injected. A run that ended while its nodes were starting has no schedule file. */
-function scheduleIn(folder: RunFolder): readonly RecordedFault[] {
+function readInjectedFaults(folder: RunFolder): readonly RecordedFault[] {
   if (!existsSync(folder.schedule)) return [];
   const read = parseSchedule(readFileSync(folder.schedule, 'utf8'));
   return 'schedule' in read ? read.schedule : [];

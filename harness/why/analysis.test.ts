@@ -4,7 +4,7 @@ import { randomOf, subSeed } from '../../nemesis/random.ts';
 import type { Why } from '../store/why.ts';
 import { analyze } from './analysis.ts';
 import { fewestFactors } from './reducers.ts';
-import { chanceOfExcess } from './significance.ts';
+import { excessFailuresPValue } from './significance.ts';
 import type { Branchable, Factor, Observation, Subject } from './subject.ts';
 
 interface Case extends Branchable {
@@ -83,9 +83,9 @@ const conclusionsOf = ({ factors }: Why): object =>
   Object.fromEntries(factors.map((one) => [one.id, one.conclusion]));
 
 test("Fisher's exact test gives the textbook values", () => {
-  expect(chanceOfExcess({ runs: 5, failed: 5 }, { runs: 5, failed: 0 })).toBeCloseTo(1 / 252, 9);
-  expect(chanceOfExcess({ runs: 4, failed: 3 }, { runs: 4, failed: 1 })).toBeCloseTo(17 / 70, 9);
-  expect(chanceOfExcess({ runs: 0, failed: 0 }, { runs: 9, failed: 0 })).toBeCloseTo(1, 9);
+  expect(excessFailuresPValue({ runs: 5, failed: 5 }, { runs: 5, failed: 0 })).toBeCloseTo(1 / 252, 9);
+  expect(excessFailuresPValue({ runs: 4, failed: 3 }, { runs: 4, failed: 1 })).toBeCloseTo(17 / 70, 9);
+  expect(excessFailuresPValue({ runs: 0, failed: 0 }, { runs: 9, failed: 0 })).toBeCloseTo(1, 9);
 });
 
 test.each([true, false])(

@@ -2,7 +2,7 @@
 import { signatureOf } from '../findings/finding.ts';
 import type { Why, WhySpan, WhyTimeline } from '../store/why.ts';
 import { milliseconds } from '../words/text.ts';
-import { Curve, DivergedError } from './curve.ts';
+import { FailureCurve, DivergedError } from './curve.ts';
 import { spanWithEvents } from './events.ts';
 import { Experiments, type ExperimentOptions } from './experiments.ts';
 import { failingFunctions } from './functions.ts';
@@ -19,7 +19,7 @@ export async function analyze<Case extends Branchable>(
   const { finding, isDeterministic, end } = subject;
   const original = isDeterministic ? await replayFailure(experiments) : recordedFailure(subject);
   if (original === undefined) return undefined;
-  const curve = new Curve(experiments, original);
+  const curve = new FailureCurve(experiments, original);
   const search = new TimelineSearch(experiments, curve);
   let [isExact, rises]: [boolean, readonly Interval[]] = [isDeterministic, []];
   const whileExact = async (phase: string, share: number, work: () => Promise<unknown>): Promise<void> => {
@@ -47,7 +47,7 @@ export async function analyze<Case extends Branchable>(
     await whileExact('finding when the failure became likely', 0.35, async () => {
       rises = await search.findRises(search.interval!.from.at);
     });
-  const factors = await experiments.within(isPostponed ? 0.6 : 1, () =>
+  const factors = await experiments.withTimeShare(isPostponed ? 0.6 : 1, () =>
     necessaryFactors(experiments, original),
   );
   if (isPostponed) {

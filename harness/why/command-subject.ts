@@ -14,7 +14,7 @@ import type { SavedCommand } from '../seeds/saved-command.ts';
 import { tracedRuns, type TracedRun, type TracedRuns } from '../seeds/traced-runs.ts';
 import type { WhyEvent } from '../store/why.ts';
 import { holdEvents } from './events.ts';
-import { enteredIn } from './functions.ts';
+import { enteredFunctions } from './functions.ts';
 import { holdReducer, withoutLaterHolds, type HoldAccess } from './reducers.ts';
 import type { Branchable, Observation, Subject } from './subject.ts';
 
@@ -66,7 +66,7 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
       end: run.virtualMs,
       prefixUntil: (at) => String(checksumUntil(steps, at)),
       held: readHolds(run.folder)?.held ?? [],
-      functions: enteredIn(readCoverage(run.folder)),
+      functions: enteredFunctions(readCoverage(run.folder)),
     };
   }
 

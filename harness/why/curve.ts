@@ -13,7 +13,7 @@ const MAX_UNDECIDED = 4;
 
 export class DivergedError extends Error {}
 
-export class Curve<Case extends Branchable> {
+export class FailureCurve<Case extends Branchable> {
   /** Later failures count as passes. */
   horizon = Infinity;
   readonly #experiments: Experiments<Case>;
@@ -28,16 +28,16 @@ export class Curve<Case extends Branchable> {
 
   /** The points with runs, in order of time. */
   get points(): readonly WhyPoint[] {
-    return [...this.#failures.keys()].sort((a, b) => a - b).map((at) => this.at(at));
+    return [...this.#failures.keys()].sort((a, b) => a - b).map((at) => this.pointAt(at));
   }
 
-  at(at: number): WhyPoint {
+  pointAt(at: number): WhyPoint {
     const failures = this.#failures.get(at) ?? [];
     return { at, ...failures.reduce((tally, time) => addToTally(tally, time < this.horizon), NO_RUNS) };
   }
 
   isGivenUp(at: number): boolean {
-    return (this.#undecidedCounts.get(at) ?? 0) >= MAX_UNDECIDED + 2 * this.at(at).runs;
+    return (this.#undecidedCounts.get(at) ?? 0) >= MAX_UNDECIDED + 2 * this.pointAt(at).runs;
   }
 
   /** Adds runs to a point until it has `runs`, or `isEnough`. Throws `DivergedError` if a run does not keep the prefix. */
@@ -45,7 +45,7 @@ export class Curve<Case extends Branchable> {
     const experiments = this.#experiments;
     const kept = experiments.subject.withoutLaterHolds(this.#original, at);
     const wantsMore = (point: WhyPoint): boolean => point.runs < runs && isEnough?.(point) !== true;
-    while (wantsMore(this.at(at)) && !experiments.isOver && !this.isGivenUp(at)) {
+    while (wantsMore(this.pointAt(at)) && !experiments.isOver && !this.isGivenUp(at)) {
       const run = await experiments.run(branched(kept, { at, seed: experiments.newSeed(), faults: false }));
       if (run === undefined) {
         this.#undecidedCounts.set(at, (this.#undecidedCounts.get(at) ?? 0) + 1);
@@ -57,6 +57,6 @@ export class Curve<Case extends Branchable> {
         run.outcome === 'failed' ? run.end : Infinity,
       ]);
     }
-    return this.at(at);
+    return this.pointAt(at);
   }
 }

@@ -54,7 +54,7 @@ export class Experiments<Case extends Branchable> {
   }
 
   /** Runs several phases that together may use `share` of the remaining time. */
-  async within<Result>(share: number, phases: () => Promise<Result>): Promise<Result> {
+  async withTimeShare<Result>(share: number, phases: () => Promise<Result>): Promise<Result> {
     const limit = this.#limit;
     this.#limit = this.elapsed + (limit - this.elapsed) * share;
     return phases().finally(() => (this.#limit = limit));

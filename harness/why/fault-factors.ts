@@ -6,7 +6,7 @@ import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
 import { runsPrograms, type Plan } from '../plan/index.ts';
 import { listedFault } from '../shrink/explicit.ts';
 import { hasValidTimes, type Fault } from '../shrink/change.ts';
-import { milliseconds, moment } from '../words/text.ts';
+import { milliseconds, formatRunTime } from '../words/text.ts';
 import { fewestFactors } from './reducers.ts';
 import type { Factor, Reducer } from './subject.ts';
 
@@ -82,7 +82,7 @@ export function faultReducer(
 
 function listedFactor(fault: Fault, at: number | undefined): Factor<Plan> {
   const { effect, until } = fault;
-  const when = at === undefined ? 'that never started' : `at ${moment(at)}`;
+  const when = at === undefined ? 'that never started' : `at ${formatRunTime(at)}`;
   return {
     kind: 'fault',
     id: idOf(effect),

@@ -39,7 +39,7 @@ export async function failingFunctions<Case extends Branchable>(
 }
 
 /** Returns the functions of traced programs: their own first, and then in order of time. */
-export function enteredIn(coverage: RunCoverage | undefined): readonly EnteredFunction[] | undefined {
+export function enteredFunctions(coverage: RunCoverage | undefined): readonly EnteredFunction[] | undefined {
   return coverage
     ?.flatMap(({ path, functions }) => functions.map((each) => ({ ...each, file: basename(path) })))
     .sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || a.time - b.time)

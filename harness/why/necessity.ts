@@ -40,11 +40,11 @@ export async function necessaryFactors<Case extends Branchable>(
   let failure = original;
   experiments.begin('removing what the failure does not need', 0.6);
   for (const reduce of reducers) {
-    const { kept, removed, failure: reduced } = await reduce(failure, attemptOf(experiments));
+    const { kept, removed, failure: reduced } = await reduce(failure, createAttempt(experiments));
     failure = reduced;
-    results.push(...removed.map((factor) => resultOf(factor, NO_RUNS, ONE_FAILURE)));
+    results.push(...removed.map((factor) => factorResult(factor, NO_RUNS, ONE_FAILURE)));
     if (kept.length <= MAX_TESTED_FACTORS) tested.push(...kept);
-    else results.push(...kept.map((factor) => resultOf(factor, NO_RUNS, NO_RUNS)));
+    else results.push(...kept.map((factor) => factorResult(factor, NO_RUNS, NO_RUNS)));
   }
   const testOf = (factor: Factor<Case>, context: Case): FactorTest<Case> => {
     const { at = 0 } = factor;
@@ -60,12 +60,12 @@ export async function necessaryFactors<Case extends Branchable>(
   await runTests(experiments, ofSettings);
   await runTests(experiments, remaining);
   return [
-    ...[...remaining, ...ofSettings].map((test) => resultOf(test.factor, test.with, test.without)),
+    ...[...remaining, ...ofSettings].map((test) => factorResult(test.factor, test.with, test.without)),
     ...results,
   ];
 }
 
-function attemptOf<Case extends Branchable>(experiments: Experiments<Case>): Attempt<Case> {
+function createAttempt<Case extends Branchable>(experiments: Experiments<Case>): Attempt<Case> {
   const { isCheap, isDeterministic } = experiments.subject;
   const tries = isDeterministic ? (isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly).tries : 1;
   return async (candidate, since) => {
@@ -119,7 +119,7 @@ function addPair<Case>(
   if (without !== undefined) test.without = addToTally(test.without, false);
 }
 
-function resultOf(
+function factorResult(
   { kind, id, name, at }: Omit<Factor<never>, 'remove'>,
   withIt: Tally,
   without: Tally,

@@ -24,7 +24,7 @@ import { trialOf, type TrialRun } from '../trial/index.ts';
 import { userErrorText } from '../user-error.ts';
 import { historyEvents, holdEvents } from './events.ts';
 import { faultReducer, startedFaults } from './fault-factors.ts';
-import { enteredIn } from './functions.ts';
+import { enteredFunctions } from './functions.ts';
 import { holdReducer, withoutLaterHolds, type HoldAccess } from './reducers.ts';
 import { settingFactors } from './setting-factors.ts';
 import { withFunctions } from './simulated-functions.ts';
@@ -82,7 +82,10 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
         replaying: isDeterministic ? { recording: folder.path, usesOwnVariables } : {},
         keep: { out, reproduce: () => [], onFolder: (path) => void (scratch = path) },
       });
-      return { ...observeRun(result, finding, stepsIn(scratch!)), functions: enteredIn(result.code) };
+      return {
+        ...observeRun(result, finding, readStepLog(scratch!)),
+        functions: enteredFunctions(result.code),
+      };
     } finally {
       if (scratch !== undefined) rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
     }
@@ -114,7 +117,8 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
     ),
     async replay(signal) {
       const observation = await (usesOwnVariables ? run : attempt)(plan, { signal });
-      const isSame = observation.prefixUntil(Infinity) === prefixOf(history, stepsIn(folder.path), Infinity);
+      const isSame =
+        observation.prefixUntil(Infinity) === prefixFingerprint(history, readStepLog(folder.path), Infinity);
       return isSame && observation.outcome === 'failed' ? { case: plan, observation } : undefined;
     },
     shortened() {
@@ -149,7 +153,7 @@ function observeRun(run: TrialRun, finding: Finding, steps?: Buffer): Observatio
   return {
     outcome: planOutcome(run, finding),
     end: endTimeOf(history),
-    prefixUntil: (at) => prefixOf(history, steps, at),
+    prefixUntil: (at) => prefixFingerprint(history, steps, at),
     held,
   };
 }
@@ -169,12 +173,12 @@ export function planOutcome(
 }
 
 /** The ops of the nemesis are left out, because the number of its lanes and the time of its end depend on later faults. */
-function prefixOf(history: readonly Op[], steps: Buffer | undefined, at: number): string {
+function prefixFingerprint(history: readonly Op[], steps: Buffer | undefined, at: number): string {
   const ops = history.filter((op) => isClientOp(op) && op.time < at * 1e6).map(({ index: _, ...op }) => op);
   return `${steps === undefined ? '' : checksumUntil(steps, at)} ${JSON.stringify(ops)}`;
 }
 
-function stepsIn(folder: string): Buffer | undefined {
+function readStepLog(folder: string): Buffer | undefined {
   return existsSync(join(folder, STEPS_FILE)) ? readFileSync(join(folder, STEPS_FILE)) : undefined;
 }
 

@@ -1,5 +1,5 @@
 /** Decides whether two sets of runs differ by more than chance. */
-import { fisher } from '../findings/fisher.ts';
+import { fisherExactTest } from '../findings/fisher.ts';
 import type { Tally } from '../store/why.ts';
 
 /** Five failures in five runs against none in five is just significant. */
@@ -14,10 +14,10 @@ export function addToTally({ runs, failed }: Tally, hasFailed: boolean): Tally {
 }
 
 export function failsMoreOften(one: Tally, other: Tally, level = SIGNIFICANCE_LEVEL): boolean {
-  return chanceOfExcess(one, other) <= level;
+  return excessFailuresPValue(one, other) <= level;
 }
 
 /** Fisher's exact test: the probability that `one` gets at least its number of all failures if both fail equally often. */
-export function chanceOfExcess(one: Tally, other: Tally): number {
-  return fisher(one.failed, one.runs, other.failed, other.runs);
+export function excessFailuresPValue(one: Tally, other: Tally): number {
+  return fisherExactTest(one.failed, one.runs, other.failed, other.runs);
 }

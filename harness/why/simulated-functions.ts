@@ -27,7 +27,7 @@ export async function withFunctions<Result>(
     const functions = scripts.flatMap(({ url, functions: all }) => {
       const path = url.startsWith('file:') ? fileURLToPath(url) : url;
       if (own === undefined ? !path.startsWith('/') : !own.includes(path)) return [];
-      const place = own === undefined ? builtInPlaces(path) : userPlaces(path);
+      const place = own === undefined ? builtInFunctionLocator(path) : userFunctionLocator(path);
       return all.flatMap(({ functionName, ranges: [range] }) =>
         range === undefined || range.count === 0 ? [] : (place(functionName, range.startOffset) ?? []),
       );
@@ -41,7 +41,7 @@ export async function withFunctions<Result>(
 
 type LocateFunction = (name: string, offset: number) => EnteredFunction | undefined;
 
-function userPlaces(path: string): LocateFunction {
+function userFunctionLocator(path: string): LocateFunction {
   const text = readFileSync(path, 'utf8');
   return (name, offset) => ({
     name: name || '(anonymous)',
@@ -50,7 +50,7 @@ function userPlaces(path: string): LocateFunction {
 }
 
 /** Lines of compiled code would mislead, so only named functions count. */
-function builtInPlaces(path: string): LocateFunction {
+function builtInFunctionLocator(path: string): LocateFunction {
   const modules = path.startsWith(codeFolder()) ? [...readFileSync(path, 'utf8').matchAll(MODULE_START)] : [];
   return (name, offset) => {
     const module = modules.findLast(({ index }) => index <= offset)?.[1] ?? path;

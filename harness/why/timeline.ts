@@ -1,6 +1,6 @@
-/** Searches a `Curve` for the interval in which a failure became inevitable, and for earlier rises of its probability. */
+/** Searches a `FailureCurve` for the interval in which a failure became inevitable, and for earlier rises of its probability. */
 import type { WhyPoint } from '../store/why.ts';
-import type { Curve } from './curve.ts';
+import type { FailureCurve } from './curve.ts';
 import type { Experiments } from './experiments.ts';
 import { failsMoreOften, failureRate } from './significance.ts';
 import type { Branchable } from './subject.ts';
@@ -21,7 +21,7 @@ const hasPassed = ({ runs, failed }: WhyPoint): boolean => failed < runs;
 
 export class TimelineSearch<Case extends Branchable> {
   readonly #experiments: Experiments<Case>;
-  readonly #curve: Curve<Case>;
+  readonly #curve: FailureCurve<Case>;
   readonly #runs: { readonly search: number; readonly final: number };
   /** A time after the last event of the run. */
   readonly #endTime: number;
@@ -31,7 +31,7 @@ export class TimelineSearch<Case extends Branchable> {
   readonly #landmarks: readonly number[];
   #isCutShort = false;
 
-  constructor(experiments: Experiments<Case>, curve: Curve<Case>) {
+  constructor(experiments: Experiments<Case>, curve: FailureCurve<Case>) {
     const { isCheap, end, faultTimes } = experiments.subject;
     [this.#experiments, this.#curve, this.#runs] = [
       experiments,
@@ -81,7 +81,7 @@ export class TimelineSearch<Case extends Branchable> {
         isCoarse || experiments.runsLeft > 2 * MIN_RUNS ? this.#splitPoint(low.at, high) : undefined;
       if (middle !== undefined) await curve.sample(middle, this.#searchRuns(), hasPassed);
       else if (high <= low.at || !hasPassed(await curve.sample(high, this.#affordableRuns(), hasPassed)))
-        return this.#confirmStart(curve.at(high));
+        return this.#confirmStart(curve.pointAt(high));
     }
   }
 
@@ -120,7 +120,7 @@ export class TimelineSearch<Case extends Branchable> {
     const sample = (at: number): Promise<WhyPoint> => this.#curve.sample(at, this.#runs.final);
     const rises = ({ from, to }: Interval): boolean =>
       failureRate(to) - failureRate(from) >= MIN_RISE.least && failsMoreOften(to, from, MIN_RISE.level);
-    if (start >= end || failureRate(this.#curve.at(end)) < MIN_RISE.least) return undefined;
+    if (start >= end || failureRate(this.#curve.pointAt(end)) < MIN_RISE.least) return undefined;
     let span: Interval = { from: await sample(start), to: await sample(end) };
     if (!rises(span)) return undefined;
     for (;;) {

@@ -1,5 +1,5 @@
 /** Finds the line of a failed program's output that most likely says why the program failed. */
-import { elided } from './text.ts';
+import { elideMiddle } from './text.ts';
 
 /** Lines that a runtime prints only when it aborts. A dump of any length may follow them. */
 const ABORT_LINE = anyOf(
@@ -44,7 +44,7 @@ export function failureCause(output: readonly string[]): string | undefined {
   const index = lastIndex(lines, ABORT_LINE) ?? usageError(lines) ?? recentError(lines);
   if (index === undefined) return undefined;
   const cause = lines.slice(index, index + (CONTINUED_LINE.test(lines[index]!) ? 2 : 1));
-  return elided(cause.map((line) => line.trim()).join(' '), MAX_LENGTH);
+  return elideMiddle(cause.map((line) => line.trim()).join(' '), MAX_LENGTH);
 }
 
 /** Returns one line: `how` the program ended, then the likely cause or else the end of its output. */
@@ -60,7 +60,7 @@ export function outputTail(output: readonly string[]): string {
   const lines = output.map((line) => line.trim()).filter((line) => line !== '');
   return lines
     .slice(-TAIL_LINES)
-    .map((line) => elided(line, MAX_LENGTH))
+    .map((line) => elideMiddle(line, MAX_LENGTH))
     .join(' | ');
 }
 

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { executableName, typeable } from './own-name.ts';
+import { executableName, withRunnableCommands } from './own-name.ts';
 
 test('printed commands start with a name of the executable that the shell can find', () => {
   const here = mkdtempSync(join(tmpdir(), 'faultline-name-'));
@@ -14,22 +14,22 @@ test('printed commands start with a name of the executable that the shell can fi
       chmodSync(join(folder, 'faultline'), 0o755);
     }
     const main = join(here, 'dist', 'main.js');
-    expect(executableName({ file: main, path: join(here, 'bin'), here })).toBe('faultline');
-    expect(executableName({ file: join(bin, 'faultline'), path: bin, here })).toBe('npx faultline');
-    expect(executableName({ file: main, path: bin, here })).toBe('node dist/main.js');
-    expect(executableName({ file: main, path: '', here: join(here, 'bin') })).toBe(`node ${main}`);
+    expect(executableName({ file: main, path: join(here, 'bin'), cwd: here })).toBe('faultline');
+    expect(executableName({ file: join(bin, 'faultline'), path: bin, cwd: here })).toBe('npx faultline');
+    expect(executableName({ file: main, path: bin, cwd: here })).toBe('node dist/main.js');
+    expect(executableName({ file: main, path: '', cwd: join(here, 'bin') })).toBe(`node ${main}`);
     // In a checkout, npx runs the binary that package.json declares, also from subfolders.
     writeFileSync(join(here, 'package.json'), '{ "bin": { "faultline": "dist/main.js" } }');
-    expect(executableName({ file: main, path: '', here: join(here, 'bin') })).toBe('npx faultline');
-    expect(executableName({ file: join(here, 'other.js'), path: '', here })).toBe('node other.js');
+    expect(executableName({ file: main, path: '', cwd: join(here, 'bin') })).toBe('npx faultline');
+    expect(executableName({ file: join(here, 'other.js'), path: '', cwd: here })).toBe('node other.js');
   } finally {
     rmSync(here, { recursive: true });
   }
 });
 
 test("the executable's name is substituted only once in each command of a compound line", () => {
-  const line = typeable('to reproduce: faultline replay results/p');
+  const line = withRunnableCommands('to reproduce: faultline replay results/p');
   // The name depends on whether `faultline` is on PATH.
   expect(line).toMatch(/^to reproduce: (faultline|npx faultline|node \S+) replay results\/p$/);
-  expect(typeable(line)).toBe(line);
+  expect(withRunnableCommands(line)).toBe(line);
 });

@@ -15,16 +15,16 @@ export interface ProcessStart {
   /** The script that Node is running. */
   readonly file: string;
   readonly path: string;
-  readonly here: string;
+  readonly cwd: string;
 }
 
 /** Returns `faultline` if it is on `PATH`, and otherwise `npx faultline` or `node PATH`. */
-export function executableName({ file, path, here }: ProcessStart): string {
+export function executableName({ file, path, cwd }: ProcessStart): string {
   const folders = path.split(delimiter).filter((folder) => folder !== '' && !folder.endsWith(NPM_BIN_FOLDER));
   if (folders.some((folder) => existsSync(join(folder, 'faultline')))) return 'faultline';
   if (basename(file) === 'faultline' || file.includes(`${sep}node_modules${sep}`)) return 'npx faultline';
-  if (isPackageBinary(file, here)) return 'npx faultline';
-  const near = relative(here, file);
+  if (isPackageBinary(file, cwd)) return 'npx faultline';
+  const near = relative(cwd, file);
   return `node ${shellWord(near.startsWith('..') ? file : near)}`;
 }
 
@@ -45,11 +45,10 @@ function isPackageBinary(file: string, here: string): boolean {
 }
 
 /** Rewrites the `faultline` commands in a line so that they can be pasted into the user's shell. */
-export function typeable(line: string): string {
+export function withRunnableCommands(line: string): string {
   const { argv, env } = process;
   return line.replace(
     COMMAND_PATTERN,
-    () =>
-      `${executableName({ file: argv[1] ?? 'faultline', path: env['PATH'] ?? '', here: process.cwd() })} `,
+    () => `${executableName({ file: argv[1] ?? 'faultline', path: env['PATH'] ?? '', cwd: process.cwd() })} `,
   );
 }

@@ -21,21 +21,21 @@ export function printable(text: string): string {
 
 /** Like `printable`, but also escapes newlines, tabs and CI commands. */
 export function printableLine(text: string): string {
-  return withoutCommands(text.replace(UNSAFE_CHARACTER, escapeCharacter));
+  return escapeCiCommands(text.replace(UNSAFE_CHARACTER, escapeCharacter));
 }
 
 /** Like `printableLine`, but keeps color sequences. */
 export function styledLine(line: string): string {
   if (!line.includes('\u001b')) return printableLine(line);
   const parts = line.split(STYLE_SEQUENCE);
-  return withoutCommands(
+  return escapeCiCommands(
     parts.map((part, at) => (at % 2 === 1 ? part : part.replace(UNSAFE_CHARACTER, escapeCharacter))).join(''),
   );
 }
 
 /** Like `styledLine`, but keeps tabs too. */
-export function programLine(line: string): string {
-  return withoutCommands(line.split('\t').map(styledLine).join('\t'));
+export function printableProgramLine(line: string): string {
+  return escapeCiCommands(line.split('\t').map(styledLine).join('\t'));
 }
 
 /**
@@ -50,7 +50,7 @@ export function printableJson(json: string): string {
     .replace(BRACKET_COMMAND, `#${unicodeEscape(0x23)}`);
 }
 
-function withoutCommands(line: string): string {
+function escapeCiCommands(line: string): string {
   return line.replace(BRACKET_COMMAND, '#\\x23').replace(COLON_COMMAND, '$1\\x3a');
 }
 

@@ -1,5 +1,5 @@
 /** The line on which a long command shows its progress. */
-import { typeable } from './own-name.ts';
+import { withRunnableCommands } from './own-name.ts';
 
 /** The part of the CLI's output that a status line needs. */
 export interface StatusOutput {
@@ -45,7 +45,7 @@ export function statusLine(
     if (now() - last < (live ? LIVE_EVERY_MS : logEveryMs)) return;
     last = now();
     isShown = live;
-    if (live) terminal.status(typeable(current(last - start)));
+    if (live) terminal.status(withRunnableCommands(current(last - start)));
     else terminal.line(current(last - start));
   };
   return {

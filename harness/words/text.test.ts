@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { elided } from './text.ts';
+import { elideMiddle } from './text.ts';
 
 test('eliding the middle of a string never makes it longer', () => {
   for (let length = 0; length < 400; length++) {
-    expect(elided('x'.repeat(length)).length).toBeLessThanOrEqual(Math.min(length, 180));
+    expect(elideMiddle('x'.repeat(length)).length).toBeLessThanOrEqual(Math.min(length, 180));
   }
-  expect(elided('a'.repeat(50) + 'b'.repeat(50), 4)).toBe('aa … 96 characters … bb');
+  expect(elideMiddle('a'.repeat(50) + 'b'.repeat(50), 4)).toBe('aa … 96 characters … bb');
 });

@@ -7,7 +7,7 @@ export function milliseconds(ms: number): string {
 }
 
 /** Formats a time in ms since the start of the run, such as `12.034 s`. */
-export function moment(ms: number): string {
+export function formatRunTime(ms: number): string {
   return `${(ms / 1000).toFixed(3)} s`;
 }
 
@@ -23,7 +23,7 @@ export function plural(n: number, noun: string): string {
 const MAX_TEXT_LENGTH = 160;
 
 /** Shortens long text by replacing its middle with the number of omitted characters. */
-export function elided(text: string, longest: number = MAX_TEXT_LENGTH): string {
+export function elideMiddle(text: string, longest: number = MAX_TEXT_LENGTH): string {
   if (text.length <= longest) return text;
   const [head, tail] = [text.slice(0, longest / 2), text.slice(-longest / 2)];
   const short = `${head} … ${count(text.length - longest)} characters … ${tail}`;
@@ -35,5 +35,5 @@ const MAX_SUMMARY_LENGTH = 280;
 
 /** Shortens the summary of a check, which may quote a value of any size. */
 export function elidedSummary(summary: string): string {
-  return elided(summary, MAX_SUMMARY_LENGTH);
+  return elideMiddle(summary, MAX_SUMMARY_LENGTH);
 }

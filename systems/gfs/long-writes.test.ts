@@ -32,7 +32,7 @@ test.each(SEEDS)(
     const crash = (): void => {
       const id = cluster.nodes[1 + (crashes++ % (cluster.nodes.length - 1))]!;
       cluster.crashNow(id, (pending) => ({ operations: crashes % (pending + 1), torn: 0 }));
-      cluster.at(id).start();
+      cluster.getNode(id).start();
     };
     const written = (data: string): Completion => {
       const write = beginOperation(

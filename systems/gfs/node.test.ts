@@ -83,7 +83,7 @@ test('files can be renamed, and deleted files are garbage-collected later', () =
   for (const id of cluster.nodes) {
     expect(
       cluster
-        .at(id)
+        .getNode(id)
         .disk.list()
         .filter((file) => file.startsWith('chunk-')),
     ).toEqual([]);
@@ -143,7 +143,7 @@ describe('a write that is longer than a mutation', () => {
     const cluster = startedCluster({ options });
     runOperation(cluster, 'write', '/a', { offset: 0, data, create: true });
     for (const id of cluster.nodes) cluster.crashNow(id, () => ({ operations: 0, torn: 0 }));
-    for (const id of cluster.nodes) cluster.at(id).start();
+    for (const id of cluster.nodes) cluster.getNode(id).start();
     const read = runOperation(cluster, 'read', '/a', { offset: 0, length: 3_000_000 });
     expect(read.value === data).toBe(true);
   });
@@ -159,7 +159,7 @@ test('mutations in flight per chunk are bounded, and concurrent long writes all 
   let most = 0;
   cluster.onArriving = () => {
     for (const id of cluster.nodes) {
-      const { node } = cluster.at(id);
+      const { node } = cluster.getNode(id);
       if (!(node instanceof Chunkserver)) continue;
       for (const { tailBytes } of node.holdings.chunks.values()) most = Math.max(most, tailBytes);
     }

@@ -58,7 +58,7 @@ function crashAndRestart(cluster: Cluster, which: readonly string[], share: numb
       torn: Math.floor(nextAppend * share),
     }));
   }
-  for (const id of which) cluster.at(id).start();
+  for (const id of which) cluster.getNode(id).start();
 }
 
 const NODES_TO_CRASH: { readonly [who: string]: readonly string[] } = {

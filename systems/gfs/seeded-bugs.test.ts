@@ -47,7 +47,7 @@ function staleReplica(restartsMaster: boolean): Scenario['findViolation'] {
     expect(runOperation(cluster, 'write', '/a', write('two')).type).toBe('ok');
     if (restartsMaster) {
       cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
-      cluster.at('n1').start();
+      cluster.getNode('n1').start();
     }
     cluster.healAll();
     isolate(cluster, primary, ...others);
@@ -165,10 +165,10 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
   },
   'master-acks-before-log': {
     findViolation: (cluster) => {
-      cluster.at('n1').disk.trouble = { kind: 'slow', delay: 100 };
+      cluster.getNode('n1').disk.setFault = { kind: 'slow', delay: 100 };
       expect(runOperation(cluster, 'create', '/a').type).toBe('ok');
       cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
-      cluster.at('n1').start();
+      cluster.getNode('n1').start();
       const list = runOperation(cluster, 'list');
       return violationUnless(
         formatResult(list) === '["/a"]',
@@ -184,7 +184,7 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
       for (const creation of creations) expect(runUntilComplete(cluster, creation).type).toBe('ok');
       cluster.queue.run(20);
       cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
-      cluster.at('n1').start();
+      cluster.getNode('n1').start();
       const list = runOperation(cluster, 'list');
       return violationUnless(
         formatResult(list) === JSON.stringify(paths),
@@ -197,11 +197,11 @@ const scenarios: { readonly [bug in Bug]: Scenario } = {
     findViolation: (cluster) => {
       runOperation(cluster, 'write', '/a', write('one'));
       const { primary } = replicasOf(cluster, 1);
-      const { disk } = cluster.at(primary);
+      const { disk } = cluster.getNode(primary);
       cluster.crashNow(primary, () => ({ operations: 0, torn: 0 }));
       // Corrupt the last byte of the data, which is followed by a 12-byte end-of-sync marker.
       disk.flipBit('chunk-1', disk.read('chunk-1')!.length - 13, 0);
-      cluster.at(primary).start();
+      cluster.getNode(primary).start();
       cluster.queue.run(1000);
       const read = runOperation(cluster, 'read', '/a', FIRST_THREE_BYTES);
       return violationUnless(read.value === 'one', `read ${formatResult(read)} after one`);

@@ -12,7 +12,7 @@ function createFixture() {
   const log: { current?: Log<Entry> } = {};
   const disk = new SimDisk({
     now: () => queue.now,
-    schedule: (time, finish) => void queue.at(time, 'disk', finish),
+    schedule: (time, finish) => void queue.scheduleAt(time, 'disk', finish),
     duration: () => 1,
     complete: ({ token }) => {
       log.current?.completed(token);

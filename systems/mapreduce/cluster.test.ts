@@ -98,7 +98,7 @@ describe('a worker', () => {
     runUntilMark(cluster, 'map-done', 6);
     for (const worker of ['n2', 'n3', 'n4']) {
       cluster.crashNow(worker, () => ({ operations: 0, torn: 0 }));
-      cluster.at(worker).start();
+      cluster.getNode(worker).start();
     }
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['output-gone'] ?? 0).toBeGreaterThan(0);
@@ -111,7 +111,7 @@ describe('a worker', () => {
     runUntilMark(cluster, 'map-done', 6);
     for (const worker of ['n2', 'n3', 'n4']) {
       cluster.crashNow(worker, () => ({ operations: 0, torn: 20 }));
-      cluster.at(worker).start();
+      cluster.getNode(worker).start();
     }
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['output-damaged']).toBeGreaterThan(0);
@@ -136,10 +136,10 @@ describe('a worker', () => {
     const job = beginOperation(cluster, 'run', 'j', JOB);
     runUntilMark(cluster, 'map-done', 6);
     runUntilMark(cluster, 'reduce-done', 1);
-    cluster.at('n2').pause();
+    cluster.getNode('n2').pause();
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['backup']).toBeGreaterThan(0);
-    cluster.at('n2').resume();
+    cluster.getNode('n2').resume();
     cluster.queue.run(2000);
     expect(cluster.marks['reduce-done']).toBe(3);
     expectCorrectOutput(cluster);
@@ -149,7 +149,7 @@ describe('a worker', () => {
     const cluster = startJobs();
     runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
     cluster.queue.run(200);
-    for (const worker of ['n2', 'n3', 'n4']) expect(cluster.at(worker).disk.list()).toEqual([]);
+    for (const worker of ['n2', 'n3', 'n4']) expect(cluster.getNode(worker).disk.list()).toEqual([]);
   });
 });
 
@@ -163,7 +163,7 @@ describe('the coordinator', () => {
     cluster.queue.run(10); // wait until the progress is durable
     cluster.crashNow('n1', loseAll);
     cluster.queue.run(100);
-    cluster.at('n1').start();
+    cluster.getNode('n1').start();
     expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['recovered-unfinished']).toBe(1);
     // Maps whose completion was durable are not run again.
@@ -176,7 +176,7 @@ describe('the coordinator', () => {
     const job = beginOperation(cluster, 'run', 'j', JOB);
     runUntilMark(cluster, 'map-done', 1);
     cluster.crashNow('n1', loseAll);
-    cluster.at('n1').start();
+    cluster.getNode('n1').start();
     runUntilComplete(cluster, job);
     expect(cluster.marks['attempt-adopted']).toBeGreaterThan(0);
     expectCorrectOutput(cluster);
@@ -187,7 +187,7 @@ describe('the coordinator', () => {
     for (let at = 0; at < 5; at++) {
       runUntilComplete(cluster, beginOperation(cluster, 'run', `j${at}`, JOB));
       cluster.crashNow('n1', loseAll);
-      cluster.at('n1').start();
+      cluster.getNode('n1').start();
     }
     expect(cluster.marks['checkpoint']).toBeGreaterThan(3);
     for (let at = 0; at < 5; at++) expectCorrectOutput(cluster, `j${at}`);
@@ -195,7 +195,7 @@ describe('the coordinator', () => {
     cluster.queue.run(100);
     expect(
       cluster
-        .at('n1')
+        .getNode('n1')
         .disk.list()
         .filter((file) => file.startsWith('log-')),
     ).toHaveLength(1);
@@ -204,13 +204,13 @@ describe('the coordinator', () => {
   test('the coordinator discards an incomplete last record of its log', () => {
     const cluster = startJobs();
     runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
-    cluster.at('n1').disk.append('log-0', new Uint8Array(30));
+    cluster.getNode('n1').disk.append('log-0', new Uint8Array(30));
     cluster.crashNow('n1', () => ({ operations: 0, torn: 20 }));
-    cluster.at('n1').start();
+    cluster.getNode('n1').start();
     expect(cluster.marks['torn-tail']).toBe(1);
     expectCorrectOutput(cluster);
     cluster.crashNow('n1', loseAll);
-    cluster.at('n1').start();
+    cluster.getNode('n1').start();
     expectCorrectOutput(cluster);
   });
 
@@ -218,10 +218,10 @@ describe('the coordinator', () => {
     const cluster = startJobs();
     runUntilComplete(cluster, beginOperation(cluster, 'run', 'j', JOB));
     cluster.crashNow('n1', loseAll);
-    const { disk } = cluster.at('n1');
+    const { disk } = cluster.getNode('n1');
     const file = disk.list().find((name) => name.startsWith(prefix))!;
     disk.flipBit(file, 20, 3);
-    cluster.at('n1').start();
+    cluster.getNode('n1').start();
     beginOperation(cluster, 'output', 'j');
     cluster.queue.run(100);
     expect(cluster.halted('n1')).toBe(`${file}: damaged record at byte 0`);
@@ -283,7 +283,7 @@ describe('a user module', () => {
     expect(actualAndExpectedOutput(cluster, 'j', job).sequential).toEqual({ failed: 'Error: boom' });
     // The failure is still reported after a restart.
     cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
-    cluster.at('n1').start();
+    cluster.getNode('n1').start();
     expect(actualAndExpectedOutput(cluster, 'j', job).found).toEqual({ failed: 'Error: boom' });
   });
 });

@@ -24,7 +24,7 @@ function clusterOf(nodes: number, options: OptionValues = {}, lines: string[] = 
 }
 
 function leaderOf(cluster: Cluster): string {
-  return cluster.nodes.find((id) => cluster.at(id).node?.status().role === 'leader')!;
+  return cluster.nodes.find((id) => cluster.getNode(id).node?.status().role === 'leader')!;
 }
 
 function requestFromLeader(cluster: Cluster, body: Json): Message | undefined {
@@ -80,8 +80,8 @@ test('no node throws, whatever message it receives', () => {
         for (const id of cluster.nodes) {
           const peer = cluster.nodes.find((peer) => peer !== id)!;
           for (const from of [peer, 'stranger'])
-            cluster.at(id).toNode((node) => node.onMessage(from, message));
-          cluster.at(id).toNode((node) => node.onRequest(0, message));
+            cluster.getNode(id).runOnNode((node) => node.onMessage(from, message));
+          cluster.getNode(id).runOnNode((node) => node.onRequest(0, message));
         }
         cluster.queue.run(5);
       }
@@ -111,9 +111,9 @@ test.each<[string, Json]>([
 test('a malformed message is logged and ignored', () => {
   const lines: string[] = [];
   const cluster = clusterOf(3, {}, lines);
-  cluster.at('n1').toNode((node) => node.onMessage('n2', { type: 'append', term: 99 }));
+  cluster.getNode('n1').runOnNode((node) => node.onMessage('n2', { type: 'append', term: 99 }));
   expect(lines.at(-1)).toBe('n1 ignored an unknown message');
-  expect(cluster.at('n1').node!.status().term).toBeLessThan(99);
+  expect(cluster.getNode('n1').node!.status().term).toBeLessThan(99);
 });
 
 test('an append that would make a value too long is rejected, also on retry', () => {
@@ -154,16 +154,16 @@ test('the leader keeps at most maxInFlight appends pending for a partitioned fol
   cluster.network.cut([{ from: leader, to: slow }], 'discard');
   for (let at = 0; at < 50; at++) requestFromLeader(cluster, { f: 'register' });
   expect(sent.entries).toBe(4);
-  expect(cluster.at(leader).node!.status().commit).toBe(51);
+  expect(cluster.getNode(leader).node!.status().commit).toBe(51);
   cluster.healAll();
   cluster.queue.run(1000);
-  expect(cluster.at(slow).node!.status()).toMatchObject({ logEnd: 51, commit: 51 });
+  expect(cluster.getNode(slow).node!.status()).toMatchObject({ logEnd: 51, commit: 51 });
 });
 
 test('the leader batches fifty concurrent requests into two syncs', () => {
   const cluster = clusterOf(3);
   const leader = leaderOf(cluster);
-  const { disk } = cluster.at(leader);
+  const { disk } = cluster.getNode(leader);
   const before = disk.counters.syncs;
   let answered = 0;
   for (let at = 0; at < 50; at++) cluster.request(leader, { f: 'register' }, 1000, () => answered++);
@@ -174,7 +174,7 @@ test('the leader batches fifty concurrent requests into two syncs', () => {
 test('a node halts if its disk fails', () => {
   const cluster = clusterOf(3);
   const leader = leaderOf(cluster);
-  cluster.at(leader).disk.trouble = { kind: 'fail' };
+  cluster.getNode(leader).disk.setFault = { kind: 'fail' };
   requestFromLeader(cluster, { f: 'register' });
   expect(cluster.halted(leader)).toBe('the disk failed: EIO: i/o error');
   cluster.queue.run(2000);
@@ -192,7 +192,7 @@ test('every node evicts the same least recently used session', () => {
   expect(put(sessions[0]!, 1)).toEqual({ ok: null });
   cluster.queue.run(200);
   const states = cluster.nodes.map((id) => {
-    const { node } = cluster.at(id);
+    const { node } = cluster.getNode(id);
     return node instanceof RaftNode ? JSON.stringify(node.member.machine.dump()) : undefined;
   });
   expect(new Set(states).size).toBe(1);

@@ -5,11 +5,11 @@ import type { Completion, NodeId } from '../contract.ts';
 import { Cluster } from './cluster.ts';
 
 function roles(cluster: Cluster): (string | undefined)[] {
-  return cluster.nodes.map((id) => cluster.at(id).node?.status().role);
+  return cluster.nodes.map((id) => cluster.getNode(id).node?.status().role);
 }
 
 function leaderOf(cluster: Cluster): NodeId | undefined {
-  return cluster.nodes.find((id) => cluster.at(id).node?.status().role === 'leader');
+  return cluster.nodes.find((id) => cluster.getNode(id).node?.status().role === 'leader');
 }
 
 test('stepping a three-node cluster elects a leader and stores a write on every disk', () => {
@@ -29,8 +29,8 @@ test('stepping a three-node cluster elects a leader and stores a write on every 
   cluster.queue.run(100);
   for (const id of cluster.nodes) {
     // The three entries are the leader's no-op, the client's registration and the put.
-    expect(cluster.at(id).node?.status()).toMatchObject({ logEnd: 3, commit: 3, applied: 3 });
-    expect(new TextDecoder().decode(cluster.at(id).disk.read('log'))).toContain('["put",2,1,"x","1"]');
+    expect(cluster.getNode(id).node?.status()).toMatchObject({ logEnd: 3, commit: 3, applied: 3 });
+    expect(new TextDecoder().decode(cluster.getNode(id).disk.read('log'))).toContain('["put",2,1,"x","1"]');
   }
 });
 
@@ -55,12 +55,12 @@ test('a crash loses unsynced data and keeps synced data', () => {
   const cluster = new Cluster({ system, nodes: 1, seed: 3 });
   cluster.start();
   cluster.queue.run(1000);
-  const disk = cluster.at('n1').disk;
+  const disk = cluster.getNode('n1').disk;
   const before = disk.read('log')!.length;
   disk.append('log', new Uint8Array(10));
   cluster.crashNow('n1', () => ({ operations: 0, torn: 3 }));
   expect(disk.read('log')).toHaveLength(before + 3);
-  cluster.at('n1').start();
+  cluster.getNode('n1').start();
   cluster.queue.run(10);
   expect(cluster.marks['torn-tail']).toBe(1);
   // The torn record is truncated, and a new 12-byte end-of-sync marker follows the rest.

@@ -3,14 +3,14 @@
  * observe the messages between nodes, hold them and deliver them one at a time. The same seed and the same calls always
  * produce the same run.
  */
-import { drawsOf } from '../../harness/hosts/sim/draws.ts';
+import { createRandomDraw } from '../../harness/hosts/sim/draws.ts';
 import { SimHost, type SimOptions } from '../../harness/hosts/sim/index.ts';
 import type { LinkState, MessageInFlight } from '../../harness/hosts/sim/network.ts';
 import { HEALTHY_SETTINGS, type SimSettings } from '../../harness/hosts/sim/settings.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import type { Client, Message, NodeId, OptionValues, System, SystemConfig } from '../contract.ts';
 
-export interface ClusterOptions extends Pick<SimOptions, 'onLog' | 'onMark' | 'handTimers'> {
+export interface ClusterOptions extends Pick<SimOptions, 'onLog' | 'onMark' | 'hasManualTimers'> {
   readonly system: System;
   readonly nodes: number;
   readonly seed: number;
@@ -56,7 +56,7 @@ export class Cluster extends SimHost {
     this.#system = system;
     this.#config = config;
     this.#seed = seeds;
-    this.network.gate = (link, parcel) => {
+    this.network.interceptArrival = (link, parcel) => {
       const isBetweenNodes = link.from !== CLIENTS && link.to !== CLIENTS;
       if (!isBetweenNodes) this.network.admit(link, parcel);
       else if (this.isHoldingMessages) this.held.push({ link, parcel });
@@ -106,6 +106,6 @@ export class Cluster extends SimHost {
 
 /** Returns a function that generates a sequence of seeds derived from `seed`. */
 function seedsFrom(seed: number): () => number {
-  const draw = drawsOf(seed, 'cluster', undefined);
+  const draw = createRandomDraw(seed, 'cluster', undefined);
   return () => Math.floor(draw('seed') * 2 ** 32);
 }

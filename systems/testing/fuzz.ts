@@ -3,7 +3,7 @@
  * a seed. Each system adds its own faults and invariants. Findings are returned rather than thrown, because tests of
  * seeded bugs expect findings.
  */
-import { drawsOf } from '../../harness/hosts/sim/draws.ts';
+import { createRandomDraw } from '../../harness/hosts/sim/draws.ts';
 import { CLIENTS, type Link } from '../../nemesis/host.ts';
 import type { Client, Completion, Invocation, NodeId } from '../contract.ts';
 import type { Cluster, ClusterOptions } from './cluster.ts';
@@ -60,7 +60,7 @@ export class RandomChoices {
   readonly next: () => number;
 
   constructor(seed: string) {
-    const draw = drawsOf(0, seed, undefined);
+    const draw = createRandomDraw(0, seed, undefined);
     this.next = () => draw('fuzz');
   }
 
@@ -244,7 +244,7 @@ export abstract class Fuzz {
   /** Returns the node with this role and the highest term or epoch, or a random node if no node has the role. */
   protected inRole(role: string): NodeId {
     const term = (id: NodeId): number => {
-      const status = this.cluster.at(id).node?.status();
+      const status = this.cluster.getNode(id).node?.status();
       return status?.role === role ? status.term : -1;
     };
     return this.cluster.nodes.reduce(
@@ -272,16 +272,16 @@ export abstract class Fuzz {
   }
 
   protected pause(id: NodeId): void {
-    if (this.cluster.state(id) === 'up') this.cluster.at(id).pause();
+    if (this.cluster.state(id) === 'up') this.cluster.getNode(id).pause();
   }
 
   protected resume(id: NodeId): void {
-    if (this.cluster.state(id) === 'paused') this.cluster.at(id).resume();
+    if (this.cluster.state(id) === 'paused') this.cluster.getNode(id).resume();
   }
 
   protected crash(id: NodeId, downFor = 20 + this.draws.next() * this.rules.down): void {
     const { cluster } = this;
-    if (cluster.at(id).node === undefined) return;
+    if (cluster.getNode(id).node === undefined) return;
     cluster.crashNow(id, (pending, nextAppend) => ({
       operations: Math.floor(this.draws.next() * (pending + 1)),
       torn: Math.floor(this.draws.next() * nextAppend),
@@ -293,7 +293,7 @@ export abstract class Fuzz {
   #restart(id: NodeId): void {
     if (this.cluster.state(id) !== 'down') return;
     this.logLine(`${id} restarted`);
-    this.cluster.at(id).start();
+    this.cluster.getNode(id).start();
   }
 
   protected healEverything(): void {
@@ -333,7 +333,7 @@ export abstract class Fuzz {
   }
 
   protected schedule(delay: number, happen: () => void): void {
-    this.cluster.queue.after(delay, 'fuzz', happen);
+    this.cluster.queue.scheduleAfter(delay, 'fuzz', happen);
   }
 
   protected logLine(line: string): void {

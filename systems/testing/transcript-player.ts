@@ -16,12 +16,12 @@ import { Cluster, type ClusterOptions } from './cluster.ts';
 import type { Player } from './transcripts.ts';
 
 export abstract class TranscriptPlayer implements Player {
-  readonly #options: Pick<ClusterOptions, 'system' | 'handTimers'>;
+  readonly #options: Pick<ClusterOptions, 'system' | 'hasManualTimers'>;
   #cluster: Cluster | undefined;
   #isVerbose = true;
   #lines: string[] = [];
 
-  constructor(system: System, options: Pick<ClusterOptions, 'handTimers'> = {}) {
+  constructor(system: System, options: Pick<ClusterOptions, 'hasManualTimers'> = {}) {
     this.#options = { system, ...options };
   }
 
@@ -61,9 +61,9 @@ export abstract class TranscriptPlayer implements Player {
       case 'crash':
         return this.#crash(id, rest);
       case 'restart':
-        return this.cluster.at(id).start();
+        return this.cluster.getNode(id).start();
       case 'corrupt':
-        return this.cluster.at(id).disk.flipBit(rest[0] ?? '', Number(rest[1]), 0);
+        return this.cluster.getNode(id).disk.flipBit(rest[0] ?? '', Number(rest[1]), 0);
       case 'status':
         for (const node of this.cluster.nodes) this.print(this.statusOf(node));
         return;

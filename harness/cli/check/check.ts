@@ -1,7 +1,7 @@
 /** Implements `faultline check`: checks recorded histories offline. */
 import { writeFileSync } from 'node:fs';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
-import { progressOf, type Progress } from '../../judge/check-progress.ts';
+import { createProgress, type Progress } from '../../judge/check-progress.ts';
 import type { CheckRequest } from '../../judge/prepare.ts';
 import { printableLine } from '../../words/printable.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
@@ -23,7 +23,7 @@ const NOTICE_DELAY_MS = 250;
 
 export async function check(paths: readonly string[], options: CheckCliOptions): Promise<ExitCode> {
   const reports: Report[] = [];
-  const progress = progressOf(stderr);
+  const progress = createProgress(stderr);
   let notice: NodeJS.Timeout | undefined;
   const checks = checksFor(paths, options, progress, (history, partial) => {
     const text = earlyVerdict(partial, options);

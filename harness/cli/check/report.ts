@@ -6,7 +6,7 @@ import type { Explanation } from '../../explain/index.ts';
 import { storedFindings } from '../../judge/findings.ts';
 import type { PreparedHistory } from '../../judge/prepare.ts';
 import type { JudgeResult } from '../../judge/judge.ts';
-import { interpretationAsJson, sourcesOf } from '../../judge/interpretation-text.ts';
+import { interpretationAsJson, describeSources } from '../../judge/interpretation-text.ts';
 import type { RecheckSuggestion } from '../../judge/recheck.ts';
 import { checkLines, warningLines } from '../../report/terminal/verdict.ts';
 import { printableLine } from '../../words/printable.ts';
@@ -57,7 +57,7 @@ export function reportLines(report: Report): readonly string[] {
   const { verdict, torn, changes } = judged;
   const checks = judged.checks as readonly CheckResult[];
   const about = prepared === undefined ? '' : chalk.dim(` · ${printableLine(prepared.about)}`);
-  const notes = prepared === undefined ? changes : [sourcesOf(prepared.meaning), ...changes];
+  const notes = prepared === undefined ? changes : [describeSources(prepared.meaning), ...changes];
   const hint = otherChoice && `With ${otherChoice.option} it is ${otherChoice.verdict}: ${otherChoice.why}.`;
   return [
     `${chalk.bold(printableLine(history))} ${verdict}${about}`,

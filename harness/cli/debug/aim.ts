@@ -12,7 +12,7 @@ import { SetupError } from '../../hosts/prepare.ts';
 import { evidenceOf } from '../../report/evidence.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import { count, moment as timeText } from '../../words/text.ts';
+import { count, formatRunTime as timeText } from '../../words/text.ts';
 
 export interface AimOptions {
   readonly node?: string;

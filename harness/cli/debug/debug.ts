@@ -6,7 +6,7 @@ import { serveGdb } from '../../debug/gdb/stub.ts';
 import type { Recording } from '../../debug/recording.ts';
 import { createScratch, removeAtExit } from '../../debug/scratch.ts';
 import { Session } from '../../debug/session.ts';
-import { endText, whereText } from '../../debug/stop-text.ts';
+import { endText, formatStopPosition } from '../../debug/stop-text.ts';
 import { findExecutable } from '../../hosts/executables.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import { printableLine } from '../../words/printable.ts';
@@ -134,7 +134,7 @@ async function runToAim(session: Session, { target, moment, about, seeksSignal }
   const program = basename(stop.executable);
   stderr.line(
     printableLine(
-      `${target.node === undefined ? program : `${target.node} (${program})`} is stopped at ${whereText(stop)}`,
+      `${target.node === undefined ? program : `${target.node} (${program})`} is stopped at ${formatStopPosition(stop)}`,
     ),
   );
   if (stop.end !== undefined) stderr.line(printableLine(endText(stop.end)));

@@ -17,9 +17,9 @@ import {
   type CommandRun,
 } from '../../seeds/command-engine.ts';
 import { HoldSettingsError } from '../../seeds/hold-settings.ts';
-import { BuildError, buildsFirst, buildTests } from '../../seeds/test-runners.ts';
+import { BuildError, needsBuildStep, buildTests } from '../../seeds/test-runners.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { elided } from '../../words/text.ts';
+import { elideMiddle } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { humanOutput, printError, stderr, stdout } from '../output.ts';
@@ -55,8 +55,8 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
   const parent = commandFolder(argv, options.out);
   let engine: CommandEngine | undefined;
   try {
-    if (buildsFirst(argv)) output.line('building once, outside the seeds');
-    const traced = buildsFirst(argv) ? await buildTests(argv, join(parent, 'build'), signal) : argv;
+    if (needsBuildStep(argv)) output.line('building once, outside the seeds');
+    const traced = needsBuildStep(argv) ? await buildTests(argv, join(parent, 'build'), signal) : argv;
     const onOutput = options.seeds === undefined ? output.program : undefined;
     engine = commandEngine(traced, options, { parent, onOutput, failOnCrash: options.failOnCrash === true });
     return await runAndReport({ engine, argv, traced, known: prepared.known, signal }, options);
@@ -97,7 +97,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
         (result === 'failed' || result === 'unknown') &&
         counts.failed + counts.unknown <= MAX_LISTED_SEEDS
       )
-        print().line(`seed ${run.seed}: ${elided(run.reason)}`);
+        print().line(`seed ${run.seed}: ${elideMiddle(run.reason)}`);
     },
   });
   results.sort((a, b) => a.seed - b.seed);
@@ -113,9 +113,9 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
   const [first] = decisiveSeeds(results, campaign);
   const stacks = first && (await showStacks(dirname(first.output!), options));
   const shrunk = first && (await explainSeedHolds(first, subject, context, options));
-  const { mistake, lines: notes } = engine.runs.notes;
+  const { ineffectiveOptionError, lines: notes } = engine.runs.notes;
   output.lines(notes);
-  if (mistake !== undefined) printError(mistake);
+  if (ineffectiveOptionError !== undefined) printError(ineffectiveOptionError);
   if (options.json === true) {
     const { verdict, interrupted, elapsedMs } = campaign;
     const failures = results
@@ -136,7 +136,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
     });
   }
   const code = finishCampaign(campaign, subject, options);
-  return code === EXIT.met && mistake !== undefined ? EXIT.usage : code;
+  return code === EXIT.met && ineffectiveOptionError !== undefined ? EXIT.usage : code;
 }
 
 /** Prints the stacks of a seed, and returns its dumps if it has any. */

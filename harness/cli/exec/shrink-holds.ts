@@ -3,7 +3,7 @@ import { existsSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { HOLDS_FILE } from '../../hosts/lockstep/holds/hold.ts';
 import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
-import { explainHolds, type HoldsExplained } from '../../seeds/explain-holds.ts';
+import { explainHolds, type HoldExplanation } from '../../seeds/explain-holds.ts';
 import { readCommand } from '../../seeds/saved-command.ts';
 import { tracedRuns, type TracedRun, type TracedRuns } from '../../seeds/traced-runs.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -15,7 +15,7 @@ import { shrunkLines, withShrinkStatus } from '../shared/hold-shrinking.ts';
 import { repeatCommand } from '../shared/seed-options.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 
-export interface ShrunkSeed extends HoldsExplained {
+export interface ShrunkSeed extends HoldExplanation {
   /** The file for `--holds-from`. */
   readonly file: string;
 }

@@ -4,7 +4,7 @@ import { quotedSignature } from '../../findings/finding.ts';
 import type { CommandRun } from '../../seeds/command-engine.ts';
 import { lastLines } from '../../seeds/output-file.ts';
 import type { Result } from '../../seeds/seed-loop.ts';
-import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
+import { count, elideMiddle, elidedSummary, milliseconds, plural } from '../../words/text.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import type { Campaign } from '../shared/seed-campaign.ts';
 import { caveatLines, findingText, seedList, type TestSubject } from '../shared/seed-verdict.ts';
@@ -73,7 +73,7 @@ export function campaignLines(
     ...caveatLines(campaign, subject),
     `seed ${first.seed}: ${first.reason}`,
     ...lastLines(first.output!, SHOWN_LINES).map(
-      (line) => `  ${chalk.dim('│')} ${elided(line.replaceAll('\t', '    '))}`,
+      (line) => `  ${chalk.dim('│')} ${elideMiddle(line.replaceAll('\t', '    '))}`,
     ),
   ];
 }

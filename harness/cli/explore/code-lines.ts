@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { CODE_FILES } from '../../coverage/code-files.ts';
 import type { CodeReport } from '../../coverage/code-report.ts';
 import { printableLine } from '../../words/printable.ts';
-import { count, elided, plural } from '../../words/text.ts';
+import { count, elideMiddle, plural } from '../../words/text.ts';
 
 const MAX_PACKAGES = { brief: 4, verbose: 20 } as const;
 const MAX_FUNCTIONS = 3;
@@ -15,7 +15,7 @@ export function codeLines(code: CodeReport, isVerbose: boolean): readonly string
   const most = MAX_PACKAGES[isVerbose ? 'verbose' : 'brief'];
   const partial = packages.filter((each) => each.enteredFunctions > 0 && each.neverEntered.length > 0);
   const rows = partial.slice(0, most).map((each) => {
-    const named = each.neverEntered.slice(0, MAX_FUNCTIONS).map((name) => elided(name, MAX_NAME));
+    const named = each.neverEntered.slice(0, MAX_FUNCTIONS).map((name) => elideMiddle(name, MAX_NAME));
     const more = each.functions - each.enteredFunctions - named.length;
     return `${shortPackage(each.name)}: no seed entered ${listNames(named, more)}`;
   });
@@ -35,7 +35,7 @@ export function codeLines(code: CodeReport, isVerbose: boolean): readonly string
 }
 
 /** The last two parts of a path are enough to recognize it. */
-const shortPackage = (name: string): string => elided(name.split('/').slice(-2).join('/'), MAX_NAME);
+const shortPackage = (name: string): string => elideMiddle(name.split('/').slice(-2).join('/'), MAX_NAME);
 
 const listNames = (names: readonly string[], more: number): string =>
   `${names.join(', ')}${more > 0 ? ` and ${count(more)} more` : ''}`;

@@ -4,12 +4,12 @@ import type { ExplorationReport } from '../../explore/report.ts';
 import { hasVerdict, type FailureGroup } from '../../explore/failures.ts';
 import { campaignResult, coverageWarnings } from '../../explore/campaign-result.ts';
 import { quotedSignature, signatureOf } from '../../findings/finding.ts';
-import { hostNamed, isSimulator } from '../../hosts/registry.ts';
+import { findHost, isSimulator } from '../../hosts/registry.ts';
 import { codeLines } from './code-lines.ts';
 import { unreachedLines, reachLines } from './unreached.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
+import { count, elideMiddle, elidedSummary, milliseconds, plural } from '../../words/text.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
 /** Limits on what is printed. `report.json` has the full lists. */
@@ -113,7 +113,7 @@ function unknownLines({ unknowns }: ExplorationReport): readonly string[] {
   return [
     ...shown.map(({ count: seeds, summary, failures }) =>
       chalk.yellow(
-        `? ${plural(seeds, 'seed')} unknown: ${printableLine(elided(summary, REASON_LENGTH))} (e.g. ${printableLine(failures[0]?.folder ?? `seed ${failures[0]?.seed}`)})`,
+        `? ${plural(seeds, 'seed')} unknown: ${printableLine(elideMiddle(summary, REASON_LENGTH))} (e.g. ${printableLine(failures[0]?.folder ?? `seed ${failures[0]?.seed}`)})`,
       ),
     ),
     ...(rest > 0
@@ -126,7 +126,9 @@ function knownLines({ known = [] }: ExplorationReport): readonly string[] {
   return known
     .slice(0, MAX_GROUPS)
     .map((group) =>
-      chalk.dim(`· known (${plural(group.count, 'seed')}): ${printableLine(elided(signatureOf(group)))}`),
+      chalk.dim(
+        `· known (${plural(group.count, 'seed')}): ${printableLine(elideMiddle(signatureOf(group)))}`,
+      ),
     );
 }
 
@@ -135,7 +137,7 @@ function markLines({ marks, tally }: ExplorationReport): readonly string[] {
   const reached = marks.filter(({ seeds }) => seeds > 0);
   const width = Math.max(...marks.map(({ mark }) => printableLine(mark).length), 5);
   const rows = reached.map(({ mark, seeds, hits, about }) =>
-    `  ${printableLine(mark).padEnd(width)}  ${count(seeds).padStart(9)}  ${count(hits).padStart(12)}  ${chalk.dim(elided(printableLine(about ?? 'not declared')))}`.trimEnd(),
+    `  ${printableLine(mark).padEnd(width)}  ${count(seeds).padStart(9)}  ${count(hits).padStart(12)}  ${chalk.dim(elideMiddle(printableLine(about ?? 'not declared')))}`.trimEnd(),
   );
   return [
     chalk.dim(
@@ -167,7 +169,7 @@ function groupLines(group: FailureGroup, maxSeeds: number): readonly string[] {
 }
 
 function repeatHintLines({ file, host, steered }: ExplorationReport): readonly string[] {
-  if (hostNamed(host)?.isDeterministic !== true)
+  if (findHost(host)?.isDeterministic !== true)
     return [chalk.dim('a saved plan repeats operations and faults, not the timing of real processes')];
   const alone = `faultline explore ${printableLine(shellWord(file))} --no-steer --seeds 1 --seed SEED`;
   return steered

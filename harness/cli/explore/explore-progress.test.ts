@@ -5,7 +5,7 @@ import type { ExplorationResult } from '../../explore/explore.ts';
 import { Failures } from '../../explore/failures.ts';
 import { catalogue, planFrom, SMALL } from '../../explore/fixtures/plans.ts';
 import { VariationCoverage } from '../../explore/variation-coverage.ts';
-import { spaceOf } from '../../explore/space.ts';
+import { buildSpace } from '../../explore/space.ts';
 import { EMPTY_TALLY } from '../../explore/tally.ts';
 import { TraitCounts } from '../../explore/traits/trait-counts.ts';
 import { exploreProgress } from './explore-progress.ts';
@@ -18,7 +18,7 @@ const explorationResult: ExplorationResult = {
   coverage,
   code: new ReachedCode(),
   mutators: [],
-  meetings: new VariationCoverage(spaceOf(planFrom(SMALL), catalogue)),
+  meetings: new VariationCoverage(buildSpace(planFrom(SMALL), catalogue)),
   failures: new Failures(),
   unknowns: new Failures(),
   known: new Failures(),

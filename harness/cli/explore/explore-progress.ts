@@ -1,6 +1,6 @@
 /** Progress output for an exploration: a line updated in place on a terminal, otherwise a line every few seconds. */
 import type { ExplorationResult } from '../../explore/explore.ts';
-import { speedOf } from '../../explore/report.ts';
+import { computeThroughput } from '../../explore/report.ts';
 import { statusLine, type StatusOptions, type StatusOutput } from '../../words/status-line.ts';
 import { count, plural } from '../../words/text.ts';
 
@@ -37,7 +37,7 @@ export function exploreProgress(
 
 /** `elapsed` is in wall-clock ms. */
 function progressText({ tally, coverage }: ExplorationResult, elapsed: number): string {
-  const { seedsPerSecond, virtualPerWall } = speedOf(tally, elapsed);
+  const { seedsPerSecond, virtualPerWall } = computeThroughput(tally, elapsed);
   const { seeds, invalid, unknown, crashed, hung, known = 0 } = tally;
   const parts = [
     plural(seeds, 'seed'),

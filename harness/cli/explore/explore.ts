@@ -15,7 +15,7 @@ import { reportOf, type ExplorationReport } from '../../explore/report.ts';
 import { searchForMarks } from '../../explore/reach.ts';
 import { systemEntryOf, UnexplorableError } from '../../explore/space.ts';
 import { hosts } from '../../hosts/registry.ts';
-import { shownSystem } from '../../hosts/system.ts';
+import { systemDisplayPath } from '../../hosts/system.ts';
 import { formatProblems, loadPlan, type Catalogue, type Plan } from '../../plan/index.ts';
 import { loadCampaign, type Campaign } from './campaign.ts';
 import { localExecutor, type Executor, type ShrinkRun } from './executor.ts';
@@ -67,7 +67,7 @@ export async function exploreFile(
   const folder =
     journal === undefined
       ? new ExplorationFolder(options.out, plan.name, plan.seed, started)
-      : ExplorationFolder.at(journal.folder);
+      : ExplorationFolder.open(journal.folder);
   for (const line of campaignHeader(campaign, options)) write(line);
   let executor: Executor | undefined;
   let isOver = false;
@@ -166,7 +166,7 @@ export async function exploreFile(
       peakMemory,
       reach,
       recorded,
-      code: saveCode(explored.code, () => folder.make()),
+      code: saveCode(explored.code, () => folder.ensureCreated()),
     });
     const report = relocateReport(results, (path) => relative(process.cwd(), path));
     for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(notReproducedText(seed)));
@@ -298,7 +298,7 @@ function campaignHeader(
   const bugs = system.bugs.length > 0 ? chalk.yellow(` · seeded: ${system.bugs.join(', ')}`) : '';
   const local = trial.cost === 'thread' ? ` on ${plural(jobs, 'thread')}` : `, ${jobs} at a time`;
   return [
-    `${chalk.bold(plan.name)} · ${shownSystem(system.name)} on host ${plan.host}${bugs} · ${seeds === Infinity ? 'seeds' : plural(seeds, 'seed')} from ${chalk.bold(String(seed))}${shard === undefined ? '' : `, shard ${shardName(shard)}`}${queue === undefined ? local : ' on the workers of a queue'}`,
+    `${chalk.bold(plan.name)} · ${systemDisplayPath(system.name)} on host ${plan.host}${bugs} · ${seeds === Infinity ? 'seeds' : plural(seeds, 'seed')} from ${chalk.bold(String(seed))}${shard === undefined ? '' : `, shard ${shardName(shard)}`}${queue === undefined ? local : ' on the workers of a queue'}`,
     ...(whyRealTime === undefined ? [] : [chalk.yellow(`running in real time, because ${whyRealTime}`)]),
     ...(plan.explore?.faults?.length === 0 && plan.nemesis.length > 0
       ? [

@@ -8,7 +8,7 @@ import type { SeedOutcome } from '../../explore/outcome.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
 import { explorationReportSchema } from '../../explore/report-schema.ts';
 import { reportOf } from '../../explore/report.ts';
-import { spaceOf, type Space } from '../../explore/space.ts';
+import { buildSpace, type Space } from '../../explore/space.ts';
 import { isRed } from '../../report/test-case.ts';
 import { exploreExit } from './explore-exit.ts';
 
@@ -71,7 +71,7 @@ function shouldPass(seeds: readonly Seed[], known: readonly string[], percent: n
 
 test('a campaign passes if and only if every finding is known and enough seeds are conclusive', async () => {
   const plan = planFrom(SMALL);
-  const root = spaceOf(plan, catalogue);
+  const root = buildSpace(plan, catalogue);
   const outcomes = new Set<boolean>();
   const campaigns = fc.record({
     seeds: fc.array(seedArbitrary, { minLength: 1, maxLength: 8 }),

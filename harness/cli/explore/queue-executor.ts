@@ -5,7 +5,7 @@ import { join, relative } from 'node:path';
 import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import type { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { Journal } from '../../explore/journal.ts';
-import { isSystemPath, shownSystem } from '../../hosts/system.ts';
+import { isSystemPath, systemDisplayPath } from '../../hosts/system.ts';
 import { formatProblems, loadPlan, type Plan } from '../../plan/index.ts';
 import { QueueClient } from '../../queue/queue-client.ts';
 import { digestOf } from '../../queue/identity.ts';
@@ -57,21 +57,24 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   const { plan, space, trial, limit, fallback } = campaign;
   if (!space.isProgram && isSystemPath(plan.workload.name))
     throw new QueueUnusable(
-      `workers cannot run a custom workload module such as ${shownSystem(plan.workload.name)}; explore it without --queue`,
+      `workers cannot run a custom workload module such as ${systemDisplayPath(plan.workload.name)}; explore it without --queue`,
     );
   const { name } = plan.system;
   const isOwn = isSystemPath(name);
-  if (isOwn && shownSystem(name).startsWith('/'))
+  if (isOwn && systemDisplayPath(name).startsWith('/'))
     throw new QueueUnusable(
       `${name} is outside the working directory; run from the project root, so that workers can find it in their copy`,
     );
   const server = await openServer(queue, { signal: options.signal });
-  if (server.remark !== undefined) write(server.remark);
+  if (server.warning !== undefined) write(server.warning);
   let journal: Journal;
   try {
     journal =
       campaign.journal ??
-      Journal.begin(folder.make(), { id: randomUUID().slice(0, 8), ...journalHeaderOf(plan, options) });
+      Journal.begin(folder.ensureCreated(), {
+        id: randomUUID().slice(0, 8),
+        ...journalHeaderOf(plan, options),
+      });
   } catch (error) {
     server.close();
     throw error;
@@ -93,7 +96,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
       fallback,
       project: space.isProgram ? process.cwd() : undefined,
       limit,
-      module: isOwn ? { path: shownSystem(name), digest: digestOf(name) } : undefined,
+      module: isOwn ? { path: systemDisplayPath(name), digest: digestOf(name) } : undefined,
     },
     onRefusal: (worker, why) => write(`worker ${worker} can’t take part: ${why}`),
     onRun: (_, run) => save(run, (path) => [replay(path)], false).folder,
@@ -101,7 +104,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   /** Each failing run is fetched once and shared between `explain` and `record`. */
   const fetching = new Map<number, Promise<PackedRun | undefined>>();
   const fetched = (failing: Plan, signal: AbortSignal): Promise<PackedRun | undefined> => {
-    const run = fetching.get(failing.seed) ?? queueClient.folder('record', failing, signal);
+    const run = fetching.get(failing.seed) ?? queueClient.requestRunFolder('record', failing, signal);
     fetching.set(failing.seed, run);
     return run;
   };
@@ -110,7 +113,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   };
   const explain = (failing: Plan): void => {
     const { seed } = failing;
-    void fetched(failing, queueClient.broken).then(
+    void fetched(failing, queueClient.failureSignal).then(
       (run) => tell(seed, run && packedVerdict(run)),
       () => undefined, // on failure, `record` fetches the run again and reports the error
     );
@@ -127,7 +130,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     const loaded = loadPlan(new RunFolder(path).plan, {}, campaign.catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
     const { plan: failing } = loaded;
-    const run = await queueClient.folder(
+    const run = await queueClient.requestRunFolder(
       'shrink',
       signature === undefined ? failing : { ...failing, expect: 'invalid', expectedFindings: [signature] },
       signal,
@@ -153,7 +156,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   if (journal.size > 0)
     write(`resuming ${relative(process.cwd(), journal.folder)}: ${plural(journal.size, 'seed')} known`);
   return {
-    runner: journal.recording(queueClient),
+    runner: journal.wrapRunner(queueClient),
     trial: queueClient,
     jobs: MAX_SEEDS_IN_FLIGHT,
     lag: trial.cost === 'thread' ? MAX_SEEDS_IN_FLIGHT : PROCESS_LAG,
@@ -162,13 +165,13 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     record,
     shrink: options.isShrunk ? shrink : undefined,
     workerStatus: () =>
-      server.silence() >= SILENCE_MS
-        ? `Redis at ${server.shown} is not responding`
+      server.silenceMs() >= SILENCE_MS
+        ? `Redis at ${server.displayUrl} is not responding`
         : queueClient.workers.count === 0
           ? `no worker: ${workerInstructions(queue)}`
           : `${plural(queueClient.workers.count, 'worker')} (${plural(queueClient.workers.cores, 'core')})`,
     withdraw: () => queueClient.withdraw(),
-    broken: queueClient.broken,
+    broken: queueClient.failureSignal,
     close: async (isOver) => {
       await queueClient.close(isOver);
       server.close();

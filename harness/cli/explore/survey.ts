@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { momentText } from '../../../nemesis/moments/moment.ts';
 import type { ExploreOptions, SeedRunner } from '../../explore/explore.ts';
-import { withPowerLossAt, momentsIn, momentStrategy } from '../../explore/moments.ts';
+import { withPowerLossAt, candidateMoments, momentStrategy } from '../../explore/moments.ts';
 import { folderOf, type SeedOutcome } from '../../explore/outcome.ts';
 import { UnexplorableError } from '../../explore/space.ts';
 import { freshCandidate } from '../../explore/strategy.ts';
@@ -41,7 +41,7 @@ export async function survey(
 
   const { plan, outcome } = await firstRun(traced, (next) => runner.run(next, signal), write);
   const observed = outcome.kind === 'judged' && outcome.verdict !== 'invalid' ? outcome.observed : undefined;
-  const moments = observed === undefined ? [] : momentsIn(observed);
+  const moments = observed === undefined ? [] : candidateMoments(observed);
   if (observed !== undefined) write(`the first run showed ${plural(moments.length, 'kind')} of moment:`);
   for (const [index, moment] of moments.entries())
     write(`  seed ${(plan.seed + index + 1) >>> 0}: ${printableLine(momentText(moment))}`);

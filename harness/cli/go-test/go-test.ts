@@ -9,8 +9,8 @@ import { KeptFailures, type Recurrence } from '../../go-test/kept-failures.ts';
 import { openEngine, type OpenEngine } from '../../go-test/open-engine.ts';
 import { GoTestError } from '../../go-test/toolchain.ts';
 import type { TestCase } from '../../seeds/engine.ts';
-import { typeable } from '../../words/own-name.ts';
-import type { HoldsExplained } from '../../seeds/explain-holds.ts';
+import { withRunnableCommands } from '../../words/own-name.ts';
+import type { HoldExplanation } from '../../seeds/explain-holds.ts';
 import { HoldSettingsError } from '../../seeds/hold-settings.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
@@ -54,7 +54,7 @@ export async function goTest(
     output.line(`compiling ${path} with ${goPackage.toolchain.version}`);
     const { run: pattern = '', jobs } = options;
     engine = await openEngine(goPackage, { pattern, jobs, settings: options, scratch }, output.line);
-    if (engine.tests.length === 0 && engine.leftOut.length === 0)
+    if (engine.tests.length === 0 && engine.excludedFiles.length === 0)
       throw new GoTestError(
         pattern === '' ? `${path} has no tests` : `no test in ${path} matches ${pattern}`,
       );
@@ -75,7 +75,7 @@ export async function goTest(
   } catch (error) {
     if (interrupt.signal.aborted) return EXIT.interrupted;
     if (!(error instanceof GoTestError || error instanceof HoldSettingsError)) throw error;
-    stderr.program(typeable(`faultline: ${error.message}`));
+    stderr.program(withRunnableCommands(`faultline: ${error.message}`));
     return EXIT.usage;
   } finally {
     await engine?.close();
@@ -98,7 +98,7 @@ async function runAll(
   options: GoTestOptions,
 ): Promise<ExitCode> {
   const { seed: firstSeed = 1, seeds, jobs } = options;
-  const { tests, leftOut } = engine;
+  const { tests, excludedFiles } = engine;
   const output = humanOutput(options.json);
   const earlierFailures: (TestCase & { now: Recurrence })[] = [];
   const skips = new Map<string, SkippedTest & { runs: number }>();
@@ -124,7 +124,7 @@ async function runAll(
   const skippedTests = [...skips.values()].sort((a, b) => a.test.localeCompare(b.test));
   const subject: TestSubject = {
     name: path,
-    notes: [...untestedNotes(skippedTests, leftOut), ...(engine.holds?.notes.lines ?? [])],
+    notes: [...untestedNotes(skippedTests, excludedFiles), ...(engine.holds?.notes.lines ?? [])],
     outputOf: (testCase) => kept.outputFile(testCase),
     repeatOf: repeat,
   };
@@ -161,7 +161,7 @@ async function runAll(
     unknown,
     skipped: omitted,
     skippedTests,
-    leftOut,
+    leftOut: excludedFiles,
     interrupted,
     virtualMs: Math.round(virtualMs),
     elapsedMs,
@@ -171,7 +171,10 @@ async function runAll(
   };
   output.lines(summaryLines(summary, campaign, subject));
   if (options.json === true) stdout.json(summary);
-  const [code, mistake] = [finishCampaign(campaign, subject, options), engine.holds?.notes.mistake];
+  const [code, mistake] = [
+    finishCampaign(campaign, subject, options),
+    engine.holds?.notes.ineffectiveOptionError,
+  ];
   if (mistake !== undefined) printError(mistake);
   return code === EXIT.met && mistake !== undefined ? EXIT.usage : code;
 }
@@ -181,9 +184,9 @@ async function explainFailures(
   { holds }: OpenEngine,
   failures: readonly TestCase[],
   signal: AbortSignal,
-): Promise<readonly (HoldsExplained | undefined)[]> {
+): Promise<readonly (HoldExplanation | undefined)[]> {
   const deadline = performance.now() + SHRINK_BUDGET;
-  const explained: (HoldsExplained | undefined)[] = [];
+  const explained: (HoldExplanation | undefined)[] = [];
   for (const testCase of failures) {
     const budget = deadline - performance.now();
     if (holds === undefined || budget <= 0) break;

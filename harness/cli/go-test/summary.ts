@@ -6,9 +6,9 @@ import type { GoEngine, SkippedTest, TestRun } from '../../go-test/engine.ts';
 import type { Failure } from '../../go-test/failure.ts';
 import type { Recurrence } from '../../go-test/kept-failures.ts';
 import type { TestCase } from '../../seeds/engine.ts';
-import type { HoldsExplained } from '../../seeds/explain-holds.ts';
+import type { HoldExplanation } from '../../seeds/explain-holds.ts';
 import type { FindingGroup } from '../../seeds/finding-groups.ts';
-import { count, elided, plural } from '../../words/text.ts';
+import { count, elideMiddle, plural } from '../../words/text.ts';
 import { shrunkLines } from '../shared/hold-shrinking.ts';
 import { roughDuration, type Campaign } from '../shared/seed-campaign.ts';
 import {
@@ -27,7 +27,7 @@ interface FailureGroup extends Failure {
   readonly output: string;
   readonly repeat: string;
   /** With `--holds`, those that the failure needs. */
-  readonly shrunk?: HoldsExplained;
+  readonly shrunk?: HoldExplanation;
 }
 
 export interface Summary {
@@ -95,7 +95,9 @@ export function untestedNotes(skips: Summary['skippedTests'], leftOut: readonly 
   return [
     ...skips
       .slice(0, SHOWN_SKIPS)
-      .map(({ test, runs, reason }) => `${test} was skipped in ${plural(runs, 'run')}: ${elided(reason)}`),
+      .map(
+        ({ test, runs, reason }) => `${test} was skipped in ${plural(runs, 'run')}: ${elideMiddle(reason)}`,
+      ),
     ...(more > 0 ? [`${count(more)} more were skipped; --json lists all`] : []),
     ...(leftOut.length > 0
       ? [`Build constraints left out the tests in ${leftOut.join(', ')}; GOFLAGS=-tags=TAG sets a build tag`]
@@ -126,7 +128,7 @@ function verdictText({
 function groupLines(
   { finding, first, seeds }: FindingGroup<TestRun>,
   subject: TestSubject,
-  shrunk: HoldsExplained | undefined,
+  shrunk: HoldExplanation | undefined,
 ): readonly string[] {
   return [
     `${chalk.red('✗')} ${chalk.bold(finding.test)} failed with ${plural(seeds.length, 'seed')}: ${seedList(seeds, SHOWN_SEEDS)}`,

@@ -2,10 +2,10 @@
 import chalk from 'chalk';
 import { relative } from 'node:path';
 import { readOps } from '../../../history/reader.ts';
-import { AskedOps } from '../../messages/asked.ts';
+import { OperationFinder } from '../../messages/asked.ts';
 import { drawTrace } from '../../messages/diagram.ts';
-import { messagesBeside } from '../../messages/recorded.ts';
-import { traceOf } from '../../messages/trace.ts';
+import { findMessageLog } from '../../messages/recorded.ts';
+import { traceOperation } from '../../messages/trace.ts';
 import { runsPrograms } from '../../plan/index.ts';
 import { titleOf } from '../../report/diagrams.ts';
 import { TRACE_LINE_STYLES } from '../../tui/inspect/way-styles.ts';
@@ -26,7 +26,7 @@ import { printError, stderr, stdout } from '../output.ts';
 import { count } from '../../words/text.ts';
 import { shorterThan } from '../../report/shorter.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
-import { readStatements, statementsBeside } from '../../store/statements.ts';
+import { readStatements, findStatementsFile } from '../../store/statements.ts';
 import { answerText, statementLine } from '../../words/statements.ts';
 
 /** The width for side-by-side output, since a pipe has no width. */
@@ -109,16 +109,16 @@ export async function printMessages(run: Run, written: string, json: boolean): P
   const index = /^#?(\d{1,15})$/.exec(written)?.[1];
   if (index === undefined) throw new BadFilterError('--messages: expected the index of an op, such as 2630');
   const { file } = run.history;
-  const statements = statementsBeside(file);
+  const statements = findStatementsFile(file);
   if (statements !== undefined) return printStatements(run, statements, Number(index), json);
-  const messages = messagesBeside(file);
+  const messages = findMessageLog(file);
   if (messages === undefined)
     throw new NoRunOrHistoryError(`${run.name} has no messages: ${whyNoMessages(run)}`);
-  const ops = new AskedOps([Number(index)]);
+  const ops = new OperationFinder([Number(index)]);
   await readOps(file, (op) => ops.push(op));
   const [asked] = ops.found;
   if (asked === undefined) throw new NoRunOrHistoryError(`${run.name} has no client's op ${index}`);
-  const way = await traceOf(messages, asked);
+  const way = await traceOperation(messages, asked);
   if (way === undefined)
     throw new NoRunOrHistoryError(`no message of op ${index} was kept: ${MESSAGE_RETENTION_NOTE}`);
   if (json) {

@@ -6,7 +6,7 @@ import { checkersByName } from '../../../checkers/catalogue.ts';
 import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import { systemProblemText } from '../../hosts/system-shape.ts';
-import { absoluteSystem, systemNamed } from '../../hosts/system.ts';
+import { absoluteSystem, loadSystem } from '../../hosts/system.ts';
 import { bugPlan } from '../../plan/bug-plans.ts';
 import { loadCatalogue, planNames } from '../../plan/index.ts';
 import { faults, shapes, targets } from '../../../nemesis/index.ts';
@@ -57,7 +57,7 @@ export async function list(what: Kind | undefined, options: ListCliOptions): Pro
 /** Loads a custom system. Prints an error and returns 'none' if it is invalid. */
 async function ownSystem(path: string): Promise<SystemTraits | 'none'> {
   try {
-    const system = await systemNamed(absoluteSystem(`./${path}`.replace(/^\.\/(?=[./\\])/, ''), '.'));
+    const system = await loadSystem(absoluteSystem(`./${path}`.replace(/^\.\/(?=[./\\])/, ''), '.'));
     const wrong = systemProblemText(system);
     if (wrong === undefined) return system;
     printError(`--system ${path}: ${wrong}`);

@@ -215,7 +215,7 @@ function mergedExploration(
   const { plan, first } = reports[0]!;
   const folder = new ExplorationFolder(out, plan, first, new Date());
   const shards = reports.flatMap(({ code }) => code ?? []);
-  const code = saveMergedCode(shards, () => relative(process.cwd(), folder.make()));
+  const code = saveMergedCode(shards, () => relative(process.cwd(), folder.ensureCreated()));
   const exploration = { ...mergedReport(reports), code };
   const missingShards = merged.missing.map((shard) => `${shard}/${merged.campaign.of}`);
   folder.saveReport({ ...exploration, ...(missingShards.length > 0 && { missingShards }) });

@@ -7,10 +7,10 @@ import { commandFolder } from '../../seeds/command-engine.ts';
 import { outcomeOf } from '../../seeds/command-findings.ts';
 import { saveCommand, type SavedCommand } from '../../seeds/saved-command.ts';
 import { tracedRuns, type TracedRun } from '../../seeds/traced-runs.ts';
-import { changedBetween, changedOnDisk } from '../../store/inputs.ts';
+import { inputsChangedBetween, inputsChangedOnDisk } from '../../store/inputs.ts';
 import { commandOutcome } from '../../why/command-subject.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { elided } from '../../words/text.ts';
+import { elideMiddle } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { humanOutput, stdout } from '../output.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
@@ -51,7 +51,7 @@ export async function replaySeed(opened: OpenedCommand, options: ExactOptions): 
   const { folder: recording, command, findings } = opened;
   const { write, json } = options;
   write(`replaying seed ${command.seed} of: ${command.argv.map(shellWord).join(' ')}`);
-  const known = changedOnDisk(recording);
+  const known = inputsChangedOnDisk(recording);
   changedLines(known).forEach((line) => write(line));
   const rerun = (usesOwnVariables: boolean): Promise<TracedRun> =>
     rerunSeed({ recording, command, usesOwnVariables, suffix: 'replay' }, options);
@@ -64,7 +64,7 @@ export async function replaySeed(opened: OpenedCommand, options: ExactOptions): 
     run = await rerun(true);
   const schedule = compareRuns(recording, run.folder)!;
   const identical = schedule.isExact;
-  const changed = changedBetween(recording, run.folder);
+  const changed = inputsChangedBetween(recording, run.folder);
   const aftermath = comparisonOf(changed, findings, (finding) => commandOutcome(run, finding));
   const { status, reason } = outcomeOf(
     run,
@@ -75,7 +75,7 @@ export async function replaySeed(opened: OpenedCommand, options: ExactOptions): 
   if (output !== '') humanOutput(json).program(output);
   if (json) stdout.json({ folder: run.folder, identical, schedule, status, reason, ...aftermath });
   const lines = [
-    `seed ${command.seed} ${status === 'unknown' ? 'is unknown' : status}: ${elided(reason)} · ${relative(process.cwd(), run.folder)}`,
+    `seed ${command.seed} ${status === 'unknown' ? 'is unknown' : status}: ${elideMiddle(reason)} · ${relative(process.cwd(), run.folder)}`,
     ...(identical || changed.length === 0 ? comparisonLines(schedule, 'the recording') : []),
     ...(identical ? ['identical, byte for byte'] : comparisonResultLines(aftermath, known, options.words)),
   ];

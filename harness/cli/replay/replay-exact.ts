@@ -10,7 +10,7 @@ import { firstDivergence } from '../../runner/divergence.ts';
 import { packageVersion } from '../../runner/environment.ts';
 import { runPlan, type RunOutcome } from '../../runner/run.ts';
 import { usesPlaceholderValues } from '../../runner/surroundings.ts';
-import { changedBetween, changedOnDisk } from '../../store/inputs.ts';
+import { inputsChangedBetween, inputsChangedOnDisk } from '../../store/inputs.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { planOutcome } from '../../why/plan-subject.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
@@ -20,7 +20,7 @@ import { plainPrinter } from '../shared/plain.ts';
 import type { OpenedPlan } from '../shared/recording.ts';
 import { comparisonResultLines, comparisonOf, changedLines, type ReplayComparison } from './change-lines.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { elided } from '../../words/text.ts';
+import { elideMiddle } from '../../words/text.ts';
 import { stdout } from '../output.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
@@ -53,7 +53,7 @@ export function planComparison(
   { run, findings }: OpenedPlan,
   { folder, verdict }: RunOutcome,
 ): ReplayComparison {
-  return comparisonOf(changedBetween(run.path, folder), findings, (finding) =>
+  return comparisonOf(inputsChangedBetween(run.path, folder), findings, (finding) =>
     planOutcome({ ...verdict, history: [...readHistory(new RunFolder(folder).history)] }, finding),
   );
 }
@@ -92,7 +92,7 @@ async function retryWithoutPlaceholders(opened: OpenedPlan, options: ExactOption
 
 export async function replayExactly(opened: OpenedPlan, options: ExactOptions): Promise<ExitCode> {
   const { signal, json, write } = options;
-  const known = changedOnDisk(opened.run.path);
+  const known = inputsChangedOnDisk(opened.run.path);
   for (const line of changedLines(known)) write(line);
   const result = await (known.length === 0 && usesPlaceholderValues(opened.run.path)
     ? retryWithoutPlaceholders(opened, options)
@@ -142,7 +142,7 @@ export async function replayExactly(opened: OpenedPlan, options: ExactOptions): 
 
 function differenceLines(difference: LineDifference | null): readonly string[] {
   if (difference === null) return ['the histories are the same'];
-  const side = (line: string | null): string => (line === null ? 'the history has ended' : elided(line));
+  const side = (line: string | null): string => (line === null ? 'the history has ended' : elideMiddle(line));
   return [
     `not the same: line ${difference.line} is the first that differs`,
     `  recorded:  ${side(difference.recorded)}`,

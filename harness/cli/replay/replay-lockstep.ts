@@ -4,12 +4,12 @@ import { relative } from 'node:path';
 import { executionOf } from '../../hosts/execution.ts';
 import { bodyText } from '../../messages/diagram.ts';
 import { firstDifferentMessage, type MessageDivergence } from '../../messages/divergence.ts';
-import { messagesBeside, type RecordedMessage } from '../../messages/recorded.ts';
+import { findMessageLog, type RecordedMessage } from '../../messages/recorded.ts';
 import { loadPlan, loadCatalogue, type Plan } from '../../plan/index.ts';
 import { runPlan } from '../../runner/run.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { elided, moment, plural } from '../../words/text.ts';
+import { elideMiddle, formatRunTime, plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { withFolderTracking } from '../failure.ts';
 import { stdout } from '../output.ts';
@@ -25,7 +25,7 @@ export async function replayInLockstep(
   const { out, signal, json, write } = options;
   // Resolve the path now, because the `latest` link will point to the new run.
   const run = new RunFolder(realpathSync(path));
-  const isComparable = messagesBeside(run.history) !== undefined && (await wasInLockstep(run));
+  const isComparable = findMessageLog(run.history) !== undefined && (await wasInLockstep(run));
   const { folder, verdict } = await runPlan(plan, {
     avoidsTracer: isComparable,
     out,
@@ -65,5 +65,5 @@ function firstDifferenceLines({ same, recorded, now }: MessageDivergence): reado
 function textOf(one: RecordedMessage | undefined): string {
   if (one === undefined) return 'no further messages';
   const { src, dest, body } = one.message;
-  return elided(`${moment(one.sent / 1e6)}  ${src} → ${dest}  ${bodyText(body)}`);
+  return elideMiddle(`${formatRunTime(one.sent / 1e6)}  ${src} → ${dest}  ${bodyText(body)}`);
 }

@@ -7,7 +7,7 @@ import { signatureOf, type Finding } from '../../findings/finding.ts';
 import { executionOf } from '../../hosts/execution.ts';
 import { keepTracers } from '../../hosts/lockstep/index.ts';
 import { runPlan } from '../../runner/run.ts';
-import { changedOnDisk } from '../../store/inputs.ts';
+import { inputsChangedOnDisk } from '../../store/inputs.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { readWhy } from '../../store/why.ts';
 import { commandOutcome } from '../../why/command-subject.ts';
@@ -88,7 +88,7 @@ export async function replayNearby(
   options: ExactOptions,
 ): Promise<ExitCode> {
   const { signal, write } = options;
-  changedLines(changedOnDisk(near.recording)).forEach((line) => write(line));
+  changedLines(inputsChangedOnDisk(near.recording)).forEach((line) => write(line));
   const anchor = readWhy(near.recording)?.timeline?.interval?.from.at ?? near.end;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
   const counts = { failed: 0, passed: 0, undecided: 0 };

@@ -16,7 +16,7 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { elided } from '../../words/text.ts';
+import { elideMiddle } from '../../words/text.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
@@ -60,7 +60,7 @@ export async function replayTimes(run: RunFolder, plan: Plan, options: TimesOpti
     const mark = judged.shown ? '✗' : judged.verdict === 'unknown' ? '?' : '✓';
     const path = relative(process.cwd(), judged.folder);
     write(
-      `${mark} run ${nth} of ${times}: ${judged.verdict} · ${printableLine(elided(judged.summary))} · ${path}`,
+      `${mark} run ${nth} of ${times}: ${judged.verdict} · ${printableLine(elideMiddle(judged.summary))} · ${path}`,
     );
   }
   const shown = outcomes.filter((outcome) => outcome.shown).length;

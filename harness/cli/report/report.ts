@@ -4,7 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { HistoryFormatError } from '../../../history/reader.ts';
 import { campaignPageHtml, linkedRuns } from '../../campaign-page/campaign-page.ts';
 import { campaignFolderAt, readCampaign } from '../../campaign-page/stored-campaign.ts';
-import { progressOf } from '../../judge/check-progress.ts';
+import { createProgress } from '../../judge/check-progress.ts';
 import type { UserOptions } from '../../judge/interpretation.ts';
 import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
@@ -81,7 +81,7 @@ async function writeHistoryReport(
   said: UserOptions,
   typed: readonly string[],
 ): Promise<string> {
-  const progress = progressOf(stderr);
+  const progress = createProgress(stderr);
   const checkRequest = {
     ...said,
     timeout: CHECK_TIMEOUT_MS,

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { isClientOp, type Op } from '../../../history/op.ts';
-import { withArgument } from '../../hosts/os/testing/proc.ts';
+import { pidsWithArgument } from '../../hosts/os/testing/proc.ts';
 import { loadCatalogue } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
@@ -129,7 +129,7 @@ test('manual interventions are recorded as shown, and the verdict is valid', { t
   expect(summaries).toContain('all 3 final reads answered');
   const schedule = JSON.parse(readFileSync(latestRunPath('schedule.json'), 'utf8')) as { lane: unknown }[];
   expect(schedule.map(({ lane }) => lane)).toEqual([0, 'hand']);
-  expect(withArgument(folder)).toEqual([]);
+  expect(pidsWithArgument(folder)).toEqual([]);
 
   // Replay in virtual time, where the plan's two minutes pass quickly.
   const again = ['replay', latestRunPath(''), '--host', 'sim', '--out', join(folder, 'again')];
@@ -204,7 +204,7 @@ describe.runIf(process.platform === 'linux')('ctrl-c', () => {
       terminal.type('\x03');
       await terminal.until('to reproduce');
       expect(await terminal.exited).toBe(130);
-      expect(withArgument(folder)).toEqual([]);
+      expect(pidsWithArgument(folder)).toEqual([]);
       expect(terminal.raw()).toMatch(/\x1b\[\?25h[^]*UNKNOWN/);
       expect(verdictOf()).toMatchObject({ verdict: 'unknown', interrupted: true });
     },

@@ -6,7 +6,7 @@ import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { readKnown, type KnownSignatures } from '../../findings/known.ts';
 import { NO_FAILURE, type TestCase } from '../../report/test-case.ts';
 import { withContinueOnViolation } from '../shared/known-findings.ts';
-import { needsOf, availableAt } from '../../judge/needs.ts';
+import { estimateNeeds, availableResourcesAt } from '../../judge/needs.ts';
 import type { LogSource } from '../../runner/events.ts';
 import { runPlan } from '../../runner/run.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
@@ -94,7 +94,8 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
   const out = humanOutput(options.json);
   const write = out.line;
   for (const { file, plan } of options.job === true ? [] : plans)
-    for (const line of needsOf(plan, availableAt(options.out))?.lines ?? []) stderr.line(`${file}: ${line}`);
+    for (const line of estimateNeeds(plan, availableResourcesAt(options.out))?.lines ?? [])
+      stderr.line(`${file}: ${line}`);
   let view: RunView | undefined;
   const interrupt = interruption((line) => (view ? view.say(line) : write(line)));
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { withArgument } from '../../hosts/os/testing/proc.ts';
+import { pidsWithArgument } from '../../hosts/os/testing/proc.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 import { watchedFiles } from './watched-files.ts';
 
@@ -50,7 +50,7 @@ test(
     expect(left, all).toEqual([]);
     expect(exitCode).toBe(130);
     expect(all.match(/VALID, as expected/g)).toHaveLength(3);
-    expect(withArgument(folder)).toEqual([]);
+    expect(pidsWithArgument(folder)).toEqual([]);
   },
 );
 
@@ -71,7 +71,7 @@ test(
     }
     await watching;
     expect(runs).toBe(2);
-    await expect.poll(() => withArgument(folder)).toEqual([]);
+    await expect.poll(() => pidsWithArgument(folder)).toEqual([]);
   },
 );
 

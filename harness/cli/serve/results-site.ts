@@ -12,7 +12,7 @@ import { fileList } from '../../report/html/files-section.ts';
 import { urlPath, type Links } from '../../report/html/links.ts';
 import { resultsPageHtml } from '../../report/html/results-page.ts';
 import { reportOf } from '../../report/run-report.ts';
-import { filesIn } from '../../store/folder-files.ts';
+import { listFiles } from '../../store/folder-files.ts';
 import { isInside } from '../../store/run-files.ts';
 import { findRunFolder } from '../../store/run-folder.ts';
 import { findRuns, type RunPlace } from '../../tui/inspect/runs.ts';
@@ -92,7 +92,7 @@ export class ResultsSite {
   #folderListing(path: string, owner: string): string {
     const { links } = this;
     const isCampaign = this.#campaigns.includes(owner);
-    const files = filesIn(path, path === owner ? 2 : 0);
+    const files = listFiles(path, path === owner ? 2 : 0);
     const body = [
       path !== owner && note(link(links.folder(dirname(path)), 'Parent folder')),
       files.length === 0 ? note('This folder is empty.') : fileList(path, files, links),

@@ -1,6 +1,6 @@
 /** Formats the comparison of a deterministic run (host `lockstep`) with an earlier run of the same seed. */
 import type { Comparison, LoggedStep } from '../../hosts/lockstep/index.ts';
-import { count, elided, moment, plural } from '../../words/text.ts';
+import { count, elideMiddle, formatRunTime, plural } from '../../words/text.ts';
 
 /** `earlier` names the other run, such as "the recording". */
 export function comparisonLines(
@@ -18,12 +18,12 @@ export function comparisonLines(
         ];
   const cause =
     variables.length > 0
-      ? `These environment variables differ: ${elided(variables.join(', '))}`
+      ? `These environment variables differ: ${elideMiddle(variables.join(', '))}`
       : 'An input differs: a program, a library, a file that it reads, the kernel or the processor.';
   return [...where, cause];
 }
 
 function stepText(step: LoggedStep | null): string {
   if (step === null) return 'the run has ended';
-  return `${moment(step.ms)}  ${step.group}  ${step.syscall ?? 'starts or continues a thread'}`;
+  return `${formatRunTime(step.ms)}  ${step.group}  ${step.syscall ?? 'starts or continues a thread'}`;
 }

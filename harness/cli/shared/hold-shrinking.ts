@@ -1,6 +1,6 @@
 /** Shows the progress and the result of shrinking holds, for `exec` and `go-test`. */
 import { holdLines } from '../../hosts/lockstep/holds/hold-text.ts';
-import type { HoldsExplained } from '../../seeds/explain-holds.ts';
+import type { HoldExplanation } from '../../seeds/explain-holds.ts';
 import { statusLine } from '../../words/status-line.ts';
 import { plural } from '../../words/text.ts';
 import { stderr } from '../output.ts';
@@ -19,6 +19,6 @@ export function withShrinkStatus<Result>(
   ).finally(status.clear);
 }
 
-export function shrunkLines({ held, isMinimal }: HoldsExplained): readonly string[] {
+export function shrunkLines({ held, isMinimal }: HoldExplanation): readonly string[] {
   return held.length === 0 ? ['The failure needs no holds.'] : holdLines(held, isMinimal);
 }

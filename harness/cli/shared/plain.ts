@@ -4,12 +4,12 @@ import { basename, relative } from 'node:path';
 import { isObject } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
 import { executionOf } from '../../hosts/execution.ts';
-import { shownSystem } from '../../hosts/system.ts';
+import { systemDisplayPath } from '../../hosts/system.ts';
 import { packageVersion } from '../../runner/environment.ts';
 import type { RunEvent, SecondStats } from '../../runner/events.ts';
 import { describeFault, describeNemesis } from '../../faults/describe.ts';
 import { printableLine } from '../../words/printable.ts';
-import { count, elided, milliseconds, moment, plural } from '../../words/text.ts';
+import { count, elideMiddle, milliseconds, formatRunTime, plural } from '../../words/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
@@ -47,7 +47,7 @@ export function plainPrinter(
         return;
       case 'programs':
         for (const { name, version, path } of event.programs)
-          write(printableLine(`${name} ${version} (${shownSystem(path)})`));
+          write(printableLine(`${name} ${version} (${systemDisplayPath(path)})`));
         return;
       case 'notice':
         write(printableLine(event.text));
@@ -86,8 +86,8 @@ export function plainPrinter(
         const named = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
         const what =
           checker !== 'linearizable'
-            ? `${checker === 'invariants' ? 'broken invariant, ' : ''}${elided(description)} (op ${index})`
-            : `violation${named}: no valid order allows ${elided(description)} (op ${index})`;
+            ? `${checker === 'invariants' ? 'broken invariant, ' : ''}${elideMiddle(description)} (op ${index})`
+            : `violation${named}: no valid order allows ${elideMiddle(description)} (op ${index})`;
         const text = `✗ ${what}${event.stops ? '; ending the run' : ''}`;
         write(withTimestamp(event.ms, chalk.red(printableLine(text))));
         return;
@@ -130,7 +130,7 @@ function shortHeader({ plan, nodes }: StartedEvent): readonly string[] {
       : '';
   return [
     `${chalk.bold(`faultline ${packageVersion()}`)} · ${chalk.bold(printableLine(plan.name))} · seed ${chalk.bold(String(plan.seed))} · ${milliseconds(plan.time)}`,
-    `${printableLine(shownSystem(system.name))}, ${plural(nodes.length, 'node')} on host ${plan.host}${bugs}`,
+    `${printableLine(systemDisplayPath(system.name))}, ${plural(nodes.length, 'node')} on host ${plan.host}${bugs}`,
   ];
 }
 
@@ -140,7 +140,7 @@ function runHeader(event: StartedEvent): readonly string[] {
   const rate = workload.rate === Infinity ? 'as fast as possible' : `${count(workload.rate)} ops/s`;
   return [
     ...shortHeader(event),
-    `${printableLine(shownSystem(workload.name))}: ${plural(workload.clients, 'client')}, ${rate}, ${plural(workload.keys, 'key')}, for ${milliseconds(plan.time)}`,
+    `${printableLine(systemDisplayPath(workload.name))}: ${plural(workload.clients, 'client')}, ${rate}, ${plural(workload.keys, 'key')}, for ${milliseconds(plan.time)}`,
     ...plan.nemesis.map((entry, lane) => `fault ${lane}: ${describeNemesis(entry)}`),
     chalk.dim(`recording to ${printableLine(relative(process.cwd(), folder) || basename(folder))}`),
     chalk.dim(
@@ -167,7 +167,7 @@ function secondText({ ok, fail, info, p50, p99 }: SecondStats): string {
 }
 
 function withTimestamp(ms: number, text: string): string {
-  return `${moment(ms).padStart(10)}  ${text}`;
+  return `${formatRunTime(ms).padStart(10)}  ${text}`;
 }
 
 function faultColour(op: Op): (text: string) => string {

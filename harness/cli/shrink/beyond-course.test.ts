@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { spaceOf } from '../../explore/space.ts';
+import { buildSpace } from '../../explore/space.ts';
 import { formatProblems, loadCatalogue, loadPlan } from '../../plan/index.ts';
 import { beyondCourseLines } from './beyond-course.ts';
 
@@ -49,6 +49,6 @@ test.each([
   'for the protocol %s with %s, explore generates partitions with the modes %j',
   async (protocol, fault, modes) => {
     const { plan, catalogue } = await loadPlanWith(protocol, fault);
-    expect(spaceOf(plan, catalogue, plan.host).faults?.modes).toEqual(modes);
+    expect(buildSpace(plan, catalogue, plan.host).faults?.modes).toEqual(modes);
   },
 );

@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
 import { systemOf } from '../../programs/system-of.ts';
 import { runSqlTask } from '../../runner/sql-task.ts';
-import { evidenceOf } from '../../sql/evidence.ts';
+import { collectEvidence } from '../../sql/evidence.ts';
 import { isolationSpec, scriptLines } from '../../sql/script.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
@@ -37,7 +37,8 @@ export async function shrinkToScript(
   { budget, signal, write }: ShrinkSettings,
 ): Promise<Reproducer | undefined> {
   const read = readVerdict(folder.verdict);
-  const evidence = 'verdict' in read ? await evidenceOf(folder.history, read.verdict, budget) : undefined;
+  const evidence =
+    'verdict' in read ? await collectEvidence(folder.history, read.verdict, budget) : undefined;
   const plan = evidence && (await planOfDatabase(folder.plan, options));
   if (evidence === undefined || plan === undefined) return undefined;
   if (!(await confirmConnection(plan, options.yes))) return undefined;

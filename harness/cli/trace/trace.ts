@@ -11,7 +11,7 @@ import { compareRuns } from '../../hosts/lockstep/index.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import type { TimelineOptions } from '../../hosts/settings/tools.ts';
 import { logEpochOf } from '../../store/log-epoch.ts';
-import { nodesIn } from '../../store/node-logs.ts';
+import { listNodes } from '../../store/node-logs.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { findRunFolder, type RunFolder } from '../../store/run-folder.ts';
 import { printableLine } from '../../words/printable.ts';
@@ -44,7 +44,7 @@ export async function trace(path: string, options: TraceOptions): Promise<ExitCo
     ...(options.syscalls === true ? (['syscall'] as const) : []),
   ];
   const run = findRunFolder(path);
-  const nodes = run === undefined ? [] : nodesIn(run.nodes);
+  const nodes = run === undefined ? [] : listNodes(run.nodes);
   const unknown = options.node?.find((node) => !nodes.includes(node) && node !== CLIENTS);
   if (run !== undefined && unknown !== undefined && nodes.length > 0)
     throw new SetupError(`the run has no node ${unknown}; its nodes are ${nodes.join(', ')}`);

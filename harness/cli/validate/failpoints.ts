@@ -5,7 +5,7 @@ import { readFunctions } from '../../hosts/lockstep/binaries/binary.ts';
 import { ElfFile } from '../../hosts/lockstep/binaries/elf.ts';
 import { functionMatcher } from '../../hosts/lockstep/binaries/function-names.ts';
 import { noFunctionText, similarNames } from '../../hosts/lockstep/binaries/similar-names.ts';
-import { momentsIn } from '../../hosts/program/disk/disk-plan.ts';
+import { plannedMoments } from '../../hosts/program/disk/disk-plan.ts';
 import { releaseOf } from '../../hosts/program/release.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import type { Plan } from '../../plan/index.ts';
@@ -15,7 +15,7 @@ export type FailpointCheck = { readonly problem: string } | { readonly remark: s
 
 /** Returns undefined if the plan has no failpoints, or if all of their functions exist. */
 export async function checkFailpoints(plan: Plan): Promise<FailpointCheck> {
-  const wanted = momentsIn([...plan.nemesis, ...(plan.schedule ?? [])]).flatMap(
+  const wanted = plannedMoments([...plan.nemesis, ...(plan.schedule ?? [])]).flatMap(
     (each) => each.function ?? [],
   );
   if (wanted.length === 0) return undefined;

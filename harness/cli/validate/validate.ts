@@ -1,6 +1,6 @@
 /** Implements `faultline validate`: checks plans for errors without running them. */
 import { chalkStderr } from 'chalk';
-import { needsOf, availableAt } from '../../judge/needs.ts';
+import { estimateNeeds, availableResourcesAt } from '../../judge/needs.ts';
 import {
   formatProblems,
   loadCatalogue,
@@ -37,7 +37,7 @@ export async function validate(asked: readonly string[], options: ValidateCliOpt
     const result =
       ('plan' in own && swarmProblems(file, own.plan, catalogue, overrides)) ||
       (await withFailpoints(file, own));
-    const needs = 'plan' in result ? needsOf(result.plan, availableAt('.')) : undefined;
+    const needs = 'plan' in result ? estimateNeeds(result.plan, availableResourcesAt('.')) : undefined;
     return { file, ...result, ...(needs && { needs }) };
   });
   const loaded = await Promise.all(loading);

@@ -13,13 +13,13 @@ import {
 } from '../../store/why.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
+import { count, elideMiddle, elidedSummary, milliseconds, plural } from '../../words/text.ts';
 
 const MAX_FUNCTIONS = { earlier: 12, later: 3 } as const;
 const MAX_LISTED = 6;
 
 const formatFailureRatio = ({ runs, failed }: Tally): string => `${count(failed)} of ${count(runs)}`;
-const safeText = (text: string): string => printableLine(elided(text));
+const safeText = (text: string): string => printableLine(elideMiddle(text));
 
 export function whyLines(why: Why): readonly string[] {
   const { finding, timeline, factors, notes, runs, undecided, elapsedMs } = why;

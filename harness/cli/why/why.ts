@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parseDuration } from '../../fields/units.ts';
 import { readSummary } from '../../hosts/lockstep/index.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
-import { changedOnDisk } from '../../store/inputs.ts';
+import { inputsChangedOnDisk } from '../../store/inputs.ts';
 import { replaceFileAtomically } from '../../store/run-files.ts';
 import { readWhy, WHY_FILE, type Why } from '../../store/why.ts';
 import { analyze } from '../../why/analysis.ts';
@@ -75,7 +75,7 @@ async function explainFailure<Case extends Branchable>(
   const interrupt = interruption((line) => stderr.line(line));
   const { signal } = interrupt;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
-  const changed = changedOnDisk(folder);
+  const changed = inputsChangedOnDisk(folder);
   stderr.lines(changedLines(changed));
   const seconds = (ms: number): number => Math.round(ms / 1000);
   let result: Why | undefined;

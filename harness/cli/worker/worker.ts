@@ -36,11 +36,11 @@ export async function worker({
       programs: allowPrograms === undefined ? undefined : resolve(allowPrograms),
     };
     stdout.line(
-      `worker of Faultline ${able.faultline} on ${plural(jobs, 'thread')}, at Redis on ${server.shown}`,
+      `worker of Faultline ${able.faultline} on ${plural(jobs, 'thread')}, at Redis on ${server.displayUrl}`,
     );
     await runWorker({
       server,
-      able,
+      abilities: able,
       idle,
       threads: jobs,
       memory: THREAD_MEMORY,

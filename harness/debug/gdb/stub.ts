@@ -4,7 +4,7 @@ import { constants } from 'node:os';
 import type { ResumeOrder, WatchedRange } from '../../hosts/lockstep/debug-protocol.ts';
 import { Reverse, type ReverseStop } from '../reverse.ts';
 import type { Session } from '../session.ts';
-import { endText, whereText } from '../stop-text.ts';
+import { endText, formatStopPosition } from '../stop-text.ts';
 import { Connection, fromHex, hexNumbers } from './connection.ts';
 import { gdbSignal } from './encoding.ts';
 import { ERROR_REPLY, Inspection, tidOf, type PacketHandlers } from './inspection.ts';
@@ -84,7 +84,7 @@ class Stub {
     [/^\?$/, () => this.#stopReply(this.#session.stop.signal ?? SIGTRAP)],
     [/^([Zz])([0-4],\w+,\w+)/, (letter, trap) => this.#changeTrap(letter === 'Z', trap)],
     [/^vCont\?$/, () => 'vCont;c;C;s;S'],
-    [/^vCont;(.*)/, (actions) => this.#resume(threadsIn(actions))],
+    [/^vCont;(.*)/, (actions) => this.#resume(parseResumeActions(actions))],
     [/^[cC]\w*$/, () => this.#resume({})],
     [/^[sS]\w*$/, () => this.#resume({ stepped: this.#steppedThread ?? this.#session.stop.tid })],
     [/^bc$/, () => this.#reverseContinue()],
@@ -162,7 +162,7 @@ class Stub {
   #runMonitorCommand(command: string): string {
     this.#connection.print(
       command === 'when'
-        ? whereText(this.#session.stop)
+        ? formatStopPosition(this.#session.stop)
         : '"monitor when" prints the virtual time and the step',
     );
     return 'OK';
@@ -176,7 +176,7 @@ function watchReason(watch: WatchedRange | undefined): string {
 }
 
 /** Parses the actions of `vCont`, such as `s:p64.65;c`. */
-function threadsIn(actions: string): Pick<ResumeOrder, 'stepped' | 'only'> {
+function parseResumeActions(actions: string): Pick<ResumeOrder, 'stepped' | 'only'> {
   const parsed = actions
     .split(';')
     .map((action) => ({ steps: /^s/i.test(action), tid: tidOf(action.split(':')[1]) }));

@@ -9,12 +9,12 @@ import { holdText } from '../../hosts/lockstep/holds/hold-text.ts';
 import { readHolds } from '../../hosts/lockstep/holds/hold.ts';
 import { readDumps } from '../../hosts/lockstep/stacks/dump.ts';
 import { readLogLines } from '../../judge/logs.ts';
-import { timedLogIn } from '../../store/node-logs.ts';
+import { timestampedLogPath } from '../../store/node-logs.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { TraceEvent } from './event.ts';
 
 export function* historyEvents({ history }: RunFolder): Generator<TraceEvent> {
-  const { answeredBy, faultStarts } = completionsIn(history);
+  const { answeredBy, faultStarts } = readCompletions(history);
   const targets = new Map<Op['process'], readonly string[]>();
   const shown = new Set([...faultStarts.values()].map(({ index }) => index));
   for (const recorded of readHistory(history)) {
@@ -47,7 +47,7 @@ interface Completions {
   readonly faultStarts: ReadonlyMap<number, Op>;
 }
 
-function completionsIn(history: string): Completions {
+function readCompletions(history: string): Completions {
   const [answeredBy, faultStarts] = [new Map<number, string>(), new Map<number, Op>()];
   const open = new Map<Op['process'], number>();
   for (const op of readHistory(history)) {
@@ -73,7 +73,7 @@ const joinParts = (...parts: readonly (string | undefined)[]): string => parts.f
 
 /** `epoch` is the logs' time at the start of the run, in ms. */
 export function* logEvents(run: RunFolder, node: string, epoch: number): Generator<TraceEvent> {
-  for (const line of readLogLines(run.path, timedLogIn(join(run.nodes, node)))) {
+  for (const line of readLogLines(run.path, timestampedLogPath(join(run.nodes, node)))) {
     const entry = parseLogLine(line);
     const [time, event, data] = ['time', 'event', 'data'].map((name) => memberOf(entry, name));
     if (typeof time !== 'number' || typeof event !== 'string') continue;

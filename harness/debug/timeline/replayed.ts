@@ -18,7 +18,8 @@ export function* replayedEvents(folder: string): Generator<TraceEvent> {
   for (const line of readLogLines(folder, join(folder, TIMELINE_FILE))) {
     if (line === '') continue;
     const entry = JSON.parse(line) as TimelineEntry;
-    if (entry.kind === 'output') yield* (output ??= new OutputLines(join(folder, OUTPUT_FILE))).upTo(entry);
+    if (entry.kind === 'output')
+      yield* (output ??= new OutputLines(join(folder, OUTPUT_FILE))).readUpTo(entry);
     else yield eventOf(entry, 'syscall', callText(entry));
   }
   if (output !== undefined) yield* output.close();
@@ -26,10 +27,16 @@ export function* replayedEvents(folder: string): Generator<TraceEvent> {
 
 function eventOf(entry: TimelineEntry, kind: TraceEvent['kind'], text: string): TraceEvent {
   const { time, node, kind: _, ...rest } = entry;
-  return { time, kind, nodes: node === undefined ? [] : [node], text: `${whoText(entry)}: ${text}`, ...rest };
+  return {
+    time,
+    kind,
+    nodes: node === undefined ? [] : [node],
+    text: `${formatOrigin(entry)}: ${text}`,
+    ...rest,
+  };
 }
 
-const whoText = ({ program, pid, thread }: EntryOrigin): string => `${program}[${pid}] thread ${thread}`;
+const formatOrigin = ({ program, pid, thread }: EntryOrigin): string => `${program}[${pid}] thread ${thread}`;
 
 function callText(entry: Exclude<TimelineEntry, { readonly kind: 'output' }>): string {
   if (entry.kind === 'signal') return `receives ${entry.signal}`;
@@ -59,7 +66,7 @@ class OutputLines {
     this.#fd = openSync(file, 'r');
   }
 
-  upTo(growth: OutputEntry): TraceEvent[] {
+  readUpTo(growth: OutputEntry): TraceEvent[] {
     const offset = this.#lastEntry?.size ?? 0;
     const bytes = Buffer.alloc(Math.max(0, growth.size - offset));
     readSync(this.#fd, bytes, 0, bytes.length, offset);

@@ -4,7 +4,7 @@ import type { CitedObservation } from '../../../checkers/invariants/status/obser
 import { CONSENSUS_RULES } from '../../../checkers/invariants/status/consensus.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { listAt } from '../../../history/json.ts';
-import { elided } from '../../words/text.ts';
+import { elideMiddle } from '../../words/text.ts';
 import { capitalize, type Topic } from './topic.ts';
 
 const MAX_FIELDS_TEXT = 300;
@@ -42,6 +42,6 @@ function observationSentence({ node, time, index, isPrinted, fields }: CitedObse
   const shown = Object.entries(fields).map(
     ([name, value]) => `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`,
   );
-  const text = elided(shown.join(', '), MAX_FIELDS_TEXT);
+  const text = elideMiddle(shown.join(', '), MAX_FIELDS_TEXT);
   return `At ${(time / 1e9).toFixed(3)} s, ${node} ${isPrinted ? 'printed' : 'reported'} ${text} (op ${index}).`;
 }

@@ -12,7 +12,7 @@ import type { ViolationText } from '../phrases.ts';
 import { seconds } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { PayloadMatcher } from '../../messages/payload-matcher.ts';
-import { isService, messagesBeside, readMessages, type RecordedMessage } from '../../messages/recorded.ts';
+import { isService, findMessageLog, readMessages, type RecordedMessage } from '../../messages/recorded.ts';
 
 /** The number of lost elements to explain. */
 const MAX_EXPLAINED = 3;
@@ -60,7 +60,7 @@ export class LostExplainer {
   async finish(history: string): Promise<ViolationText> {
     const { lost } = this.#details;
     const explained = lost.first.slice(0, MAX_EXPLAINED);
-    const file = messagesBeside(history);
+    const file = findMessageLog(history);
     const carrying = file === undefined ? undefined : await this.#messagesContaining(explained, file);
     const more = lost.count - explained.length;
     return {

@@ -5,7 +5,7 @@
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isObject } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { isService, messagesBeside, readMessages } from '../../messages/recorded.ts';
+import { isService, findMessageLog, readMessages } from '../../messages/recorded.ts';
 import { seconds, type ViolationText } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 
@@ -30,7 +30,7 @@ export class LostUpdates {
 
   /** `history` is the history file, next to the message log. Returns undefined if no service lost an update. */
   async finish(history: string): Promise<ViolationText | undefined> {
-    const file = messagesBeside(history);
+    const file = findMessageLog(history);
     const lost = file === undefined ? [] : findLostUpdates(await accessesIn(file));
     if (lost.length === 0) return undefined;
     const more = lost.length - MAX_DESCRIBED;

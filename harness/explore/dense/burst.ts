@@ -1,6 +1,6 @@
 /** Generates bursts of operations, which fill logs up to their snapshot thresholds at less cost than a high rate. */
 import { stream } from '../../../nemesis/random.ts';
-import { chance, logUniform, threeDigits } from '../../faults/draw.ts';
+import { chance, logUniform, roundToThreeDigits } from '../../faults/draw.ts';
 import type { Burst } from '../../plan/plan.ts';
 
 /** The percentage of seeds with bursts. */
@@ -9,7 +9,7 @@ const BURST_SEED_PERCENT = 30;
 export function drawBurst(seed: number, time: number): Burst | undefined {
   const random = stream(seed, 'explore', 'burst');
   if (!chance(BURST_SEED_PERCENT, random)) return undefined;
-  const draw = (least: number, most: number): number => threeDigits(logUniform(least, most, random));
+  const draw = (least: number, most: number): number => roundToThreeDigits(logUniform(least, most, random));
   return {
     rate: draw(200, 800),
     after: draw(0.05 * time, 0.6 * time),

@@ -4,7 +4,7 @@
  */
 import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
 import { stream, type Random } from '../../../nemesis/random.ts';
-import { chance, logUniform, pick, threeDigits } from '../../faults/draw.ts';
+import { chance, logUniform, pick, roundToThreeDigits } from '../../faults/draw.ts';
 import {
   formatRoundedDuration,
   type DrawnFields,
@@ -106,7 +106,7 @@ function drawPeriodic(
   // Short faults break connections and lose messages. Long ones outlast election timeouts.
   const longest = every * pick([0.1, 0.65, 0.65, 0.65], random);
   const draw = (): DrawnFields =>
-    drawParameters(fault, { space, scene, triggered: false, always: false, random });
+    drawParameters(fault, { space, dimensions: scene, triggered: false, always: false, random });
   let parameters = draw();
   for (let tries = 0; tries < 2 && MAJORITY_TARGETS.includes(parameters['target']); tries++)
     parameters = draw();
@@ -148,7 +148,7 @@ function drawSlowLinks(
   if (nodes === 1) return [];
   // An operation needs several messages in a row within its timeout.
   const most = Math.min(160, opTimeout / 6);
-  const share = (limit: number): string => `${threeDigits(logUniform(limit / 10, limit, random))}%`;
+  const share = (limit: number): string => `${roundToThreeDigits(logUniform(limit / 10, limit, random))}%`;
   const delay = {
     delay: formatRoundedDuration(logUniform(most / 100, most / 8, random)),
     jitter: formatRoundedDuration(logUniform(most / 16, most, random)),

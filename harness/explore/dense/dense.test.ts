@@ -10,8 +10,8 @@ import { catalogue as loaded } from '../fixtures/plans.ts';
 import { withOmissions } from '../omissions.ts';
 import type { SeedOutcome } from '../outcome.ts';
 import { revalidate } from '../revalidate.ts';
-import { spaceOf } from '../space.ts';
-import { drawVariation, planOf } from '../variation.ts';
+import { buildSpace } from '../space.ts';
+import { drawVariation, planForVariation } from '../variation.ts';
 
 const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
 
@@ -28,8 +28,10 @@ workload: { name: kv }
 time: 20s`;
   const resolved = resolvePlan(text, 'p.yaml', { set }, catalogue);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
-  const space = spaceOf(resolved.plan, catalogue, resolved.plan.host);
-  return Array.from({ length: count }, (_, seed) => planOf(space, drawVariation(space, seed), seed));
+  const space = buildSpace(resolved.plan, catalogue, resolved.plan.host);
+  return Array.from({ length: count }, (_, seed) =>
+    planForVariation(space, drawVariation(space, seed), seed),
+  );
 }
 
 const plans = plansOf();

@@ -1,7 +1,7 @@
 /** Generates faults at the moments that every replicated program has, so that no run is needed to find them. */
 import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
 import type { Random } from '../../../nemesis/random.ts';
-import { chance, logUniform, pick, wholeMagnitude } from '../../faults/draw.ts';
+import { chance, logUniform, pick, logUniformInteger } from '../../faults/draw.ts';
 import {
   formatRoundedDuration,
   type DrawnFields,
@@ -37,14 +37,18 @@ export function drawAtMoment(
     ...(dense?.stopsThreads === true && scene.nodes > 1 ? networkTriggers(random) : []),
     ...(hasAction || dense?.hasOwnActions === true ? actionTriggers(random) : []),
     // Stopping a node right after a reply reveals whether the node replied before the data was durable.
-    ...(isRestart(drawn) ? [{ fields: { on: { after: 'reply', nth: wholeMagnitude(1, 20, random) } } }] : []),
+    ...(isRestart(drawn)
+      ? [{ fields: { on: { after: 'reply', nth: logUniformInteger(1, 20, random) } } }]
+      : []),
   ];
   if (triggers.length === 0) return [];
   const { fields, isNetwork } = pick(triggers, random);
   const isReset =
     isNetwork && space.families.includes('partition') && space.modes.includes('reset') && chance(60, random);
   const fault = isReset ? 'partition' : drawn;
-  const parameters = isReset ? { shape: 'one', mode: 'reset' } : atTrigger(fault, space, scene, random);
+  const parameters = isReset
+    ? { shape: 'one', mode: 'reset' }
+    : drawTriggeredParameters(fault, space, scene, random);
   const longest = isReset ? 300 : Math.min(3000, scene.time / 4);
   return [
     nemesisEntry({
@@ -61,10 +65,15 @@ export function drawAtMoment(
 }
 
 /** Returns parameters with which a fault hits the node that has reached a moment or a mark. */
-function atTrigger(fault: FaultName, space: FaultSpace, scene: RunDimensions, random: Random): DrawnFields {
+function drawTriggeredParameters(
+  fault: FaultName,
+  space: FaultSpace,
+  scene: RunDimensions,
+  random: Random,
+): DrawnFields {
   if (fault !== 'partition')
     return {
-      ...drawParameters(fault, { space, scene, triggered: true, always: false, random }),
+      ...drawParameters(fault, { space, dimensions: scene, triggered: true, always: false, random }),
       target: 'trigger',
     };
   const direction = pick(['both', 'both', 'in', 'out'], random);
@@ -80,7 +89,7 @@ function statusTriggers(random: Random): FaultTrigger[] {
 }
 
 export function networkTriggers(random: Random): FaultTrigger[] {
-  const nth = wholeMagnitude(1, 4, random);
+  const nth = logUniformInteger(1, 4, random);
   const moments: readonly DrawnFields[string][] = [
     { after: 'connect', nth },
     { after: 'accept', nth },

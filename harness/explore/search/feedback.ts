@@ -34,7 +34,7 @@ export function featuresOf({ marks, markTimes, observed, code = [] }: JudgedSeed
 }
 
 /** Estimates a seed's CPU time in ms. A measured time would make the campaign differ from one run to the next. */
-export function costOf({ events, virtual, observed }: JudgedSeed): number {
+export function estimateCpuCost({ events, virtual, observed }: JudgedSeed): number {
   if (observed === undefined) return CPU_COST_MS.simulation.start + events * CPU_COST_MS.simulation.event;
   if (observed.steps === undefined) return CPU_COST_MS.realTime.start + virtual * CPU_COST_MS.realTime.perMs;
   return CPU_COST_MS.lockstep.start + observed.steps * CPU_COST_MS.lockstep.step;

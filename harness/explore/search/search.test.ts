@@ -7,11 +7,11 @@ import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { isRestart } from '../draw-faults.ts';
 import { catalogue as loaded } from '../fixtures/plans.ts';
-import { sequencesIn, type RunObservations } from '../observed.ts';
+import { findOperationSequences, type RunObservations } from '../observed.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { Space } from '../space.ts';
 import { freshCandidate } from '../strategy.ts';
-import { swarmOf, type SwarmOptions } from '../swarm.ts';
+import { buildSwarmSpace, type SwarmOptions } from '../swarm.ts';
 import type { Mutator } from './mutators/mutator.ts';
 import { Search } from './search.ts';
 
@@ -34,7 +34,10 @@ function spaceWith(text = ''): Space {
   const resolve: SwarmOptions['resolve'] = (set) => resolvePlan(SERVER + text, 'p.yaml', { set }, catalogue);
   const resolved = resolve([]);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
-  return { ...swarmOf(resolved.plan, { catalogue, host: 'lockstep', resolve }), whyInvalid: () => undefined };
+  return {
+    ...buildSwarmSpace(resolved.plan, { catalogue, host: 'lockstep', resolve }),
+    whyInvalid: () => undefined,
+  };
 }
 
 type Answer = Omit<Partial<JudgedSeed>, 'observed'> & { readonly observed?: Partial<RunObservations> };
@@ -82,7 +85,7 @@ const momentsOf = ({ nemesis }: Plan): Moment[] =>
 function files(...texts: string[]): Answer {
   const tracer = new FileTracer();
   for (const text of texts) tracer.add(parseOperation(text)!, 0);
-  return { observed: sequencesIn({ n1: tracer.trace }) };
+  return { observed: findOperationSequences({ n1: tracer.trace }) };
 }
 
 describe('at-file-operation', () => {
@@ -128,7 +131,7 @@ describe('at-file-operation', () => {
     const tracer = new FileTracer();
     tracer.add(parseOperation('sync log')!, 900);
     tracer.add(parseOperation('create snapshot')!, 1100);
-    expect(sequencesIn({ n1: tracer.trace }, 1000).sequences).toEqual([['sync log']]);
+    expect(findOperationSequences({ n1: tracer.trace }, 1000).sequences).toEqual([['sync log']]);
   });
 
   test('no power loss is generated for a system that need not survive it', () => {

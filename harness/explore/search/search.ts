@@ -15,7 +15,7 @@ import type { Space } from '../space.ts';
 import type { Candidate, Strategy } from '../strategy.ts';
 import { triage } from '../triage.ts';
 import { Corpus } from './corpus.ts';
-import { costOf, featuresOf } from './feedback.ts';
+import { estimateCpuCost, featuresOf } from './feedback.ts';
 import { Lineages } from './lineages.ts';
 import { mutatorsFor } from './mutators/index.ts';
 import type { Mutator, Proposal } from './mutators/mutator.ts';
@@ -95,7 +95,7 @@ export class Search implements Strategy {
     // Everything is new to the first seed, which says nothing about its mutator.
     const isFirst = this.#corpus.seeds === 1;
     const gain = isFirst ? 0 : Math.log2(1 + novelty) + FINDING_GAIN * unseen.length;
-    const cost = costOf(outcome);
+    const cost = estimateCpuCost(outcome);
     if (!isFirst) this.#shares.add(mutator, gain, cost);
     this.#addResult(mutator, gain, cost);
     onOutcome?.(outcome);
@@ -116,7 +116,7 @@ export class Search implements Strategy {
     const { hasRoom } = this.#lineages;
     const request = { space: this.#space, corpus: this.#corpus, hasRoom, seed, source, random };
     const urgent = this.#mutators.filter((mutator) => mutator.isUrgent?.(request) === true);
-    for (const mutator of [...urgent, ...this.#shares.inOrder(random)]) {
+    for (const mutator of [...urgent, ...this.#shares.inWeightedOrder(random)]) {
       const proposal = mutator.propose(request);
       if (proposal !== undefined) return { ...proposal, mutator };
     }

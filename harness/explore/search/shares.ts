@@ -33,7 +33,7 @@ export class Shares {
   }
 
   /** Yields all mutators in a random order, in which those with more weight tend to come first. */
-  *inOrder(random: Random): Generator<Mutator> {
+  *inWeightedOrder(random: Random): Generator<Mutator> {
     let left = [...this.#recent.keys()];
     while (left.length > 0) {
       const next = pickWeighted(left, (mutator) => this.weightOf(mutator), random);

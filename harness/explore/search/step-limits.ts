@@ -1,5 +1,5 @@
 /** Limits the steps of each seed by those of earlier seeds, so that one storm of messages cannot use up a campaign. */
-import { threeDigits } from '../../faults/draw.ts';
+import { roundToThreeDigits } from '../../faults/draw.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { Candidate } from '../strategy.ts';
 
@@ -25,7 +25,7 @@ export class StepLimits {
     const rates = this.#rates.get(keyOf(candidate));
     if (rates === undefined || space.base.maxSteps !== undefined) return candidate;
     const median = rates.toSorted((a, b) => a - b)[(rates.length - 1) >> 1]!;
-    const maxSteps = Math.max(MIN_LIMIT, threeDigits(ALLOWED_FACTOR * median * plan.time));
+    const maxSteps = Math.max(MIN_LIMIT, roundToThreeDigits(ALLOWED_FACTOR * median * plan.time));
     return { ...candidate, plan: { ...plan, maxSteps } };
   }
 }

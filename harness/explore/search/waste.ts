@@ -27,7 +27,7 @@ export class WasteTracker {
   }
 
   add(candidate: Candidate, isWasted: boolean): void {
-    const properties = propertiesOf(candidate);
+    const properties = candidateTraits(candidate);
     for (const name of properties)
       if (!this.#countsByTrait.has(name)) this.#countsByTrait.set(name, { seeds: 0, wasted: 0 });
     const update = (counts: Counts, has: boolean): void => {
@@ -40,7 +40,7 @@ export class WasteTracker {
 
   /** Returns the odds that the candidate's seed is wasted. */
   oddsOf(candidate: Candidate): number {
-    const properties = propertiesOf(candidate);
+    const properties = candidateTraits(candidate);
     const all = this.#totalCounts;
     const share = (all.wasted + 0.5) / (all.seeds + 1);
     const odds = ({ seeds, wasted }: Counts): number =>
@@ -54,7 +54,7 @@ export class WasteTracker {
   }
 }
 
-function propertiesOf({ space, variation, plan }: Candidate): ReadonlySet<string> {
+function candidateTraits({ space, variation, plan }: Candidate): ReadonlySet<string> {
   const { nemesis, system, workload, startup } = plan;
   const options = Object.entries(variation.options).filter(([name]) => !isRange(space.options[name]!));
   return new Set([

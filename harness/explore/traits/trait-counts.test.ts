@@ -1,30 +1,42 @@
 import { expect, test } from 'vitest';
 import { explore, type ExploreOptions } from '../explore.ts';
 import { catalogue, planFrom, SMALL } from '../fixtures/plans.ts';
-import { spaceOf } from '../space.ts';
+import { buildSpace } from '../space.ts';
 import { mergedTraits, type TraitReport } from './trait-report.ts';
 
 const FINDING = { checker: 'set', kind: 'lost element', summary: '' };
 
 /** Explores a system that fails exactly if it has four nodes, and reaches a rare mark in every tenth seed. */
 async function traitsOf(options: Partial<ExploreOptions>): Promise<TraitReport> {
-  const { traits } = await explore(spaceOf(planFrom(`${SMALL}\nexplore: { nodes: [3, 4, 5] }`), catalogue), {
-    runner: {
-      run: async ({ system: { nodes }, seed }) => ({
-        kind: 'judged',
-        verdict: nodes === 4 ? 'invalid' : 'valid',
-        findings: nodes === 4 ? [FINDING] : [],
-        undecided: [],
-        marks: { rare: Number(seed % 10 === 0) },
-        faults: ['crash', 'crash+pause', 'pause'],
-        ...{ ops: 1, virtual: 1, events: 1 },
-      }),
+  const { traits } = await explore(
+    buildSpace(planFrom(`${SMALL}\nexplore: { nodes: [3, 4, 5] }`), catalogue),
+    {
+      runner: {
+        run: async ({ system: { nodes }, seed }) => ({
+          kind: 'judged',
+          verdict: nodes === 4 ? 'invalid' : 'valid',
+          findings: nodes === 4 ? [FINDING] : [],
+          undecided: [],
+          marks: { rare: Number(seed % 10 === 0) },
+          faults: ['crash', 'crash+pause', 'pause'],
+          ...{ ops: 1, virtual: 1, events: 1 },
+        }),
+      },
+      ...{
+        first: 1,
+        seeds: 60,
+        duration: Infinity,
+        jobs: 1,
+        lag: 1,
+        steer: false,
+        keepGoing: true,
+        marks: {},
+      },
+      signal: new AbortController().signal,
+      save: () => '',
+      ...options,
     },
-    ...{ first: 1, seeds: 60, duration: Infinity, jobs: 1, lag: 1, steer: false, keepGoing: true, marks: {} },
-    signal: new AbortController().signal,
-    save: () => '',
-    ...options,
-  });
+  );
   return traits.report;
 }
 

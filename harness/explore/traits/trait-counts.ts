@@ -4,7 +4,7 @@ import type { JudgedSeed } from '../outcome.ts';
 import type { Candidate } from '../strategy.ts';
 import type { Triage } from '../triage.ts';
 import { sortedRecord, type TraitSample, type TraitReport } from './trait-report.ts';
-import type { TraitsOf } from './traits-of.ts';
+import type { TraitExtractor } from './traits-of.ts';
 
 /** Limits for a system that puts data into the names of its marks or findings. */
 const MAX_NAMES = 3000;
@@ -25,7 +25,7 @@ class SampleCounts {
 }
 
 export class TraitCounts {
-  readonly #traitsOf: TraitsOf;
+  readonly #traitsOf: TraitExtractor;
   readonly #firstSeed: number;
   readonly #shardCount: number;
   readonly #passingSample = new SampleCounts();
@@ -36,7 +36,7 @@ export class TraitCounts {
   #seeds = 0;
 
   /** `first` is the campaign's first seed, and `shards` its number of shards. */
-  constructor(traitsOf: TraitsOf, first: number, shards: number) {
+  constructor(traitsOf: TraitExtractor, first: number, shards: number) {
     this.#traitsOf = traitsOf;
     this.#firstSeed = first;
     this.#shardCount = shards;

@@ -13,24 +13,27 @@ import type { Candidate } from '../strategy.ts';
 
 export type TraitKind = 'fault' | 'overlap' | 'action' | 'setting' | 'operation' | 'statement' | 'mark';
 
-export type TraitsOf = (candidate: Candidate, outcome: JudgedSeed) => readonly string[];
+export type TraitExtractor = (candidate: Candidate, outcome: JudgedSeed) => readonly string[];
 
 const traitNames = (kind: TraitKind, names: readonly string[]): string[] =>
   names.map((name) => `${kind}: ${name}`);
 
 /** Returns the kind and the name of a trait. */
-export function partsOfTrait(trait: string): readonly [kind: string, name: string] {
+export function splitTrait(trait: string): readonly [kind: string, name: string] {
   const end = trait.indexOf(': ');
   return [trait.slice(0, end), trait.slice(end + 2)];
 }
 
 /** Returns the traits that every seed with this one has too. */
 export function impliedTraits(trait: string): readonly string[] {
-  const [kind, name] = partsOfTrait(trait);
+  const [kind, name] = splitTrait(trait);
   return kind === 'overlap' ? traitNames('fault', name.split(' with ')) : [];
 }
 
-export async function traitsIn(space: Space, meetings: VariationCoverage): Promise<TraitsOf> {
+export async function createTraitExtractor(
+  space: Space,
+  meetings: VariationCoverage,
+): Promise<TraitExtractor> {
   const formsOf = await statementForms(space.base);
   return ({ plan, space: { variants } }, { faults = [], marks }) => [
     ...new Set([

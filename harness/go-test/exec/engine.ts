@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { relative } from 'node:path';
 import type { TracerEnd } from '../../hosts/lockstep/protocol.ts';
-import { assertionFindingsIn } from '../../seeds/assertion-findings.ts';
+import { readAssertionFindings } from '../../seeds/assertion-findings.ts';
 import { describeEnd } from '../../seeds/command-findings.ts';
 import type { TestCase } from '../../seeds/engine.ts';
 import { explainHolds } from '../../seeds/explain-holds.ts';
@@ -101,7 +101,7 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
 async function readRunOutput(run: TracedRun) {
   const output = new OutputBuffer();
   for await (const chunk of createReadStream(run.outputFile)) output.append(chunk as Buffer);
-  return { ...run, output: output.toString(), assertions: assertionFindingsIn(run.folder) };
+  return { ...run, output: output.toString(), assertions: readAssertionFindings(run.folder) };
 }
 
 function tracerSeed({ test, seed }: TestCase): number {

@@ -33,7 +33,7 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
     entry === undefined ? FILETYPE.character : entry === 'directory' ? FILETYPE.directory : FILETYPE.regular;
   const stat = (entry: FileSystemEntry | undefined, address: number): number => {
     memory.bytes(address, 64).fill(0).writeUInt8(typeOf(entry), 16);
-    return memory.result64(address + 32, entry instanceof MemoryFile ? entry.size : 0);
+    return memory.storeResult64(address + 32, entry instanceof MemoryFile ? entry.size : 0);
   };
   const withFile = (fd: number, use: (file: MemoryFile, handle: OpenFile) => number): number => {
     const handle = open.get(fd);
@@ -42,17 +42,19 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
   };
   const read = (fd: number, vector: number, offset: bigint | undefined, result: number): number =>
     withFile(fd, (file, handle) => {
-      const length = file.content.subarray(Number(offset ?? handle.position)).copy(memory.vector(vector));
+      const length = file.content
+        .subarray(Number(offset ?? handle.position))
+        .copy(memory.iovecBuffer(vector));
       if (offset === undefined) handle.position += length;
-      return memory.result32(result, length);
+      return memory.storeResult32(result, length);
     });
   const write = (fd: number, vector: number, offset: bigint | undefined, result: number): number =>
     withFile(fd, (file, handle) => {
-      const bytes = memory.vector(vector);
+      const bytes = memory.iovecBuffer(vector);
       const start = Number(offset ?? (handle.appends ? file.size : handle.position));
       if (handle.path !== '/dev/null') file.write(bytes, start);
       if (offset === undefined) handle.position = start + bytes.length;
-      return memory.result32(result, bytes.length);
+      return memory.storeResult32(result, bytes.length);
     });
   const create = (path: string, entry: FileSystemEntry): number => {
     if (files.get(posix.dirname(path)) !== 'directory') return ERRNO.noent;
@@ -70,7 +72,7 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
 
   return {
     fd_prestat_get: (fd: number, result: number) =>
-      fd === ROOT_FD ? memory.result64(result, 1n << 32n) : ERRNO.badf, // a WASI `prestat` struct: a directory with a one-byte name
+      fd === ROOT_FD ? memory.storeResult64(result, 1n << 32n) : ERRNO.badf, // a WASI `prestat` struct: a directory with a one-byte name
     fd_prestat_dir_name: (_: number, result: number) => (memory.bytes(result, 1).write('/'), ERRNO.ok),
     fd_fdstat_get(fd: number, result: number) {
       memory
@@ -85,14 +87,14 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
     fd_sync: () => ERRNO.ok,
     fd_close: (fd: number) => (open.delete(fd), ERRNO.ok),
     fd_read: (fd: number, vector: number, _: number, result: number) =>
-      fd === 0 ? memory.result32(result, 0) : read(fd, vector, undefined, result),
+      fd === 0 ? memory.storeResult32(result, 0) : read(fd, vector, undefined, result),
     fd_pread: (fd: number, vector: number, _: number, offset: bigint, result: number) =>
       read(fd, vector, offset, result),
     fd_write(fd: number, vector: number, _: number, result: number) {
       if (fd !== 1 && fd !== 2) return write(fd, vector, undefined, result);
-      const bytes = memory.vector(vector);
+      const bytes = memory.iovecBuffer(vector);
       print(bytes);
-      return memory.result32(result, bytes.length);
+      return memory.storeResult32(result, bytes.length);
     },
     fd_pwrite: (fd: number, vector: number, _: number, offset: bigint, result: number) =>
       write(fd, vector, offset, result),
@@ -101,7 +103,7 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
       if (handle === undefined) return ERRNO.badf;
       const size = handle.entry === 'directory' ? 0 : handle.entry.size;
       const position = ([0, handle.position, size][whence] ?? NaN) + Number(offset);
-      return position >= 0 ? memory.result64(result, (handle.position = position)) : ERRNO.inval;
+      return position >= 0 ? memory.storeResult64(result, (handle.position = position)) : ERRNO.inval;
     },
     fd_readdir(fd: number, buffer: number, length: number, cookie: bigint, result: number) {
       const handle = open.get(fd);
@@ -113,7 +115,7 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
         header.writeUInt32LE(Buffer.byteLength(name), 16);
         return Buffer.concat([header, Buffer.from(name)]);
       });
-      return memory.result32(
+      return memory.storeResult32(
         result,
         Buffer.concat(entries.slice(Number(cookie))).copy(memory.bytes(buffer, length)),
       );
@@ -132,7 +134,7 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
         if (rights & WRITE_RIGHT) files.set(path, entry);
       }
       open.set(nextFd, { path, entry, appends: (fdFlags & APPEND_FLAG) !== 0, position: 0 });
-      return memory.result32(result, nextFd++);
+      return memory.storeResult32(result, nextFd++);
     },
     path_filestat_get(fd: number, _: number, address: number, length: number, result: number) {
       const entry = files.get(pathAt(fd, address, length));

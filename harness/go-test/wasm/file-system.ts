@@ -82,7 +82,7 @@ export class FileSystem {
   }
 
   /** Returns the non-empty files that were opened for writing. */
-  written(): Map<string, Uint8Array> {
+  writtenFiles(): Map<string, Uint8Array> {
     const files = new Map<string, Uint8Array>();
     for (const [path, entry] of this.#changedEntries)
       if (entry instanceof MemoryFile && entry.size > 0 && path !== '/dev/null')

@@ -12,18 +12,18 @@ export class GuestMemory {
   }
 
   /** Returns the buffer of an `iovec`. Go passes exactly one to each call. */
-  vector(address: number): Buffer {
+  iovecBuffer(address: number): Buffer {
     const fields = this.bytes(address, 8);
     return this.bytes(fields.readUInt32LE(0), fields.readUInt32LE(4));
   }
 
   /** Stores a result and returns the WASI code for success. */
-  result32(address: number, value: number): 0 {
+  storeResult32(address: number, value: number): 0 {
     this.bytes(address, 4).writeUInt32LE(value);
     return 0;
   }
 
-  result64(address: number, value: number | bigint): 0 {
+  storeResult64(address: number, value: number | bigint): 0 {
     this.bytes(address, 8).writeBigUInt64LE(BigInt(value));
     return 0;
   }

@@ -74,7 +74,8 @@ export default function runInstance(task: InstanceTask): InstanceResult {
     ),
     random_get: (address: number, length: number) => (random(length).copy(memory.bytes(address, length)), 0),
     // Return immediately instead of sleeping, because the scheduler uses virtual time.
-    poll_oneoff: (_in: number, _out: number, _count: number, result: number) => memory.result32(result, 0),
+    poll_oneoff: (_in: number, _out: number, _count: number, result: number) =>
+      memory.storeResult32(result, 0),
     sched_yield: () => 0,
     proc_exit(code: number) {
       throw new ProcessExit(code);
@@ -100,7 +101,7 @@ export default function runInstance(task: InstanceTask): InstanceResult {
     if (!(error instanceof ProcessExit)) output.append(Buffer.from(`fatal error: ${trapText(error)}\n`));
     exitCode = error instanceof ProcessExit ? error.code : 2;
   }
-  const written = files.written();
+  const written = files.writtenFiles();
   return {
     exitCode,
     assertions: Buffer.from(written.get(SDK_OUTPUT) ?? []).toString(),
@@ -115,13 +116,13 @@ function stringListCalls(memory: GuestMemory, name: string, texts: readonly stri
   const strings = texts.map((text) => Buffer.from(`${text}\0`));
   return {
     [`${name}_sizes_get`](count: number, size: number) {
-      memory.result32(count, strings.length);
-      return memory.result32(size, Buffer.concat(strings).length);
+      memory.storeResult32(count, strings.length);
+      return memory.storeResult32(size, Buffer.concat(strings).length);
     },
     [`${name}_get`](pointers: number, buffer: number) {
       let address = buffer;
       for (const [index, string] of strings.entries()) {
-        memory.result32(pointers + 4 * index, address >>> 0);
+        memory.storeResult32(pointers + 4 * index, address >>> 0);
         address += string.copy(memory.bytes(address, string.length));
       }
       return 0;

@@ -16,7 +16,7 @@ export interface PatchSet {
 }
 
 /** Inserts code at the start of a function, on the same line so that stack traces keep their line numbers. */
-export const atStart = (file: string, name: string, code: string): SourcePatch => [
+export const insertAtFunctionStart = (file: string, name: string, code: string): SourcePatch => [
   file,
   new RegExp(`^func ${name}\\(.*\\{$`, 'm'),
   `$& ${code};`,

@@ -1,5 +1,5 @@
 /** Connects `templates/go-test/scheduler.go` to the Go runtime. */
-import { atStart, type SourcePatch, type PatchSet } from './overlay.ts';
+import { insertAtFunctionStart, type SourcePatch, type PatchSet } from './overlay.ts';
 
 /** Declares a function that the scheduler implements. */
 const declareImport = (file: string, name: string): SourcePatch => [file, /$/, `\nfunc ${name}()\n`];
@@ -16,30 +16,30 @@ const atomicLoad = (type: string): readonly SourcePatch[] => [
 
 const SCHEDULER_PATCHES: readonly SourcePatch[] = [
   // Patches that hand goroutine scheduling to the virtual-time scheduler.
-  atStart('runtime/proc.go', 'runqput', 'if faultlineEnqueue(gp) { return }'),
-  atStart('runtime/proc.go', 'globrunqput', 'if faultlineEnqueue(gp) { return }'),
-  atStart('runtime/proc.go', 'newproc', 'faultlineStarting = true'),
+  insertAtFunctionStart('runtime/proc.go', 'runqput', 'if faultlineEnqueue(gp) { return }'),
+  insertAtFunctionStart('runtime/proc.go', 'globrunqput', 'if faultlineEnqueue(gp) { return }'),
+  insertAtFunctionStart('runtime/proc.go', 'newproc', 'faultlineStarting = true'),
   ['runtime/proc.go', /:= beforeIdle\(now, pollUntil\)/, ':= (*g)(nil), faultlineIdle(pollUntil)'],
   // Park the signal goroutine: signals never arrive, and the runtime would wait for them in a busy loop.
-  atStart('runtime/lock_wasip1.go', 'notetsleepg', 'if n == &sig.note { faultlinePark() }'),
+  insertAtFunctionStart('runtime/lock_wasip1.go', 'notetsleepg', 'if n == &sig.note { faultlinePark() }'),
   // Patches that replace the clock with virtual time.
-  atStart('runtime/os_wasip1.go', 'nanotime1', 'return faultlineNow'),
-  atStart('runtime/os_wasip1.go', 'walltime1', 'return faultlineWalltime()'),
-  atStart('time/time.go', 'Now', 'faultlineBeforeNow()'),
+  insertAtFunctionStart('runtime/os_wasip1.go', 'nanotime1', 'return faultlineNow'),
+  insertAtFunctionStart('runtime/os_wasip1.go', 'walltime1', 'return faultlineWalltime()'),
+  insertAtFunctionStart('time/time.go', 'Now', 'faultlineBeforeNow()'),
   declareImport('time/time.go', 'faultlineBeforeNow'),
   // Patches that derive random numbers from the seed.
-  atStart('runtime/rand.go', 'rand', 'return faultlineRuntimeStream.next()'),
+  insertAtFunctionStart('runtime/rand.go', 'rand', 'return faultlineRuntimeStream.next()'),
   ['runtime/select.go', /cheaprandn\(/, 'faultlineBelow('],
   ['math/rand/rand.go', / runtime\.rand$/m, ' runtime.faultlineProgramRand'],
   ['math/rand/v2/rand.go', / runtime\.rand$/m, ' runtime.faultlineProgramRand'],
   // Patches that let the scheduler preempt busy loops.
-  atStart('runtime/select.go', 'selectgo', 'faultlinePoll()'),
-  atStart('runtime/chan.go', 'selectnbrecv', 'faultlinePoll()'),
-  atStart('runtime/chan.go', 'selectnbsend', 'faultlinePoll()'),
-  atStart('runtime/time.go', 'timeSleep', 'faultlinePoll()'),
-  atStart('time/time.go', 'Since', 'faultlineBeforeNow()'),
-  atStart('sync/mutex.go', '\\(m \\*Mutex\\) Lock', 'faultlineBeforeLock()'),
-  atStart('sync/rwmutex.go', '\\(rw \\*RWMutex\\) RLock', 'faultlineBeforeLock()'),
+  insertAtFunctionStart('runtime/select.go', 'selectgo', 'faultlinePoll()'),
+  insertAtFunctionStart('runtime/chan.go', 'selectnbrecv', 'faultlinePoll()'),
+  insertAtFunctionStart('runtime/chan.go', 'selectnbsend', 'faultlinePoll()'),
+  insertAtFunctionStart('runtime/time.go', 'timeSleep', 'faultlinePoll()'),
+  insertAtFunctionStart('time/time.go', 'Since', 'faultlineBeforeNow()'),
+  insertAtFunctionStart('sync/mutex.go', '\\(m \\*Mutex\\) Lock', 'faultlineBeforeLock()'),
+  insertAtFunctionStart('sync/rwmutex.go', '\\(rw \\*RWMutex\\) RLock', 'faultlineBeforeLock()'),
   declareImport('sync/mutex.go', 'faultlineBeforeLock'),
   ...atomicLoad('Int32'),
   declareImport('sync/atomic/doc.go', 'faultlineBeforeLoad'),

@@ -20,7 +20,7 @@ export function withCredentials(settings: AttachSettings): (address: Address, no
 }
 
 /** Returns a function that gives the address of a node's port. Throws `SetupError` if a variable or file is missing. */
-export function accessOf(settings: AttachSettings): (node: NodeId, port: number) => Address {
+export function createAddressResolver(settings: AttachSettings): (node: NodeId, port: number) => Address {
   const login = settings.login && credentialsOf(settings.login);
   const tls = settings.tls && certificatesOf(settings.tls, settings.folder);
   return (node, usualPort) => {

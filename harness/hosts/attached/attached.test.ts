@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
 import { stateOf } from '../os/process-table.ts';
-import { withArgument } from '../os/testing/proc.ts';
+import { pidsWithArgument } from '../os/testing/proc.ts';
 import { TEST_SECRET, Site, untilListening, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
 
@@ -30,7 +30,7 @@ async function startStore() {
   const start = `'${process.execPath}' '${STORE_PATH}' '${site.folder}' ${port} "$SECRET" >/dev/null 2>&1 &`;
   execaSync('sh', ['-c', start], { env: { SECRET: TEST_SECRET } });
   onTestFinished(() =>
-    withArgument(`${STORE_PATH}\0${site.folder}`).forEach((pid) => process.kill(pid, 'SIGKILL')),
+    pidsWithArgument(`${STORE_PATH}\0${site.folder}`).forEach((pid) => process.kill(pid, 'SIGKILL')),
   );
   await untilListening(port);
   const system = {
@@ -170,7 +170,7 @@ function stuckClient(site: Site) {
   const mark = join(site.folder, 'stuck');
   const answer = `read -r _; echo '{"id":1,"type":"ok"}'; read -r _; echo '{"id":2,"type":"ok","value":'$$'}'`;
   const program = ['sh', '-c', `${answer}; : > "$0"; sh -c 'sleep 600; :' "$0"; :`, mark];
-  onTestFinished(() => withArgument(mark).forEach((pid) => process.kill(pid, 'SIGKILL')));
+  onTestFinished(() => pidsWithArgument(mark).forEach((pid) => process.kill(pid, 'SIGKILL')));
   return { mark, system: { at: { n1: '127.0.0.1:1' }, client: { program, operations: ['generate'] } } };
 }
 
@@ -182,10 +182,10 @@ test.for(['ends', 'is killed'])(
     const { mark, system } = stuckClient(site);
     const workload = { name: 'unique-ids', clients: 1, opTimeout: '1s' };
     const run = site.run(system, { workload, time: how === 'ends' ? '1s' : '10m', settle: '1s' });
-    await expect.poll(() => withArgument(`sleep 600; :\0${mark}`)).not.toEqual([]);
+    await expect.poll(() => pidsWithArgument(`sleep 600; :\0${mark}`)).not.toEqual([]);
     if (how !== 'ends') run.kill('SIGKILL');
     await run;
-    await expect.poll(() => withArgument(mark)).toEqual([]);
+    await expect.poll(() => pidsWithArgument(mark)).toEqual([]);
   },
 );
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { sendOnce } from '../../../systems/programs/kit/http.ts';
-import { blockWith } from '../../installed/testing/blocks.ts';
+import { findCodeBlock } from '../../installed/testing/blocks.ts';
 import { findExecutable } from '../executables.ts';
 import { TEST_SECRET, Site, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
@@ -114,7 +114,7 @@ describe('built-in clients', { tags: ['deep'] }, () => {
       await checkClient(site, 'postgres', port, 'tester', 'list-append', /password authentication failed/);
 
       writeFileSync(join(site.folder, 'ca.pem'), site.read('cert.pem'));
-      const documented = blockWith('docs/guides/running-systems.md', 'database: scratch');
+      const documented = findCodeBlock('docs/guides/running-systems.md', 'database: scratch');
       const { system, ...fields } = parse(documented.replace('db.example', `'127.0.0.1:${port}'`)) as {
         system: object;
       };

@@ -18,9 +18,9 @@ export interface FaultInjection extends GuardedFaultOptions {
   /** Identifies the fault in messages, such as `the crash of n1`. */
   readonly name: string;
   /** Returns whether the fault is in effect. */
-  readonly isSeen: () => Promise<boolean>;
-  /** What `isSeen` looks for, such as `n1 does not answer`. */
-  readonly sign: string;
+  readonly isInEffect: () => Promise<boolean>;
+  /** What `isInEffect` looks for, such as `n1 does not answer`. */
+  readonly symptom: string;
 }
 
 /** When a check began: in the history, and by `performance.now()`. */
@@ -58,23 +58,23 @@ export class CommandFaults {
 
   /** Resolves when the fault is seen. Otherwise runs `stop` and rejects. */
   async begin(injection: FaultInjection): Promise<void> {
-    const { name, isSeen, sign, start } = injection;
+    const { name, isInEffect, symptom, start } = injection;
     if (this.isActive(name)) return;
-    if (!(await waitUntilObserved(false, isSeen, BEGIN_TIMEOUT)))
-      throw new Error(`${name} was not started, because its effect was already observed: ${sign}`);
+    if (!(await waitUntilObserved(false, isInEffect, BEGIN_TIMEOUT)))
+      throw new Error(`${name} was not started, because its effect was already observed: ${symptom}`);
     const guard = new GuardedFault(injection);
     const active: ActiveFault = { injection, guard };
     this.#activeFaults.set(name, active);
     const check = async (): Promise<boolean> => {
       const start = { position: this.#historyPosition(), at: performance.now() };
-      if (await isSeen()) active.firstDetection = start;
+      if (await isInEffect()) active.firstDetection = start;
       return active.firstDetection !== undefined;
     };
     try {
       await withCommandTimeout(start, guard.started);
       if (!(await waitUntilObserved(true, check, BEGIN_TIMEOUT)))
         throw new Error(
-          `\`${start.join(' ')}\` succeeded, but the effect of ${name} did not appear: ${sign}`,
+          `\`${start.join(' ')}\` succeeded, but the effect of ${name} did not appear: ${symptom}`,
         );
     } catch (error) {
       this.#activeFaults.delete(name);
@@ -91,9 +91,9 @@ export class CommandFaults {
     if (active === undefined) return;
     const { injection, guard } = active;
     await withCommandTimeout(injection.stop, guard.stop());
-    if (!(await waitUntilObserved(false, injection.isSeen, END_TIMEOUT)))
+    if (!(await waitUntilObserved(false, injection.isInEffect, END_TIMEOUT)))
       throw new Error(
-        `${name} was not over ${END_TIMEOUT / 1000} s after \`${injection.stop.join(' ')}\`: ${injection.sign}`,
+        `${name} was not over ${END_TIMEOUT / 1000} s after \`${injection.stop.join(' ')}\`: ${injection.symptom}`,
       );
     this.#activeFaults.delete(name);
   }

@@ -15,10 +15,10 @@ import { uniformRandom } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
 import { SetupError } from '../prepare.ts';
 import { runCommand } from '../sandbox/run-command.ts';
-import { accessOf } from './access.ts';
+import { createAddressResolver } from './access.ts';
 import { CommandFaults } from './command-faults.ts';
 import { mapTexts } from './result-secrets.ts';
-import { redactorOf } from './secrets.ts';
+import { createRedactor } from './secrets.ts';
 import type { AttachOptions } from '../definition.ts';
 import type { COMMAND_FAULTS } from '../settings/attach.ts';
 
@@ -57,9 +57,9 @@ class AttachedHost implements Host {
     this.nodes = options.nodes;
     this.groups = options.topology.groups;
     this.#options = options;
-    const access = accessOf(options.settings);
+    const access = createAddressResolver(options.settings);
     this.#reach = (node, port) => access(node, options.portOf?.(node, port) ?? port);
-    this.#redact = redactorOf(options.settings);
+    this.#redact = createRedactor(options.settings);
     this.#faults = new CommandFaults(options.position ?? (() => ({ index: 0, time: 0 })));
   }
 
@@ -245,8 +245,8 @@ class AttachedHost implements Host {
       start: filled(commands.start),
       stop: filled(commands.stop),
       cwd: folder,
-      sign: seen ? `\`${seen.join(' ')}\` exits with 0` : `${values['node']} does not answer`,
-      isSeen: seen
+      symptom: seen ? `\`${seen.join(' ')}\` exits with 0` : `${values['node']} does not answer`,
+      isInEffect: seen
         ? () =>
             this.#runOn('', { argv: seen }).then(
               () => true,

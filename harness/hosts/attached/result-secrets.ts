@@ -28,7 +28,7 @@ export class ResultRedactor {
   }
 
   /** Changes the completion in place, because a copy would lack its trace. */
-  hideIn(completion: Completion): Completion {
+  redactCompletion(completion: Completion): Completion {
     const { error, value, trace } = completion;
     const hide = (result: Json): Json => mapTexts(result, (text) => this.#redactUnlessWritten(text));
     for (const statement of trace?.statements ?? [])

@@ -1,7 +1,7 @@
 import { afterAll, expect, test, vi } from 'vitest';
 import { shortLine } from '../../../systems/programs/kit/outcome.ts';
-import { elided } from '../../words/text.ts';
-import { redactorOf, streamRedactorOf } from './secrets.ts';
+import { elideMiddle } from '../../words/text.ts';
+import { createRedactor, createStreamRedactor } from './secrets.ts';
 
 const TOKEN = Array.from({ length: 300 }, (_, index) => `Z${index}`).join('');
 const PASSWORD = 'Zp@ss  "word"';
@@ -17,18 +17,18 @@ test.each([
   [shortLine(`bad ${PASSWORD}`), 'bad ***'],
   [shortLine(`unknown token ${TOKEN}`), 'unknown token ***…'],
   [
-    elided(`sent ${TOKEN} twice`, 40),
+    elideMiddle(`sent ${TOKEN} twice`, 40),
     expect.stringMatching(/^sent \*{3} … [\d,]+ characters … \*{3} twice$/),
   ],
   ['no secret … here…', 'no secret … here…'],
 ])('a secret in a message is redacted (case %#)', (text, expected) =>
-  expect(redactorOf(settings)(text)).toEqual(expected),
+  expect(createRedactor(settings)(text)).toEqual(expected),
 );
 
 test('a secret is redacted even if it spans two chunks of output', () => {
   const text = `login with ${PASSWORD} failed\n`;
   for (let at = 0; at <= text.length; at++) {
-    const redact = streamRedactorOf(settings);
+    const redact = createStreamRedactor(settings);
     expect(redact(text.slice(0, at)) + redact(text.slice(at))).toBe('login with *** failed\n');
   }
 });

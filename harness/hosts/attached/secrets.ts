@@ -10,8 +10,8 @@ const ELLIPSIS = /( ?… ?)/;
 const MIN_PIECE = 3;
 
 /** Returns a function that replaces the secrets in a text, and the pieces of them that shortening has left. */
-export function redactorOf(settings: Login): (text: string) => string {
-  const forms = formsOf(settings);
+export function createRedactor(settings: Login): (text: string) => string {
+  const forms = secretEncodings(settings);
   if (forms.length === 0) return (text) => text;
   return (text) => {
     const parts = forms
@@ -28,9 +28,9 @@ export function redactorOf(settings: Login): (text: string) => string {
   };
 }
 
-/** Like `redactorOf`, for the chunks of one stream. Holds back the end of a chunk if a secret may begin there. */
-export function streamRedactorOf(settings: Login): (chunk: string) => string {
-  const [forms, redact] = [formsOf(settings), redactorOf(settings)];
+/** Like `createRedactor`, for the chunks of one stream. Holds back the end of a chunk if a secret may begin there. */
+export function createStreamRedactor(settings: Login): (chunk: string) => string {
+  const [forms, redact] = [secretEncodings(settings), createRedactor(settings)];
   let held = '';
   return (chunk) => {
     const text = redact(held + chunk);
@@ -42,11 +42,11 @@ export function streamRedactorOf(settings: Login): (chunk: string) => string {
 
 /** Returns the texts to hide in nodes' logs. Omits very short ones, which occur in any output. */
 export function secretsInLogs(settings: Login): readonly string[] {
-  return formsOf(settings).filter((form) => form.length > MIN_PIECE);
+  return secretEncodings(settings).filter((form) => form.length > MIN_PIECE);
 }
 
 /** Returns the secrets in every form in which they are sent or printed, longest first. */
-function formsOf({ login = {}, kinds }: Login): readonly string[] {
+function secretEncodings({ login = {}, kinds }: Login): readonly string[] {
   const valueOf = (text = ''): string =>
     text.replace(VARIABLE_REFERENCE, (_, name: string) => process.env[name] ?? '');
   const base64 = (text: string): string => Buffer.from(text).toString('base64');

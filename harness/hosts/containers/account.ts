@@ -15,8 +15,10 @@ export const NOBODY: Account = { uid: 65_534, gid: 65_534, groups: [], home: '/'
 export function accountOf(root: string, given: string, moreGroups: readonly string[]): Account {
   const [name = '', group = ''] = given.split(':');
   const user = name === '' ? '0' : name;
-  const groups = tableOf(root, '/etc/group');
-  const entry = tableOf(root, '/etc/passwd').find((fields) => fields[isNumber(user) ? 2 : 0] === user);
+  const groups = readAccountTable(root, '/etc/group');
+  const entry = readAccountTable(root, '/etc/passwd').find(
+    (fields) => fields[isNumber(user) ? 2 : 0] === user,
+  );
   if (entry === undefined && !isNumber(user)) throw new Error(`the image has no user ${user}`);
   const idOf = (wanted: string): number => {
     const id = isNumber(wanted) ? wanted : groups.find(([known]) => known === wanted)?.[2];
@@ -34,7 +36,7 @@ export function accountOf(root: string, given: string, moreGroups: readonly stri
   };
 }
 
-function tableOf(root: string, path: string): readonly (readonly string[])[] {
+function readAccountTable(root: string, path: string): readonly (readonly string[])[] {
   const file = resolveBelow(root, path);
   if (!existsSync(file)) return [];
   return readFileSync(file, 'utf8')

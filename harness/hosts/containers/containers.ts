@@ -96,13 +96,13 @@ export class Containers {
     }
   }
 
-  of(name: string): NodeContainer | undefined {
+  find(name: string): NodeContainer | undefined {
     return this.#containers.get(name);
   }
 
   /** Runs a job to completion. Its output goes to `jobs/NAME.log`. Rejects with `SetupError` if the job fails. */
   async runJob(name: string): Promise<void> {
-    const container = this.of(name)!;
+    const container = this.find(name)!;
     await container.files.mount();
     const log = join(this.#options.runFolder, 'jobs', `${name}.log`);
     mkdirSync(dirname(log), { recursive: true });

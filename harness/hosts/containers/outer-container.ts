@@ -6,7 +6,7 @@ import { runEngine, type Engine } from './engine.ts';
 import type { ImageCache } from './image-cache.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import { mountOptions, type ContainerPaths } from './outer-mounts.ts';
-import { supportOf, TRIAL_SCRIPT, type SandboxSupport } from '../sandbox/support.ts';
+import { parseTrialOutput, TRIAL_SCRIPT, type SandboxSupport } from '../sandbox/support.ts';
 
 /** Replaces the image on which the sandbox's own image is based. */
 const BASE_VARIABLE = 'FAULTLINE_SANDBOX_BASE';
@@ -101,11 +101,11 @@ export function inOuterContainer(
   ];
 }
 
-export function nodeIn({ files }: OuterContainer): string {
+export function nodeExecutableFor({ files }: OuterContainer): string {
   return files === 'machine' ? process.execPath : 'node';
 }
 
-export function imageCacheIn(container: OuterContainer): ImageCache {
+export function containerImageCache(container: OuterContainer): ImageCache {
   return {
     folder: `${CACHE_MOUNT}/unpacked`,
     within: inOuterContainer(container, { readOnly: [] }, ['env']),
@@ -120,7 +120,7 @@ export async function tryContainer(container: OuterContainer): Promise<SandboxSu
     'sh',
     '-c',
     script,
-    nodeIn(container),
+    nodeExecutableFor(container),
     read,
     TRIAL_SCRIPT,
   ]);
@@ -129,8 +129,8 @@ export async function tryContainer(container: OuterContainer): Promise<SandboxSu
     const output = await runEngine('starting a container', argv, {
       signal: AbortSignal.timeout(TRIAL_TIMEOUT),
     });
-    return supportOf(output, "the engine's kernel lacks veth devices or nftables");
+    return parseTrialOutput(output, "the engine's kernel lacks veth devices or nftables");
   } catch (error) {
-    return supportOf('', errorText(error));
+    return parseTrialOutput('', errorText(error));
   }
 }

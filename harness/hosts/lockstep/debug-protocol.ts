@@ -108,7 +108,7 @@ export interface StopReport {
   readonly instructions: number;
 }
 
-export interface ProgramSeen {
+export interface SeenProgram {
   readonly executable: string;
   readonly stretches: number;
   readonly isDebugged: boolean;
@@ -120,7 +120,7 @@ export type DebugReport =
   | StopReport
   /** The stretch of `go to` has ended before its position, or `seek` has found no program. The run waits to be ended. */
   | { readonly kind: 'missed'; readonly instructions: number; readonly previous?: Stretch | undefined }
-  | { readonly kind: 'ended'; readonly end: TracerEnd; readonly programs: readonly ProgramSeen[] };
+  | { readonly kind: 'ended'; readonly end: TracerEnd; readonly programs: readonly SeenProgram[] };
 
 export interface ThreadInfo {
   readonly pid: number;

@@ -69,7 +69,7 @@ export function tracedEnvironment(
   const available = Object.entries(all).filter(([name]) => isCommand || !PREFERENCE_VARIABLE.test(name));
   const lengths = recorded
     ? Object.entries(recorded.lengths)
-    : available.map(([name, value]) => [name, lengthOf(name, value)] as const);
+    : available.map(([name, value]) => [name, paddedLengthOf(name, value)] as const);
   const resized = lengths.map(([name, length]): readonly [string, string] => {
     const own = Object.hasOwn(all, name) ? padPath(name, all[name]!, length) : undefined;
     if (
@@ -99,7 +99,7 @@ function placeholderValue(name: string, length: number): string {
   return length < path.length ? '_'.repeat(length) : path.padStart(length, '/');
 }
 
-function lengthOf(name: string, value: string): number {
+function paddedLengthOf(name: string, value: string): number {
   const length = Buffer.byteLength(value);
   const { unit, reserve } = PATH_LENGTH;
   return name === 'PATH' ? Math.ceil((length + reserve) / unit) * unit : length;

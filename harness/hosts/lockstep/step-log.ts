@@ -30,7 +30,7 @@ export class StepLog {
     return [this.#hashHigh, this.#hashLow].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join('');
   }
 
-  wrote(bytes: Uint8Array): void {
+  hashWrittenBytes(bytes: Uint8Array): void {
     this.#mixIntoHash(crc32(bytes));
   }
 

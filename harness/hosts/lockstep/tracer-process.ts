@@ -5,8 +5,8 @@ import type { Duplex, Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../built.ts';
-import { deferringCertificates } from '../sandbox/certificates.ts';
-import { intoSandbox, LIFELINE_FD, SANDBOX_STDIO } from '../sandbox/enter.ts';
+import { withDeferredCertificates } from '../sandbox/certificates.ts';
+import { sandboxCommand, LIFELINE_FD, SANDBOX_STDIO } from '../sandbox/enter.ts';
 import { claimProcessor, type ProcessorClaim } from './processor.ts';
 import {
   REQUEST_FD,
@@ -61,12 +61,12 @@ export class TracerProcess {
       String(cpu),
       ...(alias ? [alias.path, alias.shownAs] : []),
     ];
-    const [program = '', ...args] = intoSandbox(['sh', '-c', script, 'faultline', ...tracer]);
+    const [program = '', ...args] = sandboxCommand(['sh', '-c', script, 'faultline', ...tracer]);
     const child = spawn(program, args, {
       cwd,
       // A separate session, so that Ctrl-C reaches only the harness, which ends the run gracefully.
       detached: true,
-      env: deferringCertificates(env),
+      env: withDeferredCertificates(env),
       stdio: [...SANDBOX_STDIO, use === 'commands' ? 'ignore' : 'ipc', 'pipe'],
       serialization: 'advanced',
     });

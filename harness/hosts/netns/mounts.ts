@@ -23,7 +23,7 @@ export async function createPrivateFolder(needed: readonly string[]): Promise<st
 }
 
 /** Gives the sandbox its own `/dev/shm`, so that the shared memory of a killed program ends with the run. */
-export async function ownSharedMemory(needed: readonly string[]): Promise<void> {
+export async function mountPrivateSharedMemory(needed: readonly string[]): Promise<void> {
   if (!isSafeToHide(SHARED_MEMORY, needed)) return;
   await runSetup(['mount', '-t', 'tmpfs', '-o', 'mode=1777,nosuid,nodev', 'faultline', SHARED_MEMORY]);
 }

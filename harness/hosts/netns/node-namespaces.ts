@@ -8,7 +8,7 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
 import { locateExecutables } from '../executables.ts';
-import { Processes, processesIn } from '../os/processes.ts';
+import { Processes, namespaceProcessLister } from '../os/processes.ts';
 import type { Backend, NodeBoot, NodeSandbox } from '../program/backend.ts';
 import { isInSandbox, sandboxEnvironment } from '../sandbox/enter.ts';
 import {
@@ -26,7 +26,7 @@ import {
   isSafeToHide,
   addHostNames,
   createPrivateFolder,
-  ownSharedMemory,
+  mountPrivateSharedMemory,
   SHARED_MEMORY,
 } from './mounts.ts';
 import { bootNode } from './node-boot.ts';
@@ -59,7 +59,7 @@ export class NodeNamespaces {
     this.#folder = await createPrivateFolder(this.#neededPaths);
     await Promise.all([
       addHostNames(this, this.#folder),
-      ownSharedMemory(this.#neededPaths),
+      mountPrivateSharedMemory(this.#neededPaths),
       connectNamespaces(this, this.#folder, this.#tcpTuning),
     ]);
   }
@@ -82,7 +82,7 @@ export class NodeNamespaces {
     // Give the node its own host name. Each wrapper execs the next, so the PID is the program's.
     const named = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" 2>/dev/null; exec "$@"', node];
     return {
-      processes: new Processes(processesIn(network)),
+      processes: new Processes(namespaceProcessLister(network)),
       within: ['nsenter', `--net=${network}`, ...named],
       env: {},
       began: () => undefined,

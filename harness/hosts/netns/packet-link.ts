@@ -35,8 +35,8 @@ export class PacketLink {
     this.#link.setShape(shape);
   }
 
-  take(packet: Uint8Array): void {
-    for (const { due } of this.#link.copies(performance.now())) {
+  enqueue(packet: Uint8Array): void {
+    for (const { due } of this.#link.scheduleDeliveries(performance.now())) {
       const next = this.#queue.findLastIndex((waiting) => waiting.due <= due) + 1;
       this.#queue.splice(next, 0, { packet, due });
     }

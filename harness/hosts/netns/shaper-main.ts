@@ -35,7 +35,7 @@ function readPackets(buffer: Buffer): void {
       endpoints.get(packet.slice(12, 16).join('.')),
       endpoints.get(packet.slice(16, 20).join('.')),
     ];
-    if (from !== undefined && to !== undefined) linkOf(from, to).take(packet);
+    if (from !== undefined && to !== undefined) linkOf(from, to).enqueue(packet);
     readPackets(buffer);
   });
 }

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { errorText } from '../../../nemesis/holds.ts';
 import type { Endpoint, Link, Shape } from '../../../nemesis/host.ts';
 import { builtModule } from '../../built.ts';
-import { Helper } from '../program/helper.ts';
+import { HelperProcess } from '../program/helper.ts';
 import type { EndpointAddresses, ShaperCalls } from './shaper-protocol.ts';
 
 const TUN_DEVICE = '/dev/net/tun';
@@ -52,12 +52,16 @@ const ROUTING_SCRIPT = `
 END`;
 
 export class Shaper {
-  readonly #helper: Helper<ShaperCalls>;
+  readonly #helper: HelperProcess<ShaperCalls>;
   readonly #addresses: EndpointAddresses;
   readonly #commandPrefix: readonly string[];
   readonly #shapedLinks = new Set<string>();
 
-  private constructor(helper: Helper<ShaperCalls>, addresses: EndpointAddresses, within: readonly string[]) {
+  private constructor(
+    helper: HelperProcess<ShaperCalls>,
+    addresses: EndpointAddresses,
+    within: readonly string[],
+  ) {
     this.#helper = helper;
     this.#addresses = addresses;
     this.#commandPrefix = within;
@@ -68,10 +72,10 @@ export class Shaper {
     const main = fileURLToPath(builtModule(import.meta.url, 'shaper-main'));
     const program = [process.execPath, main, JSON.stringify(addresses)];
     const command = [...within, 'perl', '-e', OPEN_DEVICE, ...program];
-    let helper: Helper<ShaperCalls>;
+    let helper: HelperProcess<ShaperCalls>;
     try {
       closeSync(openSync(TUN_DEVICE, 'r+')); // check here, because Perl's error message would not be shown
-      helper = await Helper.start<ShaperCalls>('the traffic shaper', command);
+      helper = await HelperProcess.start<ShaperCalls>('the traffic shaper', command);
     } catch (error) {
       const why = `\`delay\` and \`packet\` need ${TUN_DEVICE} and perl on this host: ${errorText(error)}`;
       throw new Error(`${why}; host proxies supports \`delay\` without them`, { cause: error });

@@ -12,7 +12,7 @@ const STOPPED_STATES = 'TtZX';
 const ENDED_STATES = 'ZX';
 
 /** Returns a function that lists the processes in the network namespace of `file` (`network.ts`). */
-export function processesIn(file: string): () => readonly number[] {
+export function namespaceProcessLister(file: string): () => readonly number[] {
   const namespace = `net:[${statSync(file).ino}]`;
   return () =>
     readdirSync('/proc')
@@ -29,12 +29,12 @@ export class Processes {
 
   /** Returns the running and stopped processes, excluding zombies. */
   list(): readonly number[] {
-    return this.#findPids().filter((pid) => !areAllThreadsIn(pid, ENDED_STATES));
+    return this.#findPids().filter((pid) => !areAllThreadsInStates(pid, ENDED_STATES));
   }
 
   /** Resolves when every thread of every process has stopped. */
   stop(): Promise<void> {
-    return this.#signalUntilDone('SIGSTOP', (pid) => areAllThreadsIn(pid, STOPPED_STATES));
+    return this.#signalUntilDone('SIGSTOP', (pid) => areAllThreadsInStates(pid, STOPPED_STATES));
   }
 
   resume(): Promise<void> {
@@ -43,7 +43,7 @@ export class Processes {
 
   /** Kills all processes and resolves when none is left. */
   kill(): Promise<void> {
-    return this.#signalUntilDone('SIGKILL', (pid) => areAllThreadsIn(pid, ENDED_STATES));
+    return this.#signalUntilDone('SIGKILL', (pid) => areAllThreadsInStates(pid, ENDED_STATES));
   }
 
   /** Repeats the signal until it has taken effect on every process, because processes may fork meanwhile. */
@@ -71,7 +71,7 @@ function send(pid: number, signal: NodeJS.Signals): void {
   }
 }
 
-function areAllThreadsIn(pid: number, states: string): boolean {
+function areAllThreadsInStates(pid: number, states: string): boolean {
   return threadStates(pid).every((state) => states.includes(state));
 }
 

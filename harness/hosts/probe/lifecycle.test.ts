@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
-import { childrenOf, isAlive, withArgument } from '../os/testing/proc.ts';
+import { childrenOf, isAlive, pidsWithArgument } from '../os/testing/proc.ts';
 import { hosts, type HostName } from '../registry.ts';
 import { availableHosts, PROBED_HOSTS, ProbeRun } from './testing/probe-run.ts';
 
@@ -80,7 +80,7 @@ describe.each(PROBED_HOSTS)('host %s', (host: HostName) => {
 
     test('the host leaves no process behind, not even a paused one', async () => {
       await expect
-        .poll(() => [...withArgument(probe.folder), ...childrenOf(process.pid)].filter(isAlive), {
+        .poll(() => [...pidsWithArgument(probe.folder), ...childrenOf(process.pid)].filter(isAlive), {
           timeout: 10_000,
         })
         .toEqual([]);

@@ -10,7 +10,7 @@ export interface WriteBatch {
   /** Number of syncs and replaces in the batch. */
   readonly syncs: number;
   /** Whether the batch adds bytes, by an append or a replace. */
-  readonly grows: boolean;
+  readonly addsBytes: boolean;
 }
 
 /** An injected failure rather than a real disk error. Nothing was written, so the batch can be retried. */
@@ -36,7 +36,7 @@ export class DiskHealth {
   }
 
   /** Sets the disk fault. Delayed syncs continue at once if the disk is no longer slow. */
-  set(trouble: DiskFault | null): void {
+  setFault(trouble: DiskFault | null): void {
     this.#fault = trouble;
     if (trouble?.kind === 'slow') return;
     for (const wake of this.#delayWaiters) wake();
@@ -45,7 +45,7 @@ export class DiskHealth {
   /** Resolves when a batch may be done; throws `InjectedDiskError` when it fails. */
   async admitBatch(batch: WriteBatch): Promise<void> {
     const trouble = this.#fault;
-    const refusal = refusalOf(trouble, batch);
+    const refusal = refusalError(trouble, batch);
     const slowed = refusal === undefined && trouble?.kind === 'slow' ? batch.syncs : 0;
     this.#addToCounters(batch.syncs, slowed, refusal === undefined ? 0 : batch.syncs);
     if (refusal !== undefined) throw new InjectedDiskError(refusal);
@@ -53,7 +53,7 @@ export class DiskHealth {
   }
 
   /** Counts syncs and replaces that failed because they were queued behind a refused batch. */
-  refused(syncs: number): void {
+  countRefusedSyncs(syncs: number): void {
     this.#addToCounters(syncs, 0, syncs);
   }
 
@@ -81,8 +81,8 @@ export class DiskHealth {
 }
 
 /** Returns the error for a refused batch, worded like the operating system's, or undefined. */
-function refusalOf(trouble: DiskFault | null, { syncs, grows }: WriteBatch): string | undefined {
-  if (trouble?.kind === 'fail' && (syncs > 0 || grows)) return 'EIO: i/o error, fsync';
-  if (trouble?.kind === 'full' && grows) return 'ENOSPC: no space left on device, write';
+function refusalError(trouble: DiskFault | null, { syncs, addsBytes }: WriteBatch): string | undefined {
+  if (trouble?.kind === 'fail' && (syncs > 0 || addsBytes)) return 'EIO: i/o error, fsync';
+  if (trouble?.kind === 'full' && addsBytes) return 'ENOSPC: no space left on device, write';
   return undefined;
 }

@@ -215,13 +215,13 @@ describe('disk faults', () => {
     const { disk, health, done, text } = openDisk();
     disk.append('log', bytesOf('one;'));
     await done(disk.sync('log'));
-    health.set({ kind: 'fail' });
+    health.setFault({ kind: 'fail' });
     disk.append('log', bytesOf('two;'));
     expect(await done(disk.sync('log'))).toMatchObject(EIO);
     expect(await done(disk.sync('log'))).toMatchObject(EIO);
     expect([readFromDisk('log'), text('log')]).toEqual(['one;', 'one;two;']);
     disk.append('log', bytesOf('three;'));
-    health.set(null);
+    health.setFault(null);
     const token = disk.sync('log');
     expect(await done(token)).toEqual({ token });
     expect(readFromDisk('log')).toBe('one;two;three;');
@@ -233,7 +233,7 @@ describe('disk faults', () => {
     async (kind) => {
       const { disk, health, done, text } = openDisk();
       await done(disk.replace('meta', bytesOf('old')));
-      health.set({ kind });
+      health.setFault({ kind });
       const error = kind === 'fail' ? EIO : ENOSPC;
       expect(await done(disk.replace('meta', bytesOf('new')))).toMatchObject(error);
       expect(await done(disk.replace('other', bytesOf('new')))).toMatchObject(error);
@@ -246,7 +246,7 @@ describe('disk faults', () => {
     const { disk, health, done, text } = openDisk();
     disk.append('log', bytesOf('one;two;'));
     await done(disk.sync('log'));
-    health.set({ kind: 'full' });
+    health.setFault({ kind: 'full' });
     disk.truncate('log', 4);
     const cut = disk.sync('log');
     expect(await done(cut)).toEqual({ token: cut });
@@ -258,7 +258,7 @@ describe('disk faults', () => {
 
   test('operations queued behind a failure fail too, once each and in order', async () => {
     const { disk, health, completed, done } = openDisk();
-    health.set({ kind: 'fail' });
+    health.setFault({ kind: 'fail' });
     disk.append('log', bytesOf('a'));
     const tokens = [disk.sync('log'), disk.replace('log', bytesOf('b'))];
     disk.append('log', bytesOf('c'));
@@ -266,14 +266,14 @@ describe('disk faults', () => {
     await done(tokens[2]!);
     expect(completed).toEqual(tokens.map((token) => ({ token, ...EIO })));
     expect(health.counters).toEqual({ syncs: 3, slowed: 0, failed: 3 });
-    health.set(null);
+    health.setFault(null);
     await done(disk.sync('log'));
     expect(readFromDisk('log')).toBe('ac');
   });
 
   test('a disk failure is reported in the same turn as its request, before any later event', async () => {
     const { disk, health, completed } = openDisk();
-    health.set({ kind: 'fail' });
+    health.setFault({ kind: 'fail' });
     disk.append('log', bytesOf('a'));
     disk.sync('log');
     await new Promise(setImmediate);
@@ -282,17 +282,17 @@ describe('disk faults', () => {
 
   test('on a slow disk a sync is delayed, and continues at once when the fault ends', async () => {
     const { disk, health, completed, done } = openDisk();
-    health.set({ kind: 'slow', delay: 30 });
+    health.setFault({ kind: 'slow', delay: 30 });
     const begin = performance.now();
     disk.append('log', bytesOf('a'));
     await done(disk.sync('log'));
     expect(performance.now() - begin).toBeGreaterThanOrEqual(29); // a timer may fire slightly early
-    health.set({ kind: 'slow', delay: 3_600_000 });
+    health.setFault({ kind: 'slow', delay: 3_600_000 });
     disk.append('log', bytesOf('b'));
     const token = disk.sync('log');
     await elsewhereIsWell();
     expect(completed.map((each) => each.token)).not.toContain(token);
-    health.set(null);
+    health.setFault(null);
     expect(await done(token)).toEqual({ token });
     expect(health.counters).toEqual({ syncs: 2, slowed: 2, failed: 0 });
 
@@ -306,11 +306,11 @@ describe('disk faults', () => {
   test('the pending writes of a slow disk are lost with the process', async () => {
     const { disk, health, done } = openDisk();
     await done(disk.replace('meta', bytesOf('old')));
-    health.set({ kind: 'slow', delay: 3_600_000 });
+    health.setFault({ kind: 'slow', delay: 3_600_000 });
     const late = disk.replace('meta', bytesOf('new'));
     await new Promise(setImmediate);
     expect(openDisk().text('meta')).toBe('old');
-    health.set(null);
+    health.setFault(null);
     await done(late); // wait for the sync, or it would write into a folder that is being removed
   });
 });
@@ -409,7 +409,7 @@ describe('against a model', () => {
         const { disk, health, done, text } = openDisk();
         let model: string | undefined;
         for (const [[kind, argument], state] of steps) {
-          health.set(state === 'well' ? null : { kind: state as 'fail' | 'full' });
+          health.setFault(state === 'well' ? null : { kind: state as 'fail' | 'full' });
           if (kind === 'append') {
             disk.append(file, bytesOf(String(argument)));
             model = (model ?? '') + String(argument);
@@ -430,7 +430,7 @@ describe('against a model', () => {
           expect(text(file)).toBe(model);
           expect(disk.list().includes(file)).toBe(model !== undefined);
         }
-        health.set(null);
+        health.setFault(null);
         const token = disk.sync(file);
         expect(await done(token)).toEqual({ token });
         expect(openDisk().text(file)).toBe(model);

@@ -11,7 +11,7 @@ const VALID_FILE_NAME = /^[A-Za-z0-9_][A-Za-z0-9._-]{0,99}$/;
 export class FileDisk implements Disk {
   readonly #directory: string;
   readonly #endOfTurn: EndOfTurn;
-  readonly #health: DiskHealth;
+  readonly #diskHealth: DiskHealth;
   readonly #onCompletion: (completion: DiskCompletion) => void;
   readonly #files = new Map<string, StoredFile>();
   #lastToken: DiskToken = 0;
@@ -25,7 +25,7 @@ export class FileDisk implements Disk {
   ) {
     this.#directory = directory;
     this.#endOfTurn = turn;
-    this.#health = health;
+    this.#diskHealth = health;
     this.#onCompletion = complete;
     mkdirSync(directory, { recursive: true });
     for (const name of readdirSync(directory)) {
@@ -78,7 +78,7 @@ export class FileDisk implements Disk {
   }
 
   #createStoredFile(name: string, size: number | undefined): StoredFile {
-    return new StoredFile(this.#directory, name, size, this.#health, this.#onCompletion);
+    return new StoredFile(this.#directory, name, size, this.#diskHealth, this.#onCompletion);
   }
 
   readonly #processFiles = () => {

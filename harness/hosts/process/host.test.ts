@@ -9,7 +9,7 @@ import { CLIENTS } from '../../../nemesis/host.ts';
 import type { Link } from '../../../nemesis/host.ts';
 import type { Answer, ClientEnv, Message } from '../../../systems/contract.ts';
 import type { Host, HostEvent, HostOptions } from '../host.ts';
-import { listeningAt, withArgument } from '../os/testing/proc.ts';
+import { listeningSocketsOf, pidsWithArgument } from '../os/testing/proc.ts';
 import { FrameWriter, MAX_FRAME, type Payload } from '../proxy/frames.ts';
 import { startProcessHost } from './index.ts';
 import * as wire from '../proxy/wire.ts';
@@ -59,7 +59,7 @@ const readNodeLog = (node: string) =>
     .map((line): { event: string; data?: { [key: string]: Message } } => JSON.parse(line));
 /** Returns the PID of a node, whose arguments contain its directory. */
 const pidOf = (node: string): number =>
-  withArgument(`"directory":${JSON.stringify(join(directory, node))}`)[0] ?? NaN;
+  pidsWithArgument(`"directory":${JSON.stringify(join(directory, node))}`)[0] ?? NaN;
 
 describe('a healthy system', () => {
   test('a healthy node answers clients, sends messages, runs timers and generates random numbers', async () => {
@@ -498,7 +498,7 @@ describe.runIf(process.platform === 'linux')("invalid data at a node's port", { 
     await startHost({ nodes: ['n1', 'n2'] });
     await sendRequest('n1', ['echo', 1]);
     const pending = sendRequest('n1', ['timer', 300]);
-    const address = listeningAt(pidOf('n1'))[0]!;
+    const address = listeningSocketsOf(pidOf('n1'))[0]!;
     expect(address.host).not.toBe('127.0.0.1'); // each node has its own loopback address
     const refused = () => readNodeLog('n1').filter(({ event }) => event === 'connection-refused').length;
     for (const [index, [name, bytes]] of garbage(secretOf(pidOf('n1'))).entries()) {
@@ -517,7 +517,7 @@ describe.runIf(process.platform === 'linux')("invalid data at a node's port", { 
   test('a connection without the secret is closed and counted', async () => {
     const strangers: string[] = [];
     await startHost({ nodes: ['n1', 'n2'], onForeignConnection: (node) => strangers.push(node) });
-    const socket = connect(listeningAt(pidOf('n1'))[0]!);
+    const socket = connect(listeningSocketsOf(pidOf('n1'))[0]!);
     socket.on('error', () => undefined);
     socket.resume();
     socket.write(frames(wire.helloFrame(CLIENTS, 'guessed'), wire.requestFrame(1, ['halt'])));
@@ -529,7 +529,7 @@ describe.runIf(process.platform === 'linux')("invalid data at a node's port", { 
 
   test('a connection that sends half a frame and stalls does not affect the node', async () => {
     await startHost({ nodes: ['n1', 'n2'] });
-    const socket = connect(listeningAt(pidOf('n1'))[0]!);
+    const socket = connect(listeningSocketsOf(pidOf('n1'))[0]!);
     socket.on('error', () => undefined);
     socket.end(Buffer.from([0, 0, 1, 0, 91]));
     socket.resume();

@@ -17,10 +17,10 @@ import type {
 import type { ClientEnv, Json, NodeId, NodeStatus } from '../../../systems/contract.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { Host, HostOptions, ObservedMessage } from '../host.ts';
-import { startOrStop } from '../start-host.ts';
+import { startOrCleanUp } from '../start-host.ts';
 import { runAction } from '../act.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
-import { absoluteSystem, nodesNamed } from '../system.ts';
+import { absoluteSystem, loadModuleSystem } from '../system.ts';
 import { Clients } from './clients.ts';
 import { LinkProxy } from '../proxy/link-proxy.ts';
 import type { FlippedBit } from '../os/flip-bit.ts';
@@ -43,7 +43,7 @@ export async function startProcessHost(options: HostOptions): Promise<Host> {
       throw new Error(`invalid node name: ${JSON.stringify(node)}`);
   }
   if (new Set(options.nodes).size !== options.nodes.length) throw new Error('two nodes have the same name');
-  return startOrStop(new ProcessHost(options));
+  return startOrCleanUp(new ProcessHost(options));
 }
 
 class ProcessHost implements Host {
@@ -107,14 +107,14 @@ class ProcessHost implements Host {
 
   async start(): Promise<void> {
     const nodes = [...this.#nodes.values()];
-    const launched = nodes.map(async (node) => ({ node, address: await node.launch() }));
+    const launched = nodes.map(async (node) => ({ node, address: await node.launchProcess() }));
     const [listening] = await Promise.all([
       Promise.all(launched),
       this.#proxy.ready(),
       this.#supervisor.ready(),
     ]);
     this.#clients = new Clients(this.#proxy.entrances(CLIENTS), this.#secret);
-    await Promise.all(listening.map(({ node, address }) => node.begin(address)));
+    await Promise.all(listening.map(({ node, address }) => node.startNode(address)));
   }
 
   clientEnv(seed: number, _client?: number, process = UNRECORDED_PROCESS): ClientEnv {
@@ -163,19 +163,19 @@ class ProcessHost implements Host {
   }
 
   async status(node: NodeId, timeout = 500): Promise<NodeStatus | undefined> {
-    return (await this.#node(node).report(timeout))?.status;
+    return (await this.#node(node).fetchReport(timeout))?.status;
   }
 
   async skew(node: NodeId, skew: Skew | null): Promise<void> {
-    await this.#node(node).skew(skew);
+    await this.#node(node).setClockSkew(skew);
   }
 
   async clockError(node: NodeId): Promise<number | undefined> {
-    return (await this.#node(node).report(REPORT_TIMEOUT_MS))?.clockError;
+    return (await this.#node(node).fetchReport(REPORT_TIMEOUT_MS))?.clockError;
   }
 
   async trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
-    await this.#node(node).trouble(trouble);
+    await this.#node(node).setDiskFault(trouble);
   }
 
   async diskCounters(node: NodeId): Promise<DiskCounters> {
@@ -183,11 +183,11 @@ class ProcessHost implements Host {
   }
 
   async flip(node: NodeId, where: number): Promise<FlippedBit | undefined> {
-    return await this.#node(node).flip(where);
+    return await this.#node(node).flipBit(where);
   }
 
   async act(node: NodeId, name: string): Promise<Json> {
-    return runAction(await nodesNamed(this.#system), name, this.clientEnv(0), node);
+    return runAction(await loadModuleSystem(this.#system), name, this.clientEnv(0), node);
   }
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {

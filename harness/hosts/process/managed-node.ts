@@ -51,7 +51,7 @@ export class ManagedNode {
   }
 
   /** Spawns the process and waits until it listens; the node in it is not started yet. */
-  async launch(): Promise<Address> {
+  async launchProcess(): Promise<Address> {
     const { config, secret, supervisor, onReached, onForeignConnection } = this.#options;
     const launched = this.#lifecycle.start(
       (incarnation, ended) =>
@@ -74,7 +74,7 @@ export class ManagedNode {
   }
 
   /** Starts the node in a launched process. Resolves when the node accepts connections. */
-  async begin(address: Address): Promise<void> {
+  async startNode(address: Address): Promise<void> {
     const { peers, watches, publish } = this.#options;
     await this.#lifecycle.process?.start({
       peers: peers(),
@@ -94,15 +94,15 @@ export class ManagedNode {
     });
   }
 
-  skew(skew: Skew | null): Promise<void> {
-    return this.#lifecycle.change(() => {
+  setClockSkew(skew: Skew | null): Promise<void> {
+    return this.#lifecycle.enqueueChange(() => {
       this.#conditions = { ...this.#conditions, skew: skew && { ...skew, since: machineTime() } };
       return this.#applyConditions();
     });
   }
 
-  trouble(trouble: DiskFault | null): Promise<void> {
-    return this.#lifecycle.change(() => {
+  setDiskFault(trouble: DiskFault | null): Promise<void> {
+    return this.#lifecycle.enqueueChange(() => {
       this.#conditions = { ...this.#conditions, trouble };
       return this.#applyConditions();
     });
@@ -110,12 +110,12 @@ export class ManagedNode {
 
   /** Returns disk counters since the start of the run, using the last reported values if the node is silent. */
   async diskCounters(timeout: number): Promise<DiskCounters> {
-    await this.report(timeout);
+    await this.fetchReport(timeout);
     return sum(this.#diskBefore, this.#disk);
   }
 
-  flip(where: number): Promise<FlippedBit | undefined> {
-    return this.#lifecycle.change(async () => {
+  flipBit(where: number): Promise<FlippedBit | undefined> {
+    return this.#lifecycle.enqueueChange(async () => {
       if (this.#lifecycle.process !== undefined)
         throw new Error(`${this.id} is ${this.state}, so its disk is in use`);
       return flipBit(`${this.#options.config.directory}/data`, where);
@@ -124,7 +124,7 @@ export class ManagedNode {
 
   /** Kills the process and waits for its exit. Does nothing if the node has already ended. */
   crash(): Promise<void> {
-    return this.#lifecycle.change(async () => {
+    return this.#lifecycle.enqueueChange(async () => {
       if (this.#lifecycle.process === undefined) return;
       await this.#lifecycle.kill();
       await this.#options.publish(null);
@@ -132,11 +132,11 @@ export class ManagedNode {
   }
 
   restart(): Promise<void> {
-    return this.#lifecycle.change(async () => this.begin(await this.launch()));
+    return this.#lifecycle.enqueueChange(async () => this.startNode(await this.launchProcess()));
   }
 
   /** Requests the node's status. Returns undefined if there is no answer within `timeout` ms. */
-  async report(timeout: number): Promise<NodeReport | undefined> {
+  async fetchReport(timeout: number): Promise<NodeReport | undefined> {
     const running = this.#lifecycle.process;
     if (running === undefined || this.#lifecycle.isPaused) return undefined;
     return withTimeout(timeout, (this.#pendingReport ??= this.#requestReport(running)));

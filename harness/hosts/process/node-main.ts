@@ -5,7 +5,7 @@
 import { connect, type Peer } from '../../rpc.ts';
 import { deferred } from '../os/deferred.ts';
 import { prepareSystem } from '../prepare.ts';
-import { nodesNamed } from '../system.ts';
+import { loadModuleSystem } from '../system.ts';
 import { NODE_EXIT_CODES } from './control.ts';
 import type { NodeApi, NodeConfig, NodeOwner } from './control.ts';
 import { EndOfTurn } from '../os/end-of-turn.ts';
@@ -43,22 +43,22 @@ host = connect<NodeOwner, NodeApi>(process, {
       await started.promise;
       const status = runtime.status();
       if (status === undefined) return NO_ANSWER;
-      const { marks, clock, health } = runtime;
-      return { status, marks: marks.counts, clockError: clock.error(), disk: health.counters };
+      const { marks, clock, diskHealth } = runtime;
+      return { status, marks: marks.counts, clockError: clock.error(), disk: diskHealth.counters };
     },
   },
   events: { watch: (watch) => runtime.marks.watch(watch), unwatch: (watch) => runtime.marks.unwatch(watch) },
 });
 
 async function loadRuntime(): Promise<NodeRuntime> {
-  const system = await nodesNamed(config.system);
+  const system = await loadModuleSystem(config.system);
   await prepareSystem(system, systemConfig(config, system));
   return new NodeRuntime({
     config,
     secret: runSecret,
     system,
     log,
-    turn: endOfTurn,
+    endOfTurn,
     onEnd: reportAndExit,
     onReached: (watches) => void host?.emit('reached', watches),
     onForeignConnection: () => void host?.emit('stranger'),

@@ -37,7 +37,7 @@ export interface RuntimeOptions {
   readonly secret: string;
   readonly system: System;
   readonly log: NodeLog;
-  readonly turn: EndOfTurn;
+  readonly endOfTurn: EndOfTurn;
   /** Called once when the node halts or fails. The callback must end the process. */
   readonly onEnd: (end: 'halted' | 'failed', reason: string) => void;
   readonly onReached: (watches: readonly number[]) => void;
@@ -53,7 +53,7 @@ export class NodeRuntime implements Env {
   readonly server: NodeServer;
   readonly marks: Marks;
   readonly clock = new NodeClock();
-  readonly health: DiskHealth;
+  readonly diskHealth: DiskHealth;
   readonly #options: RuntimeOptions;
   readonly #links = new Map<NodeId, PeerLink>();
   readonly #timers = new Map<TimerId, () => void>();
@@ -63,21 +63,21 @@ export class NodeRuntime implements Env {
   #ended = false;
 
   constructor(options: RuntimeOptions) {
-    const { config, turn, log } = options;
+    const { config, endOfTurn, log } = options;
     this.#options = options;
     this.id = config.id;
     this.peers = config.nodes.filter((node) => node !== config.id).sort();
     this.#nextRandom = uniformRandom(subSeed(config.seed, `node/${config.id}/${config.incarnation}`));
     this.marks = new Marks(options.onReached);
-    this.health = new DiskHealth(options.onDiskHit);
-    this.disk = new FileDisk(`${config.directory}/data`, turn, this.health, (completion) => {
+    this.diskHealth = new DiskHealth(options.onDiskHit);
+    this.disk = new FileDisk(`${config.directory}/data`, endOfTurn, this.diskHealth, (completion) => {
       this.#run((node) => node.onDisk(completion));
     });
     this.server = new NodeServer({
       peers: this.peers,
       secret: options.secret,
       onForeignConnection: options.onForeignConnection,
-      turn,
+      endOfTurn,
       log,
       onMessage: (from, message) => this.#run((node) => node.onMessage(from, message)),
       onRequest: (request, body) => this.#run((node) => node.onRequest(request, body)),
@@ -86,11 +86,11 @@ export class NodeRuntime implements Env {
 
   /** Creates and starts the node. Returns false if it ended during startup. `addresses` locates each peer. */
   start(addresses: { readonly [id: NodeId]: Address }, watches: readonly MarkWait[]): boolean {
-    const { config, secret, system, log, turn } = this.#options;
+    const { config, secret, system, log, endOfTurn } = this.#options;
     for (const peer of this.peers) {
       const address = addresses[peer];
       if (address === undefined) throw new Error(`no address of ${peer}`);
-      this.#links.set(peer, new PeerLink({ self: this.id, secret }, peer, address, turn, log));
+      this.#links.set(peer, new PeerLink({ self: this.id, secret }, peer, address, endOfTurn, log));
     }
     for (const watch of watches) this.marks.watch(watch);
     this.#runGuarded(() => {
@@ -104,7 +104,7 @@ export class NodeRuntime implements Env {
   /** Applies clock and disk faults. Returns false if the node has ended. */
   applyConditions({ skew, trouble }: NodeConditions): boolean {
     this.clock.skew = skew;
-    this.health.set(trouble);
+    this.diskHealth.setFault(trouble);
     return !this.#ended;
   }
 

@@ -22,7 +22,7 @@ const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
 export interface ServerOptions {
   readonly peers: readonly NodeId[];
   readonly secret: string;
-  readonly turn: EndOfTurn;
+  readonly endOfTurn: EndOfTurn;
   readonly log: NodeLog;
   readonly onMessage: (from: NodeId, message: Message) => void;
   readonly onRequest: (request: RequestId, body: Message) => void;
@@ -86,9 +86,9 @@ export class NodeServer {
   }
 
   #acceptConnection(socket: Socket): void {
-    const { log, turn } = this.#options;
+    const { log, endOfTurn } = this.#options;
     const reader = new wire.FrameReader();
-    const connection = new Connection(socket, turn);
+    const connection = new Connection(socket, endOfTurn);
     this.#connections.add(connection);
     socket.on('data', (chunk) => {
       try {

@@ -5,7 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { childrenOf, isAlive, listeningAt, stillListening, withArgument } from '../os/testing/proc.ts';
+import {
+  childrenOf,
+  isAlive,
+  listeningSocketsOf,
+  stillListening,
+  pidsWithArgument,
+} from '../os/testing/proc.ts';
 import { readFolder, readRegistration, writeFolder, writeRegistration } from '../os/registration.ts';
 
 const builtPathOf = (path: string) =>
@@ -24,7 +30,7 @@ async function startDoomedHarness(end: string) {
   const pid = harness.pid!;
   await new Promise((resolve) => harness.stdout.once('data', resolve));
   const children = childrenOf(pid);
-  const ports = [pid, ...children].flatMap(listeningAt);
+  const ports = [pid, ...children].flatMap(listeningSocketsOf);
   const ended = new Promise((resolve) => harness.once('exit', resolve));
   return { harness, pid, children, ports, ended };
 }
@@ -52,7 +58,7 @@ describe.runIf(process.platform === 'linux')('cleanup', () => {
     finish({ pid, tell: () => harness.stdin.write('now\n') });
     await ended;
     await expect.poll(() => [alivePids(children), stillListening(ports)]).toEqual([[], []]);
-    expect(withArgument(directory)).toEqual([]);
+    expect(pidsWithArgument(directory)).toEqual([]);
   };
   test.each(ends.slice(0, 2))('no process remains after %s', leavesNothing);
   test.each(ends.slice(2))('no process remains after %s', { tags: ['deep'] }, leavesNothing);
@@ -62,7 +68,7 @@ describe.runIf(process.platform === 'linux')('cleanup', () => {
     { tags: ['deep'] },
     async () => {
       const { pid, children, ports, ended } = await startDoomedHarness('wait');
-      const nodes = children.filter((child) => withArgument(directory).includes(child));
+      const nodes = children.filter((child) => pidsWithArgument(directory).includes(child));
       const [supervisor] = children.filter((child) => !nodes.includes(child));
       process.kill(supervisor!, 'SIGKILL');
       await expect
@@ -89,7 +95,7 @@ describe.runIf(process.platform === 'linux')('cleanup', () => {
       const children = childrenOf(harness.pid!);
       harness.kill('SIGKILL');
       await ended;
-      await expect.poll(() => [...alivePids(children), ...withArgument(directory)]).toEqual([]);
+      await expect.poll(() => [...alivePids(children), ...pidsWithArgument(directory)]).toEqual([]);
     }
   });
 });

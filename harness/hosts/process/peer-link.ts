@@ -8,7 +8,7 @@ import type { Message, NodeId } from '../../../systems/contract.ts';
 import { Backoff } from './backoff.ts';
 import type { Address } from '../../../systems/program.ts';
 import type { EndOfTurn } from '../os/end-of-turn.ts';
-import { FrameWriter, MAX_FRAME, atLeast, writeAll } from '../proxy/frames.ts';
+import { FrameWriter, MAX_FRAME, minPayloadSize, writeAll } from '../proxy/frames.ts';
 import type { NodeLog } from '../os/node-log.ts';
 import * as wire from '../proxy/wire.ts';
 
@@ -49,7 +49,7 @@ export class PeerLink {
     if (this.#closed) return;
     const payload = wire.messageFrame(message);
     const queued = this.#writer.size + (this.#socket?.writableLength ?? 0);
-    if (queued + atLeast(payload) > MAX_QUEUE) {
+    if (queued + minPayloadSize(payload) > MAX_QUEUE) {
       if (this.#droppedCount++ === 0) this.#log.write('peer-queue-full', { peer: this.#peerId });
       return;
     }

@@ -34,7 +34,7 @@ export class StoredFile {
   readonly #directory: string;
   readonly #path: string;
   readonly #temporary: string;
-  readonly #health: DiskHealth;
+  readonly #diskHealth: DiskHealth;
   readonly #onCompletion: (completion: DiskCompletion) => void;
   /** Steps not yet started. */
   #queue: FileStep[] = [];
@@ -65,7 +65,7 @@ export class StoredFile {
     this.#directory = directory;
     this.#path = `${directory}/${name}`;
     this.#temporary = temporaryPath(directory, name);
-    this.#health = health;
+    this.#diskHealth = health;
     this.#onCompletion = complete;
     this.#size = size;
     this.#exists = size !== undefined;
@@ -179,9 +179,9 @@ export class StoredFile {
     let ended = batch;
     let error: string | undefined;
     try {
-      await this.#health.admitBatch({
+      await this.#diskHealth.admitBatch({
         syncs: countSyncs(batch),
-        grows: batch.some(({ kind }) => kind === 'append' || kind === 'replace'),
+        addsBytes: batch.some(({ kind }) => kind === 'append' || kind === 'replace'),
       });
       const kind = batch[0]?.kind;
       if (kind === 'replace') await this.#replaceContent(batch);
@@ -205,7 +205,7 @@ export class StoredFile {
   #requeue(batch: readonly FileStep[]): readonly FileStep[] {
     const late = this.#queue.splice(0, this.#readySteps);
     this.#readySteps = 0;
-    this.#health.refused(countSyncs(late));
+    this.#diskHealth.countRefusedSyncs(countSyncs(late));
     const undone = [...batch, ...late].filter(({ kind }) => kind !== 'sync' && kind !== 'replace');
     this.#queue.unshift(...undone);
     this.#exists = this.#existsAfterQueue();

@@ -12,7 +12,7 @@ export interface ClockAndDiskOptions {
   readonly clock: NodeClock | undefined;
   readonly processes: () => readonly number[];
   /** Runs `work` while nothing else stops or resumes the processes. */
-  readonly exclusively: <T>(work: () => Promise<T>) => Promise<T>;
+  readonly runExclusively: <T>(work: () => Promise<T>) => Promise<T>;
 }
 
 export class ClockAndDisk {
@@ -26,10 +26,10 @@ export class ClockAndDisk {
   #hasReportedFailure = false;
   #isDamaged = false;
 
-  constructor({ disk, boot, clock, processes, exclusively }: ClockAndDiskOptions) {
+  constructor({ disk, boot, clock, processes, runExclusively }: ClockAndDiskOptions) {
     this.#disk = disk;
     this.#boot = boot;
-    this.#clock = clock ?? new ProgramClock(processes, exclusively);
+    this.#clock = clock ?? new ProgramClock(processes, runExclusively);
   }
 
   /** Whether an exit is legitimate. A correct program may halt on a disk failure or on corrupt data. */
@@ -48,19 +48,19 @@ export class ClockAndDisk {
   }
 
   /** Makes the data written during setup durable, because few programs sync it. */
-  async settle(): Promise<void> {
+  async makeDurable(): Promise<void> {
     await this.#disk?.settle();
   }
 
   /** Simulates a power loss on the disk. Call after the program was sent SIGKILL. */
   powerOff(loses: Losses, seed: number): Promise<DataLoss> {
     this.#hasLostPower = true;
-    return this.#needDisk().powerOff(loses, seed);
+    return this.#requireDisk().powerOff(loses, seed);
   }
 
   /** Sets the disk fault. Resolves with whether the disk has returned errors since the program started. */
-  async trouble(trouble: DiskFault | null): Promise<boolean> {
-    const disk = this.#needDisk();
+  async setDiskFault(trouble: DiskFault | null): Promise<boolean> {
+    const disk = this.#requireDisk();
     const willFail = trouble !== null && trouble.kind !== 'slow';
     this.#isFailing ||= willFail;
     await disk.trouble(trouble);
@@ -70,16 +70,16 @@ export class ClockAndDisk {
   }
 
   diskCounters(): Promise<DiskCounters> {
-    return this.#needDisk().counters();
+    return this.#requireDisk().counters();
   }
 
-  async flip(where: number): Promise<FlippedBit | undefined> {
-    const place = await this.#needDisk().flip(where);
+  async flipBit(where: number): Promise<FlippedBit | undefined> {
+    const place = await this.#requireDisk().flip(where);
     this.#isDamaged ||= place !== undefined;
     return place;
   }
 
-  skew(skew: Skew | null): Promise<void> {
+  setClockSkew(skew: Skew | null): Promise<void> {
     return this.#clock.set(skew);
   }
 
@@ -92,7 +92,7 @@ export class ClockAndDisk {
     await this.#disk?.stop();
   }
 
-  #needDisk(): NodeDisk {
+  #requireDisk(): NodeDisk {
     if (this.#disk === undefined) throw new Error('disk faults are available only if the plan lists one');
     return this.#disk;
   }

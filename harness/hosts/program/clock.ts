@@ -43,11 +43,11 @@ export class ProgramClock {
     // An unpatched process reads the true time. While a skew is active, it has just started or ended and is skipped.
     const untouched = this.#timer === undefined ? NO_SKEW : undefined;
     const now = Date.now();
-    const wanted = errorOf(this.#currentSkew, now);
+    const wanted = clockErrorAt(this.#currentSkew, now);
     const errors = this.#processes().flatMap((pid) => {
       const clock = this.#clocks.get(pid);
       const shown = clock === undefined ? untouched : clock.read();
-      return shown === undefined ? [] : [errorOf(shown, now)];
+      return shown === undefined ? [] : [clockErrorAt(shown, now)];
     });
     return errors.sort((a, b) => Math.abs(b - wanted) - Math.abs(a - wanted))[0];
   }
@@ -111,6 +111,6 @@ function toClockSkew({ offset, rate }: Skew, now: number): ClockSkew {
   };
 }
 
-function errorOf({ offset, since, gain }: ClockSkew, now: number): number {
+function clockErrorAt({ offset, since, gain }: ClockSkew, now: number): number {
   return Number(offset) / 1e6 + ((now - Number(since) / 1e6) * Number(gain)) / 2 ** 32;
 }

@@ -11,7 +11,7 @@ import type { ProgramHostOptions } from './host-options.ts';
 import { ProgramNode } from './program-node.ts';
 import { releasesOf, type Release } from './release.ts';
 import { SdkOutput } from './sdk-output.ts';
-import { startSpacing } from './start-spacing.ts';
+import { createStartSpacer } from './start-spacing.ts';
 import { userFor, type User } from './user.ts';
 
 export interface NodeListeners {
@@ -35,7 +35,7 @@ export async function createNodes(
   const { program } = system;
   const { releases, upgrades } = await setUpBackend(backend, hostOptions);
   const users = new Map<string | undefined, User | undefined>();
-  const awaitTurn = backend.startsAtOnce ? startSpacing(hostOptions.seed, nodes.length) : undefined;
+  const awaitTurn = backend.startsAtOnce ? createStartSpacer(hostOptions.seed, nodes.length) : undefined;
   for (const [index, id] of nodes.entries()) {
     const first = releases[index]!;
     const place = backend.place(id);
@@ -49,12 +49,12 @@ export async function createNodes(
     mkdirSync(join(logs, 'data'), { recursive: true });
     const data = await backend.shown(join(logs, 'data'), id);
     if (copy?.kind === 'restore') copyTree(join(copy.nodes, id, 'data'), data);
-    await user?.own([data]);
+    await user?.takeOwnership([data]);
     const disk = disks.areMounted ? await rethrowAsSetupError(backend.disk(data, disks, id)) : undefined;
     const boot = disk && backend.boot && (await rethrowAsSetupError(backend.boot(id)));
     const node = new ProgramNode({
       program: own,
-      about: { id, nodes, kind, kinds, ...backend.addresses(id), data, options },
+      description: { id, nodes, kind, kinds, ...backend.addresses(id), data, options },
       release: first,
       place,
       user,
@@ -70,7 +70,7 @@ export async function createNodes(
       redact: hostOptions.redact,
     });
     // The executable's name may contain a placeholder, so the name is known only once the node exists.
-    const name = executable === undefined ? undefined : own.command?.(node.about).argv[0];
+    const name = executable === undefined ? undefined : own.command?.(node.description).argv[0];
     if (name !== undefined && program.needs.length === 0)
       node.release = { ...first, executables: new Map([[name, executable!]]) };
     onCreated(node, disk);

@@ -6,7 +6,7 @@ import { deferred } from '../os/deferred.ts';
 import type { HelperOwner } from './helper-side.ts';
 
 /** A handle of the helper process. The arguments and results of `Calls` are serialized as JSON. */
-export class Helper<Calls extends object> {
+export class HelperProcess<Calls extends object> {
   readonly #name: string;
   readonly #child: ChildProcess;
   readonly #peer: Peer<{ calls: Calls }>;
@@ -37,8 +37,11 @@ export class Helper<Calls extends object> {
   }
 
   /** Starts a helper with `command`. Resolves when it is ready, or rejects with the reason for its failure. */
-  static async start<Calls extends object>(name: string, command: readonly string[]): Promise<Helper<Calls>> {
-    const helper = new Helper<Calls>(name, command);
+  static async start<Calls extends object>(
+    name: string,
+    command: readonly string[],
+  ): Promise<HelperProcess<Calls>> {
+    const helper = new HelperProcess<Calls>(name, command);
     await helper.#ready.promise;
     return helper;
   }

@@ -23,7 +23,7 @@ import type { Address, ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../fields/topology.ts';
 import type { Host, HostStatus } from '../host.ts';
-import { startOrStop } from '../start-host.ts';
+import { startOrCleanUp } from '../start-host.ts';
 import { rethrowAsSetupError, SetupError } from '../prepare.ts';
 import { uniformRandom } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
@@ -33,7 +33,7 @@ import { backdateFiles, startupSteps } from './cluster-copy.ts';
 import { createNodes } from './create-nodes.ts';
 import type { ProgramHostOptions } from './host-options.ts';
 import { Marks } from './marks.ts';
-import { holdFirstAt } from './moments.ts';
+import { holdFirstNodeAtMoment } from './moments.ts';
 import { NodeContainers } from './node-containers.ts';
 import { PrintedStatuses } from './printed-statuses.ts';
 import type { ProgramNode } from './program-node.ts';
@@ -43,7 +43,7 @@ import { startInOrder } from './start-order.ts';
 
 /** Starts every node and resolves when the system is ready. Stops everything before rejecting. */
 export async function startProgramHost(backend: Backend, options: ProgramHostOptions): Promise<Host> {
-  return startOrStop(new ProgramHost(backend, options));
+  return startOrCleanUp(new ProgramHost(backend, options));
 }
 
 class ProgramHost implements Host {
@@ -120,7 +120,7 @@ class ProgramHost implements Host {
     const nodes = [...this.#nodes.values()];
     await rethrowAsSetupError(this.#containers.create(this.#backend, nodes));
     await untilAborted(this.#startNodes(nodes), this.#signal);
-    await Promise.all(nodes.map(({ clockAndDisk }) => clockAndDisk.settle()));
+    await Promise.all(nodes.map(({ clockAndDisk }) => clockAndDisk.makeDurable()));
     for (const { function: name, node } of this.#options.moments ?? []) {
       const problem =
         name && this.#backend.functions?.problemWith(name, node === undefined ? this.nodes : [node]);
@@ -141,7 +141,7 @@ class ProgramHost implements Host {
     await during('forming', this, async () => {
       await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
       if (steps.settle) await watching(program.settle?.(env, this.#runOn, options));
-      await this.#readiness.atStart(nodes);
+      await this.#readiness.awaitAtStart(nodes);
     });
     const served = { ...env, nodes: this.#topology.clientNodes };
     if (steps.prepare && program.prepare !== undefined)
@@ -224,7 +224,7 @@ class ProgramHost implements Host {
     await (process === undefined ? node.start() : node.releaseProcess(process));
     if (process !== undefined && node.state === 'halted') return;
     this.#restartingNodes.add(node.id);
-    await this.#readiness.afterRestart(node);
+    await this.#readiness.awaitAfterRestart(node);
     this.#restartingNodes.delete(node.id);
     if (node.reason === undefined) return void this.#failedRestarts.delete(node.id);
     this.#failedRestarts.add(node.id);
@@ -238,7 +238,10 @@ class ProgramHost implements Host {
   async skew(node: NodeId, skew: Skew | null): Promise<void> {
     // Release the nodes that are suspended at a file operation first: setting a clock briefly stops the processes,
     // which is impossible while they wait for the disk.
-    await Promise.all([this.#node(node).clockAndDisk.skew(skew), this.#disks.get(node)?.releaseHolds()]);
+    await Promise.all([
+      this.#node(node).clockAndDisk.setClockSkew(skew),
+      this.#disks.get(node)?.releaseHolds(),
+    ]);
   }
 
   clockError(node: NodeId): Promise<number | undefined> {
@@ -246,7 +249,7 @@ class ProgramHost implements Host {
   }
 
   trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
-    return this.#node(node).trouble(trouble);
+    return this.#node(node).setDiskFault(trouble);
   }
 
   diskCounters(node: NodeId): Promise<DiskCounters> {
@@ -254,7 +257,7 @@ class ProgramHost implements Host {
   }
 
   flip(node: NodeId, where: number): Promise<FlippedBit | undefined> {
-    return this.#node(node).clockAndDisk.flip(where);
+    return this.#node(node).clockAndDisk.flipBit(where);
   }
 
   state(id: NodeId): NodeState {
@@ -310,14 +313,19 @@ class ProgramHost implements Host {
   holdAt(moment: Moment, signal: AbortSignal, isUrgent?: boolean): Promise<HeldNode | undefined> {
     const [{ functions }, disks] = [this.#backend, this.#disks];
     if (isFileMoment(moment))
-      return holdFirstAt(
+      return holdFirstNodeAtMoment(
         [...disks.keys()],
         (node) => disks.get(node)!.watch(moment, isUrgent),
         moment,
         signal,
       );
     if (functions === undefined) throw new Error('this host cannot stop a single thread');
-    return holdFirstAt(this.nodes, (node) => functions.watch(node, moment, isUrgent), moment, signal);
+    return holdFirstNodeAtMoment(
+      this.nodes,
+      (node) => functions.watch(node, moment, isUrgent),
+      moment,
+      signal,
+    );
   }
 
   steps(): number | undefined {
@@ -354,7 +362,7 @@ class ProgramHost implements Host {
         throw new Error('a program has no such requests: connect to `reach(node, port)`');
       },
       kinds: this.#topology.kinds,
-      describe: (node) => this.#node(node).about,
+      describe: (node) => this.#node(node).description,
       versionOf: (node) => this.#node(node).release.version,
       ...(aliasesOf && { resolved: aliasesOf }),
       reach: (node, port) => secure(this.#backend.reach(node, portOf?.(node, port) ?? port, by), node),

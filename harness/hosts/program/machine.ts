@@ -18,7 +18,7 @@ export interface NodeMachine {
   spawn(options: ProgramProcessOptions): NodeProcess;
 }
 
-export const thisMachine: NodeMachine = {
+export const localMachine: NodeMachine = {
   isRoot: process.getuid?.() === 0,
   run: runCommand,
   writeFile(path, text) {

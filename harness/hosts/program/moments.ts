@@ -7,7 +7,7 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { MomentWatch } from './backend.ts';
 
 /** Resolves with the first node to reach `moment`, or with undefined if `signal` aborts first. */
-export function holdFirstAt(
+export function holdFirstNodeAtMoment(
   nodes: readonly NodeId[],
   watch: (node: NodeId) => MomentWatch,
   moment: Moment,

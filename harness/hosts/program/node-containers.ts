@@ -36,7 +36,7 @@ export class NodeContainers {
   async create(backend: Backend, nodes: readonly ProgramNode[]): Promise<void> {
     const { system, directory, disks, planFolder, onNotice } = this.#options;
     const users = nodes.flatMap(
-      ({ id, program: { container, user, processes = {} }, about }): ContainerNode[] => {
+      ({ id, program: { container, user, processes = {} }, description }): ContainerNode[] => {
         if (container === undefined) return [];
         const others = Object.keys(processes).slice(1);
         return [
@@ -44,8 +44,8 @@ export class NodeContainers {
             name: id,
             container,
             user,
-            data: about.data,
-            address: about.address,
+            data: description.data,
+            address: description.address,
             within: backend.place(id).within,
             sdkOutput: join(directory, id, SDK_OUTPUT),
             outputs: ['output.log', ...others.map((name) => `output.${name}.log`)],
@@ -65,13 +65,16 @@ export class NodeContainers {
       planFolder,
       onCopy: ({ source, copy }) => {
         // The disk that may be mounted over the data folder is gone when the run ends.
-        const { id, about } = nodes.find((node) => isBelow(copy, node.about.data))!;
-        this.#bindCopies.push({ source, copy: resolve(directory, id, 'data', relative(about.data, copy)) });
+        const { id, description } = nodes.find((node) => isBelow(copy, node.description.data))!;
+        this.#bindCopies.push({
+          source,
+          copy: resolve(directory, id, 'data', relative(description.data, copy)),
+        });
       },
     });
     await containers.create();
     this.#containers = containers;
-    for (const node of nodes) node.container = containers.of(node.id);
+    for (const node of nodes) node.container = containers.find(node.id);
     if (disks.areMounted && containers.shared.length > 0)
       onNotice?.(`disk faults do not reach ${containers.shared.join(', ')}, which several nodes share`);
   }

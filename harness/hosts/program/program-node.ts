@@ -10,10 +10,10 @@ import type { HostEvent } from '../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
 import { SetupError } from '../prepare.ts';
 import { ClockAndDisk } from './clock-and-disk.ts';
-import { thisMachine, type NodeMachine, type NodeProcess } from './machine.ts';
+import { localMachine, type NodeMachine, type NodeProcess } from './machine.ts';
 import { ProcessSet, type ProcessHolds } from './process-set.ts';
 import type { ProgramProcessOptions } from './program-process.ts';
-import { versionIn, VERSION_TIMEOUT, type Release } from './release.ts';
+import { parseVersion, VERSION_TIMEOUT, type Release } from './release.ts';
 import type { NodeBoot, NodeDisk, NodeSandbox } from './backend.ts';
 import type { SdkOutput } from './sdk-output.ts';
 import type { User } from './user.ts';
@@ -29,7 +29,7 @@ const STARTUP_PERIOD = 2000;
 
 export interface ProgramNodeOptions {
   readonly program: NodeProgram;
-  readonly about: Omit<Described, 'restarted' | 'pathOf' | 'version'>;
+  readonly description: Omit<Described, 'restarted' | 'pathOf' | 'version'>;
   /** The release of the first start. */
   readonly release: Release;
   readonly place: NodeSandbox;
@@ -74,8 +74,8 @@ export class ProgramNode {
   #isShuttingDown = false;
 
   constructor(options: ProgramNodeOptions) {
-    this.id = options.about.id;
-    this.kind = options.about.kind;
+    this.id = options.description.id;
+    this.kind = options.description.kind;
     this.program = options.program;
     this.release = options.release;
     this.#options = options;
@@ -89,7 +89,7 @@ export class ProgramNode {
       boot: options.boot,
       clock: options.place.clock,
       processes: () => options.place.processes.list(),
-      exclusively: (work) => this.#lifecycle.change(work),
+      runExclusively: (work) => this.#lifecycle.enqueueChange(work),
     });
     const { says } = options.program;
     this.#readyPattern = says === undefined ? undefined : new RegExp(says);
@@ -119,11 +119,11 @@ export class ProgramNode {
   }
 
   /** The information from which the node's next start is built. */
-  get about(): Described {
+  get description(): Described {
     const { executables, version } = this.release;
     const pathOf = (name: string): string => executables.get(name) ?? name;
-    const { about, isRestored = false } = this.#options;
-    return { ...about, pathOf, version, restarted: isRestored || this.hasStarted };
+    const { description, isRestored = false } = this.#options;
+    return { ...description, pathOf, version, restarted: isRestored || this.hasStarted };
   }
 
   get hasStarted(): boolean {
@@ -139,7 +139,7 @@ export class ProgramNode {
     await this.#learnVersionOfImage();
     if (this.#options.isRestored === true) return;
     try {
-      await this.program.setup?.(this.about, (command) => this.run(command));
+      await this.program.setup?.(this.description, (command) => this.run(command));
     } catch (error) {
       throw new SetupError(`the setup of ${this.id} failed: ${errorText(error)}`);
     }
@@ -147,11 +147,11 @@ export class ProgramNode {
 
   /** Starts the program without waiting for readiness. */
   start(): Promise<void> {
-    return this.#lifecycle.change(async () => {
+    return this.#lifecycle.enqueueChange(async () => {
       this.#lifecycle.checkStartable();
-      const { program, about } = this;
+      const { program, description } = this;
       const { redact } = this.#options;
-      await this.#writeFiles(program.files?.(about) ?? {});
+      await this.#writeFiles(program.files?.(description) ?? {});
       await this.clockAndDisk.beforeStart();
       await this.container?.files.mount();
       await this.#options.awaitTurn?.();
@@ -167,7 +167,7 @@ export class ProgramNode {
         const { place } = this.#options;
         const { processes } = program;
         if (processes === undefined)
-          return this.#spawn(program.command!(about), { incarnation, place, onEnd });
+          return this.#spawn(program.command!(description), { incarnation, place, onEnd });
         const names = Object.keys(processes);
         const started = new Set<string>();
         return new ProcessSet({
@@ -176,7 +176,7 @@ export class ProgramNode {
           holds: this.#holds,
           onEnd,
           spawn: (name, own, onProcessEnd) => {
-            const command = processes[name]!(started.has(name) ? this.about : about);
+            const command = processes[name]!(started.has(name) ? this.description : description);
             started.add(name);
             const output = name === names[0] ? undefined : `output.${name}.log`;
             return this.#spawn(command, { incarnation, output, place: own, onEnd: onProcessEnd });
@@ -198,7 +198,7 @@ export class ProgramNode {
 
   /** Kills or shuts down one process, and keeps it down until `releaseProcess`. */
   endProcess(name: string, how: 'kill' | 'shutdown'): Promise<ShutdownResult> {
-    return this.#lifecycle.change(async () => {
+    return this.#lifecycle.enqueueChange(async () => {
       this.#holds.set(name, 'down');
       const process = this.#processSet?.member(name);
       if (process === undefined) return { how: 'the node was down', isKilled: false };
@@ -210,7 +210,7 @@ export class ProgramNode {
 
   /** Pauses one process until `releaseProcess`. */
   pauseProcess(name: string): Promise<void> {
-    return this.#lifecycle.change(async () => {
+    return this.#lifecycle.enqueueChange(async () => {
       this.#holds.set(name, 'paused');
       await Promise.all([this.#processSet?.settle(name), this.#options.disk?.releaseHolds()]);
     });
@@ -218,7 +218,7 @@ export class ProgramNode {
 
   /** Restarts or resumes one process, unless the whole node is down or paused. */
   releaseProcess(name: string): Promise<void> {
-    return this.#lifecycle.change(async () => {
+    return this.#lifecycle.enqueueChange(async () => {
       this.#holds.delete(name);
       if (this.#processSet !== undefined && this.#processSet.member(name) === undefined) {
         this.#startedAt = performance.now();
@@ -240,7 +240,7 @@ export class ProgramNode {
 
   /** Kills the processes. Unsynced data stays, and a later power loss can still undo it. */
   kill(): Promise<DataLoss> {
-    return this.#lifecycle.change(async () => {
+    return this.#lifecycle.enqueueChange(async () => {
       await Promise.all([this.#lifecycle.kill(), this.#options.disk?.failWaitingSyncs()]);
       this.#lifecycle.markDown();
       return { loses: 'nothing', bytes: 0, files: [], names: [] };
@@ -248,7 +248,7 @@ export class ProgramNode {
   }
 
   powerLoss(loses: Losses, seed: number): Promise<DataLoss> {
-    return this.#lifecycle.change(async () => {
+    return this.#lifecycle.enqueueChange(async () => {
       // Kill and cut the power concurrently, because a process that waits for a slow sync ends only once the power is
       // off.
       const [, loss] = await Promise.all([this.#lifecycle.kill(), this.clockAndDisk.powerOff(loses, seed)]);
@@ -262,8 +262,8 @@ export class ProgramNode {
   }
 
   /** Sets the disk fault. When clearing one that caused errors, waits up to `HALT_LIMIT` ms for a resulting exit. */
-  async trouble(trouble: DiskFault | null): Promise<void> {
-    const wasTold = await this.clockAndDisk.trouble(trouble);
+  async setDiskFault(trouble: DiskFault | null): Promise<void> {
+    const wasTold = await this.clockAndDisk.setDiskFault(trouble);
     if (trouble !== null || !wasTold) return;
     const late = new AbortController();
     await Promise.race([
@@ -286,7 +286,7 @@ export class ProgramNode {
     this.#lifecycle.checkNotStopped();
     const { argv, env = {} } = this.#commandInNode(command);
     return this.#machine.run(argv, {
-      cwd: this.#options.about.data,
+      cwd: this.#options.description.data,
       env,
       timeout: command.timeout ?? SETUP_LIMIT,
       shownAs: command.argv,
@@ -298,7 +298,7 @@ export class ProgramNode {
     const argv = this.program.versionCommand;
     if (argv === undefined) return;
     const output = await this.run({ argv, timeout: VERSION_TIMEOUT }).catch(() => '');
-    this.release = { ...this.release, version: versionIn(output) };
+    this.release = { ...this.release, version: parseVersion(output) };
   }
 
   async #shutDown(process: Pick<NodeProcess, 'end'>): Promise<ShutdownResult> {
@@ -311,7 +311,7 @@ export class ProgramNode {
   }
 
   get #machine(): NodeMachine {
-    return this.#options.place.machine ?? thisMachine;
+    return this.#options.place.machine ?? localMachine;
   }
 
   get #stopSignal(): NodeJS.Signals {
@@ -329,15 +329,15 @@ export class ProgramNode {
       readonly place: NodeSandbox;
     },
   ): NodeProcess {
-    const { about, logs, disk, onLine } = this.#options;
+    const { description, logs, disk, onLine } = this.#options;
     const { argv, env } = this.#commandInNode(given, options.place);
     this.#spawns++;
-    return (options.place.machine ?? thisMachine).spawn({
+    return (options.place.machine ?? localMachine).spawn({
       ...options,
       fifo: this.container?.pipeOf(options.output ?? 'output.log'),
       node: this.id,
       command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
-      cwd: about.data,
+      cwd: description.data,
       logs,
       onLine: (line, isCut) => {
         this.#hasLoggedReadyLine ||= this.#readyPattern?.test(line) ?? false;
@@ -372,7 +372,7 @@ export class ProgramNode {
       await this.#machine.writeFile(file, text);
     }
     const made = [...new Set(Object.keys(files).map((path) => join(backingFolder, path.split(sep)[0]!)))];
-    if (user !== undefined && made.length > 0) await user.own(made);
+    if (user !== undefined && made.length > 0) await user.takeOwnership(made);
   }
 
   /** Adds a hint about `jobs` to the reason for an exit, because a compose file does not mark one-time services. */

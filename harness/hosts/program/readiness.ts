@@ -39,7 +39,7 @@ export class Readiness {
   }
 
   /** Waits for `nodes`. Rejects with `SetupError` if any of the `watched` nodes ends or the timeout expires. */
-  async atStart(nodes: readonly ProgramNode[], watched = nodes): Promise<void> {
+  async awaitAtStart(nodes: readonly ProgramNode[], watched = nodes): Promise<void> {
     const { system, env, runOn } = this.#options;
     const programs = [...new Set(nodes.map(({ program }) => program))];
     const timeout = Math.max(...programs.map(({ within = START_TIMEOUT }) => within));
@@ -48,7 +48,8 @@ export class Readiness {
       for (const program of programs) {
         late = nodes.filter((node) => node.program === program);
         const ids = late.map(({ id }) => id);
-        const problem = (await problemOf(() => program.ready?.(env, ids, runOn))) ?? notLogged(late);
+        const problem =
+          (await whyNotReady(() => program.ready?.(env, ids, runOn))) ?? describeMissingReadyLines(late);
         if (problem !== undefined) return problem;
       }
       return undefined;
@@ -76,7 +77,7 @@ export class Readiness {
   }
 
   /** Resolves when the node is ready, has ended, or has used up the timeout. */
-  async afterRestart(node: ProgramNode): Promise<void> {
+  async awaitAfterRestart(node: ProgramNode): Promise<void> {
     const { env, runOn, hasStatus } = this.#options;
     const { program, id } = node;
     const timeout = Math.min(Math.max(program.within ?? 0, RESTART_TIMEOUT), MAX_RESTART_TIMEOUT);
@@ -88,7 +89,7 @@ export class Readiness {
       // Stop waiting if a fault has killed or paused the node or one of its processes, because it cannot become ready.
       if (node.state === 'down' || node.state === 'paused' || node.hasHeldProcess) return undefined;
       if (program.status !== undefined && !(await hasStatus(id, timeout))) return 'no status';
-      return (await problemOf(isReady)) ?? notLogged([node]);
+      return (await whyNotReady(isReady)) ?? describeMissingReadyLines([node]);
     });
   }
 
@@ -125,7 +126,7 @@ export class Readiness {
   }
 }
 
-async function problemOf(isReady: () => Promise<boolean> | undefined): Promise<string | undefined> {
+async function whyNotReady(isReady: () => Promise<boolean> | undefined): Promise<string | undefined> {
   try {
     return (await isReady()) === false ? 'the readiness check returned false' : undefined;
   } catch (error) {
@@ -133,7 +134,7 @@ async function problemOf(isReady: () => Promise<boolean> | undefined): Promise<s
   }
 }
 
-function notLogged(nodes: readonly ProgramNode[]): string | undefined {
+function describeMissingReadyLines(nodes: readonly ProgramNode[]): string | undefined {
   const silent = nodes.filter((node) => !node.hasLoggedReady);
   if (silent.length === 0) return undefined;
   return `${silent.map(({ id }) => id).join(', ')} printed no line that matches /${silent[0]!.program.says}/`;

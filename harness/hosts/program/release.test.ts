@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { isAtLeast } from '../../../systems/programs/kit/version.ts';
-import { releaseOf, versionIn } from './release.ts';
+import { releaseOf, parseVersion } from './release.ts';
 
 /** Returns a folder with the given shell scripts. */
 function folderWith(scripts: { readonly [path: string]: string }): string {
@@ -25,7 +25,7 @@ test.each([
   ['version 30GB 4.18 linux amd64', '4.18'],
   ['usage: server [options]', undefined],
 ])('the version is parsed from the output %j', (output, version) => {
-  expect(versionIn(output)).toBe(version);
+  expect(parseVersion(output)).toBe(version);
 });
 
 test('versions are compared numerically, and an unknown version counts as the newest', () => {

@@ -7,7 +7,7 @@ import { basename, join } from 'node:path';
 import type { Executable, Program, ProgramVersion } from '../../../systems/program.ts';
 import { SetupError } from '../prepare.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
-import { findExecutable, locateExecutables, locateIn } from '../executables.ts';
+import { findExecutable, locateExecutables, locateInFolders } from '../executables.ts';
 
 /** Timeout of a version command, in ms. */
 export const VERSION_TIMEOUT = 10_000;
@@ -56,19 +56,19 @@ export async function releasesOf(
 export async function releaseOf(needs: readonly Executable[], choice: ReleaseChoice): Promise<Release> {
   const { bin, program } = choice;
   const [first] = needs;
-  const folders = bin === undefined ? [] : foldersOf(bin);
+  const folders = bin === undefined ? [] : executableFolders(bin);
   const path = [...folders, sandboxEnvironment()['PATH'] ?? ''].join(':');
   const wanted = program === undefined ? needs : needs.slice(1);
   const files = wanted.filter(({ name }) => name.includes('/'));
   const named = wanted.filter((need) => !files.includes(need));
   const inRelease = named.filter(({ isTool }) => bin !== undefined && isTool !== true);
   const executables = new Map([
-    ...locateIn(inRelease, folders),
+    ...locateInFolders(inRelease, folders),
     ...locateExecutables(
       named.filter((need) => !inRelease.includes(need)).map((need) => withReleaseFolders(need, bin)),
       path,
     ),
-    ...files.map(({ name }) => [name, fileIn(folders, name)] as const),
+    ...files.map(({ name }) => [name, findInRelease(folders, name)] as const),
   ]);
   if (first !== undefined && program !== undefined) executables.set(first.name, program);
   const asked = needs.filter((need) => need.version ?? (need === first && need.isTool !== true));
@@ -98,17 +98,17 @@ function withReleaseFolders(need: Executable, bin: string | undefined): Executab
  * Returns the file in the release's `folders` that has the same name as `file`. If `file` is a script that the release
  * lacks, returns `file` itself, because the script finds the release's programs through PATH.
  */
-function fileIn(folders: readonly string[], file: string): string {
+function findInRelease(folders: readonly string[], file: string): string {
   const name = basename(file);
   if (folders.length === 0) return file;
   const isScript = statSync(file, { throwIfNoEntry: false })?.isFile() === true && !isBinary(file);
   return isScript
     ? (findExecutable(name, folders.join(':')) ?? file)
-    : locateIn([{ name }], folders).get(name)!;
+    : locateInFolders([{ name }], folders).get(name)!;
 }
 
 /** Returns the folders of `bin` that may hold executables. */
-function foldersOf(bin: string): readonly string[] {
+function executableFolders(bin: string): readonly string[] {
   const isFolder = (path: string): boolean =>
     statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
   if (isFolder(bin)) return [join(bin, 'bin'), join(bin, 'sbin'), bin].filter(isFolder);
@@ -166,14 +166,14 @@ async function reportedVersion(path: string, args: readonly string[]): Promise<s
       timeout: VERSION_TIMEOUT,
       killSignal: 'SIGKILL',
     });
-    return failed ? undefined : versionIn(`${stdout}\n${stderr}`.replaceAll(path, ''));
+    return failed ? undefined : parseVersion(`${stdout}\n${stderr}`.replaceAll(path, ''));
   } finally {
     rmSync(cwd, { recursive: true, force: true });
   }
 }
 
 /** Returns the first version number in the output of a version command. */
-export function versionIn(output: string): string | undefined {
+export function parseVersion(output: string): string | undefined {
   return VERSION_PATTERN.exec(output)?.[1];
 }
 

@@ -19,7 +19,7 @@ export class SdkOutput {
 
   async create(user: User | undefined): Promise<void> {
     mkdirSync(this.#folder, { recursive: true });
-    await user?.own([this.#folder]);
+    await user?.takeOwnership([this.#folder]);
   }
 
   /** Returns the environment of a new process. The SDKs truncate the file, so no two processes share one. */

@@ -32,7 +32,7 @@ export async function startInOrder(
     await Promise.all([...after, ...afterStart].map(once));
     await completion(after);
     const earlier = after.flatMap(nodesOf);
-    if (earlier.length > 0) await readiness.atStart(earlier, nodes);
+    if (earlier.length > 0) await readiness.awaitAtStart(earlier, nodes);
     if (isJob) {
       running.set(name, runJob(name));
       running.get(name)!.catch(jobFailure.reject);
@@ -42,7 +42,7 @@ export async function startInOrder(
     if (own[0]?.program.inTurn !== true) return void (await Promise.all(own.map(start)));
     for (const [index, node] of own.entries()) {
       await start(node);
-      await readiness.atStart(own.slice(0, index + 1), nodes);
+      await readiness.awaitAtStart(own.slice(0, index + 1), nodes);
     }
   };
   const once = (name: string | undefined): Promise<void> => {

@@ -11,7 +11,7 @@ const [MIN_GAP, MAX_GAP] = [10, 30];
 const SMALL_CLUSTER = 10;
 
 /** Returns a function that resolves when the next node may start. */
-export function startSpacing(seed: number, nodes: number): () => Promise<void> {
+export function createStartSpacer(seed: number, nodes: number): () => Promise<void> {
   const draw = uniformRandom(seed);
   let next = -Infinity;
   return async () => {

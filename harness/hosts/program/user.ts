@@ -1,5 +1,5 @@
 /** Selects the user for programs that refuse to run as root. A non-root harness runs everything as its own user. */
-import { thisMachine, type NodeMachine } from './machine.ts';
+import { localMachine, type NodeMachine } from './machine.ts';
 
 /** Fallback user that exists on every machine. */
 const FALLBACK_USER = 'nobody';
@@ -9,13 +9,13 @@ export interface User {
   readonly prefix: readonly string[];
   readonly env: { readonly [name: string]: string };
   /** Recursively makes this user the owner of `paths`. */
-  own(paths: readonly string[]): Promise<void>;
+  takeOwnership(paths: readonly string[]): Promise<void>;
 }
 
 /** Returns the user `name`, or `nobody` if there is no such user. Returns undefined without a name or root. */
 export async function userFor(
   name: string | undefined,
-  machine: NodeMachine = thisMachine,
+  machine: NodeMachine = localMachine,
 ): Promise<User | undefined> {
   if (name === undefined || !machine.isRoot) return undefined;
   const ids = (user: string): Promise<string[]> =>
@@ -24,6 +24,6 @@ export async function userFor(
   return {
     prefix: ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'],
     env: { USER: name, LOGNAME: name },
-    own: async (paths) => void (await machine.run(['chown', '-R', `${uid}:${gid}`, ...paths])),
+    takeOwnership: async (paths) => void (await machine.run(['chown', '-R', `${uid}:${gid}`, ...paths])),
   };
 }

@@ -42,7 +42,7 @@ test.runIf(isLinux).each(['127.0.0.1', '::ffff:127.0.0.1'])(
   async (host) => {
     const near = acceptConnection();
     sockets.push(connect({ host, port }));
-    expect(new ConnectionOwners({}).whoDialled(await near)).toBe(CLIENTS);
+    expect(new ConnectionOwners({}).findConnectingEndpoint(await near)).toBe(CLIENTS);
   },
 );
 
@@ -54,7 +54,7 @@ test.runIf(isLinux)(
     const dialled = async (script: string, env?: NodeJS.ProcessEnv): Promise<string | undefined> => {
       const near = acceptConnection();
       runShell(script, env);
-      return diallers.whoDialled(await near);
+      return diallers.findConnectingEndpoint(await near);
     };
     expect(await dialled(CONNECT_SCRIPT, { OF_NODE: mark })).toBe('n1');
     expect(await dialled(CONNECT_SCRIPT)).toBe(CLIENTS);

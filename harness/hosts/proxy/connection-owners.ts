@@ -36,7 +36,7 @@ export class ConnectionOwners {
   }
 
   /** Returns the connecting endpoint, `FOREIGN_PEER` if it is not part of this run, or undefined if it has closed. */
-  whoDialled(socket: Socket): Endpoint | typeof FOREIGN_PEER | undefined {
+  findConnectingEndpoint(socket: Socket): Endpoint | typeof FOREIGN_PEER | undefined {
     const recent = this.#sockets.recentPeer(socket);
     const known = recent === undefined ? undefined : this.#knownHolder(recent);
     if (known !== undefined) return known;

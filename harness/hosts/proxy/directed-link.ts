@@ -4,7 +4,7 @@ import type { Fate } from '../host.ts';
 import type { KeptMessages } from './kept-messages.ts';
 
 /** One direction of a connection, notified when its link changes. */
-interface Follower {
+interface LinkListener {
   modeChanged(): void;
   /** Caps the delivery time of all queued data at `latest`. */
   deliverBy(latest: number): void;
@@ -24,7 +24,7 @@ export class DirectedLink {
   readonly from: Endpoint;
   readonly to: Endpoint;
   /** One pipe per connection between the two endpoints, regardless of which side connected. */
-  readonly pipes = new Set<Follower>();
+  readonly pipes = new Set<LinkListener>();
   mode: 'open' | CutMode = 'open';
   shape: Shape | null = null;
   offered = 0;
@@ -60,7 +60,7 @@ export class DirectedLink {
   }
 
   /** Returns the deliveries of a complete message sent now; empty if the message is lost. */
-  copies(now: number): readonly ScheduledDelivery[] {
+  scheduleDeliveries(now: number): readonly ScheduledDelivery[] {
     const { loss = 0, duplicate = 0, reorder = 0 } = this.shape ?? {};
     const [lost, twice, late] = [
       this.#withProbability(loss),

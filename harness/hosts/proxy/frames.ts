@@ -25,16 +25,16 @@ const PREAMBLE_SIZE = 5;
 
 export function fitsFrame(payload: Payload): boolean {
   // Reserve three bytes per UTF-16 code unit, the most that UTF-8 needs.
-  return atMost(payload) <= MAX_FRAME || exactPayloadSize(payload) <= MAX_FRAME;
+  return maxPayloadSize(payload) <= MAX_FRAME || exactPayloadSize(payload) <= MAX_FRAME;
 }
 
-/** Lower bound on the content size in bytes. `atMost` gives an upper bound and `exactPayloadSize` the exact size. */
-export function atLeast(payload: Payload): number {
+/** Lower bound on the content size in bytes. `maxPayloadSize` gives an upper bound and `exactPayloadSize` the exact size. */
+export function minPayloadSize(payload: Payload): number {
   if (typeof payload === 'string') return payload.length;
   return PREAMBLE_SIZE + payload.text.length + payload.bytes.length;
 }
 
-function atMost(payload: Payload): number {
+function maxPayloadSize(payload: Payload): number {
   if (typeof payload === 'string') return payload.length * 3;
   return PREAMBLE_SIZE + payload.text.length * 3 + payload.bytes.length;
 }
@@ -235,17 +235,17 @@ function textEnd(run: Buffer, start: number, end: number): number {
 /** Strips the binary data from complete frames given in pieces. Read the result with `frameWithoutBytes`. */
 export function withoutBytes(pieces: readonly Buffer[]): readonly Buffer[] {
   const [first = EMPTY_BUFFER] = pieces;
-  if (pieces.length <= 1) return textsIn(first, 0);
+  if (pieces.length <= 1) return frameTexts(first, 0);
   // Only the first frame spans several pieces. Avoid copying a large payload just to get its short text.
   const end = frameEnd(first, 0);
   const text = first.length < HEADER_SIZE + PREAMBLE_SIZE ? end : textEnd(first, 0, end);
-  if (text === end || text > first.length) return textsIn(Buffer.concat(pieces), 0);
+  if (text === end || text > first.length) return frameTexts(Buffer.concat(pieces), 0);
   const last = pieces.at(-1)!;
   const before = pieces.reduce((sum, { length }) => sum + length, -last.length);
-  return [first.subarray(0, text), ...textsIn(last, end - before)];
+  return [first.subarray(0, text), ...frameTexts(last, end - before)];
 }
 
-function textsIn(run: Buffer, from: number): Buffer[] {
+function frameTexts(run: Buffer, from: number): Buffer[] {
   const texts: Buffer[] = [];
   let begin = from;
   for (let start = from; start < run.length;) {

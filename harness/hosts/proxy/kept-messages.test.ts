@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Message } from '../../../systems/contract.ts';
 import { FrameWriter, type Payload } from './frames.ts';
-import { KeptMessages, messagesIn } from './kept-messages.ts';
+import { KeptMessages, decodeMessages } from './kept-messages.ts';
 import * as wire from './wire.ts';
 
 const encodeFrames = (...payloads: readonly Payload[]): Buffer => {
@@ -12,7 +12,7 @@ const encodeFrames = (...payloads: readonly Payload[]): Buffer => {
 const splitIntoChunks = (run: Buffer, size: number): Buffer[] =>
   Array.from({ length: Math.ceil(run.length / size) }, (_, at) => run.subarray(at * size, (at + 1) * size));
 const takeMessages = (kept: KeptMessages): unknown[] =>
-  [...messagesIn(kept.take())].map(({ message }) => JSON.parse(message) as unknown);
+  [...decodeMessages(kept.take())].map(({ message }) => JSON.parse(message) as unknown);
 
 test('messages are recorded with their endpoints, delivery status and times, but handshakes are not', () => {
   const kept = new KeptMessages();
@@ -28,7 +28,7 @@ test('messages are recorded with their endpoints, delivery status and times, but
   kept.record(back, 'ok', 5, 6, [
     encodeFrames(wire.WELCOME_FRAME, wire.replyFrame(wire.requestId(5, 3), ['b', 1])),
   ]);
-  const all = [...messagesIn(kept.take())].map(({ sent, at, message, ...rest }) => ({
+  const all = [...decodeMessages(kept.take())].map(({ sent, at, message, ...rest }) => ({
     ...rest,
     sent: Math.round(sent),
     at: Math.round(at),

@@ -88,7 +88,7 @@ export class KeptMessages {
 }
 
 /** Yields the recorded messages in order of delivery or loss. */
-export function* messagesIn({ halves, links, beginning: theirs }: KeptBytes): Generator<ObservedMessage> {
+export function* decodeMessages({ halves, links, beginning: theirs }: KeptBytes): Generator<ObservedMessage> {
   const shift = theirs - timeOrigin();
   for (const { buffer, byteOffset, length } of halves) {
     const half = Buffer.from(buffer, byteOffset, length);
@@ -104,7 +104,7 @@ export function* messagesIn({ halves, links, beginning: theirs }: KeptBytes): Ge
         if (said === undefined) continue;
         const client = `c${said.process}`;
         const [src, dest] = [from === CLIENTS ? client : from, to === CLIENTS ? client : to];
-        const body = bytes === undefined ? said.body : withLength(said.body, bytes);
+        const body = bytes === undefined ? said.body : replaceBytesWithLength(said.body, bytes);
         yield {
           fate,
           ...times,
@@ -117,6 +117,6 @@ export function* messagesIn({ halves, links, beginning: theirs }: KeptBytes): Ge
 }
 
 /** Replaces binary data, such as file contents, with its length. */
-function withLength(body: string, bytes: number): string {
+function replaceBytesWithLength(body: string, bytes: number): string {
   return JSON.stringify({ ...(JSON.parse(body) as object), bytes });
 }

@@ -580,10 +580,10 @@ describe('packet faults', { tags: ['deep'] }, () => {
     const link = new DirectedLink('a', 'b', () => draws.shift()!);
     link.setShape({ delay: 5, jitter: 0, loss: 0.1, duplicate: 0.1, reorder: 0.1 });
     const inTime = { due: 5, heldBack: false };
-    expect(link.copies(0)).toEqual([]);
-    expect(link.copies(0)).toEqual([inTime, inTime]);
-    expect(link.copies(0)).toEqual([{ due: 60, heldBack: true }]);
-    expect(link.copies(0)).toEqual([inTime]);
+    expect(link.scheduleDeliveries(0)).toEqual([]);
+    expect(link.scheduleDeliveries(0)).toEqual([inTime, inTime]);
+    expect(link.scheduleDeliveries(0)).toEqual([{ due: 60, heldBack: true }]);
+    expect(link.scheduleDeliveries(0)).toEqual([inTime]);
     expect(link.mangled).toBe(3);
     expect(draws).toEqual([]);
   });

@@ -9,7 +9,7 @@ import type { Address } from '../../../systems/program.ts';
 import { builtModule } from '../../built.ts';
 import { connect, type Peer } from '../../rpc.ts';
 import type { ObservedMessage } from '../host.ts';
-import { messagesIn } from './kept-messages.ts';
+import { decodeMessages } from './kept-messages.ts';
 import type { Entrance, ProxyApi, ProxyCommand, ProxyOptions, ProxyOwner } from './proxy-protocol.ts';
 
 export class LinkProxy {
@@ -51,7 +51,7 @@ export class LinkProxy {
 
   /** Returns the most recent messages recorded since the previous call. */
   async messages(): Promise<Iterable<ObservedMessage>> {
-    return messagesIn(await this.#peer.call('takeMessages'));
+    return decodeMessages(await this.#peer.call('takeMessages'));
   }
 
   async stop(): Promise<void> {

@@ -161,7 +161,7 @@ export class Pipe {
         const item = this.#itemFor(run.subarray(start, end));
         const copies = isHandshake
           ? [{ due: this.#link.deliveryTime(now), heldBack: false }]
-          : this.#link.copies(now);
+          : this.#link.scheduleDeliveries(now);
         if (copies.length === 0) this.#link.recordFate('lost', now, now, [run.subarray(start, end)]);
         for (const { due, heldBack } of copies) this.#queueItem(item, due, heldBack);
         start = end;

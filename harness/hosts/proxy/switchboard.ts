@@ -143,7 +143,7 @@ export class Switchboard {
     const { proxy, behind } = hosts[node]!;
     const free = (from: Endpoint, to: Endpoint): DirectedLink => new DirectedLink(from, to, () => 0);
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
-      const from = this.#connectionOwners?.whoDialled(near);
+      const from = this.#connectionOwners?.findConnectingEndpoint(near);
       if (from === undefined || from === FOREIGN_PEER) {
         near.on('error', () => undefined).destroy();
         if (from === FOREIGN_PEER) this.#onForeignConnection(node);

@@ -4,7 +4,7 @@ const CERTIFICATES_VARIABLE = 'NODE_EXTRA_CA_CERTS';
 const DEFERRED_VARIABLE = 'FAULTLINE_DEFERRED_CA_CERTS';
 
 /** Returns the environment for a Node.js process that needs no TLS itself, and that calls `restoreCertificates`. */
-export function deferringCertificates(env: Readonly<Record<string, string>>): Record<string, string> {
+export function withDeferredCertificates(env: Readonly<Record<string, string>>): Record<string, string> {
   const { [CERTIFICATES_VARIABLE]: file, ...rest } = env;
   return file === undefined ? rest : { ...rest, [DEFERRED_VARIABLE]: file };
 }

@@ -22,11 +22,11 @@ exit $code`;
 
 const NAMESPACE_FLAGS = ['--net', '--mount', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
 
-/** `stdio` of the process that is started with `intoSandbox`; more descriptors may follow. */
+/** `stdio` of the process that is started with `sandboxCommand`; more descriptors may follow. */
 export const SANDBOX_STDIO = ['ignore', 'pipe', 'pipe', 'pipe'] as const satisfies StdioOptions;
 
 /** Returns the command that runs `argv` in a sandbox. Non-root users also get a user namespace. */
-export function intoSandbox(argv: readonly string[]): readonly string[] {
+export function sandboxCommand(argv: readonly string[]): readonly string[] {
   const asUser = process.getuid?.() === 0 ? [] : ['--user', '--map-current-user', '--keep-caps'];
   return ['unshare', ...asUser, ...NAMESPACE_FLAGS, ...withoutNamespaces(argv)];
 }
@@ -36,7 +36,7 @@ export function isInSandbox(): boolean {
   return readFileSync('/proc/1/cmdline', 'utf8').startsWith(`sh\0-c\0${INIT_SCRIPT}\0`);
 }
 
-/** Like `intoSandbox`, but without namespaces: only `argv` itself is killed when the parent ends. */
+/** Like `sandboxCommand`, but without namespaces: only `argv` itself is killed when the parent ends. */
 export function withoutNamespaces(argv: readonly string[]): readonly string[] {
   return ['sh', '-c', INIT_SCRIPT, 'faultline', ...argv];
 }

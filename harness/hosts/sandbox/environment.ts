@@ -15,7 +15,7 @@ const VENDOR_VARIABLES = [
  * Returns `env` without the `PROXY_VARIABLE` variables, and for a built-in system also without the `VENDOR_VARIABLES` variables. A user's
  * own program may rely on the latter.
  */
-export function withoutRedirections(
+export function withoutRedirectingVariables(
   env: Readonly<Record<string, string>>,
   { isShipped }: { readonly isShipped: boolean },
 ): Record<string, string> {

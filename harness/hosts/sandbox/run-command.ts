@@ -1,7 +1,7 @@
 import { execa } from 'execa';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { elided } from '../../words/text.ts';
+import { elideMiddle } from '../../words/text.ts';
 import { killGroup, tether } from '../os/tether.ts';
 import { sandboxEnvironment } from './enter.ts';
 
@@ -49,6 +49,6 @@ export async function runCommand(argv: readonly string[], options: CommandOption
       : signal === undefined
         ? `exited with code ${exitCode}`
         : `was killed by ${signal}`;
-  const shown = elided(shownAs.map(shellWord).join(' '));
+  const shown = elideMiddle(shownAs.map(shellWord).join(' '));
   throw new Error(describeFailure(`\`${shown}\` ${how}`, `${stdout}\n${stderr}`.split('\n')));
 }

@@ -1,7 +1,7 @@
 /** Runs the commands that set up the sandbox itself, such as `ip` and `mount`. They must not depend on other processes. */
 import { describeFailure } from '../../words/failure-cause.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { elided } from '../../words/text.ts';
+import { elideMiddle } from '../../words/text.ts';
 import { runCommand } from './run-command.ts';
 
 export interface SetupResult {
@@ -23,6 +23,6 @@ export async function runSetup(argv: readonly string[], input?: string): Promise
   if (delegatedRunner === undefined)
     return void (await runCommand(argv, input === undefined ? {} : { input }));
   const { isOk, output } = delegatedRunner(argv, input ?? '');
-  const command = elided(argv.map(shellWord).join(' '));
+  const command = elideMiddle(argv.map(shellWord).join(' '));
   if (!isOk) throw new Error(describeFailure(`\`${command}\` failed`, output.split('\n')));
 }

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import type { Availability } from '../availability.ts';
-import { intoSandbox, SANDBOX_STDIO, sandboxEnvironment } from './enter.ts';
+import { sandboxCommand, SANDBOX_STDIO, sandboxEnvironment } from './enter.ts';
 
 /** Prints one word for each feature that works. Has no effect outside the sandbox. */
 export const TRIAL_SCRIPT = `
@@ -46,13 +46,13 @@ export function trySandbox(): Promise<SandboxSupport> {
 }
 
 async function probeSandbox(): Promise<SandboxSupport> {
-  if (process.platform !== 'linux') return supportOf('', 'this machine does not run Linux');
+  if (process.platform !== 'linux') return parseTrialOutput('', 'this machine does not run Linux');
   const { output, complaint } = await runInSandbox(['sh', '-c', TRIAL_SCRIPT]);
-  return supportOf(output, complaint);
+  return parseTrialOutput(output, complaint);
 }
 
 /** `output` and `complaint` are the stdout and stderr of `TRIAL_SCRIPT`. */
-export function supportOf(output: string, complaint: string): SandboxSupport {
+export function parseTrialOutput(output: string, complaint: string): SandboxSupport {
   const said = output.split('\n');
   const works = said.includes('network') && said.includes('rules');
   const can = (['links', 'disks'] as const).filter((word) => said.includes(word));
@@ -68,7 +68,7 @@ export function supportOf(output: string, complaint: string): SandboxSupport {
 function runInSandbox(
   argv: readonly string[],
 ): Promise<{ readonly output: string; readonly complaint: string }> {
-  const [program = '', ...args] = intoSandbox(argv);
+  const [program = '', ...args] = sandboxCommand(argv);
   return new Promise((resolve) => {
     const sandbox = spawn(program, args, {
       stdio: [...SANDBOX_STDIO],

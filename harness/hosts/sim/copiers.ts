@@ -10,7 +10,7 @@ const MAX_KINDS = 100;
  * Returns a lookup of the copy of `code` for a value's kind: its `type`, its `f`, or else its first property name.
  * `code` is recompiled from its source, so it may refer only to its parameters and to globals.
  */
-export function copyPerKind<Code extends (value: object, ...rest: never[]) => unknown>(
+export function specializePerKind<Code extends (value: object, ...rest: never[]) => unknown>(
   code: Code,
 ): (value: object) => Code {
   const codes = new Map<string, Code>();

@@ -10,7 +10,7 @@ function setUpDisk(duration = 10) {
   const completions: DiskCompletion[] = [];
   const disk = new SimDisk({
     now: () => queue.now,
-    schedule: (time, finish) => void queue.at(time, 'disk', finish),
+    schedule: (time, finish) => void queue.scheduleAt(time, 'disk', finish),
     duration: () => duration,
     complete: (completion) => completions.push(completion),
     fail: (completion) => completions.push(completion),
@@ -104,7 +104,7 @@ test('syncs of one file complete in the order in which they were requested', () 
   const ended: number[] = [];
   const disk = new SimDisk({
     now: () => queue.now,
-    schedule: (time, finish) => void queue.at(time, 'disk', finish),
+    schedule: (time, finish) => void queue.scheduleAt(time, 'disk', finish),
     duration: () => durations.shift()!,
     complete: ({ token }) => ended.push(token),
     fail: ({ error }) => expect(error).toBeUndefined(),
@@ -116,7 +116,7 @@ test('syncs of one file complete in the order in which they were requested', () 
 
 test('a slow disk delays and counts every sync', () => {
   const { queue, completions, disk } = setUpDisk();
-  disk.trouble = { kind: 'slow', delay: 100 };
+  disk.setFault = { kind: 'slow', delay: 100 };
   disk.sync('log');
   queue.run(109);
   expect(completions).toEqual([]);
@@ -127,7 +127,7 @@ test('a slow disk delays and counts every sync', () => {
 
 test('a failing disk reports an error for each sync, and nothing becomes durable', () => {
   const { queue, completions, disk, text } = setUpDisk();
-  disk.trouble = { kind: 'fail' };
+  disk.setFault = { kind: 'fail' };
   disk.append('log', bytesOf('one'));
   disk.sync('log');
   queue.run(10);
@@ -143,7 +143,7 @@ test('on a full disk, growing a file fails and shortening it works', () => {
   disk.sync('log');
   queue.run(10);
   completions.length = 0;
-  disk.trouble = { kind: 'full' };
+  disk.setFault = { kind: 'full' };
   disk.truncate('log', 1);
   const shortened = disk.sync('log');
   disk.append('log', bytesOf('two'));

@@ -60,7 +60,7 @@ export class SimDisk implements Disk {
     return { ...this.#counters };
   }
 
-  set trouble(trouble: DiskFault | undefined) {
+  set setFault(trouble: DiskFault | undefined) {
     this.#fault = trouble;
   }
 

@@ -13,7 +13,7 @@ export type RandomDraw = (label: string) => number;
 
 export type TraceListener = (line: string) => void;
 
-export function drawsOf(
+export function createRandomDraw(
   seed: number,
   name: string,
   trace: TraceListener | undefined,

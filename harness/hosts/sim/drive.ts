@@ -10,7 +10,7 @@ const TURN_MS = 100;
 const CLOCK_STRIDE = 8;
 
 /** Resolves or rejects as `work` does. Throws if no event is left, or if virtual time passes `limit` ms. */
-export async function drive<T>(
+export async function driveSimulation<T>(
   queue: EventQueue,
   timeline: VirtualTimeline,
   limit: number,
@@ -21,7 +21,7 @@ export async function drive<T>(
   work.then(done, done);
   let nextTurn = 0;
   for (;;) {
-    if (performance.now() < nextTurn) await promisesSettle();
+    if (performance.now() < nextTurn) await flushMicrotasks();
     else {
       await setImmediate();
       nextTurn = performance.now() + TURN_MS;
@@ -37,6 +37,6 @@ export async function drive<T>(
 }
 
 /** Resolves after all pending microtasks, including those that they queue. */
-function promisesSettle(): Promise<void> {
+function flushMicrotasks(): Promise<void> {
   return new Promise((resolve) => queueMicrotask(() => nextTick(resolve)));
 }

@@ -4,7 +4,7 @@ import type { SimEvent } from './event.ts';
 /** Number of cancelled events that may always stay in the heap, because removing them would cost more. */
 const MAX_IGNORED_CANCELLED = 32;
 /**
- * The numbers stored per heap entry: the time, a sequence number for ties, the event's index in `#events` (its *seat*),
+ * The numbers stored per heap entry: the time, a sequence number for ties, the event's index in `#events` (its *slot*),
  * and one unused.
  */
 const WIDTH = 4;
@@ -17,7 +17,7 @@ export class EventHeap {
   #heap = assignSlots(new Float64Array(WIDTH * 64), 0);
   /** Offset just past the last entry. */
   #endOffset = 0;
-  /** Events indexed by seat. The seats of entries past the end of the heap are free. */
+  /** Events indexed by slot. The slots of entries past the end of the heap are free. */
   readonly #events: (SimEvent | undefined)[] = [];
   #first = 0;
   #last = 0;
@@ -39,7 +39,7 @@ export class EventHeap {
   }
 
   /** Removes and returns the earliest event that is not cancelled. */
-  take(): SimEvent | undefined {
+  takeEarliest(): SimEvent | undefined {
     while (this.#endOffset > 0) {
       const heap = this.#heap;
       const last = (this.#endOffset -= WIDTH);
@@ -47,18 +47,18 @@ export class EventHeap {
       const event = this.#events[free]!;
       this.#events[free] = undefined;
       if (last > 0) {
-        const seat = heap[last + 2]!;
+        const slot = heap[last + 2]!;
         heap[last + 2] = free;
-        this.#siftDown(heap[last]!, heap[last + 1]!, seat, 0);
+        this.#siftDown(heap[last]!, heap[last + 1]!, slot, 0);
       }
-      if (event.happen !== undefined) return event;
+      if (event.callback !== undefined) return event;
       this.#cancelledCount--;
     }
     return undefined;
   }
 
   /** Records that an event in the heap was cancelled. */
-  cancelled(): void {
+  onCancel(): void {
     this.#cancelledCount++;
     // Remove cancelled events once they make up half the heap. Most requests complete long before their timeout, and
     // thousands of cancelled timeouts would deepen the heap.
@@ -72,19 +72,19 @@ export class EventHeap {
     const { time } = event;
     let at = this.#endOffset;
     this.#endOffset += WIDTH;
-    const seat = heap[at + 2]!;
-    this.#events[seat] = event;
+    const slot = heap[at + 2]!;
+    this.#events[slot] = event;
     while (at > 0) {
       const parent = ((at - WIDTH) >>> 3) << 2; // half the offset, aligned to an entry
       if (heap[parent]! < time || (heap[parent] === time && heap[parent + 1]! < sequence)) break;
       setHeapEntry(heap, at, heap[parent]!, heap[parent + 1]!, heap[parent + 2]!);
       at = parent;
     }
-    setHeapEntry(heap, at, time, sequence, seat);
+    setHeapEntry(heap, at, time, sequence, slot);
   }
 
   /** Sifts an entry down from offset `at` to its position. */
-  #siftDown(time: number, sequence: number, seat: number, at: number): void {
+  #siftDown(time: number, sequence: number, slot: number, at: number): void {
     const heap = this.#heap;
     const end = this.#endOffset;
     for (;;) {
@@ -103,7 +103,7 @@ export class EventHeap {
       setHeapEntry(heap, at, earliest, heap[child + 1]!, heap[child + 2]!);
       at = child;
     }
-    setHeapEntry(heap, at, time, sequence, seat);
+    setHeapEntry(heap, at, time, sequence, slot);
   }
 
   /** Removes cancelled events. */
@@ -111,10 +111,10 @@ export class EventHeap {
     const heap = this.#heap;
     let end = 0;
     for (let at = 0; at < this.#endOffset; at += WIDTH) {
-      const seat = heap[at + 2]!;
-      if (this.#events[seat]!.happen === undefined) continue;
+      const slot = heap[at + 2]!;
+      if (this.#events[slot]!.callback === undefined) continue;
       heap[at + 2] = heap[end + 2]!;
-      setHeapEntry(heap, end, heap[at]!, heap[at + 1]!, seat);
+      setHeapEntry(heap, end, heap[at]!, heap[at + 1]!, slot);
       end += WIDTH;
     }
     for (let at = end; at < this.#endOffset; at += WIDTH) this.#events[heap[at + 2]!] = undefined;
@@ -131,13 +131,13 @@ export class EventHeap {
   }
 }
 
-function setHeapEntry(heap: Float64Array, at: number, time: number, sequence: number, seat: number): void {
+function setHeapEntry(heap: Float64Array, at: number, time: number, sequence: number, slot: number): void {
   heap[at] = time;
   heap[at + 1] = sequence;
-  heap[at + 2] = seat;
+  heap[at + 2] = slot;
 }
 
-/** Assigns a unique seat to each entry from offset `from` onwards. */
+/** Assigns a unique slot to each entry from offset `from` onwards. */
 function assignSlots(heap: Float64Array, from: number): Float64Array {
   for (let at = from; at < heap.length; at += WIDTH) heap[at + 2] = at / WIDTH;
   return heap;

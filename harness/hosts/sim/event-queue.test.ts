@@ -39,7 +39,7 @@ test('events run in order of time, then of scheduling; cancelled events never ru
       let asked = 0;
       const ask = (due: number): void => {
         const number = asked++;
-        planned.push({ number, due, event: queue.at(due, 'one', () => happened.push(number)) });
+        planned.push({ number, due, event: queue.scheduleAt(due, 'one', () => happened.push(number)) });
         most = Math.max(most, planned.length);
       };
       steps.forEach(({ kind, of }) => {

@@ -5,7 +5,7 @@
  * The next events are in a linked list. Most new events are due soon, so insertion takes only a few steps. If many
  * events are pending, the later ones move to a heap.
  */
-import { eventOf, type SimEvent } from './event.ts';
+import { createEvent, type SimEvent } from './event.ts';
 import { EventHeap } from './event-heap.ts';
 
 /** Maximum length of the list. */
@@ -25,7 +25,7 @@ export class EventQueue {
   /** `trace` is called before each event runs. */
   constructor(trace?: (line: string) => void) {
     this.#trace = trace;
-    this.#sentinel = eventOf('', undefined, undefined, undefined);
+    this.#sentinel = createEvent('', undefined, undefined, undefined);
     this.#sentinel.next = this.#sentinel;
     this.#sentinel.previous = this.#sentinel;
   }
@@ -45,14 +45,20 @@ export class EventQueue {
     return this.#peekFirst()?.time;
   }
 
-  at<A, B>(time: number, label: string, happen: (given: A, more: B) => void, given?: A, more?: B): SimEvent {
-    const event = eventOf(label, happen as SimEvent['happen'], given, more);
-    this.put(time, event);
+  scheduleAt<A, B>(
+    time: number,
+    label: string,
+    callback: (firstArg: A, secondArg: B) => void,
+    firstArg?: A,
+    secondArg?: B,
+  ): SimEvent {
+    const event = createEvent(label, callback as SimEvent['callback'], firstArg, secondArg);
+    this.scheduleEvent(time, event);
     return event;
   }
 
-  /** Like `at`, but takes an existing event object. An event may be reused after it has run. */
-  put(time: number, event: SimEvent): void {
+  /** Like `scheduleAt`, but takes an existing event object. An event may be reused after it has run. */
+  scheduleEvent(time: number, event: SimEvent): void {
     const due = time > this.#now ? time : this.#now;
     event.time = due;
     if (due >= this.#horizon) {
@@ -68,14 +74,14 @@ export class EventQueue {
 
   /** Cancels an event, unless it has already run. */
   cancel(event: SimEvent): void {
-    if (event.happen === undefined) return;
-    event.happen = undefined;
-    if (event.next === undefined) this.#laterEvents.cancelled();
+    if (event.callback === undefined) return;
+    event.callback = undefined;
+    if (event.next === undefined) this.#laterEvents.onCancel();
     else this.#remove(event);
   }
 
-  after(delay: number, label: string, happen: () => void): SimEvent {
-    return this.at(this.#now + delay, label, happen);
+  scheduleAfter(delay: number, label: string, callback: () => void): SimEvent {
+    return this.scheduleAt(this.#now + delay, label, callback);
   }
 
   /** Runs the next event if it is due no later than `until`. Returns whether an event ran. */
@@ -83,12 +89,12 @@ export class EventQueue {
     const next = this.#peekFirst();
     if (next === undefined || next.time > until) return false;
     this.#remove(next);
-    const { happen } = next;
-    next.happen = undefined;
+    const { callback } = next;
+    next.callback = undefined;
     this.#now = next.time;
     this.#executedCount++;
     this.#trace?.(`${next.time} event ${next.label}`);
-    happen!(next.given, next.more);
+    callback!(next.firstArg, next.secondArg);
     return true;
   }
 
@@ -126,7 +132,7 @@ export class EventQueue {
   /** Refills the empty list with the earliest events of the heap. */
   #refillFromHeap(): void {
     while (this.#listLength < MAX_LIST_LENGTH / 2) {
-      const event = this.#laterEvents.take();
+      const event = this.#laterEvents.takeEarliest();
       if (event === undefined) break;
       insertBefore(event, this.#sentinel);
       this.#listLength++;

@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { expect, test } from 'vitest';
 import type { Env, Node, System } from '../../../systems/contract.ts';
-import { asNode, NondeterminismError } from './guard.ts';
+import { runAsNode, NondeterminismError } from './guard.ts';
 import { SimHost } from './index.ts';
 import { HEALTHY_SETTINGS } from './settings.ts';
 
@@ -26,7 +26,7 @@ const forbiddenCalls: readonly [what: string, code: () => unknown][] = [
 ];
 
 test.each(forbiddenCalls)('node code that uses %s throws a NondeterminismError', (_, code) => {
-  expect(() => asNode('n1', code, undefined)).toThrow(NondeterminismError);
+  expect(() => runAsNode('n1', code, undefined)).toThrow(NondeterminismError);
 });
 
 test.each(forbiddenCalls.slice(0, -1))(
@@ -39,30 +39,34 @@ test.each(forbiddenCalls.slice(0, -1))(
         // the node swallows the error
       }
     };
-    expect(() => asNode('n1', deaf, undefined)).toThrow(NondeterminismError);
+    expect(() => runAsNode('n1', deaf, undefined)).toThrow(NondeterminismError);
   },
 );
 
 test('a guarded global function stays guarded after it is replaced or restored', () => {
-  asNode('n1', () => undefined, undefined);
+  runAsNode('n1', () => undefined, undefined);
   const found = process.nextTick;
   const other = ((): void => undefined) as typeof process.nextTick;
   process.nextTick = other;
   expect(process.nextTick).toBe(other);
-  expect(() => asNode('n1', () => process.nextTick(() => undefined), undefined)).toThrow(NondeterminismError);
+  expect(() => runAsNode('n1', () => process.nextTick(() => undefined), undefined)).toThrow(
+    NondeterminismError,
+  );
   process.nextTick = found;
   expect(process.nextTick).toBe(found);
-  expect(() => asNode('n1', () => process.nextTick(() => undefined), undefined)).toThrow(NondeterminismError);
+  expect(() => runAsNode('n1', () => process.nextTick(() => undefined), undefined)).toThrow(
+    NondeterminismError,
+  );
 });
 
 test('globals behave normally outside node code', () => {
-  asNode('n1', () => undefined, undefined);
+  runAsNode('n1', () => undefined, undefined);
   expect(Date.now()).toBeGreaterThan(1e12);
   expect(new Date(5).getTime()).toBe(5);
   expect(new Date()).toBeInstanceOf(Date);
   expect(Math.random()).toBeLessThan(1);
   let within: number | undefined;
-  asNode('n1', (ms: number) => (within = new Date(ms).getTime()), 5);
+  runAsNode('n1', (ms: number) => (within = new Date(ms).getTime()), 5);
   expect(within).toBe(5);
 });
 
@@ -160,14 +164,14 @@ test('host code may use timers while it handles the exit of a node', () => {
 });
 
 test('a library that loads after a simulation finds the original promise methods', async () => {
-  asNode('n1', () => undefined, undefined);
+  runAsNode('n1', () => undefined, undefined);
   const then = Object.getOwnPropertyDescriptor(Promise.prototype, 'then')!
     .value as typeof Promise.prototype.then;
   expect(await then.call(Promise.resolve(3), (value: unknown) => value)).toBe(3);
 });
 
 test("the determinism guard keeps V8's fast property access for Math", () => {
-  asNode('n1', () => undefined, undefined);
+  runAsNode('n1', () => undefined, undefined);
   setFlagsFromString('--allow-natives-syntax');
   const isQuick = new Function('object', 'return %HasFastProperties(object)') as (object: object) => boolean;
   setFlagsFromString('--no-allow-natives-syntax');

@@ -22,15 +22,15 @@ let pendingViolation: NondeterminismError | undefined;
 let isWrapped = false;
 
 /** Runs node code. Throws `NondeterminismError` if the code used a guarded API, even if it caught the error. */
-export function asNode<A>(node: string, code: (given: A) => unknown, given: A): void;
-export function asNode<A, B, C>(
+export function runAsNode<A>(node: string, code: (given: A) => unknown, given: A): void;
+export function runAsNode<A, B, C>(
   node: string,
   code: (given: A, more: B, last: C) => unknown,
   given: A,
   more: B,
   last: C,
 ): void;
-export function asNode<A, B, C>(
+export function runAsNode<A, B, C>(
   node: string,
   code: (given: A, more: B, last: C) => unknown,
   given: A,
@@ -53,7 +53,7 @@ export function asNode<A, B, C>(
 }
 
 /** Runs harness code from within a node's handler, with the guards disabled. */
-export function asHarness(code: () => void): void {
+export function runAsHarness(code: () => void): void {
   const outer = runningNode;
   runningNode = undefined;
   try {
@@ -64,7 +64,7 @@ export function asHarness(code: () => void): void {
 }
 
 /** Throws unless one of the node's handlers is running. Detects `Env` calls from a promise continuation. */
-export function onlyInHandler(node: string, what: string): void {
+export function assertInHandler(node: string, what: string): void {
   if (runningNode === node) return;
   throw new NondeterminismError(node, `env.${what} outside of a handler`, 'handlers are synchronous');
 }

@@ -206,7 +206,7 @@ test('a disk failure reaches the node before any other event, including a simult
   await host.trouble('n1', { kind: 'fail' });
   ask('save');
   run(0.999);
-  host.queue.at(1, 'a pause at that very moment', () => void host.pause('n1'));
+  host.queue.scheduleAt(1, 'a pause at that very moment', () => void host.pause('n1'));
   run(1);
   expect(host.state('n1')).toBe('paused');
   expect(seen()).toEqual(['start', 'asked "save"', 'failed EIO: i/o error']);

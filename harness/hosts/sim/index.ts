@@ -27,8 +27,8 @@ import type {
 import { runAction } from '../act.ts';
 import type { Host, HostEvent } from '../host.ts';
 import { LOSE_ALL, type CrashSurvival } from './disk.ts';
-import { drawsOf, type RandomDraw, type TraceListener } from './draws.ts';
-import { drive } from './drive.ts';
+import { createRandomDraw, type RandomDraw, type TraceListener } from './draws.ts';
+import { driveSimulation } from './drive.ts';
 import { EventQueue } from './event-queue.ts';
 import { Marks } from './marks.ts';
 import { Network, type LinkState } from './network.ts';
@@ -52,7 +52,7 @@ export interface SimOptions {
   /** Called for every event and every random draw. */
   readonly trace?: TraceListener;
   /** If true, node timers fire only through `SimNode.fireTimer`. */
-  readonly handTimers?: boolean;
+  readonly hasManualTimers?: boolean;
 }
 
 /** Called when a message is delivered or finally lost. `sent` is in ms. The receiver owns `body` afterwards. */
@@ -72,7 +72,7 @@ interface Route {
 }
 
 const callOnMessage = (node: Node, from: NodeId, message: Message): void => node.onMessage(from, message);
-const deliverMessage = (json: Message, { from, to }: Route): void => to.toNode(callOnMessage, from, json);
+const deliverMessage = (json: Message, { from, to }: Route): void => to.runOnNode(callOnMessage, from, json);
 
 export class SimHost implements Host {
   readonly nodes: readonly NodeId[];
@@ -88,7 +88,7 @@ export class SimHost implements Host {
   #stopped = false;
 
   constructor(options: SimOptions) {
-    const { system, config, settings, seeds, trace, handTimers } = options;
+    const { system, config, settings, seeds, trace, hasManualTimers } = options;
     const nodes = options.nodes.map(asMemberName);
     this.#options = options;
     this.nodes = nodes;
@@ -100,15 +100,15 @@ export class SimHost implements Host {
     if (onFate !== undefined) {
       this.network.listener = (fate, { from, to }, { message, sent, client = CLIENTS }) => {
         if (message === CLOSE_MESSAGE) return;
-        const isDown = fate === 'ok' && to !== CLIENTS && this.at(to).node === undefined;
+        const isDown = fate === 'ok' && to !== CLIENTS && this.getNode(to).node === undefined;
         const [src, dest] = [from === CLIENTS ? client : from, to === CLIENTS ? client : to];
         onFate(isDown ? 'down' : fate, sent, src, dest, message.json);
       };
     }
-    this.#crashes = drawsOf(seeds.disks, 'crashes', trace, branching);
+    this.#crashes = createRandomDraw(seeds.disks, 'crashes', trace, branching);
     const allWays = new Map(nodes.map((id) => [id, new Map<NodeId, Route>()]));
     for (const [id, ways] of allWays) {
-      const disk = drawsOf(seeds.disks, id, trace, branching);
+      const disk = createRandomDraw(seeds.disks, id, trace, branching);
       const peers = nodes.filter((peer) => peer !== id).sort();
       const { min, max } = settings.fsync;
       const node = new SimNode({
@@ -117,7 +117,7 @@ export class SimHost implements Host {
         system,
         config,
         queue: this.queue,
-        draw: drawsOf(seeds.nodes, id, trace, branching),
+        draw: createRandomDraw(seeds.nodes, id, trace, branching),
         fsync: () => {
           const tail = disk('fsync');
           return min + (max - min) * tail * tail * tail;
@@ -130,7 +130,7 @@ export class SimHost implements Host {
           this.#marks.reached(mark, node);
         },
         onEnd: (node, state, reason) => this.#onEnded(node, state, reason),
-        ...(handTimers !== undefined && { handTimers }),
+        ...(hasManualTimers !== undefined && { hasManualTimers }),
       });
       this.#nodes.set(id, node);
     }
@@ -149,7 +149,7 @@ export class SimHost implements Host {
 
   /** Advances virtual time until `work` settles, up to `limit` ms. */
   drive<T>(limit: number, work: Promise<T>): Promise<T> {
-    return drive(this.queue, this.timeline, limit, work);
+    return driveSimulation(this.queue, this.timeline, limit, work);
   }
 
   /** When each mark was first reached, in ms. */
@@ -163,14 +163,14 @@ export class SimHost implements Host {
   }
 
   /** Returns a node for inspection. */
-  at(id: NodeId): SimNode {
+  getNode(id: NodeId): SimNode {
     const node = this.#nodes.get(id);
     if (node === undefined) throw new Error(`no node is named ${JSON.stringify(id)}`);
     return node;
   }
 
   clientEnv(seed: number): ClientEnv {
-    return this.#requests.clientEnv(drawsOf(seed, 'client', this.#options.trace, this.#branching));
+    return this.#requests.clientEnv(createRandomDraw(seed, 'client', this.#options.trace, this.#branching));
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
@@ -195,11 +195,11 @@ export class SimHost implements Host {
   }
 
   async pause(node: NodeId): Promise<void> {
-    this.at(node).pause();
+    this.getNode(node).pause();
   }
 
   async resume(node: NodeId): Promise<void> {
-    this.at(node).resume();
+    this.getNode(node).resume();
   }
 
   /** Crashes a node. Half of all crashes lose all unsynced data; the others keep a random prefix. */
@@ -208,20 +208,20 @@ export class SimHost implements Host {
   }
 
   crashNow(node: NodeId, survival: CrashSurvival): void {
-    this.at(node).crash(survival);
+    this.getNode(node).crash(survival);
     this.#requests.disconnect(node);
   }
 
   async restart(node: NodeId): Promise<void> {
-    this.at(node).start();
+    this.getNode(node).start();
   }
 
   state(node: NodeId): NodeState {
-    return this.at(node).state;
+    return this.getNode(node).state;
   }
 
   async status(node: NodeId): Promise<NodeStatus | undefined> {
-    const status = this.at(node).status();
+    const status = this.getNode(node).status();
     if (status?.facts === undefined) return status;
     // Copy the facts, as IPC would, so that a recorded status does not change with the node.
     return { ...status, facts: JSON.parse(JSON.stringify(status.facts)) as Json };
@@ -237,27 +237,27 @@ export class SimHost implements Host {
   }
 
   async skew(node: NodeId, skew: Skew | null): Promise<void> {
-    this.at(node).skew = skew;
+    this.getNode(node).skew = skew;
   }
 
   async clockError(node: NodeId): Promise<number | undefined> {
-    const asked = this.at(node);
+    const asked = this.getNode(node);
     return asked.state === 'up' ? asked.now() - this.queue.now : undefined;
   }
 
   async trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
-    this.at(node).disk.trouble = trouble ?? undefined;
+    this.getNode(node).disk.setFault = trouble ?? undefined;
   }
 
   async diskCounters(node: NodeId): Promise<DiskCounters> {
-    return this.at(node).disk.counters;
+    return this.getNode(node).disk.counters;
   }
 
   async flip(
     node: NodeId,
     where: number,
   ): Promise<{ readonly file: string; readonly offset: number } | undefined> {
-    return this.at(node).disk.flip(where);
+    return this.getNode(node).disk.flip(where);
   }
 
   act(node: NodeId, name: string): Promise<Json> {

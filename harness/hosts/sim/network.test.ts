@@ -75,7 +75,7 @@ test.each(['discard', 'reset'] as const)(
 test('a held message arrives when it is released, unless its link is cut by then', () => {
   const { queue, network, arrived, send } = setUpNetwork();
   const waiting: (() => void)[] = [];
-  network.gate = (link, parcel) => waiting.push(() => network.admit(link, parcel));
+  network.interceptArrival = (link, parcel) => waiting.push(() => network.admit(link, parcel));
   for (let i = 0; i < 3; i++) send();
   queue.run(100);
   expect(arrived).toEqual([]);

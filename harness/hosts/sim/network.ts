@@ -9,7 +9,7 @@
 import type { Branching } from '../../../nemesis/branching.ts';
 import type { CutMode, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
 import type { Message } from '../../../systems/contract.ts';
-import { drawsOf, type RandomDraw, type TraceListener } from './draws.ts';
+import { createRandomDraw, type RandomDraw, type TraceListener } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import { serialise, type Serialised } from './serialise.ts';
@@ -29,8 +29,8 @@ export type DeliverMessage<Given> = (json: Message, given: Given) => void;
 /** A message in flight. Doubles as its own arrival event, to save an allocation per message. */
 export interface MessageInFlight extends SimEvent {
   readonly message: Serialised;
-  readonly arrive: DeliverMessage<unknown>;
-  /** Argument for `arrive`. Storing it is cheaper than allocating a closure. */
+  readonly deliver: DeliverMessage<unknown>;
+  /** Argument for `deliver`. Storing it is cheaper than allocating a closure. */
   readonly receiver: unknown;
   /** Send time in ms, set only if there is a listener. `client` names the client involved, if any. */
   readonly sent: number;
@@ -47,14 +47,14 @@ export class LinkState implements Link {
   readonly name: string;
   readonly draw: RandomDraw;
   /** Fraction of the latency range that this link uses. */
-  readonly length: number;
+  readonly latencyFraction: number;
   cut: CutMode | undefined = undefined;
   shape: Shape | undefined = undefined;
   /** Arrival time of the last in-order message. */
-  last = 0;
+  lastArrivalTime = 0;
   readonly held: MessageInFlight[] = [];
   heldBytes = 0;
-  underWay = 0;
+  inFlightCount = 0;
   offered = 0;
   delivered = 0;
   mangled = 0;
@@ -64,7 +64,7 @@ export class LinkState implements Link {
     this.to = link.to;
     this.name = keyOf(link);
     this.draw = draw;
-    this.length = SHORTEST_LINK_SHARE + (1 - SHORTEST_LINK_SHARE) * draw('length');
+    this.latencyFraction = SHORTEST_LINK_SHARE + (1 - SHORTEST_LINK_SHARE) * draw('length');
   }
 }
 
@@ -77,7 +77,7 @@ export class Network {
    * Hook for tests that drive a simulation manually. Intercepts each arriving message, which the test can deliver with
    * `admit` immediately, later or never.
    */
-  gate: ((link: LinkState, parcel: MessageInFlight) => void) | undefined;
+  interceptArrival: ((link: LinkState, parcel: MessageInFlight) => void) | undefined;
   listener: FateCallback | undefined;
   /** Stalled messages that have not been delivered. Tracked only for the listener. */
   readonly #stalledMessages = new Map<MessageInFlight, Link>();
@@ -96,7 +96,7 @@ export class Network {
     for (const link of links) {
       const from = this.#links.get(link.from) ?? new Map<string, LinkState>();
       this.#links.set(link.from, from);
-      from.set(link.to, new LinkState(link, drawsOf(seed, keyOf(link), trace, branching)));
+      from.set(link.to, new LinkState(link, createRandomDraw(seed, keyOf(link), trace, branching)));
     }
   }
 
@@ -107,12 +107,12 @@ export class Network {
     return link;
   }
 
-  /** Sends a message and calls `arrive` per delivery. `once` prevents duplicates; `client` is for the listener. */
+  /** Sends a message and calls `deliver` per delivery. `once` prevents duplicates; `client` is for the listener. */
   send<Given>(
     link: LinkState,
     message: Serialised,
     once: boolean,
-    arrive: DeliverMessage<Given>,
+    deliver: DeliverMessage<Given>,
     given?: Given,
     client?: string,
   ): void {
@@ -120,7 +120,14 @@ export class Network {
     const { loss, duplicate, reorder } = this.#settings;
     const { shape } = link;
     const sent = this.listener === undefined ? 0 : this.#queue.now;
-    const parcel = this.#createMessage(link, message, arrive as DeliverMessage<unknown>, given, sent, client);
+    const parcel = this.#createMessage(
+      link,
+      message,
+      deliver as DeliverMessage<unknown>,
+      given,
+      sent,
+      client,
+    );
     if (shape === undefined && loss + duplicate + reorder === 0) return this.#dispatch(link, parcel, false);
     if (this.#withProbability(link, 'loss', loss, shape?.loss)) {
       this.listener?.('lost', link, parcel);
@@ -129,7 +136,7 @@ export class Network {
     this.#dispatch(link, parcel, this.#withProbability(link, 'reorder', reorder, shape?.reorder));
     if (!once && this.#withProbability(link, 'duplicate', duplicate, shape?.duplicate)) {
       const copy = serialise(message.json);
-      this.#dispatch(link, this.#createMessage(link, copy, parcel.arrive, given, sent, client), true);
+      this.#dispatch(link, this.#createMessage(link, copy, parcel.deliver, given, sent, client), true);
     }
   }
 
@@ -151,7 +158,7 @@ export class Network {
       this.#stalledMessages.delete(parcel);
       this.listener('ok', link, parcel);
     }
-    parcel.arrive(json, parcel.receiver);
+    parcel.deliver(json, parcel.receiver);
   }
 
   cut(links: readonly Link[], mode: CutMode): void {
@@ -191,54 +198,54 @@ export class Network {
   }
 
   #dispatch(link: LinkState, parcel: MessageInFlight, outOfOrder: boolean): void {
-    if (link.underWay >= MAX_IN_TRANSIT) return;
-    link.underWay++;
+    if (link.inFlightCount >= MAX_IN_TRANSIT) return;
+    link.inFlightCount++;
     const time = this.#queue.now + this.#drawLatency(link, outOfOrder);
-    if (!outOfOrder) link.last = Math.max(link.last, time);
-    parcel.happen = this.#onArrival as NonNullable<SimEvent['happen']>;
-    this.#queue.put(outOfOrder ? time : link.last, parcel);
+    if (!outOfOrder) link.lastArrivalTime = Math.max(link.lastArrivalTime, time);
+    parcel.callback = this.#onArrival as NonNullable<SimEvent['callback']>;
+    this.#queue.scheduleEvent(outOfOrder ? time : link.lastArrivalTime, parcel);
   }
 
   #createMessage(
     link: LinkState,
     message: Serialised,
-    arrive: DeliverMessage<unknown>,
+    deliver: DeliverMessage<unknown>,
     receiver: unknown,
     sent: number,
     client: string | undefined,
   ): MessageInFlight {
     const { name: label } = link;
-    const more: unknown = undefined;
+    const secondArg: unknown = undefined;
     const parcel = {
       label,
-      happen: undefined,
-      given: link,
-      more,
+      callback: undefined,
+      firstArg: link,
+      secondArg,
       time: NaN,
       next: undefined,
       previous: undefined,
       message,
-      arrive,
+      deliver,
       receiver,
       sent,
       client,
     };
-    parcel.more = parcel;
+    parcel.secondArg = parcel;
     return parcel;
   }
 
   /** Shared by all messages, to avoid a closure for each. */
   readonly #onArrival = (link: LinkState, parcel: MessageInFlight): void => {
-    link.underWay--;
-    if (this.gate === undefined) this.admit(link, parcel);
-    else this.gate(link, parcel);
+    link.inFlightCount--;
+    if (this.interceptArrival === undefined) this.admit(link, parcel);
+    else this.interceptArrival(link, parcel);
   };
 
   /** Returns a latency near the minimum, with a tail up to the maximum (the cube of a uniform draw). */
   #drawLatency(link: LinkState, outOfOrder: boolean): number {
     const { min, max } = this.#settings.latency;
     const tail = link.draw('latency');
-    let latency = min + (max - min) * link.length * tail * tail * tail;
+    let latency = min + (max - min) * link.latencyFraction * tail * tail * tail;
     if (outOfOrder) latency += REORDER_DELAY_FACTOR * max * link.draw('held back');
     const { shape } = link;
     if (shape !== undefined) {

@@ -22,7 +22,7 @@ import { LOSE_ALL, SimDisk, type CrashSurvival } from './disk.ts';
 import type { RandomDraw } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
-import { asHarness, asNode, NondeterminismError, onlyInHandler } from './guard.ts';
+import { runAsHarness, runAsNode, NondeterminismError, assertInHandler } from './guard.ts';
 
 /** Maximum events queued for a paused node. Further events are dropped. */
 const MAX_QUEUED_EVENTS = 1_000_000;
@@ -43,7 +43,7 @@ export interface SimNodeOptions {
   /** Called when the node ends on its own, because a handler threw or called `env.halt`. */
   readonly onEnd: (node: NodeId, state: 'halted' | 'exited', reason: string) => void;
   /** If true, timers fire only through `fireTimer`. */
-  readonly handTimers?: boolean;
+  readonly hasManualTimers?: boolean;
 }
 
 const callOnDisk = (node: Node, completion: DiskCompletion): void => node.onDisk(completion);
@@ -84,14 +84,14 @@ export class SimNode {
       now: () => queue.now,
       duration: fsync,
       schedule: (time, finish) =>
-        void queue.at(time, label, this.#finishDiskOperation, finish, this.#generation),
-      complete: (completion) => this.toNode(callOnDisk, completion),
+        void queue.scheduleAt(time, label, this.#finishDiskOperation, finish, this.#generation),
+      complete: (completion) => this.runOnNode(callOnDisk, completion),
       fail: (completion) => this.#failures.push(completion),
     });
   }
 
-  readonly #finishDiskOperation = (finish: () => void, life: number): void => {
-    if (this.#generation === life) finish();
+  readonly #finishDiskOperation = (finish: () => void, generation: number): void => {
+    if (this.#generation === generation) finish();
   };
 
   get state(): NodeState {
@@ -136,7 +136,7 @@ export class SimNode {
     this.#state = 'up';
     const waiting = this.#deferredEvents;
     this.#deferredEvents = [];
-    for (const happen of waiting) happen();
+    for (const callback of waiting) callback();
   }
 
   /** Ends the node immediately. `survival` decides which unsynced data remains. */
@@ -146,19 +146,19 @@ export class SimNode {
   }
 
   /** Runs `handler` on the node, or queues it while the node is paused. Does nothing if the node is down. */
-  toNode(handler: (node: Node) => void): void;
-  toNode<A>(handler: (node: Node, given: A) => void, given: A): void;
-  toNode<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void;
-  toNode<A, B>(handler: (node: Node, given: A, more: B) => void, given?: A, more?: B): void {
+  runOnNode(handler: (node: Node) => void): void;
+  runOnNode<A>(handler: (node: Node, given: A) => void, given: A): void;
+  runOnNode<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void;
+  runOnNode<A, B>(handler: (node: Node, given: A, more: B) => void, given?: A, more?: B): void {
     if (this.#state === 'up') {
       if (this.#node !== undefined) this.#runGuarded(handler, this.#node, given as A, more as B);
     } else if (this.#state === 'paused') this.#deferCall(handler, given as A, more as B);
   }
 
-  /** Separate from `toNode`, because capturing parameters in a closure would allocate on every call. */
+  /** Separate from `runOnNode`, because capturing parameters in a closure would allocate on every call. */
   #deferCall<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void {
     if (this.#deferredEvents.length < MAX_QUEUED_EVENTS)
-      this.#deferredEvents.push(() => this.toNode(handler, given, more));
+      this.#deferredEvents.push(() => this.runOnNode(handler, given, more));
   }
 
   status(): NodeStatus | undefined {
@@ -199,12 +199,12 @@ export class SimNode {
 
   /** Runs node code. An exception ends the node, as it would end a process; nondeterminism ends the run. */
   #runGuarded<A, B, C>(code: (given: A, more: B, last: C) => void, given: A, more: B, last: C): void {
-    const life = this.#generation;
+    const generation = this.#generation;
     try {
-      asNode(this.id, code, given, more, last);
+      runAsNode(this.id, code, given, more, last);
     } catch (error) {
       if (error instanceof NondeterminismError) throw error;
-      if (this.#generation === life) this.#fail(error);
+      if (this.#generation === generation) this.#fail(error);
     }
     if (this.#failures.length > 0) this.#deliverDiskFailures();
   }
@@ -219,13 +219,13 @@ export class SimNode {
     this.#failures = [];
     for (const failure of failures) {
       if (this.#isDeliveringFailure) {
-        const life = this.#generation;
-        this.#queue.after(this.#options.fsync(), `${this.id} disk`, () => {
-          if (this.#generation === life) this.toNode((node) => node.onDisk(failure));
+        const generation = this.#generation;
+        this.#queue.scheduleAfter(this.#options.fsync(), `${this.id} disk`, () => {
+          if (this.#generation === generation) this.runOnNode((node) => node.onDisk(failure));
         });
       } else {
         this.#isDeliveringFailure = true;
-        this.toNode((node) => node.onDisk(failure));
+        this.runOnNode((node) => node.onDisk(failure));
         this.#isDeliveringFailure = false;
       }
     }
@@ -250,21 +250,22 @@ export class SimNode {
     this.#timers.clear();
   }
 
-  readonly #fireTimer = (timer: TimerId, life: number): void => this.toNode(this.#onTimer, timer, life);
+  readonly #fireTimer = (timer: TimerId, generation: number): void =>
+    this.runOnNode(this.#onTimer, timer, generation);
 
   /** A due timer can still be cancelled before a paused node handles it. */
-  readonly #onTimer = (node: Node, timer: TimerId, life: number): void => {
-    if (this.#generation === life && this.#timers.delete(timer)) node.onTimer(timer);
+  readonly #onTimer = (node: Node, timer: TimerId, generation: number): void => {
+    if (this.#generation === generation && this.#timers.delete(timer)) node.onTimer(timer);
   };
 
   #createEnv(): Env {
-    const { id, peers, draw, send, reply, onLog, onMark, onEnd, handTimers } = this.#options;
-    const life = this.#generation;
+    const { id, peers, draw, send, reply, onLog, onMark, onEnd, hasManualTimers } = this.#options;
+    const generation = this.#generation;
     const label = `${id} timer`;
     /** Throws outside a handler. Returns false if this `Env` belongs to an earlier generation of the node. */
     const mustBeHandler = (what: string): boolean => {
-      onlyInHandler(id, what);
-      return this.#generation === life;
+      assertInHandler(id, what);
+      return this.#generation === generation;
     };
     return {
       id,
@@ -274,7 +275,9 @@ export class SimNode {
         mustBeHandler('setTimer');
         const timer = ++this.#lastTimer;
         const due = this.#queue.now + Math.max(0, delay);
-        const event = handTimers ? undefined : this.#queue.at(due, label, this.#fireTimer, timer, life);
+        const event = hasManualTimers
+          ? undefined
+          : this.#queue.scheduleAt(due, label, this.#fireTimer, timer, generation);
         this.#timers.set(timer, { due, event });
         return timer;
       },
@@ -295,15 +298,15 @@ export class SimNode {
         return draw(what);
       },
       disk: this.disk satisfies Disk,
-      log: (event, data = {}) => asHarness(() => onLog?.(id, event, data)),
+      log: (event, data = {}) => runAsHarness(() => onLog?.(id, event, data)),
       reached: (mark) => {
-        if (mustBeHandler('reached')) asHarness(() => onMark(id, mark));
+        if (mustBeHandler('reached')) runAsHarness(() => onMark(id, mark));
       },
       halt: (reason) => {
         if (!mustBeHandler('halt')) return;
-        asHarness(() => onLog?.(id, 'halted', { reason }));
+        runAsHarness(() => onLog?.(id, 'halted', { reason }));
         this.#endIncarnation('halted');
-        asHarness(() => onEnd(id, 'halted', reason));
+        runAsHarness(() => onEnd(id, 'halted', reason));
       },
     };
   }

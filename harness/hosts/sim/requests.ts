@@ -19,22 +19,23 @@ interface NodeConnection {
   readonly requestLink: LinkState;
   readonly responseLink: LinkState;
   /** Event label for a refused connection. */
-  readonly refusal: string;
+  readonly refusalLabel: string;
 }
 
 /** A pending request. Doubles as its own timeout event. */
 interface PendingRequest extends SimEvent {
   readonly request: RequestId;
-  readonly seat: NodeConnection;
+  readonly connection: NodeConnection;
   /** The node's generation when the request was sent. */
-  readonly life: number;
+  readonly nodeGeneration: number;
   readonly client: string | undefined;
   readonly done: (answer: Answer) => void;
 }
 
 /** Delivers a request, unless the node has ended or restarted since it was sent. */
-const deliverRequest = (message: Message, { request, seat, life }: PendingRequest): void => {
-  if (seat.node.generation === life) seat.node.toNode(callOnRequest, request, message);
+const deliverRequest = (message: Message, { request, connection, nodeGeneration }: PendingRequest): void => {
+  if (connection.node.generation === nodeGeneration)
+    connection.node.runOnNode(callOnRequest, request, message);
 };
 
 const completeAsNotSent = (done: PendingRequest['done']): void => done({ kind: 'not-sent' });
@@ -65,7 +66,7 @@ export class Requests {
           node,
           requestLink: network.link(CLIENTS, id),
           responseLink: network.link(id, CLIENTS),
-          refusal: `${id} refuses`,
+          refusalLabel: `${id} refuses`,
         },
       ]),
     );
@@ -77,7 +78,7 @@ export class Requests {
       nodes: this.#nodes,
       now: () => this.#queue.now,
       after: (delay, fire) => {
-        const event = this.#queue.after(Math.max(0, delay), 'client timer', fire);
+        const event = this.#queue.scheduleAfter(Math.max(0, delay), 'client timer', fire);
         return () => this.#queue.cancel(event);
       },
       random: draw,
@@ -86,56 +87,63 @@ export class Requests {
   }
 
   request(id: NodeId, body: Message, timeout: number, done: (answer: Answer) => void, client?: string): void {
-    const seat = this.#connectionTo(id);
-    const isRefused = seat.requestLink.cut === 'reset' || seat.responseLink.cut === 'reset';
-    if (isRefused || (seat.node.node === undefined && seat.requestLink.cut === undefined)) {
+    const connection = this.#connectionTo(id);
+    const isRefused = connection.requestLink.cut === 'reset' || connection.responseLink.cut === 'reset';
+    if (isRefused || (connection.node.node === undefined && connection.requestLink.cut === undefined)) {
       // The node is down, so the connection is refused after 1 ms.
-      this.#queue.at(this.#queue.now + 1, seat.refusal, completeAsNotSent, done);
+      this.#queue.scheduleAt(this.#queue.now + 1, connection.refusalLabel, completeAsNotSent, done);
       return;
     }
     const open = {
       label: 'request timeout',
-      happen: this.#onTimeout as NonNullable<SimEvent['happen']>,
-      given: undefined as unknown,
-      more: undefined,
+      callback: this.#onTimeout as NonNullable<SimEvent['callback']>,
+      firstArg: undefined as unknown,
+      secondArg: undefined,
       time: NaN,
       next: undefined,
       previous: undefined,
       request: this.#firstRequestId + this.#openRequests.length,
-      seat,
-      life: seat.node.generation,
+      connection,
+      nodeGeneration: connection.node.generation,
       client,
       done,
     };
-    open.given = open;
+    open.firstArg = open;
     this.#openRequests.push(open);
-    this.#queue.put(this.#queue.now + timeout, open);
-    this.#network.send(seat.requestLink, serialise(body), true, deliverRequest, open, client);
+    this.#queue.scheduleEvent(this.#queue.now + timeout, open);
+    this.#network.send(connection.requestLink, serialise(body), true, deliverRequest, open, client);
   }
 
   reply(from: NodeId, request: RequestId, response: Message): void {
-    const seat = this.#connectionTo(from);
+    const connection = this.#connectionTo(from);
     const asked = this.#openRequests[request - this.#firstRequestId];
-    const open = asked?.seat === seat ? asked : undefined;
-    this.#network.send(seat.responseLink, serialise(response), false, this.#onAnswer, open, open?.client);
+    const open = asked?.connection === connection ? asked : undefined;
+    this.#network.send(
+      connection.responseLink,
+      serialise(response),
+      false,
+      this.#onAnswer,
+      open,
+      open?.client,
+    );
   }
 
   /** Closes a node's connections. Waiting clients are notified over the return link, subject to its cuts. */
   disconnect(id: NodeId): void {
-    const seat = this.#connectionTo(id);
-    for (const open of this.#openRequestsOn(seat))
-      this.#network.send(seat.responseLink, CLOSE_MESSAGE, true, this.#onConnectionClosed, open);
+    const connection = this.#connectionTo(id);
+    for (const open of this.#openRequestsOn(connection))
+      this.#network.send(connection.responseLink, CLOSE_MESSAGE, true, this.#onConnectionClosed, open);
   }
 
   /** Resets the connections between the clients and a node, as a middlebox would. */
   reset(id: NodeId): void {
     for (const open of this.#openRequestsOn(this.#connectionTo(id))) {
-      this.#queue.after(1, `${id} reset`, () => this.#onConnectionClosed(null, open));
+      this.#queue.scheduleAfter(1, `${id} reset`, () => this.#onConnectionClosed(null, open));
     }
   }
 
-  #openRequestsOn(seat: NodeConnection): readonly PendingRequest[] {
-    return this.#openRequests.filter((open) => open?.seat === seat) as PendingRequest[];
+  #openRequestsOn(connection: NodeConnection): readonly PendingRequest[] {
+    return this.#openRequests.filter((open) => open?.connection === connection) as PendingRequest[];
   }
 
   // These callbacks are shared by all requests, to avoid allocating closures for each.
@@ -166,8 +174,8 @@ export class Requests {
   }
 
   #connectionTo(id: NodeId): NodeConnection {
-    const seat = this.#connections.get(id);
-    if (seat === undefined) throw new Error(`no node is named ${JSON.stringify(id)}`);
-    return seat;
+    const connection = this.#connections.get(id);
+    if (connection === undefined) throw new Error(`no node is named ${JSON.stringify(id)}`);
+    return connection;
   }
 }

@@ -3,7 +3,7 @@
  * faster to make. Nodes never share an object, so one cannot observe another's mutations.
  */
 import type { Json, Message } from '../../../systems/contract.ts';
-import { copyPerKind } from './copiers.ts';
+import { specializePerKind } from './copiers.ts';
 
 /** A copied message and its approximate encoded size in bytes. */
 export interface Serialised {
@@ -97,7 +97,7 @@ function copyObject(value: object, isMessage: boolean, to: typeof copying): Json
   return copy;
 }
 
-const copierOf = copyPerKind(copyObject);
+const copierOf = specializePerKind(copyObject);
 
 /** Sets an own property, even if `key` is `__proto__`. */
 function put(copy: { [key: string]: Json | Uint8Array }, key: string, value: Json | Uint8Array): void {

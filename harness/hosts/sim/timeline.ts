@@ -20,7 +20,7 @@ export class VirtualTimeline implements Timeline {
   }
 
   after(ms: number, fire: () => void): () => void {
-    const event = this.#queue.after(Math.max(0, ms), 'runner timer', fire);
+    const event = this.#queue.scheduleAfter(Math.max(0, ms), 'runner timer', fire);
     return () => this.#queue.cancel(event);
   }
 
@@ -36,10 +36,10 @@ export class VirtualTimeline implements Timeline {
         this.settled();
         resolve();
       };
-      const sleeping = this.#queue.at(ms, 'sleeper wakes', wake);
+      const sleeping = this.#queue.scheduleAt(ms, 'sleeper wakes', wake);
       const abort = (): void => {
         this.#queue.cancel(sleeping);
-        this.#queue.after(0, 'sleeper is woken', wake);
+        this.#queue.scheduleAfter(0, 'sleeper is woken', wake);
       };
       signal.addEventListener('abort', abort, { once: true });
     });

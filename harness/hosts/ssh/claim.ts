@@ -14,7 +14,7 @@ export interface OtherRun {
 }
 
 /** Returns the other live runs on the machine. Also removes what dead runs have left there. */
-export async function neighboursOn(agent: Agent): Promise<readonly OtherRun[]> {
+export async function findOtherRuns(agent: Agent): Promise<readonly OtherRun[]> {
   const lines = (await agent.requestOutput('neighbours')).split('\n').filter((line) => line !== '');
   return lines.map((line) => {
     const [run = '', ...ports] = line.trim().split(' ');
@@ -27,12 +27,12 @@ export async function neighboursOn(agent: Agent): Promise<readonly OtherRun[]> {
 }
 
 /** Resolves when no other run has claimed any of `ports`. An empty list stands for the whole machine. */
-export async function untilFree(agent: Agent, ports: readonly number[]): Promise<void> {
+export async function waitForFreePorts(agent: Agent, ports: readonly number[]): Promise<void> {
   const began = performance.now();
   const conflicts = (other: OtherRun): boolean =>
     ports.length === 0 || other.ports.length === 0 || other.ports.some((port) => ports.includes(port));
   for (;;) {
-    const rival = (await neighboursOn(agent)).find(conflicts);
+    const rival = (await findOtherRuns(agent)).find(conflicts);
     if (rival === undefined) return;
     // If two runs start at once and wait for each other, the one with the lower ID waits longer and gets the machine.
     if (performance.now() - began > WAIT_TIMEOUT_MS * (agent.run < rival.run ? 1.5 : 1))

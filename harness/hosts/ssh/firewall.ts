@@ -6,7 +6,7 @@
 import { CLIENTS, type CutMode, type Endpoint, type Link, type LinkCounters } from '../../../nemesis/host.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { LEASE_SECONDS } from './agent-script.ts';
-import { neighboursOn } from './claim.ts';
+import { findOtherRuns } from './claim.ts';
 import type { Machine } from './survey.ts';
 
 /** In ms. */
@@ -101,7 +101,7 @@ export class Firewall {
     // If a renewal fails, the cut expires, and the counters show that the fault was not in effect.
     if (hasCuts)
       this.#renewal = setTimeout(() => this.update().catch(() => undefined), RENEWAL_INTERVAL).unref();
-    const spared = hasCuts ? (await neighboursOn(machine.agent)).flatMap((other) => other.ports) : [];
+    const spared = hasCuts ? (await findOtherRuns(machine.agent)).flatMap((other) => other.ports) : [];
     const leased = PROTOCOLS.map((protocol) => `${protocol} timeout ${LEASE_SECONDS}s`);
     await this.#runNft([
       ...this.#fillSetCommands('ports', [...ports]),

@@ -38,7 +38,7 @@ export class Links {
       if (mode === undefined) this.#cuts.delete(linkText(link));
       else this.#cuts.set(linkText(link), mode);
     }
-    await updateEnds(firewalls, links);
+    await updateLinkEnds(firewalls, links);
   }
 
   async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
@@ -50,7 +50,7 @@ export class Links {
       if (shape === null) this.#shapes.delete(linkText(link));
       else this.#shapes.set(linkText(link), shape);
     }
-    await updateEnds(this.#delays, links);
+    await updateLinkEnds(this.#delays, links);
   }
 
   async counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
@@ -75,7 +75,7 @@ export class Links {
   }
 }
 
-async function updateEnds(
+async function updateLinkEnds(
   parts: ReadonlyMap<NodeId, { update(): Promise<void> }>,
   links: readonly Link[],
 ): Promise<void> {

@@ -11,13 +11,13 @@ import { withAbsoluteFiles } from '../executables.ts';
 import type { Backend, NodeSandbox } from '../program/backend.ts';
 import type { Release, ReleaseChoice } from '../program/release.ts';
 import { Agent } from './agent.ts';
-import { checkPortsUnused, untilFree } from './claim.ts';
+import { checkPortsUnused, waitForFreePorts } from './claim.ts';
 import { Links } from './links.ts';
-import { translatorOf } from './paths.ts';
-import { releaseOn } from './release.ts';
-import { sandboxOn } from './remote-node.ts';
+import { createPathTranslator } from './paths.ts';
+import { resolveRemoteRelease } from './release.ts';
+import { createRemoteSandbox } from './remote-node.ts';
 import { machinesOf, type MachineSettings, type SshSettings } from '../settings/machines.ts';
-import { survey, type ConnectedMachine, type Machine } from './survey.ts';
+import { surveyMachines, type ConnectedMachine, type Machine } from './survey.ts';
 import { download, upload } from './transfer.ts';
 
 export class Machines implements Backend {
@@ -47,10 +47,10 @@ export class Machines implements Backend {
     const ports = [...this.#ports];
     // A network device has only one queueing discipline, so a run with delays needs the machines to itself.
     const claimedPorts = has('delay') ? [] : ports;
-    const machines = await survey(await this.#connectAll(claimedPorts));
+    const machines = await surveyMachines(await this.#connectAll(claimedPorts));
     await Promise.all(
       machines.map(async ({ agent, address }) => {
-        await untilFree(agent, claimedPorts);
+        await waitForFreePorts(agent, claimedPorts);
         await checkPortsUnused(agent, address, ports);
       }),
     );
@@ -65,7 +65,7 @@ export class Machines implements Backend {
 
   releaseOf(node: NodeId, needs: readonly Executable[], choice: ReleaseChoice): Promise<Release> {
     const { agent, path } = this.#machineOf(node);
-    return releaseOn(
+    return resolveRemoteRelease(
       { agent, path, translate: this.#pathTranslator(node), uploads: this.#uploads },
       needs,
       choice,
@@ -82,7 +82,7 @@ export class Machines implements Backend {
 
   place(node: NodeId): NodeSandbox {
     const { agent, isRoot } = this.#machineOf(node);
-    return sandboxOn({ agent, isRoot, translate: this.#pathTranslator(node) });
+    return createRemoteSandbox({ agent, isRoot, translate: this.#pathTranslator(node) });
   }
 
   addresses(node: NodeId): ReturnType<Backend['addresses']> {
@@ -158,7 +158,7 @@ export class Machines implements Backend {
   }
 
   #pathTranslator(node: NodeId): (text: string) => string {
-    return translatorOf({
+    return createPathTranslator({
       remote: this.#machineOf(node).agent.folder,
       local: resolve(this.#directory, node),
       planFolder: resolve(this.#settings.folder),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { translatorOf } from './paths.ts';
+import { createPathTranslator } from './paths.ts';
 
-const translatePath = translatorOf({
+const translatePath = createPathTranslator({
   remote: '/R',
   local: '/my app/out/nodes/n1',
   planFolder: '/my app',

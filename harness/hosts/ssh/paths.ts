@@ -16,7 +16,12 @@ export function isInside(path: string, folder: string): boolean {
 }
 
 /** Returns a function that translates the paths in a text. Paths of anything that was not uploaded stay as they are. */
-export function translatorOf({ remote, local, planFolder, uploads }: PathOptions): (text: string) => string {
+export function createPathTranslator({
+  remote,
+  local,
+  planFolder,
+  uploads,
+}: PathOptions): (text: string) => string {
   const roots = [local, planFolder, ...uploads]
     .toSorted((a, b) => b.length - a.length)
     .map((root) => root.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&'));

@@ -4,10 +4,10 @@ import { posix } from 'node:path';
 import type { Executable, ProgramVersion } from '../../../systems/program.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { SetupError } from '../prepare.ts';
-import { versionArguments, versionIn, type Release, type ReleaseChoice } from '../program/release.ts';
+import { versionArguments, parseVersion, type Release, type ReleaseChoice } from '../program/release.ts';
 import type { RemoteNodeOptions } from './remote-node.ts';
 
-export interface ReleaseSite extends Pick<RemoteNodeOptions, 'agent' | 'translate'> {
+export interface RemoteReleaseContext extends Pick<RemoteNodeOptions, 'agent' | 'translate'> {
   /** The machine's PATH. */
   readonly path: string;
   /** The local paths of the uploaded files and folders. */
@@ -15,8 +15,8 @@ export interface ReleaseSite extends Pick<RemoteNodeOptions, 'agent' | 'translat
 }
 
 /** Rejects with `SetupError` if an executable is missing. */
-export async function releaseOn(
-  site: ReleaseSite,
+export async function resolveRemoteRelease(
+  site: RemoteReleaseContext,
   needs: readonly Executable[],
   { bin, program }: ReleaseChoice,
 ): Promise<Release> {
@@ -50,7 +50,7 @@ export async function releaseOn(
       // `setup` may still create a file that exists on neither machine.
       if (path === '' && wanted.name.includes('/') && !isReplaced && !existsSync(wanted.name))
         return { name: need.name, path: need.name, found: [] };
-      if (path === '') throw new SetupError(missingText(agent.name, wanted, bin));
+      if (path === '') throw new SetupError(describeMissingExecutable(agent.name, wanted, bin));
       const isAsked = need.version ?? (index === 0 && need.isTool !== true);
       return {
         name: need.name,
@@ -68,7 +68,7 @@ export async function releaseOn(
   };
 }
 
-function missingText(machine: string, need: Executable, bin: string | undefined): string {
+function describeMissingExecutable(machine: string, need: Executable, bin: string | undefined): string {
   if (need.name.includes('/'))
     return `${machine} has no executable ${need.name}; add the file to system.upload, and check that it may be executed`;
   if (bin !== undefined && need.isTool !== true)
@@ -78,7 +78,7 @@ function missingText(machine: string, need: Executable, bin: string | undefined)
 }
 
 async function identifyExecutable(
-  { agent }: ReleaseSite,
+  { agent }: RemoteReleaseContext,
   path: string,
   need: Executable,
   isReplaced: boolean,
@@ -89,7 +89,7 @@ async function identifyExecutable(
   const reply =
     args && (await agent.request(`exec timeout -s KILL 10 ${[path, ...args].map(shellWord).join(' ')}`));
   const reported =
-    reply?.status === 0 ? versionIn(`${reply.stdout}\n${reply.stderr}`.replaceAll(path, '')) : undefined;
+    reply?.status === 0 ? parseVersion(`${reply.stdout}\n${reply.stderr}`.replaceAll(path, '')) : undefined;
   const version = reported ?? `sha256:${(await agent.request(`sha256sum <${file}`)).stdout.slice(0, 12)}`;
   // An uploaded file is reported with its local path, which is the same for all machines.
   return { name: posix.basename(path), path: path.replace(`${agent.folder}/upload`, ''), version };

@@ -3,7 +3,7 @@ import { join, posix } from 'node:path';
 import type { Command } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { elided } from '../../words/text.ts';
+import { elideMiddle } from '../../words/text.ts';
 import type { NodeSandbox } from '../program/backend.ts';
 import type { NodeMachine } from '../program/machine.ts';
 import type { Agent } from './agent.ts';
@@ -21,7 +21,7 @@ export interface RemoteNodeOptions {
   readonly translate: (text: string) => string;
 }
 
-export function sandboxOn({ agent, isRoot, translate }: RemoteNodeOptions): NodeSandbox {
+export function createRemoteSandbox({ agent, isRoot, translate }: RemoteNodeOptions): NodeSandbox {
   const all = new RemoteProcesses(agent);
   const parts = new Map<string, RemoteProcesses>();
   const outputs = new Map<string, FollowedFile>();
@@ -39,7 +39,7 @@ export function sandboxOn({ agent, isRoot, translate }: RemoteNodeOptions): Node
       if (status === 0) return stdout;
       const isLate = status === TIMED_OUT && timeout > 0 && performance.now() - began >= timeout;
       const how = isLate ? `timed out after ${timeout / 1000} s` : `exited with code ${status}`;
-      const command = elided(shownAs.map(shellWord).join(' '));
+      const command = elideMiddle(shownAs.map(shellWord).join(' '));
       throw new Error(
         describeFailure(`\`${command}\` on ${agent.name} ${how}`, `${stdout}\n${stderr}`.split('\n')),
       );
@@ -59,7 +59,7 @@ export function sandboxOn({ agent, isRoot, translate }: RemoteNodeOptions): Node
         processes,
         script,
         file,
-        followed: outputs.get(output)!,
+        followedFile: outputs.get(output)!,
       });
     },
   });

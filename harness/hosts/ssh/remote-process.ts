@@ -33,7 +33,7 @@ export interface RemoteProcessOptions extends Pick<
   readonly script: string;
   /** The local copy of the program's output. */
   readonly file: string;
-  readonly followed: FollowedFile;
+  readonly followedFile: FollowedFile;
 }
 
 export class RemoteProcess implements NodeProcess {
@@ -100,7 +100,7 @@ export class RemoteProcess implements NodeProcess {
   }
 
   async #waitForExit(exit: Promise<number>): Promise<void> {
-    const { agent, processes, followed, onEnd } = this.#options;
+    const { agent, processes, followedFile, onEnd } = this.#options;
     let failure: string | undefined;
     try {
       const status = await exit;
@@ -109,7 +109,7 @@ export class RemoteProcess implements NodeProcess {
       if (status === 0 && !this.#wasEndedByHost && (await processes.count()) > 0)
         failure += ' and left processes in the background; start the program in the foreground';
       await processes.kill();
-      await followed.catchUp();
+      await followedFile.catchUp();
     } catch (error) {
       agent.giveUp((error as Error).message);
     }

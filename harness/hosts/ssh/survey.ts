@@ -29,8 +29,8 @@ export interface Machine extends MachineFacts {
   readonly devices: readonly string[];
 }
 
-export async function survey(connected: readonly ConnectedMachine[]): Promise<readonly Machine[]> {
-  const all = await Promise.all(connected.map(factsOf));
+export async function surveyMachines(connected: readonly ConnectedMachine[]): Promise<readonly Machine[]> {
+  const all = await Promise.all(connected.map(fetchMachineFacts));
   for (const [index, machine] of all.entries()) {
     const { name } = machine.agent;
     for (const other of all.slice(0, index)) {
@@ -53,7 +53,7 @@ export async function survey(connected: readonly ConnectedMachine[]): Promise<re
   return machines;
 }
 
-async function factsOf(connected: ConnectedMachine): Promise<MachineFacts> {
+async function fetchMachineFacts(connected: ConnectedMachine): Promise<MachineFacts> {
   const { agent, settings } = connected;
   const lines = await agent.requestOutput(
     'printf "%s\\n" "$SSH_CONNECTION" "$(id -u)" "$PATH" "$(cat /proc/sys/kernel/random/boot_id) $network"; ip -4 -o address',

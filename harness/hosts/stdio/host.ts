@@ -11,7 +11,7 @@ import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/co
 import type { Command } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import type { Host, HostOptions } from '../host.ts';
-import { startOrStop } from '../start-host.ts';
+import { startOrCleanUp } from '../start-host.ts';
 import { SetupError } from '../prepare.ts';
 import { EndOfTurn } from '../os/end-of-turn.ts';
 import { uniformRandom } from '../os/random.ts';
@@ -37,7 +37,7 @@ export interface StdioHostOptions extends Pick<
 > {
   readonly command: Command;
   /** Whether the nodes use `protocol: labrpc`. */
-  readonly isLab?: boolean;
+  readonly usesLabRpc?: boolean;
   readonly network: NetworkSettings;
   /** Sent to each node after `init`. Undefined if the workload has no topology. */
   readonly topology: TopologyName | undefined;
@@ -56,7 +56,7 @@ export interface StdioHostOptions extends Pick<
 
 /** Starts every node and resolves when all have answered `init`. Stops them all before it rejects. */
 export async function startStdioHost(options: StdioHostOptions): Promise<Host> {
-  return startOrStop(new StdioHost(options));
+  return startOrCleanUp(new StdioHost(options));
 }
 
 class StdioHost implements Host {
@@ -102,9 +102,10 @@ class StdioHost implements Host {
     this.nodes = nodes;
     this.#options = options;
     const schedule =
-      lockstep && ((time: number, arrive: () => void) => void lockstep.queue.at(time, 'message', arrive));
+      lockstep &&
+      ((time: number, arrive: () => void) => void lockstep.queue.scheduleAt(time, 'message', arrive));
     const isAtOnce = (name: string): boolean => name === INIT_CLIENT || this.#startingNodes.has(name);
-    const lab = options.isLab
+    const lab = options.usesLabRpc
       ? new LabRpc(uniformRandom(subSeed(seed, 'labrpc'), branching), (message, delay) =>
           this.#network.notify(message, delay),
         )
@@ -117,7 +118,7 @@ class StdioHost implements Host {
       branching,
       now,
       schedule,
-      isAtOnce,
+      isDeliveredAtOnce: isAtOnce,
       longestDelay: lab && longestDelay,
       onFate: lab
         ? (fate, sent, at, message, line) => {
@@ -129,7 +130,7 @@ class StdioHost implements Host {
     });
     this.#clients = new Clients(nodes, this.#network, lockstep?.timeline, branching);
     this.#setupClient = this.#clients.setupClient();
-    lockstep?.carriedBy(({ from, message, line }) => this.#routeMessage(from, message, line));
+    lockstep?.setRouter(({ from, message, line }) => this.#routeMessage(from, message, line));
     const turn = new EndOfTurn();
     for (const id of lab ? [...nodes, CLERKS_PROCESS] : nodes) {
       const node = new Node({
@@ -137,7 +138,7 @@ class StdioHost implements Host {
         command,
         directory: join(directory, id),
         supervisor: this.#supervisor,
-        turn,
+        endOfTurn: turn,
         now: lockstep?.wallTime,
         onOutput: onOutput && ((line) => onOutput(id, line)),
         onMessage: (message, line) => {
@@ -146,7 +147,7 @@ class StdioHost implements Host {
             this.#routeMessage(id, message, line);
           else lockstep.receive(id, message, line);
         },
-        onMisfit: (line, why) => this.#reportProblem(id, why, `${truncate(line)}: ${why}`),
+        onMalformedLine: (line, why) => this.#reportProblem(id, why, `${truncate(line)}: ${why}`),
         onEnd: (reason) => this.#onEnded(id, reason),
       });
       this.#nodes.set(id, node);

@@ -49,7 +49,7 @@ export class Lockstep {
   #routeMessage: (heard: ReceivedMessage) => void = () => undefined;
 
   /** Sets the callback that routes the nodes' messages. */
-  carriedBy(carry: (heard: ReceivedMessage) => void): void {
+  setRouter(carry: (heard: ReceivedMessage) => void): void {
     this.#routeMessage = carry;
   }
 

@@ -38,7 +38,7 @@ export interface NetworkOptions {
   /** Schedules a delivery at `time`, ms. By default the network uses real timers. */
   readonly schedule?: ((time: number, arrive: () => void) => void) | undefined;
   /** Returns whether messages from or to `name` bypass `schedule`. */
-  readonly isAtOnce?: ((name: string) => boolean) | undefined;
+  readonly isDeliveredAtOnce?: ((name: string) => boolean) | undefined;
   /** Returns the time in ms beyond which the fault `delay` does not delay a message. Defaults to no limit. */
   readonly longestDelay?: ((message: Message) => number) | undefined;
   /** Called for each message that is sent. */
@@ -98,8 +98,8 @@ export class Network {
     const link = this.#linkBetween(src, dest);
     link.offered += line.length;
     const sent = this.#options.now();
-    const { schedule, isAtOnce } = this.#options;
-    if (schedule !== undefined && (isAtOnce?.(src) === true || isAtOnce?.(dest) === true))
+    const { schedule, isDeliveredAtOnce } = this.#options;
+    if (schedule !== undefined && (isDeliveredAtOnce?.(src) === true || isDeliveredAtOnce?.(dest) === true))
       return this.#onArrival(link, sent, message, line);
     const delays = link.delays(
       isNear ? PERFECT_NETWORK : this.#settings,
@@ -173,7 +173,7 @@ export class Network {
   }
 
   #scheduleArrival(time: number, arrive: () => void): void {
-    this.#inFlight.at(time, '', arrive);
+    this.#inFlight.scheduleAt(time, '', arrive);
     if (time < this.#wakesAt) this.#wakeAt(time);
   }
 

@@ -29,7 +29,7 @@ export interface NodeProcessOptions {
   /** The folder of its logs. */
   readonly logs: string;
   readonly supervisor: Supervisor | undefined;
-  readonly turn: EndOfTurn;
+  readonly endOfTurn: EndOfTurn;
   /** The clock of its log, in ms since 1970. Defaults to the system clock. */
   readonly now?: (() => number) | undefined;
   /** Called for each line on stderr. */
@@ -56,8 +56,8 @@ export class NodeProcess {
   #wasKilled = false;
 
   constructor(options: NodeProcessOptions) {
-    const { command, cwd, logs, incarnation, supervisor, turn, now, onOutput, onLine, onEnd } = options;
-    this.#endOfTurn = turn;
+    const { command, cwd, logs, incarnation, supervisor, endOfTurn, now, onOutput, onLine, onEnd } = options;
+    this.#endOfTurn = endOfTurn;
     this.#file = `${logs}/output.log`;
     const fd = openSync(this.#file, 'a');
     if (incarnation === 0) linkLog(this.#file, `${logs}/node.log`);

@@ -16,11 +16,11 @@ export interface NodeOptions {
   /** The node's folder. The node runs in `data/` below it. */
   readonly directory: string;
   readonly supervisor: Supervisor | undefined;
-  readonly turn: EndOfTurn;
+  readonly endOfTurn: EndOfTurn;
   readonly now?: (() => number) | undefined;
   readonly onMessage: (message: Message, line: string) => void;
   /** Called for a line on stdout that is not a message. */
-  readonly onMisfit: (line: string, why: string) => void;
+  readonly onMalformedLine: (line: string, why: string) => void;
   /** Called for each line on stderr. */
   readonly onOutput?: ((line: string) => void) | undefined;
   readonly onEnd: (reason: string) => void;
@@ -44,7 +44,7 @@ export class Node {
   }
 
   start(): void {
-    const { id, command, directory, supervisor, turn, now, onOutput } = this.#options;
+    const { id, command, directory, supervisor, endOfTurn, now, onOutput } = this.#options;
     const cwd = join(directory, 'data');
     mkdirSync(cwd, { recursive: true });
     this.#lifecycle.start(
@@ -56,7 +56,7 @@ export class Node {
           cwd,
           logs: directory,
           supervisor,
-          turn,
+          endOfTurn,
           now,
           onOutput,
           onLine: (line) => this.#receive(line),
@@ -84,7 +84,7 @@ export class Node {
 
   /** Sends SIGKILL and resolves when the process is gone. */
   kill(): Promise<void> {
-    return this.#lifecycle.change(() => this.#lifecycle.kill());
+    return this.#lifecycle.enqueueChange(() => this.#lifecycle.kill());
   }
 
   /** Kills the node permanently. */
@@ -105,6 +105,6 @@ export class Node {
     const parts = splitObjects(text);
     if (parts.length > 1) return parts.forEach((part) => this.#receive(part));
     this.#lifecycle.process?.logLine(text);
-    this.#options.onMisfit(text, message);
+    this.#options.onMalformedLine(text, message);
   }
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { repositoryRoot } from './install.ts';
 
-export function blocksIn(page: string): { readonly fence: string; readonly code: string }[] {
+export function readCodeBlocks(page: string): { readonly fence: string; readonly code: string }[] {
   const text = readFileSync(join(repositoryRoot, page), 'utf8');
   return [...text.matchAll(/^```([^\n]*)\n(.*?)^```$/gms)].map(([, fence, code]) => ({
     fence: fence!,
@@ -13,8 +13,8 @@ export function blocksIn(page: string): { readonly fence: string; readonly code:
 }
 
 /** Returns the one block of a page that contains `text`. */
-export function blockWith(page: string, text: string): string {
-  const found = blocksIn(page).filter(({ code }) => code.includes(text));
+export function findCodeBlock(page: string, text: string): string {
+  const found = readCodeBlocks(page).filter(({ code }) => code.includes(text));
   expect(found, `examples with ${text} in ${page}`).toHaveLength(1);
   return found[0]!.code;
 }

@@ -23,7 +23,7 @@ const diagnosticAt = (path: Path, message: string, hint: string): Diagnostic => 
 export function checkContainers(
   data: unknown,
   named: SystemEntry | undefined,
-  isToRead: boolean,
+  isForReading: boolean,
 ): Diagnostic[] {
   const system = ownProperty(data, 'system');
   const kinds = entriesOf(ownProperty(system, 'kinds')).map(
@@ -73,7 +73,7 @@ export function checkContainers(
       'remove one of them',
     ),
     ...refuseFault(data, 'upgrade', 'nodes that run from images cannot be upgraded', 'use `shutdown`'),
-    ...(isToRead || process.arch === 'x64'
+    ...(isForReading || process.arch === 'x64'
       ? []
       : refuseFault(data, 'clock', 'clock faults need an x86-64 processor', 'remove this fault')),
     ...(isComposed && named?.isProgram === true && !describesProgram(system)

@@ -4,7 +4,7 @@
  */
 import { models } from 'porcupine-ts';
 import { needsExplicitValues, ownWorkload } from '../../../workloads/own.ts';
-import { hostNamed, runsPrograms } from '../../hosts/registry.ts';
+import { findHost, runsPrograms } from '../../hosts/registry.ts';
 import { isSystemPath } from '../../hosts/system.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
 import { checkAttached } from './attached.ts';
@@ -52,10 +52,10 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     : lookUpNearest(catalogue.workloads, workloadName);
   return [
     ...(describesProgram(system) ? [] : checkSystemName(system, catalogue)),
-    ...checkContainers(data, lookUpNearest(catalogue.systems, systemName), catalogue.isToRead === true),
+    ...checkContainers(data, lookUpNearest(catalogue.systems, systemName), catalogue.isForReading === true),
     ...checkProgram(system, knownSystem),
     ...checkAttached(data, lookUpNearest(catalogue.systems, systemName)),
-    ...checkMachines(system, knownSystem, catalogue.isToRead === true),
+    ...checkMachines(system, knownSystem, catalogue.isForReading === true),
     ...checkWorkloadName(workload, catalogue),
     ...(knownSystem ? checkSystem(system, knownSystem) : []),
     ...(knownWorkload ? checkOps(ownProperty(workload, 'ops'), knownWorkload) : []),
@@ -63,7 +63,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
       ? checkSupportedOperations(workload, knownWorkload, knownSystem, catalogue.workloads)
       : []),
     ...(knownWorkload ? checkChecks(ownProperty(data, 'checks'), workload, knownWorkload, knownSystem) : []),
-    ...(knownSystem && knownWorkload && !catalogue.isToRead
+    ...(knownSystem && knownWorkload && !catalogue.isForReading
       ? checkEffect(data, knownSystem, knownWorkload)
       : []),
     ...checkLevels(data),
@@ -88,7 +88,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ...checkCpus(data, hostOf(data, knownSystem, catalogue.hosts)),
     ...checkOperations(data, knownWorkload),
     ...checkMaelstrom(data),
-    ...(catalogue.isToRead ? [] : checkLockstepPlatform(data)),
+    ...(catalogue.isForReading ? [] : checkLockstepPlatform(data)),
   ];
 }
 
@@ -118,11 +118,11 @@ function checkModule(
   path: Path,
   name: string,
   loaded: { readonly [path: string]: unknown },
-  { unusable = {}, isToRead = false }: Catalogue,
+  { unusable = {}, isForReading = false }: Catalogue,
 ): Diagnostic[] {
   const message = lookup(unusable, name);
   if (message !== undefined) return [{ path, at: 'value', message }];
-  if (isToRead || lookup(loaded, name) !== undefined) return [];
+  if (isForReading || lookup(loaded, name) !== undefined) return [];
   return [{ path, at: 'value', message: `the module ${inBackticks(name)} was not loaded` }];
 }
 
@@ -262,11 +262,11 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
   if (!runs(String(name))) {
     const why = system?.hasMachines
       ? 'the plan has `system.machines`'
-      : hostNamed(String(name))?.needsMachines
+      : findHost(String(name))?.needsMachines
         ? 'the plan has no `system.machines`'
         : system?.isRunning
           ? 'it is already running'
-          : hostNamed(String(name))?.runs === 'running'
+          : findHost(String(name))?.runs === 'running'
             ? 'the plan has no `system.at`'
             : system?.protocol
               ? 'its nodes communicate over stdin and stdout'

@@ -14,11 +14,11 @@ const ONLY_WITH_MACHINES = ['ssh', 'upload', 'download'];
 const NOT_WITH_MACHINES = ['at', 'protocol', 'compose', 'image'];
 const MACHINES_PATH = ['system', 'machines'];
 
-/** `isToRead` skips the checks of local files, which the reader of a recorded run may not have. */
+/** `isForReading` skips the checks of local files, which the reader of a recorded run may not have. */
 export function checkMachines(
   system: unknown,
   known: SystemEntry | undefined,
-  isToRead: boolean,
+  isForReading: boolean,
 ): Diagnostic[] {
   const machines = ownProperty(system, 'machines');
   const misplaced = (fields: readonly string[], problem: string, hint: string): Diagnostic[] =>
@@ -62,7 +62,7 @@ export function checkMachines(
           },
         ]
       : []),
-    ...(isToRead ? [] : checkUploads(system)),
+    ...(isForReading ? [] : checkUploads(system)),
   ];
 }
 

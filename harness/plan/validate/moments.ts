@@ -4,7 +4,7 @@
  */
 import { faults } from '../../../nemesis/faults.ts';
 import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts';
-import { operationIn } from '../../faults/moment-fields.ts';
+import { rawOperationOf } from '../../faults/moment-fields.ts';
 import type { Catalogue } from '../../fields/catalogue.ts';
 import type { Topology } from '../../fields/topology.ts';
 import {
@@ -51,7 +51,7 @@ export function checkMoment(path: Path, entry: object, setting: MomentContext): 
   const [first, second] = ['before', 'after', 'during', 'enter'].filter(has);
   if (second !== undefined)
     return [wrong(second, `\`${first}\` and \`${second}\` are mutually exclusive`, 'keep one of them')];
-  const operation = operationIn(moment);
+  const operation = rawOperationOf(moment);
   if (operation === undefined) {
     const hint = "for example, on: { before: sync, file: '*.wal' }";
     return [

@@ -3,7 +3,7 @@ import { CUT_MODES } from '../../../nemesis/entry.ts';
 import type { ValidationContext } from '../../faults/definition.ts';
 import { faultDefinitions } from '../../faults/index.ts';
 import type { Catalogue, HostEntry, SystemEntry } from '../../fields/catalogue.ts';
-import { hostNamed, runsPrograms } from '../../hosts/registry.ts';
+import { findHost, runsPrograms } from '../../hosts/registry.ts';
 import { checkMoment } from './moments.ts';
 import { checkTiming } from './timing.ts';
 import {
@@ -49,7 +49,7 @@ export function checkEntries(
     if (typeof entry !== 'object' || entry === null || fault === undefined) return [];
     return [
       ...checkHostSupport(path, fault, entry, setting),
-      ...(lookup(faultDefinitions, fault)?.mistakes(entry, validationContextOf(path, entry, setting)) ?? []),
+      ...(lookup(faultDefinitions, fault)?.validate(entry, validationContextOf(path, entry, setting)) ?? []),
       ...checkAmong(path, fault, entry, setting),
       // Do not validate the target of a `stall` against the nodes, because it names clients.
       ...(fault === 'stall' ? [] : checkTarget(path, fault, entry, setting)),
@@ -98,9 +98,9 @@ export function checkHostSupport(
     const here = lookup(catalogue.hosts, host);
     // An unavailable host is reported separately.
     if (!here?.available || offered(here).includes(word)) return [];
-    const isForProgram = runsPrograms(host) || hostNamed(host)?.runs === 'running';
+    const isForProgram = runsPrograms(host) || findHost(host)?.runs === 'running';
     const others = Object.entries(catalogue.hosts).filter(
-      ([name]) => hostNamed(name)?.needsMachines !== true && (!isForProgram || runsPrograms(name)),
+      ([name]) => findHost(name)?.needsMachines !== true && (!isForProgram || runsPrograms(name)),
     );
     const able = others.flatMap(([name, other]) =>
       other.available && offered(other).includes(word) ? [name] : [],

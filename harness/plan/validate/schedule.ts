@@ -1,7 +1,7 @@
 /** Validates `schedule` against the duration of the run, the nodes and the host. */
 import { faultDefinitions } from '../../faults/index.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
-import { endsOf } from '../../fields/links.ts';
+import { parseLinkEnds } from '../../fields/links.ts';
 import type { Topology } from '../../fields/topology.ts';
 import { checkProcesses } from './targets.ts';
 import { checkMoment } from './moments.ts';
@@ -36,8 +36,8 @@ export function checkSchedule(
     if (typeof entry !== 'object' || entry === null) continue;
     if (fault !== undefined) mistakes.push(...checkHostSupport(path, fault, entry, setting));
     // Skip the check for faults without effect in a recorded run, which must still open and replay.
-    const face = catalogue.isToRead || catalogue.isReplay ? undefined : lookup(faultDefinitions, fault);
-    mistakes.push(...(face?.scheduledMistakes?.(entry, validationContextOf(path, entry, setting)) ?? []));
+    const face = catalogue.isForReading || catalogue.isReplay ? undefined : lookup(faultDefinitions, fault);
+    mistakes.push(...(face?.validateScheduled?.(entry, validationContextOf(path, entry, setting)) ?? []));
     if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology));
     mistakes.push(...checkMoment(path, entry, setting));
     mistakes.push(...checkFitsInRun(path, entry, ownProperty(data, 'time')));
@@ -55,7 +55,7 @@ function checkNodes(path: Path, fault: string, entry: object, { nodes, groups }:
     return Array.isArray(named) ? named.map((text: unknown, index) => [field, index, text] as const) : [];
   });
   return [...inLists, ...inSkews].flatMap(([field, index, text]) => {
-    const ends = typeof text !== 'string' ? [] : field === 'links' ? (endsOf(text) ?? []) : [text];
+    const ends = typeof text !== 'string' ? [] : field === 'links' ? (parseLinkEnds(text) ?? []) : [text];
     const isNode = (end: string): boolean =>
       groups.get(end)?.[0] === end || (field === 'links' && end === CLIENTS);
     const missing = ends.find((end) => !isNode(end));

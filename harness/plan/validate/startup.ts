@@ -1,6 +1,6 @@
 /** Validates the faults of `startup`. */
 import { isFileMoment, isHarnessMoment } from '../../../nemesis/moments/moment.ts';
-import { operationIn } from '../../faults/moment-fields.ts';
+import { rawOperationOf } from '../../faults/moment-fields.ts';
 import type { Catalogue, SystemEntry } from '../../fields/catalogue.ts';
 import { oneOf, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { formatDuration } from '../../fields/units.ts';
@@ -38,7 +38,7 @@ function checkStartupFault(path: Path, entry: unknown): Diagnostic[] {
     const message = `${inBackticks(fault)} cannot be injected before the workload begins`;
     return [{ path: [...path, 'fault'], at: 'value', message, expected: oneOf(STARTUP_FAULTS) }];
   }
-  const moment = { operation: operationIn(ownProperty(entry, 'on')) };
+  const moment = { operation: rawOperationOf(ownProperty(entry, 'on')) };
   if (!isFileMoment(moment) && !isHarnessMoment(moment) && moment.operation !== 'enter') return [];
   const message = 'before the workload begins, a fault can wait only for a mark or a network moment';
   return [{ path: [...path, 'on'], at: 'value', message, hint: 'for example, on: { after: connect }' }];

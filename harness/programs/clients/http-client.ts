@@ -6,7 +6,7 @@ import type { Adapter } from '../../../systems/programs/kit/client.ts';
 import { HttpSender, type HttpRequest } from '../../../systems/programs/kit/http.ts';
 import type { Outcome } from '../../../systems/programs/kit/outcome.ts';
 import { requestsOf, type ClientFields, type HttpOperation } from '../fields.ts';
-import { fillIn, type TemplateVars } from '../template-vars.ts';
+import { expandTemplate, type TemplateVars } from '../template-vars.ts';
 import { memberAt } from '../json-path.ts';
 import { outcomeOf } from './http-response.ts';
 
@@ -63,14 +63,14 @@ function requestOf(
   const headers = Object.entries({ ...commonHeaders, ...operation.headers });
   return {
     method,
-    path: fillIn(path, texts, encodeURIComponent),
+    path: expandTemplate(path, texts, encodeURIComponent),
     body:
       json === undefined
-        ? body && fillIn(body, texts)
+        ? body && expandTemplate(body, texts)
         : JSON.stringify(fillPlaceholders(json as Json, values, texts)),
     headers: {
       ...(json !== undefined && { 'content-type': 'application/json' }),
-      ...Object.fromEntries(headers.map(([name, text]) => [name, fillIn(text, texts)])),
+      ...Object.fromEntries(headers.map(([name, text]) => [name, expandTemplate(text, texts)])),
     },
   };
 }
@@ -83,13 +83,13 @@ function textOf(value: Json): string {
 function fillPlaceholders(json: Json, values: PlaceholderValues, texts: TemplateVars): Json {
   if (typeof json === 'string') {
     const alone = /^\{(\w+)\}$/.exec(json)?.[1];
-    return alone !== undefined && Object.hasOwn(values, alone) ? values[alone]! : fillIn(json, texts);
+    return alone !== undefined && Object.hasOwn(values, alone) ? values[alone]! : expandTemplate(json, texts);
   }
   if (Array.isArray(json)) return json.map((inner: Json) => fillPlaceholders(inner, values, texts));
   if (typeof json !== 'object' || json === null) return json;
   return Object.fromEntries(
     Object.entries(json).map(([name, inner]) => [
-      fillIn(name, texts),
+      expandTemplate(name, texts),
       fillPlaceholders(inner as Json, values, texts),
     ]),
   );

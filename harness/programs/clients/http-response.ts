@@ -8,7 +8,7 @@ import {
   type Outcome,
 } from '../../../systems/programs/kit/outcome.ts';
 import type { ClientFields, HttpOperation } from '../fields.ts';
-import { memberAt, parsedJson } from '../json-path.ts';
+import { memberAt, tryParseJson } from '../json-path.ts';
 import { hasNoResult } from './results.ts';
 
 /** Operations whose result is the whole body if `ok` lists only status codes. */
@@ -57,18 +57,18 @@ function successOf(invocation: Invocation, part: string | null, body: string): O
     return isFlag
       ? { kind: 'ok' }
       : { kind: 'ok', value: (f === 'read' ? EMPTY_RESULTS[object] : null) ?? null };
-  const json = part === 'text' ? undefined : parsedJson(body);
+  const json = part === 'text' ? undefined : tryParseJson(body);
   if (part !== 'text' && json === undefined)
     return { kind: 'error', error: shortLine(`the response is not JSON: ${body}`) };
   const selected = json === undefined ? body : memberAt(json, part.split('.').slice(1));
   if (isFlag) return flagOutcome(f, part, selected, body);
   if (selected === undefined) return { kind: 'error', error: `the response has no ${part}` };
   const isParsed = typeof selected === 'string' && STRUCTURED_TYPES.includes(object);
-  return { kind: 'ok', value: isParsed ? (parsedJson(selected) ?? selected) : selected };
+  return { kind: 'ok', value: isParsed ? (tryParseJson(selected) ?? selected) : selected };
 }
 
 function flagOutcome(f: string, part: string, selected: Json | undefined, body: string): Outcome {
-  const flag = typeof selected === 'string' ? (parsedJson(selected.toLowerCase()) ?? selected) : selected;
+  const flag = typeof selected === 'string' ? (tryParseJson(selected.toLowerCase()) ?? selected) : selected;
   if (f === 'acquire' && typeof flag === 'number' && flag !== 0) return { kind: 'ok', value: flag };
   // Treat 0 as failure only for a conditional write. An unconditional write may return 0 as a result, such as a sum.
   const isFalse = flag === undefined || flag === null || flag === false || (flag === 0 && isConditional(f));

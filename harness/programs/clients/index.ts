@@ -3,9 +3,9 @@ import { resolve } from 'node:path';
 import type { ProgramEnv } from '../../../systems/program.ts';
 import { clientOf } from '../../../systems/programs/kit/client.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
-import { locateExecutables, needsOf, withAbsoluteFiles } from '../../hosts/executables.ts';
+import { locateExecutables, requiredExecutables, withAbsoluteFiles } from '../../hosts/executables.ts';
 import { requestsOf, type ClientFields } from '../fields.ts';
-import { fillIn } from '../template-vars.ts';
+import { expandTemplate } from '../template-vars.ts';
 import { HttpAdapter } from './http-client.ts';
 import { LineAdapter } from './line-client.ts';
 import { LinePool } from './line-pool.ts';
@@ -27,8 +27,8 @@ export async function prepareClients(client: ClientFields, folder: string): Prom
   if (module !== undefined)
     return loadClientModule(resolve(folder, module), operationsOf(client), options ?? {});
   if (program === undefined) return (env) => clientOf(env, new HttpAdapter(env as ProgramEnv, client));
-  const command = withAbsoluteFiles(program, folder).map((word) => fillIn(word, { folder }));
-  locateExecutables(needsOf(command), sandboxEnvironment()['PATH'] ?? '');
+  const command = withAbsoluteFiles(program, folder).map((word) => expandTemplate(word, { folder }));
+  locateExecutables(requiredExecutables(command), sandboxEnvironment()['PATH'] ?? '');
   const pool = new LinePool({ command, cwd: folder, isShared: client.clients === 'shared', options });
   let clients = 0;
   return (env) => clientOf(env, new LineAdapter(env as ProgramEnv, pool, clients++));

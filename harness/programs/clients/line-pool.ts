@@ -84,10 +84,10 @@ export class LinePool {
     if (this.#lastTimedOutProgram !== undefined) {
       this.#abort(
         env,
-        this.#lastTimedOutProgram.explain(`answered no operation within its timeout; ${FLUSH_HINT}`),
+        this.#lastTimedOutProgram.withFailureCause(`answered no operation within its timeout; ${FLUSH_HINT}`),
       );
     } else if (!this.#hasStarted && env.now() - this.#firstStart! > FINAL_START_TIMEOUT) {
-      this.#abort(env, program.explain(`did not answer \`init\`; ${FLUSH_HINT}`));
+      this.#abort(env, program.withFailureCause(`did not answer \`init\`; ${FLUSH_HINT}`));
     }
   }
 
@@ -110,7 +110,7 @@ export class LinePool {
           ? `answered \`init\` with ${answer.type}${answer.error === undefined ? '' : ` (${answer.error})`}`
           : `did not answer \`init\` within ${START_TIMEOUT / 1000} s; ${FLUSH_HINT}`;
         program.close();
-        throw new Error(program.explain(problem));
+        throw new Error(program.withFailureCause(problem));
       },
     );
     // Only a failed first start ends the run. A restart can fail merely because the program connects to a stopped node.

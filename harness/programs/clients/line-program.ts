@@ -11,7 +11,7 @@ import { shortLine } from '../../../systems/programs/kit/outcome.ts';
 import { killGroup, tether } from '../../hosts/os/tether.ts';
 import { isInSandbox } from '../../hosts/sandbox/enter.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
-import { memberAt, parsedJson } from '../json-path.ts';
+import { memberAt, tryParseJson } from '../json-path.ts';
 import { isBlockedOnStdin } from './blocked-on-stdin.ts';
 import { isIdleAndUnconnected } from './idle-process.ts';
 
@@ -74,7 +74,7 @@ export class LineProgram {
   }
 
   /** Returns `what`, followed by the line of output that looks like the cause, or else by the last lines. */
-  explain(what: string): string {
+  withFailureCause(what: string): string {
     return describeFailure(
       what,
       `${this.#outputTail}\n${this.#partialLine.slice(0, TAIL_LENGTH)}`.split('\n'),
@@ -90,10 +90,10 @@ export class LineProgram {
     if (this.#malformedAnswer !== undefined)
       return `answered ${request} with ${shortLine(this.#malformedAnswer)}`;
     if (isBlockedOnStdin(this.#child.pid))
-      return this.explain(`read ${request} and waits for more input without having answered`);
+      return this.withFailureCause(`read ${request} and waits for more input without having answered`);
     // A program that keeps the pipe full spends most of its time asleep, but is not idle.
     if (this.#outputSinceAnswer >= PIPE_SIZE || !isIdleAndUnconnected(this.#child.pid)) return undefined;
-    return this.explain(`has not answered ${request}, and is idle with no connection to any node`);
+    return this.withFailureCause(`has not answered ${request}, and is idle with no connection to any node`);
   }
 
   /** Rejects if the program ends before it answers. After `forget`, the answer is ignored. */
@@ -119,7 +119,7 @@ export class LineProgram {
   #countOutput(chunk: string): boolean {
     this.#outputSinceAnswer += chunk.length;
     if (this.#outputSinceAnswer <= MAX_OUTPUT_MB * 2 ** 20) return true;
-    this.#onProtocolError(this.explain(`printed more than ${MAX_OUTPUT_MB} MB without an answer`));
+    this.#onProtocolError(this.withFailureCause(`printed more than ${MAX_OUTPUT_MB} MB without an answer`));
     this.close();
     return false;
   }
@@ -140,7 +140,7 @@ export class LineProgram {
 
   /** Returns false if the line is ordinary output. */
   #handleAnswer(line: string): boolean {
-    const json = /^\s*\{/.test(line) ? parsedJson(line) : undefined;
+    const json = /^\s*\{/.test(line) ? tryParseJson(line) : undefined;
     const member = (name: string): Json | undefined => memberAt(json ?? null, [name]);
     const [id, type, value, error, node] = ['id', 'type', 'value', 'error', 'node'].map(member);
     if (id === undefined || type === undefined) return false;
@@ -172,7 +172,7 @@ export class LineProgram {
   }
 
   #onExit(how: string): void {
-    this.#exitDescription ??= this.explain(how);
+    this.#exitDescription ??= this.withFailureCause(how);
     for (const { reject } of this.#pendingRequests.values()) reject(new Error(this.#exitDescription));
     this.#pendingRequests.clear();
   }

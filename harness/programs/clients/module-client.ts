@@ -6,7 +6,7 @@ import { clientOf } from '../../../systems/programs/kit/client.ts';
 import { errorText } from '../../../systems/programs/kit/outcome.ts';
 import { withTimeout } from '../../../systems/programs/wire/within.ts';
 import { SetupError } from '../../hosts/prepare.ts';
-import { importedAt, shownSystem } from '../../hosts/system.ts';
+import { importUserModule, systemDisplayPath } from '../../hosts/system.ts';
 import { userError } from '../user-code.ts';
 import { FunctionAdapter, type ClientOptions } from './function-client.ts';
 import { describeNonJsonPart } from './results.ts';
@@ -25,8 +25,8 @@ export async function loadClientModule(
   operations: readonly string[],
   options: ClientOptions,
 ): Promise<CreateClient> {
-  const subject = `the client module ${shownSystem(path)}`;
-  const named = await withTimeout(IMPORT_TIMEOUT_S * 1000, importedAt(path, 'client'));
+  const subject = `the client module ${systemDisplayPath(path)}`;
+  const named = await withTimeout(IMPORT_TIMEOUT_S * 1000, importUserModule(path, 'client'));
   if (named === undefined)
     throw new SetupError(`${subject} did not finish loading within ${IMPORT_TIMEOUT_S} s`);
   // The default export covers CommonJS modules, and `delete`, which cannot name a function.

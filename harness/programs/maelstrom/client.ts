@@ -5,7 +5,7 @@ import { MISMATCH } from '../../../history/op.ts';
 import type { Answer, Client, ClientEnv, Completion, Invocation } from '../../../systems/contract.ts';
 import type { MessageBody } from '../../hosts/stdio/message.ts';
 import { LOG_FUNCTIONS, LogClient, type SendRequest } from './log-client.ts';
-import { REQUESTS, resultIn, type ExpectedResult } from './requests.ts';
+import { REQUESTS, extractResult, type ExpectedResult } from './requests.ts';
 
 /** Maelstrom's definite errors, by code. After any other error the operation may have taken effect. */
 const DEFINITE_ERRORS: { readonly [code: number]: string } = {
@@ -66,11 +66,11 @@ function completionOf(
 ): Completion {
   if (answer.kind !== 'reply') return { type: 'info', error: 'timeout' };
   const response = answer.body as MessageBody;
-  if (response['type'] === 'error') return errorIn(invocation.f, response);
+  if (response['type'] === 'error') return errorCompletion(invocation.f, response);
   const type = `${String(body['type'])}_ok`;
   if (response['type'] === type) {
     if (expected === undefined) return { type: 'ok' };
-    const value = resultIn(response, expected, invocation);
+    const value = extractResult(response, expected, invocation);
     if (value !== undefined) return { type: 'ok', value };
   }
   const member = expected === undefined ? '' : `, "${expected.member}": ${expected.kind}`;
@@ -80,7 +80,7 @@ function completionOf(
   };
 }
 
-function errorIn(word: string, { code, text }: MessageBody): Completion {
+function errorCompletion(word: string, { code, text }: MessageBody): Completion {
   // A missing key or a mismatch is an observation, which must be linearizable too.
   if (word === 'read-key' && code === NO_KEY) return { type: 'ok', value: null };
   if (word === 'cas-key' && (code === NO_KEY || code === OTHER_VALUE))

@@ -38,7 +38,7 @@ const KINDS = {
 } satisfies { readonly [kind: string]: (value: Json, invocation: Invocation) => Json | undefined };
 
 /** Returns the result in `response`, or undefined if it is missing or has another shape. */
-export function resultIn(
+export function extractResult(
   response: MessageBody,
   { member, kind }: ExpectedResult,
   invocation: Invocation,

@@ -6,7 +6,7 @@ import type { Command } from '../../../systems/program.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import type { ProgramSpec } from '../described.ts';
-import { locateExecutables, needsOf, withAbsoluteFiles } from '../../hosts/executables.ts';
+import { locateExecutables, requiredExecutables, withAbsoluteFiles } from '../../hosts/executables.ts';
 import { CLERK_OPERATIONS, clerkClient } from './clerk-client.ts';
 import { MaelstromClient } from './client.ts';
 import { LOG_FUNCTIONS } from './log-client.ts';
@@ -15,24 +15,24 @@ import { REQUESTS } from './requests.ts';
 const MAX_NODES = 1000;
 
 export function maelstromSystem(described: ProgramSpec): SystemTraits {
-  const isLab = described.protocol === 'labrpc';
+  const usesLabRpc = described.protocol === 'labrpc';
   return {
     name: described.name,
-    about: `${isLab ? 'lab code in Go' : "speaks Maelstrom's protocol"}: ${described.command?.join(' ')}`,
-    roles: isLab ? ['leader', 'follower'] : [],
+    about: `${usesLabRpc ? 'lab code in Go' : "speaks Maelstrom's protocol"}: ${described.command?.join(' ')}`,
+    roles: usesLabRpc ? ['leader', 'follower'] : [],
     leaderRole: 'leader',
     nodes: { default: 5, min: 1, max: MAX_NODES },
-    operations: isLab ? CLERK_OPERATIONS : [...Object.keys(REQUESTS), ...LOG_FUNCTIONS],
+    operations: usesLabRpc ? CLERK_OPERATIONS : [...Object.keys(REQUESTS), ...LOG_FUNCTIONS],
     bugs: {},
     options: {},
-    readsEachNode: !isLab,
+    readsEachNode: !usesLabRpc,
     prepare: () => {
       const [program = ''] = commandOf(described).argv;
       if (program.includes('/')) checkExecutable(program);
-      else locateExecutables(needsOf([program]), sandboxEnvironment()['PATH'] ?? '');
+      else locateExecutables(requiredExecutables([program]), sandboxEnvironment()['PATH'] ?? '');
       return Promise.resolve();
     },
-    createClient: (env) => (isLab ? clerkClient(env) : new MaelstromClient(env)),
+    createClient: (env) => (usesLabRpc ? clerkClient(env) : new MaelstromClient(env)),
   };
 }
 

@@ -1,5 +1,5 @@
 /** The elements that several pages use. */
-import { typeable } from '../../words/own-name.ts';
+import { withRunnableCommands } from '../../words/own-name.ts';
 import { count } from '../../words/text.ts';
 import type { Tone } from './document.ts';
 import { markup, type Content, type Markup } from './markup.ts';
@@ -64,7 +64,7 @@ export function copyable(text: string, purpose: string): Markup {
 }
 
 export function copyableCommand(line: string, purpose: string): Markup {
-  return copyable(typeable(line), purpose);
+  return copyable(withRunnableCommands(line), purpose);
 }
 
 export function callout(tone: Tone, title: string | undefined, sentences: readonly Content[]): Markup {

@@ -1,6 +1,6 @@
 /** Lists the files of a run or campaign. */
 import { join } from 'node:path';
-import { filesIn, type FolderFile } from '../../store/folder-files.ts';
+import { listFiles, type FolderFile } from '../../store/folder-files.ts';
 import { code, fileSize, link, note } from './components.ts';
 import type { Section } from './document.ts';
 import { REPORT_FILE, type Links } from './links.ts';
@@ -11,7 +11,7 @@ const MAX_FILES = 60;
 const MAX_DEPTH = 2;
 
 export function filesSection(folder: string, links: Links): Section {
-  const found = filesIn(folder, MAX_DEPTH).filter(({ name }) => name !== REPORT_FILE);
+  const found = listFiles(folder, MAX_DEPTH).filter(({ name }) => name !== REPORT_FILE);
   return {
     id: 'files',
     title: 'Files',

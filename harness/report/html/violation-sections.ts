@@ -1,5 +1,5 @@
 /** The sections of a run's page that show a violation: its proof, the history around it and the nodes' logs. */
-import { count, moment, plural } from '../../words/text.ts';
+import { count, formatRunTime, plural } from '../../words/text.ts';
 import type { Counterexample, HistoryExcerpt, NodeLogs, TransactionProof } from '../page/data.ts';
 import { code, link, narrowColumn, note, numberColumn, table } from './components.ts';
 import type { Section } from './document.ts';
@@ -73,7 +73,7 @@ function involvedTable({ involved, hasTimes }: HistoryExcerpt): Content {
     process,
     code(text),
     node,
-    hasTimes && `${moment(from)} – ${until === null ? 'open' : moment(until)}`,
+    hasTimes && `${formatRunTime(from)} – ${until === null ? 'open' : formatRunTime(until)}`,
   ]);
   const columns = [narrowColumn('Op'), narrowColumn('Process'), 'Operation', 'Node', numberColumn('Time')];
   return markup`<div id="involved">${table(columns, rows)}</div>`;

@@ -6,7 +6,7 @@ import chalk from 'chalk';
 import type { FinalConfiguration } from 'porcupine-ts';
 import type { KeyDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { printableLine } from '../../words/printable.ts';
-import { count, elided } from '../../words/text.ts';
+import { count, elideMiddle } from '../../words/text.ts';
 import { UNLIMITED_SIZE, wrapText } from './terminal-size.ts';
 
 /** Limits on what is printed. The verdict's JSON has the full counterexample. */
@@ -128,7 +128,7 @@ function stateLines(
 function configurationLine({ state, linearized }: FinalConfiguration): string {
   const last = linearized.at(-1);
   const after = last === undefined ? ' (initial state)' : ` (after op ${last})`;
-  return `  ${printableLine(elided(state))}${chalk.dim(after)}`;
+  return `  ${printableLine(elideMiddle(state))}${chalk.dim(after)}`;
 }
 
 /** Older verdicts have no `needed` field, and kept outcomes only for the needed operations. */
@@ -146,7 +146,7 @@ function operationTable(
     op.invoke === blocked ? chalk.red('✗') : ' ',
     `op ${op.invoke}`,
     `process ${op.process}`,
-    printableLine(elided(op.description)),
+    printableLine(elideMiddle(op.description)),
     formatInterval(op),
     op.node === null ? '' : printableLine(op.node),
     isNeeded(op) ? '' : chalk.dim(remark),

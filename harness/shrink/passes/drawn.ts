@@ -2,7 +2,7 @@
 import type { Plan } from '../../plan/index.ts';
 import { isExplicit, explicitPlan } from '../explicit.ts';
 import type { Pass } from '../failing.ts';
-import { fewer, firstStillFailing } from './fewer.ts';
+import { minimizeItems, firstStillFailing } from './fewer.ts';
 
 /** Divisors of the plan's duration to try, shortest run first. */
 const DURATION_DIVISORS = [16, 8, 4];
@@ -54,7 +54,7 @@ export const toListedPlan: Pass = {
 export const fewerBranches: Pass = {
   name: 'fewer branches',
   shrink: (from, attempt) =>
-    fewer(from, from.plan.branches ?? [], attempt, (plan, branches) => ({ ...plan, branches })),
+    minimizeItems(from, from.plan.branches ?? [], attempt, (plan, branches) => ({ ...plan, branches })),
 };
 
 export const fewerLanes: Pass = {
@@ -62,7 +62,7 @@ export const fewerLanes: Pass = {
   shrink: (from, attempt) =>
     from.plan.schedule !== undefined
       ? Promise.resolve(from)
-      : fewer(from, from.plan.nemesis, attempt, (plan, nemesis) => ({ ...plan, nemesis })),
+      : minimizeItems(from, from.plan.nemesis, attempt, (plan, nemesis) => ({ ...plan, nemesis })),
 };
 
 /** Repeatedly halves the rate, clients and keys. Each change alters the generated load, so several seeds are tried. */

@@ -3,7 +3,7 @@ import type { Link } from '../../../nemesis/host.ts';
 import { nodeNames, pairedLinks, type Plan } from '../../plan/index.ts';
 import { rotateNodes, withEffect, withSchedule, type Fault } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
-import { fewer, firstStillFailing } from './fewer.ts';
+import { minimizeItems, firstStillFailing } from './fewer.ts';
 
 /** Duration in ms below which shortening a fault does not help the reader. */
 const MIN_DURATION_MS = 10;
@@ -12,7 +12,7 @@ const listedFaults = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
 
 export const fewerFaults: Pass = {
   name: 'fewer faults',
-  shrink: (from, attempt) => fewer(from, listedFaults(from.plan), attempt, withSchedule),
+  shrink: (from, attempt) => minimizeItems(from, listedFaults(from.plan), attempt, withSchedule),
 };
 
 /** Number of faults to try alone. */
@@ -79,7 +79,7 @@ export const simplerFaults: Pass = {
       const { effect } = listedFaults(best.plan)[index]!;
       if (!('links' in effect)) {
         if (!('nodes' in effect)) return best;
-        return fewer(
+        return minimizeItems(
           best,
           effect.nodes,
           attempt,
@@ -89,7 +89,7 @@ export const simplerFaults: Pass = {
       }
       const put = (plan: Plan, links: readonly Link[]): Plan =>
         withEffectAt(plan, index, { ...effect, links });
-      const pairs = await fewer(
+      const pairs = await minimizeItems(
         best,
         pairedLinks(effect.links),
         attempt,
@@ -97,7 +97,7 @@ export const simplerFaults: Pass = {
         AT_LEAST_ONE,
       );
       const left = listedFaults(pairs.plan)[index]!.effect;
-      return 'links' in left ? fewer(pairs, left.links, attempt, put, AT_LEAST_ONE) : pairs;
+      return 'links' in left ? minimizeItems(pairs, left.links, attempt, put, AT_LEAST_ONE) : pairs;
     }),
 };
 

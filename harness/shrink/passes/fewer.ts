@@ -7,7 +7,7 @@ import type { Attempt, FailingRun } from '../failing.ts';
 const MAX_CHUNKS = 8;
 
 /** Minimizes `items` by delta debugging. `put` writes the kept items into the best plan so far. */
-export async function fewer<T>(
+export async function minimizeItems<T>(
   from: FailingRun,
   items: readonly T[],
   attempt: Attempt,

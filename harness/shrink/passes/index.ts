@@ -17,19 +17,19 @@ import {
   thinAroundCounterexample,
   untilViolation,
 } from './operations.ts';
-import { fewerQueued } from './queued.ts';
+import { fewerQueuedOperations } from './queued.ts';
 import { fewerSteps } from './steps.ts';
 import {
   defaultOptions,
   fewerBugs,
-  lowCounts,
+  lowerCountOptions,
   noBursts,
   noStartupFaults,
-  onlyCheck,
+  onlyFailingCheck,
   reliableMessages,
   reliableNetwork,
 } from './settings.ts';
-import { closedGaps, endsWithViolation, roundTimes, shorterRun } from './times.ts';
+import { closeGaps, endsWithViolation, roundTimes, shorterRun } from './times.ts';
 
 /** Gaps of at least this fraction of the run are closed before individual operations are removed. */
 const LARGE_GAP_SHARE = 0.1;
@@ -45,13 +45,13 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
     Object.entries(all).filter(([, { kind, fixed }]) => fixed !== true && kind !== 'text'),
   );
   return [
-    onlyCheck(checker),
+    onlyFailingCheck(checker),
     endsWithViolation,
     shorterRunWithOtherSeed,
     endsWithViolation,
     fewerLanes,
     fewerNodes(nodes.min),
-    lowCounts(options),
+    lowerCountOptions(options),
     lowerLoad,
     endsWithViolation,
     toListedPlan,
@@ -59,13 +59,13 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
     everySecondOperation,
     fewerFaults,
     fewerNodes(nodes.min),
-    lowCounts(options),
+    lowerCountOptions(options),
     onlyCounterexample,
     endsWithViolation,
     everySecondOperation,
     fewerClients,
     fewerKeys,
-    closedGaps(LARGE_GAP_SHARE),
+    closeGaps(LARGE_GAP_SHARE),
     fewerOperations,
     fewerFaults,
     shorterRun,
@@ -79,8 +79,8 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
     defaultOptions(options),
     simplerFaults,
     shorterFaults,
-    closedGaps(),
-    fewerQueued,
+    closeGaps(),
+    fewerQueuedOperations,
     shorterRun,
     roundTimes,
   ];
@@ -117,7 +117,7 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
     simplerFaults,
     fewerKeys,
     fewerClients,
-    closedGaps(LARGE_GAP_SHARE),
+    closeGaps(LARGE_GAP_SHARE),
     fewerOperations,
     removeUnusedIds,
     shorterRun,
@@ -131,7 +131,7 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
  */
 function maelstromPasses(checker: string): readonly Pass[] {
   return [
-    onlyCheck(checker),
+    onlyFailingCheck(checker),
     { ...toListedPlan, retries: 2 },
     untilViolation,
     endsWithViolation,
@@ -141,14 +141,14 @@ function maelstromPasses(checker: string): readonly Pass[] {
     fewerLanes,
     lowerLoad,
     fewerFaults,
-    closedGaps(LARGE_GAP_SHARE),
+    closeGaps(LARGE_GAP_SHARE),
     fewerBranches,
     reliableMessages,
     fewerOperations,
     fewerNodes(1),
     removeUnusedIds,
     shorterRun,
-    closedGaps(),
+    closeGaps(),
     shorterRun,
     roundTimes,
   ];

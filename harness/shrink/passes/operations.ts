@@ -4,8 +4,8 @@ import type { EverywhereDetails } from '../../../checkers/objects/convergence.ts
 import type { Plan, PlanOperation } from '../../plan/index.ts';
 import { proofsIn } from '../../report/proofs.ts';
 import { renumberClientsAndKeys, withOperations, withSchedule } from '../change.ts';
-import { listedTime, type FailingRun, type Pass } from '../failing.ts';
-import { fewer, firstStillFailing } from './fewer.ts';
+import { toPlanTime, type FailingRun, type Pass } from '../failing.ts';
+import { minimizeItems, firstStillFailing } from './fewer.ts';
 
 const listedOperations = ({ workload }: Plan): readonly PlanOperation[] => workload.operations ?? [];
 
@@ -98,7 +98,7 @@ export const thinAroundCounterexample: Pass = {
 export const fewerClients: Pass = {
   name: 'fewer clients',
   shrink: (from, attempt) =>
-    fewer(
+    minimizeItems(
       from,
       unique(listedOperations(from.plan).map(({ client }) => client)),
       attempt,
@@ -114,7 +114,7 @@ export const fewerClients: Pass = {
 export const fewerKeys: Pass = {
   name: 'fewer keys',
   shrink: (from, attempt) =>
-    fewer(
+    minimizeItems(
       from,
       unique(listedOperations(from.plan).map(({ key }) => key)),
       attempt,
@@ -129,7 +129,7 @@ export const fewerKeys: Pass = {
 
 export const fewerOperations: Pass = {
   name: 'fewer operations',
-  shrink: (from, attempt) => fewer(from, listedOperations(from.plan), attempt, withOperations),
+  shrink: (from, attempt) => minimizeItems(from, listedOperations(from.plan), attempt, withOperations),
 };
 
 /** Merges clients, so that one client runs the operations of two in sequence. */
@@ -191,11 +191,11 @@ export const removeUnusedIds: Pass = {
 
 /** Returns the time of the violation in ms since the load started, or undefined if the check does not report it. */
 function violationTimeOf(failing: FailingRun): number | undefined {
-  const broken = detailsOf(failing.run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
+  const broken = linearizableDetailsOf(failing.run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
   const blocked = broken?.counterexample?.operations.find(
     ({ invoke }) => invoke === broken.counterexample?.blocked,
   );
-  return blocked?.completed == null ? undefined : listedTime(failing, blocked.completed);
+  return blocked?.completed == null ? undefined : toPlanTime(failing, blocked.completed);
 }
 
 /** Returns the listed operations of the first counterexample, or the operation that added a lost element. */
@@ -215,7 +215,7 @@ function counterexampleOperations({ plan, run }: FailingRun): readonly PlanOpera
     );
     return listedOperations(plan).filter(({ value }) => values.includes(JSON.stringify(value)));
   }
-  const broken = detailsOf(run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
+  const broken = linearizableDetailsOf(run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
   const invocations = broken?.counterexample?.operations ?? [];
   // Match operations by function, key and value. Values are usually unique; if not, keeping an extra operation is
   // harmless.
@@ -227,7 +227,7 @@ function counterexampleOperations({ plan, run }: FailingRun): readonly PlanOpera
   return listedOperations(plan).filter(isProving);
 }
 
-function detailsOf(checks: FailingRun['run']['checks']): LinearizableDetails | undefined {
+function linearizableDetailsOf(checks: FailingRun['run']['checks']): LinearizableDetails | undefined {
   const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
   // The cast is safe: `details` has the type that the checker documents for its result.
   return (found?.details ?? undefined) as unknown as LinearizableDetails | undefined;

@@ -29,12 +29,12 @@ import {
 import {
   defaultOptions,
   fewerBugs,
-  lowCounts,
-  onlyCheck,
+  lowerCountOptions,
+  onlyFailingCheck,
   reliableMessages,
   reliableNetwork,
 } from './settings.ts';
-import { closedGaps, roundTimes, shorterRun } from './times.ts';
+import { closeGaps, roundTimes, shorterRun } from './times.ts';
 
 const plan = planOf({
   operations: Array.from({ length: 20 }, (_, i) => listedOperation(500 + i * 100, i % 5, `k${(i % 4) + 1}`)),
@@ -78,7 +78,7 @@ test.each([
   thinAroundCounterexample,
   reliableNetwork,
   fewerBugs,
-  closedGaps(),
+  closeGaps(),
   shorterRun,
   roundTimes,
   shorterRunWithOtherSeed,
@@ -249,7 +249,7 @@ describe('times', () => {
       operations: [listedOperation(5000, 0, 'k1'), listedOperation(9000, 0, 'k1')],
       schedule: [],
     });
-    const left = await applyPass(closedGaps(), two, apart);
+    const left = await applyPass(closeGaps(), two, apart);
     const [first, second] = operationsOf(left).map(({ at }) => at);
     expect(first).toBe(0);
     expect(second).toBeGreaterThanOrEqual(100);
@@ -262,7 +262,7 @@ describe('times', () => {
       schedule: [pauseFault(0, 4000, 'n1')],
     });
     const left = await applyPass(
-      closedGaps(),
+      closeGaps(),
       one,
       (p) => operationsOf(p).length === 2 && faultsOf(p)[0]!.until >= 1000,
     );
@@ -275,7 +275,7 @@ describe('times', () => {
         operations: [5, 6, 9].map((nth) => listedOperation((nth * 1000) / rate, 0, 'k1')),
         schedule: [],
       });
-      const closed = await applyPass(closedGaps(), { ...drawn, time: 60_000 }, () => true);
+      const closed = await applyPass(closeGaps(), { ...drawn, time: 60_000 }, () => true);
       expect(eventTimesOf(closed)[0]).toBe(0);
       expect(eventTimesOf(await applyPass(roundTimes, closed, () => true))).toEqual([0]);
     }
@@ -285,7 +285,7 @@ describe('times', () => {
       operations: [0, 50, 8000].map((at) => listedOperation(at, 0, 'k1')),
       schedule: [],
     });
-    const left = await applyPass(closedGaps(0.1), three, () => true);
+    const left = await applyPass(closeGaps(0.1), three, () => true);
     expect(operationsOf(left).map(({ at }) => at)).toEqual([0, 50, 50]);
   });
   test('shrinking ends the run after the last listed event, or as early as allowed', async () => {
@@ -321,13 +321,13 @@ describe('settings', () => {
   });
   test('shrinking lowers counts that the plan set, and leaves default counts unchanged', async () => {
     const low = await applyPass(
-      lowCounts(options),
+      lowerCountOptions(options),
       set({ snapshotEvery: 50 }),
       (p) => Number(p.system.options['snapshotEvery']) >= 10,
     );
     expect(low.system.options['snapshotEvery']).toBe(12);
     const usual = set({ snapshotEvery: 1000 });
-    expect(await applyPass(lowCounts(options), usual, () => true)).toBe(usual);
+    expect(await applyPass(lowerCountOptions(options), usual, () => true)).toBe(usual);
   });
   test('shrinking always keeps at least one seeded bug', async () => {
     const two = { ...plan, system: { ...plan.system, bugs: ['stale-read', 'vote-not-persisted'] } };
@@ -351,8 +351,10 @@ describe('settings', () => {
   });
   test('shrinking keeps only the failing check', async () => {
     const both: Plan = { ...plan, checks: ['linearizable', 'sequential'] };
-    expect((await applyPass(onlyCheck('sequential'), both, () => true)).checks).toEqual(['sequential']);
-    expect(await applyPass(onlyCheck('stuck'), both, () => true)).toBe(both);
+    expect((await applyPass(onlyFailingCheck('sequential'), both, () => true)).checks).toEqual([
+      'sequential',
+    ]);
+    expect(await applyPass(onlyFailingCheck('stuck'), both, () => true)).toBe(both);
   });
 });
 

@@ -4,7 +4,7 @@ import { loadCatalogue, loadPlan, type Plan } from '../../plan/index.ts';
 import { scheduledFault } from '../../plan/index.ts';
 import { simulate } from '../../runner/run-in-memory.ts';
 import { findingsOf } from '../../judge/findings.ts';
-import { fewerQueued } from './queued.ts';
+import { fewerQueuedOperations } from './queued.ts';
 import type { Attempt } from '../failing.ts';
 
 const catalogue = await loadCatalogue();
@@ -56,7 +56,7 @@ test('shrinking removes operations queued before a crash, and moves the crash ea
       ? { plan: candidate, run: tried }
       : undefined;
   };
-  const { plan: left } = await fewerQueued.shrink({ plan, run }, attempt);
+  const { plan: left } = await fewerQueuedOperations.shrink({ plan, run }, attempt);
   expect(left.workload.operations).toHaveLength(1);
   // The crash moves much earlier, because only one of the ten writes remains.
   expect(left.schedule![0]!.at - 2000).toBeLessThan((plan.schedule![0]!.at - 2000) / 4);

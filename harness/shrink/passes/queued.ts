@@ -5,10 +5,10 @@
 import { Pairing } from '../../../checkers/pairing.ts';
 import type { PlanOperation } from '../../plan/index.ts';
 import { shiftEarlier, withOperations } from '../change.ts';
-import { listedTime, type FailingRun, type Pass } from '../failing.ts';
-import { fewer } from './fewer.ts';
+import { toPlanTime, type FailingRun, type Pass } from '../failing.ts';
+import { minimizeItems } from './fewer.ts';
 
-export const fewerQueued: Pass = {
+export const fewerQueuedOperations: Pass = {
   name: 'operations and the time they took',
   async shrink(from, attempt) {
     const { plan } = from;
@@ -16,7 +16,7 @@ export const fewerQueued: Pass = {
     if (first === undefined || plan.workload.operations === undefined) return from;
     const took = durationsBefore(first, from);
     if (took.size === 0) return from;
-    return fewer(from, plan.workload.operations, attempt, ({ seeds }, kept) => {
+    return minimizeItems(from, plan.workload.operations, attempt, ({ seeds }, kept) => {
       const left = new Set(kept);
       /** Time saved per client, in ms. */
       const spared = new Map<number, number>();
@@ -38,7 +38,7 @@ function durationsBefore(moment: number, failing: FailingRun): ReadonlyMap<PlanO
     const paired = pairing.push(op);
     if (paired?.kind !== 'completed') continue;
     const { invocation, completion } = paired;
-    if (listedTime(failing, completion.time)! > moment) break;
+    if (toPlanTime(failing, completion.time)! > moment) break;
     // Identical operations are interchangeable, so take the first match.
     const at = waiting.findIndex(
       ({ f, key, value }) =>

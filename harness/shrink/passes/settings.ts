@@ -4,7 +4,7 @@ import type { OptionSpec } from '../../../systems/contract.ts';
 import type { CheckName, Plan } from '../../plan/index.ts';
 import { withEffect, type Fault } from '../change.ts';
 import type { FailingRun, Pass } from '../failing.ts';
-import { fewer, firstStillFailing } from './fewer.ts';
+import { minimizeItems, firstStillFailing } from './fewer.ts';
 
 /** Constant message latency and fsync time, in ms. */
 const CONSTANT_LATENCY = { min: 1, max: 1 };
@@ -27,7 +27,7 @@ export const defaultOptions = (options: { readonly [name: string]: OptionSpec })
         ),
       },
     });
-    return fewer(from, set, attempt, plain);
+    return minimizeItems(from, set, attempt, plain);
   },
 });
 
@@ -35,7 +35,7 @@ export const defaultOptions = (options: { readonly [name: string]: OptionSpec })
  * Lowers count options that differ from their defaults. For example, a snapshot every ten entries needs fewer
  * operations than one every fifty.
  */
-export const lowCounts = (options: { readonly [name: string]: OptionSpec }): Pass => ({
+export const lowerCountOptions = (options: { readonly [name: string]: OptionSpec }): Pass => ({
   name: 'low counts',
   async shrink(from, attempt) {
     let best = from;
@@ -66,7 +66,7 @@ function smallerCounts(value: number): number[] {
 export const fewerBugs: Pass = {
   name: 'fewer bugs',
   shrink: (from, attempt) =>
-    fewer(
+    minimizeItems(
       from,
       from.plan.system.bugs,
       attempt,
@@ -147,7 +147,7 @@ function withoutPacketEffect(chance: 'duplicate' | 'reorder' | 'loss', fault: Fa
 }
 
 /** Keeps only the failing check, if the plan lists it. */
-export const onlyCheck = (check: string): Pass => ({
+export const onlyFailingCheck = (check: string): Pass => ({
   name: 'other checks',
   async shrink(from, attempt) {
     const { plan } = from;

@@ -2,7 +2,7 @@
 import type { Json } from '../../../history/op.ts';
 import { withOperations } from '../change.ts';
 import type { Pass } from '../failing.ts';
-import { fewer } from './fewer.ts';
+import { minimizeItems } from './fewer.ts';
 
 export const fewerSteps: Pass = {
   name: 'fewer steps of transactions',
@@ -12,7 +12,7 @@ export const fewerSteps: Pass = {
       f === 'txn' && Array.isArray(value) ? value.map((step: Json) => ({ at, step })) : [],
     );
     if (steps.length === 0) return from;
-    return fewer(from, steps, attempt, (plan, kept) =>
+    return minimizeItems(from, steps, attempt, (plan, kept) =>
       withOperations(
         plan,
         operations.flatMap((operation, at) => {

@@ -26,7 +26,7 @@ export const endsWithViolation: Pass = {
  * Closes the gaps between events and before the first event, or else removes a half, a quarter or an eighth of a gap.
  * Skips reductions smaller than the fraction `least` of the run.
  */
-export const closedGaps = (least = 0): Pass => ({
+export const closeGaps = (least = 0): Pass => ({
   name: 'gaps',
   async shrink(from, attempt) {
     let best = from;

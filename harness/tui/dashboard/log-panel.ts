@@ -1,5 +1,5 @@
 /** Formats a line of a node's JSON log. Lines that are not valid log entries are shown unchanged. */
-import { moment } from '../../words/text.ts';
+import { formatRunTime } from '../../words/text.ts';
 import { numberCell, span, type Line } from '../spans.ts';
 
 /** Text is truncated to this length, which is more than any terminal can show. */
@@ -11,7 +11,7 @@ export function logLine(text: string, epoch: number): Line {
   if (read === undefined) return [span(text.slice(0, MAX_TEXT_LENGTH), 'dim')];
   const data = read.data === undefined ? '' : JSON.stringify(read.data).slice(0, MAX_TEXT_LENGTH);
   return [
-    numberCell(moment(Math.max(0, read.time - epoch)), 11, 'dim'),
+    numberCell(formatRunTime(Math.max(0, read.time - epoch)), 11, 'dim'),
     span('  '),
     span(read.event.slice(0, MAX_TEXT_LENGTH), 'bold'),
     span(` ${data}`),

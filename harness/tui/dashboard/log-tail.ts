@@ -4,7 +4,7 @@
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { timedLogIn } from '../../store/node-logs.ts';
+import { timestampedLogPath } from '../../store/node-logs.ts';
 
 /** The number of bytes to read from the end of the log. */
 const TAIL_BYTES = 64 * 1024;
@@ -24,7 +24,7 @@ export class LogTail {
   linesOf(node: string): readonly string[] {
     let fd: number;
     try {
-      fd = openSync(timedLogIn(join(this.#folder, 'nodes', node)), 'r');
+      fd = openSync(timestampedLogPath(join(this.#folder, 'nodes', node)), 'r');
     } catch {
       return [];
     }

@@ -3,7 +3,7 @@
  * For long runs, only the most recent data is kept.
  */
 import { describeFault } from '../../faults/describe.ts';
-import { count, elided } from '../../words/text.ts';
+import { count, elideMiddle } from '../../words/text.ts';
 import type { BrokenLink } from '../../../nemesis/index.ts';
 import type { NodeState } from '../../../nemesis/host.ts';
 import type { NodeId, ProgramStatus } from '../../../systems/contract.ts';
@@ -209,7 +209,7 @@ function withNote(
   text: string,
   tone: TimelineLine['tone'] = 'note',
 ): DashboardState {
-  const line = { ms, text: elided(text), tone };
+  const line = { ms, text: elideMiddle(text), tone };
   return { ...before, timeline: [...before.timeline.slice(-MAX_LINES + 1), line] };
 }
 
@@ -220,8 +220,8 @@ export function manualFault({ faults }: DashboardState): FaultView | undefined {
 
 /** Formats a violation, such as `violation on key "k1": no valid order allows get k1 → "9" (op 3432)`. */
 export function violationText({ checker, key, index, description }: SeenViolation): string {
-  const where = key === '' ? '' : ` on key ${elided(JSON.stringify(key))}`;
-  const what = elided(description);
+  const where = key === '' ? '' : ` on key ${elideMiddle(JSON.stringify(key))}`;
+  const what = elideMiddle(description);
   if (checker === 'invariants') return `broken invariant, ${what} (op ${count(index)})`;
   return checker === 'transactions'
     ? `${what} (op ${count(index)})`

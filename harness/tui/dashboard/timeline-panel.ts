@@ -1,5 +1,5 @@
 /** Renders the lines of the event timeline. */
-import { moment } from '../../words/text.ts';
+import { formatRunTime } from '../../words/text.ts';
 import { numberCell, span, type Line, type Style } from '../spans.ts';
 import type { TimelineLine } from './state.ts';
 
@@ -11,5 +11,5 @@ const STYLES: Readonly<Record<TimelineLine['tone'], Style>> = {
 };
 
 export function timelineLine({ ms, text, tone }: TimelineLine): Line {
-  return [numberCell(moment(ms), 11, 'dim'), span('  '), span(text, STYLES[tone])];
+  return [numberCell(formatRunTime(ms), 11, 'dim'), span('  '), span(text, STYLES[tone])];
 }

@@ -1,5 +1,5 @@
 /** The dashboard panel for a violation: its description, explanation and the available actions. */
-import { moment } from '../../words/text.ts';
+import { formatRunTime } from '../../words/text.ts';
 import { line, span, wrapText, type Line } from '../spans.ts';
 import { violationText, type DashboardState } from './state.ts';
 import { isRunActive, type ViolationDecision } from './ui.ts';
@@ -14,7 +14,7 @@ export function violationLines(
   width: number,
 ): readonly Line[] {
   if (violation === undefined) return [];
-  const text = `✗ ${moment(violation.ms)}: ${violationText(violation)}`;
+  const text = `✗ ${formatRunTime(violation.ms)}: ${violationText(violation)}`;
   const room = Math.max(20, width - 3);
   const body = explanation
     ? [

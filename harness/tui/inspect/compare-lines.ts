@@ -1,5 +1,5 @@
 /** Renders the comparison of two runs in two columns. */
-import { hostNamed } from '../../hosts/registry.ts';
+import { findHost } from '../../hosts/registry.ts';
 import { count } from '../../words/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { sideBySide, cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
@@ -96,7 +96,7 @@ function divergenceLines({ histories, verdicts }: Comparison, width: number): re
 
 /** Returns whether both runs are on a deterministic host, and so are identical for the same plan, seed and version. */
 function isExact({ one, other }: Comparison['verdicts']): boolean {
-  return one?.host === other?.host && hostNamed(one?.host)?.isDeterministic === true;
+  return one?.host === other?.host && findHost(one?.host)?.isDeterministic === true;
 }
 
 function partLines(

@@ -5,8 +5,8 @@ import { formatValue } from '../../../history/notation.ts';
 import { milliseconds } from '../../words/text.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import { drawTrace } from '../../messages/diagram.ts';
-import { messagesBeside } from '../../messages/recorded.ts';
-import { traceOf, type MessageTrace } from '../../messages/trace.ts';
+import { findMessageLog } from '../../messages/recorded.ts';
+import { traceOperation, type MessageTrace } from '../../messages/trace.ts';
 import { line, span, wrapText, type Line } from '../spans.ts';
 import type { HistorySource } from './history-source.ts';
 import { momentText } from './op-lines.ts';
@@ -105,10 +105,10 @@ function messageRenderer(
   changed: () => void,
 ): (width: number) => readonly Line[] {
   const [invocation, completion] = op.type === 'invoke' ? [op, other] : [other, op];
-  const file = messagesBeside(run.history.file);
+  const file = findMessageLog(run.history.file);
   if (file === undefined || invocation === undefined) return () => [];
   let way: MessageTrace | 'reading' | undefined = 'reading';
-  void traceOf(file, { invocation, completion })
+  void traceOperation(file, { invocation, completion })
     .catch(() => undefined)
     .then((found) => {
       way = found;

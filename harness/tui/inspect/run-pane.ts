@@ -1,7 +1,7 @@
 /** The inspector pane for one run, with tabs for its summary, ops, faults and counterexample. */
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
-import { typeable } from '../../words/own-name.ts';
+import { withRunnableCommands } from '../../words/own-name.ts';
 import { span, type Line, type Span } from '../spans.ts';
 import { proofsIn } from '../../report/proofs.ts';
 import { CounterexamplePane } from './counterexample-pane.ts';
@@ -72,7 +72,7 @@ export class RunPane implements Pane {
         void this.#checkHistory();
         return true;
       case 'y':
-        this.#host.copy(typeable(this.#run.reproduce[0]!));
+        this.#host.copy(withRunnableCommands(this.#run.reproduce[0]!));
         return true;
       default:
         return false;

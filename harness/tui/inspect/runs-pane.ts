@@ -1,7 +1,7 @@
 /** The inspector pane that lists runs, newest first. Verdicts are loaded in the background. */
 import { relative } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
-import { typeable } from '../../words/own-name.ts';
+import { withRunnableCommands } from '../../words/own-name.ts';
 import { count, plural } from '../../words/text.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
@@ -55,7 +55,7 @@ export class RunsPane implements Pane {
       span(this.#runLocations.some(({ isLatest }) => isLatest) ? '   * is the latest' : '', 'dim'),
     ];
     if (length === 0) {
-      const hint = typeable(
+      const hint = withRunnableCommands(
         'No runs yet. faultline run PLAN starts one; faultline inspect FILE opens a history.',
       );
       return [title, [], ...wrapText(hint, columns)];

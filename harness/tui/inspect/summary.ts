@@ -2,7 +2,7 @@
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import { isMeasurement } from '../../report/measurement.ts';
 import { shorterThan } from '../../report/shorter.ts';
-import { typeable } from '../../words/own-name.ts';
+import { withRunnableCommands } from '../../words/own-name.ts';
 import { count, milliseconds } from '../../words/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
@@ -131,6 +131,9 @@ function statsLines({ checks }: CheckFindings): readonly Line[] {
 function commandLines({ reproduce }: Run, width: number): readonly Line[] {
   return [
     line('to reproduce (y copies the first):', 'dim'),
-    ...reproduce.map((command): Line => [span(width > 4 ? '  ' : ''), span(typeable(command), 'bold')]),
+    ...reproduce.map((command): Line => [
+      span(width > 4 ? '  ' : ''),
+      span(withRunnableCommands(command), 'bold'),
+    ]),
   ];
 }

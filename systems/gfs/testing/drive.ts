@@ -59,7 +59,7 @@ export function replicasOf(
   cluster: Cluster,
   handle: number,
 ): { primary: NodeId; secondaries: readonly NodeId[] } {
-  const { node } = cluster.at('n1');
+  const { node } = cluster.getNode('n1');
   const lease =
     node instanceof Master ? node.leases.facts.find(([leased]) => leased === handle)?.[1] : undefined;
   if (lease === undefined) throw new Error(`no node leads chunk ${handle}`);

@@ -72,7 +72,7 @@ export class Transcript extends TranscriptPlayer {
   }
 
   protected override statusOf(id: NodeId): string {
-    const { node } = this.cluster.at(id);
+    const { node } = this.cluster.getNode(id);
     if (node instanceof Master) {
       const { epoch, files, chunks } = node.ledger.tables;
       const leases = node.leases.facts.map(

@@ -99,7 +99,7 @@ class PrimaryBackupFuzz extends Fuzz {
       (cluster) => new SafetyMonitor(cluster),
     );
     if (options.arbiterSync !== undefined)
-      this.cluster.at(ARBITER).disk.trouble = { kind: 'slow', delay: options.arbiterSync };
+      this.cluster.getNode(ARBITER).disk.setFault = { kind: 'slow', delay: options.arbiterSync };
   }
 
   protected injectFault(name: string, primary: NodeId): boolean {

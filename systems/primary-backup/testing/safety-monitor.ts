@@ -20,7 +20,7 @@ export class SafetyMonitor {
 
   check(): void {
     for (const id of this.#cluster.nodes) {
-      const { node } = this.#cluster.at(id);
+      const { node } = this.#cluster.getNode(id);
       if (!(node instanceof Replica)) continue;
       const { role, term, applied } = node.status();
       if (role === 'primary') this.#recordPrimary(id, term);

@@ -21,9 +21,9 @@ export class Transcript extends TranscriptPlayer {
     const [id = ''] = words;
     switch (command) {
       case 'pause':
-        return this.cluster.at(id).pause();
+        return this.cluster.getNode(id).pause();
       case 'resume':
-        return this.cluster.at(id).resume();
+        return this.cluster.getNode(id).resume();
       case 'state':
         for (const [key, value] of this.#replica(id).store.machine.dump().values)
           this.print(`${key} = ${value}`);
@@ -46,14 +46,14 @@ export class Transcript extends TranscriptPlayer {
   }
 
   protected override statusOf(id: NodeId): string {
-    const status = this.cluster.at(id).node?.status();
+    const status = this.cluster.getNode(id).node?.status();
     if (status === undefined) return `${id} is down`;
     const { role, term, leader, logEnd, commit } = status;
     return `${id} ${role} epoch ${term} primary ${leader ?? '-'} log ${logEnd} cleared ${commit}`;
   }
 
   #replica(id: NodeId): Replica {
-    const { node } = this.cluster.at(id);
+    const { node } = this.cluster.getNode(id);
     if (!(node instanceof Replica)) throw new Error(`${id} is no replica that is up`);
     return node;
   }

@@ -138,7 +138,7 @@ class RaftFuzz extends Fuzz {
   #jumpClockRandomly(id: NodeId, error: number): void {
     const draws = new RandomChoices(`${this.#options.seed}/clock of ${id}`);
     const jump = (): void => {
-      this.cluster.at(id).skew = { offset: draws.next() * error, rate: 1 };
+      this.cluster.getNode(id).skew = { offset: draws.next() * error, rate: 1 };
       this.schedule(10 + draws.next() * 200, jump);
     };
     jump();

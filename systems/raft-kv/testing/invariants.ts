@@ -102,7 +102,7 @@ export class Invariants {
   }
 
   #member(id: NodeId): Member | undefined {
-    const node = this.#cluster.at(id).node;
+    const node = this.#cluster.getNode(id).node;
     return node instanceof RaftNode ? node.member : undefined;
   }
 

@@ -31,7 +31,7 @@ export class Transcript extends TranscriptPlayer {
   #cutOff: NodeId | undefined;
 
   constructor() {
-    super(system, { handTimers: true });
+    super(system, { hasManualTimers: true });
   }
 
   protected override execute(command: string, words: readonly string[]): void {
@@ -39,7 +39,7 @@ export class Transcript extends TranscriptPlayer {
     switch (command) {
       case 'stall-disks':
         for (const node of this.cluster.nodes)
-          this.cluster.at(node).disk.trouble = { kind: 'slow', delay: Infinity };
+          this.cluster.getNode(node).disk.setFault = { kind: 'slow', delay: Infinity };
         return;
       case 'elect':
         return this.#elect(id, rest[0] === 'cut-off');
@@ -47,7 +47,7 @@ export class Transcript extends TranscriptPlayer {
         this.#expireStickiness(id);
         return this.#runUntilIdle();
       case 'heartbeat':
-        this.cluster.at(id).fireTimer();
+        this.cluster.getNode(id).fireTimer();
         return this.#runUntilIdle();
       case 'restart':
         super.execute(command, words);
@@ -96,7 +96,7 @@ export class Transcript extends TranscriptPlayer {
   #elect(id: NodeId, cutOff: boolean): void {
     this.#cutOff = cutOff ? id : undefined;
     this.#expireStickiness(id);
-    this.cluster.at(id).fireTimer();
+    this.cluster.getNode(id).fireTimer();
     this.#runUntilIdle();
     this.#cutOff = undefined;
   }
@@ -109,7 +109,7 @@ export class Transcript extends TranscriptPlayer {
   /** Fires a follower's timers until its leader stickiness ends. */
   #expireStickiness(id: NodeId): void {
     for (let fired = 0; fired < 10 && this.#node(id)?.ignoresVoteRequests === true; fired++)
-      this.cluster.at(id).fireTimer();
+      this.cluster.getNode(id).fireTimer();
   }
 
   protected override request(f: string, [node = '', ...words]: readonly string[]): void {
@@ -163,7 +163,7 @@ export class Transcript extends TranscriptPlayer {
   }
 
   #node(id: NodeId): KvNode | undefined {
-    const { node } = this.cluster.at(id);
+    const { node } = this.cluster.getNode(id);
     return node instanceof KvNode ? node : undefined;
   }
 }

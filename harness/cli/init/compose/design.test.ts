@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { projectOf } from '../../../compose/project.ts';
+import { projectFromConfig } from '../../../compose/project.ts';
 import { loadCatalogue, resolvePlan } from '../../../plan/index.ts';
 import { designOf } from './design.ts';
 import { firstPlan } from './first-plan.ts';
 
 type Services = { readonly [name: string]: object };
 
-// With `isToRead`, a plan that lists its kinds is read without Compose.
-const catalogue = { ...(await loadCatalogue()), isToRead: true };
+// With `isForReading`, a plan that lists its kinds is read without Compose.
+const catalogue = { ...(await loadCatalogue()), isForReading: true };
 const commandService = (image: string, command: string, rest: object = {}) => ({
   image,
   command: command.split(' '),
@@ -31,7 +31,7 @@ const ETCD_SERVICE = {
 
 /** Returns the design and its plan, after checking that the plan is valid and has no password. */
 function designAndPlanOf(given: Services, preferred?: readonly string[]) {
-  const design = designOf(projectOf({ name: 'shop', services: given }).services, preferred);
+  const design = designOf(projectFromConfig({ name: 'shop', services: given }).services, preferred);
   const isModule = (design.client.name ?? design.client.client?.['sql']) === undefined;
   const text = firstPlan(design, {
     name: 'shop',
@@ -272,7 +272,7 @@ test('init tests the service that the user names, even if the file has a larger 
 });
 
 test('an unsupported auxiliary service is omitted with its dependents, but an unsupported system gets no plan', () => {
-  const { services } = projectOf({
+  const { services } = projectFromConfig({
     name: 'shop',
     services: { agent: {}, db: { image: 'redis' }, web: dependsOn('agent') },
   });

@@ -1,5 +1,5 @@
 /** Decides what a first plan runs, which services its faults hit, and which of these decisions are guesses. */
-import { refusalsOf, type Service } from '../../../compose/project.ts';
+import { describeRefusedKeys, type Service } from '../../../compose/project.ts';
 import { SetupError } from '../../../hosts/prepare.ts';
 import { namesOf, type ClientChoice, type OptionalRemark } from './clients/choice.ts';
 import { clientFor } from './clients/index.ts';
@@ -31,7 +31,7 @@ export function designOf(services: readonly Service[], preferred: readonly strin
   if (system === undefined)
     throw new SetupError(`nothing keeps running: ${namesOf(services)} seem to be one-time jobs`);
   const targets = [...system.services, ...system.supporting];
-  const refusals = refusalsOf(withDependencies(targets, services));
+  const refusals = describeRefusedKeys(withDependencies(targets, services));
   if (refusals !== '')
     throw new SetupError(
       `the system under test (${namesOf(targets)}) cannot run. Not supported in ${refusals}. Change this in an override file, where \`KEY: !reset null\` removes a key, and pass both files with --from; or choose another system with --service`,

@@ -2,8 +2,8 @@
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { profilesOf } from '../../../compose/config.ts';
-import { defaultFilesFor, mainFileIn } from '../../../compose/files.ts';
-import { readProject, surveyProject, type Project } from '../../../compose/project.ts';
+import { defaultFilesFor, findMainFile } from '../../../compose/files.ts';
+import { readProject, readUnvalidatedProject, type Project } from '../../../compose/project.ts';
 import { SetupError } from '../../../hosts/prepare.ts';
 import { isPlanName } from '../../../plan/index.ts';
 import { makeFolder } from '../../../store/make-folder.ts';
@@ -84,7 +84,7 @@ function write(plan: string, options: ComposeOptions): void {
 function filesOf(from: readonly string[]): readonly string[] {
   const files = from.map((path) => {
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return resolve(path);
-    const file = mainFileIn(resolve(path));
+    const file = findMainFile(resolve(path));
     if (file === undefined) throw new SetupError(`there is no compose file in ${path}`);
     return file;
   });
@@ -102,9 +102,9 @@ function activeProject(
     throw new SetupError(
       `there is no profile ${unknown}; the compose file has ${known.join(', ') || 'none'}`,
     );
-  let project = surveyProject(files, { services, profiles });
+  let project = readUnvalidatedProject(files, { services, profiles });
   if (project.services.length === 0 && known.length === 1)
-    project = surveyProject(files, { profiles: known });
+    project = readUnvalidatedProject(files, { profiles: known });
   if (project.services.length === 0)
     throw new SetupError(
       `the compose file has no active service${known.length > 0 ? `; choose with --profile (${known.join(', ')}) or --service` : ''}`,

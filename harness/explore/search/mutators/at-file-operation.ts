@@ -5,8 +5,8 @@ import type { Random } from '../../../../nemesis/random.ts';
 import { pick } from '../../../faults/draw.ts';
 import { formatRoundedDuration } from '../../../faults/drawing.ts';
 import { nemesisEntry } from '../../../plan/index.ts';
-import { endingInTime } from '../../dense/calm.ts';
-import { rarityOf } from '../../observed.ts';
+import { endBeforeCalmPeriod } from '../../dense/calm.ts';
+import { rarestOperationCount } from '../../observed.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { Candidate } from '../../strategy.ts';
 import type { ParentSeed } from '../corpus.ts';
@@ -36,7 +36,7 @@ const MAX_TRIES = 2;
 const MAX_TARGETS = 20_000;
 
 const hasSingleNode = ({ plan }: Candidate): boolean => plan.system.nodes === 1;
-const pairOf = ({ sequence }: SequenceTarget): string => sequence.slice(-2).join('\n');
+const lastOperationPair = ({ sequence }: SequenceTarget): string => sequence.slice(-2).join('\n');
 
 export class AtFileOperation implements Mutator {
   readonly name = 'at-file-operation';
@@ -53,21 +53,23 @@ export class AtFileOperation implements Mutator {
    */
   propose({ hasRoom, seed, random }: Request): Proposal | undefined {
     const open = [...this.#targets.values()].filter(({ isOpen, parent }) => isOpen && hasRoom(parent));
-    const rarity = new Map(open.map((target) => [target, rarityOf(target.sequence, this.#counts)]));
+    const rarity = new Map(
+      open.map((target) => [target, rarestOperationCount(target.sequence, this.#counts)]),
+    );
     open.sort((a, b) => rarity.get(a)! - rarity.get(b)! || a.runs - b.runs);
     const isCommon = this.#chosen % 4 === 0;
-    const seedsAt = (one: SequenceTarget): number => this.#seedsByPair.get(pairOf(one)) ?? 0;
+    const seedsAt = (one: SequenceTarget): number => this.#seedsByPair.get(lastOperationPair(one)) ?? 0;
     const target = isCommon
       ? (open.findLast(({ parent }) => hasSingleNode(parent)) ?? open.at(-1))
       : open.toSorted((a, b) => seedsAt(a) - seedsAt(b))[0];
-    const candidate = target && withFaults(target.parent, [powerLossIn(target, isCommon, random)], seed);
+    const candidate = target && withFaults(target.parent, [drawPowerLoss(target, isCommon, random)], seed);
     if (target === undefined || candidate === undefined) return undefined;
     return {
       candidate,
       parent: target.parent,
       onChosen: () => {
         this.#chosen++;
-        this.#seedsByPair.set(pairOf(target), seedsAt(target) + 1);
+        this.#seedsByPair.set(lastOperationPair(target), seedsAt(target) + 1);
         Object.assign(target, { isOpen: false, tries: target.tries + 1 });
       },
       onOutcome: ({ observed }) => {
@@ -98,7 +100,7 @@ export class AtFileOperation implements Mutator {
 }
 
 /** Returns a power loss before the last operation of the sequence. A common sequence is interrupted several times. */
-function powerLossIn(
+function drawPowerLoss(
   { parent: { plan }, sequence }: SequenceTarget,
   isCommon: boolean,
   random: Random,
@@ -112,5 +114,5 @@ function powerLossIn(
     for: formatRoundedDuration(plan.time / 20),
     every: formatRoundedDuration(isCommon ? plan.time / 8 : 2 * plan.time),
   });
-  return isCommon ? endingInTime(entry, plan.time) : entry;
+  return isCommon ? endBeforeCalmPeriod(entry, plan.time) : entry;
 }

@@ -66,7 +66,7 @@ export class FreshMutator implements Mutator {
         return { source, variants: variantsFor?.(source) ?? [] };
       },
     );
-    const due = this.#variants.due(draws).slice(0, CANDIDATE_DRAWS);
+    const due = this.#variants.leastUsed(draws).slice(0, CANDIDATE_DRAWS);
     this.#drawsByRequest.set(request, due);
     return due;
   }

@@ -25,7 +25,7 @@ export class VariantCounts {
    * Returns the items that are due next: those with the most unused choices, then with the least used choice of the first
    * dimension, then of the second dimension under that choice, and so on.
    */
-  due<T extends { readonly variants: VariantChoices }>(items: readonly T[]): readonly T[] {
+  leastUsed<T extends { readonly variants: VariantChoices }>(items: readonly T[]): readonly T[] {
     const ranks = items.map(({ variants }) => [
       -this.unused(variants),
       ...prefixesOf(variants).map((prefix) => this.#seeds.get(prefix) ?? 0),

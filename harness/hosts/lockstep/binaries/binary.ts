@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { ElfFile, type FunctionRange, type Segment } from './elf.ts';
-import { functionsOf } from './functions.ts';
+import { listFunctions } from './functions.ts';
 import { GoTable } from './go-table.ts';
 import { cachedSites, siteCacheFolder } from './site-cache.ts';
 import { findSites, SITE_FLAGS, type Sites } from './sites.ts';
@@ -78,7 +78,7 @@ export class BinaryCache {
 
 /** Returns the functions of the binary at `path`, by address. */
 export function readFunctions(path: string): readonly FunctionRange[] {
-  return ElfFile.read(path, (file) => functionsOf(file, GoTable.of(file))) ?? [];
+  return ElfFile.read(path, (file) => listFunctions(file, GoTable.of(file))) ?? [];
 }
 
 export function idOf(file: ElfFile): string {

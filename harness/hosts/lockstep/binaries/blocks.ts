@@ -13,7 +13,7 @@ export interface Block {
  * Returns the blocks in order. `entry` is the first instruction after Go's stack check, or 0. The check belongs to the
  * first block, and the code that grows the stack to none, because it tells nothing about the program.
  */
-export function blocksOf(instructions: readonly Instruction[], entry: number): Block[] {
+export function findBasicBlocks(instructions: readonly Instruction[], entry: number): Block[] {
   const targetsIn = (from: number, to?: number): ReadonlySet<number | undefined> =>
     new Set(instructions.slice(from, to).map(({ flow, target }) => (flow === 'call' ? undefined : target)));
   const [growth, targets] = [targetsIn(0, entry), targetsIn(entry)];

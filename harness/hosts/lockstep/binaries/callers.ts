@@ -40,7 +40,7 @@ const CFA_OPCODES = {
 } as const;
 
 /** Returns a function that gives an address within each call, innermost first. It stops at what it cannot follow. */
-export function callersIn(file: ElfFile): (address: number, stack: StackCopy) => number[] {
+export function createCallerUnwinder(file: ElfFile): (address: number, stack: StackCopy) => number[] {
   const frames = frameRanges(file).sort((one, other) => one.start - other.start);
   return (address, { rsp: top, rbp: firstRbp, bytes, base }) => {
     const callers: number[] = [];

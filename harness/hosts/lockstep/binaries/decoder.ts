@@ -8,13 +8,13 @@
  *   z  2 or 4 bytes                 Z  ModRM and 2 or 4 bytes     t  ModRM, and an immediate for `test`
  *   w  2 bytes    e  3 bytes        d  4 bytes                    q  2, 4 or 8 bytes      a  an address
  */
-const ONE_BYTE_FORMS = formsOf(`
+const ONE_BYTE_FORMS = parseOpcodeTable(`
   mmmmbzxxmmmmbzxx mmmmbzxxmmmmbzxx mmmmbzpxmmmmbzpx mmmmbzpxmmmmbzpx
   pppppppppppppppp ................ xxxmppppzZbB.... bbbbbbbbbbbbbbbb
   BZxBmmmmmmmmmmmm ..........x..... aaaa....bz...... bbbbbbbbqqqqqqqq
   BBw.xxBZe.w..bx. mmmmxxx.mmmmmmmm bbbbbbbbddxb.... p.pp..tt......mm`);
 /** The same for opcodes after 0F. */
-const TWO_BYTE_FORMS = formsOf(`
+const TWO_BYTE_FORMS = parseOpcodeTable(`
   mmmmx.....x.xm.B mmmmmmmmmmmmmmmm bbbbxxxxmmmmmmmm ......x.xxxxxxxx
   mmmmmmmmmmmmmmmm mmmmmmmmmmmmmmmm mmmmmmmmmmmmmmmm BBBBmmm.mmxxmmmm
   dddddddddddddddd mmmmmmmmmmmmmmmm ...mBmmm...mBmmm mmmmmmmmmmBmmmmm
@@ -36,7 +36,7 @@ const [REX_B, REX_W] = [1, 8];
 /** Values of `Decoder.base`. Other registers have their usual numbers. */
 export const SPECIAL_BASES = { none: -1, absolute: -2, rip: -3, rsp: 4, rbp: 5, r14: 14 } as const;
 
-function formsOf(rows: string): readonly string[] {
+function parseOpcodeTable(rows: string): readonly string[] {
   return [...rows.replaceAll(/\s/g, '')];
 }
 

@@ -15,7 +15,7 @@ export interface Frame extends Range {
 }
 
 export function frameRanges(file: ElfFile): Frame[] {
-  const table = tableOf(file);
+  const table = findFrameTable(file);
   if (table === undefined) return [];
   const { bytes, address } = table;
   const encodings = new Map<number, number | undefined>();
@@ -46,7 +46,7 @@ export function frameRanges(file: ElfFile): Frame[] {
   return ranges;
 }
 
-function tableOf(file: ElfFile): { readonly bytes: Buffer; readonly address: number } | undefined {
+function findFrameTable(file: ElfFile): { readonly bytes: Buffer; readonly address: number } | undefined {
   const section = file.section('.eh_frame');
   if (section !== undefined) return { bytes: file.bytesOf(section), address: section.start };
   if (file.frameIndex === undefined) return undefined;

@@ -6,7 +6,7 @@ import type { GoFunction, GoTable } from './go-table.ts';
 export const isGoFunction = (func: FunctionRange): func is GoFunction => 'record' in func;
 
 /** Returns the functions by address. Leaves out those that overlap, because their true start is uncertain. */
-export function functionsOf(file: ElfFile, go: GoTable | undefined): FunctionRange[] {
+export function listFunctions(file: ElfFile, go: GoTable | undefined): FunctionRange[] {
   const goFunctions = go?.functions ?? [];
   const symbols = file.symbols();
   const names = new Map(symbols.toReversed().map(({ start, name }) => [start, name]));

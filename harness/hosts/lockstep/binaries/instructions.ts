@@ -51,7 +51,7 @@ export function instructionsOf(file: ElfFile, func: Range): Instruction[] | unde
 function instructionOf(decoder: Decoder, address: number, isFixed: boolean): Instruction {
   const { opcode, base, displacement, isVector, isThreadLocal } = decoder;
   const next = address + decoder.length;
-  const flow = flowOf(decoder);
+  const flow = controlFlowOf(decoder);
   // Prefetches and long no-ops have a memory operand too.
   const accesses = opcode !== LEA && (isVector || opcode < 0x118 || opcode > 0x11f) && !isThreadLocal;
   const isAbsolute = isFixed && base === SPECIAL_BASES.absolute && !isThreadLocal;
@@ -68,7 +68,7 @@ function instructionOf(decoder: Decoder, address: number, isFixed: boolean): Ins
   };
 }
 
-function flowOf({ opcode, extension, isVector }: Decoder): ControlFlow {
+function controlFlowOf({ opcode, extension, isVector }: Decoder): ControlFlow {
   if (isVector) return 'next';
   if (opcode >> 4 === 7 || opcode >> 4 === 0x18 || (opcode >= 0xe0 && opcode <= 0xe3)) return 'branch';
   if (opcode === 0xe8 || (opcode === GROUP_5 && (extension === 2 || extension === 3))) return 'call';

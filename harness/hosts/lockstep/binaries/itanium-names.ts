@@ -38,7 +38,7 @@ export function itaniumParts(symbol: string): string[] | undefined {
 }
 
 /** Returns the name of the first lambda among the template arguments of a function, such as `main::{lambda}`. */
-export function lambdaIn(symbol: string): string | undefined {
+export function findLambdaName(symbol: string): string | undefined {
   for (const { index } of symbol.slice(2).matchAll(/Z(?=[NL\d])/g)) {
     const parts = nameAt(symbol, index + 2);
     if (parts?.at(-1) === LAMBDA_NAME) return parts.join('::');
@@ -49,7 +49,7 @@ export function lambdaIn(symbol: string): string | undefined {
 function nameAt(symbol: string, from: number): string[] | undefined {
   if (symbol[from] === 'Z') {
     // Something that is declared inside a function: that function with its parameters, `E`, and its own name.
-    const [outer, at] = [nameAt(symbol, from + 1), afterEnd(symbol, from + 1, 'Z')];
+    const [outer, at] = [nameAt(symbol, from + 1), skipToClosingMarker(symbol, from + 1, 'Z')];
     return (
       outer && [
         ...outer,
@@ -66,7 +66,7 @@ function nameAt(symbol: string, from: number): string[] | undefined {
     if (token === 'E') break;
     if (token === 'Ul') return [...parts, LAMBDA_NAME];
     at += token.length;
-    if (token === 'I') at = afterEnd(symbol, at, 'I');
+    if (token === 'I') at = skipToClosingMarker(symbol, at, 'I');
     else if (token[0] === 'B') at += Number(token.slice(1));
     else if (standard !== undefined) parts.push(STANDARD_NAMES[standard]!);
     else if (operator !== undefined) return [...parts, OPERATOR_NAMES.get(operator)!];
@@ -80,7 +80,7 @@ function nameAt(symbol: string, from: number): string[] | undefined {
 }
 
 /** Returns the position after the `E` that closes what `opener` has begun: template arguments or an enclosing function. */
-function afterEnd(symbol: string, from: number, opener: 'I' | 'Z'): number {
+function skipToClosingMarker(symbol: string, from: number, opener: 'I' | 'Z'): number {
   const open: string[] = [opener];
   let at = from;
   while (open.length > 0 && at < symbol.length) {

@@ -34,7 +34,7 @@ export function lineRows(file: ElfFile): LineRow[] {
   const rows: LineRow[] = [];
   const sections = new Map<string, Buffer>();
   const section = (name: string): Buffer =>
-    sections.get(name) ?? sections.set(name, contentsOf(file, name)).get(name)!;
+    sections.get(name) ?? sections.set(name, readSection(file, name)).get(name)!;
   try {
     for (const cursor = new Cursor(section('.debug_line')); cursor.at < cursor.bytes.length;) {
       const end = cursor.integer(4) + cursor.at;
@@ -50,7 +50,7 @@ export function lineRows(file: ElfFile): LineRow[] {
   );
 }
 
-function contentsOf(file: ElfFile, name: string): Buffer {
+function readSection(file: ElfFile, name: string): Buffer {
   const section = file.section(name);
   const bytes = section === undefined ? Buffer.alloc(0) : file.bytesOf(section);
   try {

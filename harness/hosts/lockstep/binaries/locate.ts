@@ -1,13 +1,13 @@
 /** Names the function and the source line of an address in a binary, as far as the file tells. */
 import { spawnSync } from 'node:child_process';
 import { idOf } from './binary.ts';
-import { callersIn, type StackCopy } from './callers.ts';
+import { createCallerUnwinder, type StackCopy } from './callers.ts';
 import { ElfFile, indexAt } from './elf.ts';
 import { isStandardName, plainName } from './function-names.ts';
-import { functionsOf, isGoFunction } from './functions.ts';
+import { listFunctions, isGoFunction } from './functions.ts';
 import { isStandard, packageOf } from './go-names.ts';
 import { GoTable, type SourcePosition } from './go-table.ts';
-import { lambdaIn } from './itanium-names.ts';
+import { findLambdaName } from './itanium-names.ts';
 
 export type Location = Partial<SourcePosition>;
 
@@ -29,9 +29,9 @@ export function locate(
   const locations = ElfFile.read(path, (file) => {
     if (idOf(file) !== id) return undefined;
     const go = GoTable.of(file);
-    const functions = functionsOf(file, go);
+    const functions = listFunctions(file, go);
     const owners = addresses.map((address) => functions[indexAt(functions, address)]);
-    const callersOf = stacks.length === 0 ? undefined : callersIn(file);
+    const callersOf = stacks.length === 0 ? undefined : createCallerUnwinder(file);
     const native = addresses.map((address, index): readonly number[] => {
       if (owners[index] && isGoFunction(owners[index])) return [];
       return [address, ...((stacks[index] && callersOf!(address, stacks[index])) ?? [])];
@@ -98,6 +98,10 @@ function withLambdaName(positions: readonly SourcePosition[], symbol = ''): read
   if (outermost === undefined || (outermost.function !== 'operator()' && !isStandardName(outermost.function)))
     return positions;
   const owner = plainName(symbol);
-  const name = isStandardName(owner) ? lambdaIn(symbol) : owner.endsWith('{lambda}') ? owner : undefined;
+  const name = isStandardName(owner)
+    ? findLambdaName(symbol)
+    : owner.endsWith('{lambda}')
+      ? owner
+      : undefined;
   return name === undefined ? positions : positions.with(index, { ...outermost, function: name });
 }

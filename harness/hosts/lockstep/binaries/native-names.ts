@@ -1,6 +1,6 @@
 /** Tells from the symbol of a C++ or Rust function whether it is the program's own code, and whether it synchronizes threads. */
 import { isStandardName, plainName } from './function-names.ts';
-import { lambdaIn } from './itanium-names.ts';
+import { findLambdaName } from './itanium-names.ts';
 
 /** GoogleTest, Rust's test harness, and the crates that the harness and Rust's backtraces are built from. */
 const SUPPORT_NAMESPACE = /^<?&?(?:testing|test|getopts|addr2line|gimli|miniz_oxide|object|rustc_demangle)::/;
@@ -19,7 +19,7 @@ const SYNCHRONIZING_FUNCTION = new RegExp(
 export function isSupportCode(symbol: string): boolean {
   const name = plainName(symbol);
   if (!isStandardName(name) && !SUPPORT_NAMESPACE.test(name)) return false;
-  return !CLOSURE_CALLER.test(name) && lambdaIn(symbol) === undefined;
+  return !CLOSURE_CALLER.test(name) && findLambdaName(symbol) === undefined;
 }
 
 /** Without optimization, as in `cargo test`, each use of an atomic or a lock is a call of such a function. */

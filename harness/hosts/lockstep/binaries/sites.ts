@@ -1,8 +1,8 @@
 /** Finds the *sites* of a binary: the instructions at which a thread can be stopped by a breakpoint. */
-import { blocksOf } from './blocks.ts';
+import { findBasicBlocks } from './blocks.ts';
 import { SPECIAL_BASES } from './decoder.ts';
 import { indexAt, type ElfFile, type FunctionRange } from './elf.ts';
-import { functionsOf, isGoFunction } from './functions.ts';
+import { listFunctions, isGoFunction } from './functions.ts';
 import { goOrigins, isClosure, isSynchronizingFunction } from './go-names.ts';
 import { GoTable } from './go-table.ts';
 import { instructionsOf, type Instruction } from './instructions.ts';
@@ -42,10 +42,10 @@ const MAX_ADDRESS = 2 ** 32;
 
 export function findSites(file: ElfFile): Sites {
   const go = GoTable.of(file);
-  const functions = functionsOf(file, go);
+  const functions = listFunctions(file, go);
   const originOf = goOrigins(go?.functions.map(({ name }) => name) ?? []);
-  const isSyncCall = syncCallTest(file, functions, isSyncFunction);
-  const isSyncCallInSupport = syncCallTest(file, functions, () => false);
+  const isSyncCall = createSyncCallPredicate(file, functions, isSyncFunction);
+  const isSyncCallInSupport = createSyncCallPredicate(file, functions, () => false);
   const containsData = new Set<number>();
   const found = functions.map((func): readonly (readonly [address: number, flags: number])[] => {
     const origin = isGoFunction(func) ? originOf(func.name) : 'own';
@@ -61,7 +61,7 @@ export function findSites(file: ElfFile): Sites {
     const isSupport = !isGoFunction(func) && func.name !== undefined && isSupportCode(func.name);
     const flags = flagsOf(file, func, instructions, isSupport ? isSyncCallInSupport : isSyncCall);
     if (origin === 'own' && !(isGoFunction(func) && func.name.startsWith('sync.')))
-      for (const { first, site } of blocksOf(instructions, entryInstructionOf(func, instructions)))
+      for (const { first, site } of findBasicBlocks(instructions, entryInstructionOf(func, instructions)))
         flags[site]! |= SITE_FLAGS.block | (first === 0 ? SITE_FLAGS.firstBlock : 0);
     const extra = origin === 'standard' ? SITE_FLAGS.standard : isSupport ? SITE_FLAGS.support : 0;
     return instructions.flatMap(({ address, isReached, isSteppable }, index) =>
@@ -122,7 +122,7 @@ export function entryInstructionOf(func: FunctionRange, instructions: readonly I
  * Returns a test for calls that leave the binary, that enter Go's channels, locks, contexts and timers, or that enter
  * another function whose symbol `isSyncSymbol` accepts.
  */
-function syncCallTest(
+function createSyncCallPredicate(
   file: ElfFile,
   functions: readonly FunctionRange[],
   isSyncSymbol: (symbol: string) => boolean,

@@ -1,7 +1,7 @@
 /** Names the functions of a binary for people, and tells the program's own from those of its dependencies. */
 import { ElfFile, type FunctionRange } from '../binaries/elf.ts';
 import { isStandardName, plainName } from '../binaries/function-names.ts';
-import { functionsOf, isGoFunction } from '../binaries/functions.ts';
+import { listFunctions, isGoFunction } from '../binaries/functions.ts';
 import { packageOf } from '../binaries/go-names.ts';
 import { GoTable } from '../binaries/go-table.ts';
 import type { CodeOrigin } from './code-map.ts';
@@ -19,7 +19,7 @@ const COMPILER_HELPER = /^__|^_(?:start|init|fini|GLOBAL_.*)$|^(?:(?:de)?registe
 export function readNamedFunctions(path: string): readonly NamedFunction[] {
   const read = (file: ElfFile): NamedFunction[] => {
     const go = GoTable.of(file);
-    return nameFunctions(file, go, functionsOf(file, go));
+    return nameFunctions(file, go, listFunctions(file, go));
   };
   return ElfFile.read(path, read) ?? [];
 }
@@ -29,7 +29,7 @@ export function nameFunctions(
   go: GoTable | undefined,
   functions: readonly FunctionRange[],
 ): NamedFunction[] {
-  const project = go && projectOf(file, go);
+  const project = go && repositoryImportPath(file, go);
   return functions.map((func) => {
     const { start, end } = func;
     if (go === undefined || !isGoFunction(func)) {
@@ -47,7 +47,7 @@ export function nameFunctions(
 }
 
 /** Returns the import path of the repository that a Go program comes from, such as `go.etcd.io/etcd`. */
-function projectOf(file: ElfFile, go: GoTable): string | undefined {
+function repositoryImportPath(file: ElfFile, go: GoTable): string | undefined {
   const path = mainModule(file) ?? mainFolder(go);
   return path && /^(?:(?:github|gitlab)\.com\/[^/]+\/[^/]+|[^/]+\.[^/]+\/[^/]+|[^/]+)/.exec(path)?.[0];
 }

@@ -1,9 +1,9 @@
 /** Builds the `CodeMap` of a binary. */
 import { crc32 } from 'node:zlib';
 import type { Binary } from '../binaries/binary.ts';
-import { blocksOf } from '../binaries/blocks.ts';
+import { findBasicBlocks } from '../binaries/blocks.ts';
 import { ElfFile, type FunctionRange, type Range } from '../binaries/elf.ts';
-import { functionsOf, isGoFunction } from '../binaries/functions.ts';
+import { listFunctions, isGoFunction } from '../binaries/functions.ts';
 import { isStandard as isStandardPackage, packageOf } from '../binaries/go-names.ts';
 import { GoTable } from '../binaries/go-table.ts';
 import { instructionsOf } from '../binaries/instructions.ts';
@@ -45,9 +45,9 @@ function debugFileOf(file: ElfFile): string {
 
 function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]): CodeMap {
   const go = GoTable.of(file);
-  const all = functionsOf(file, go);
+  const all = listFunctions(file, go);
   const names = nameFunctions(file, go, all);
-  const isStandard = standardSourceTest(go);
+  const isStandard = createStandardSourcePredicate(go);
   const files = new Map<string, number>();
   const indexOf = (path: string): number => files.get(path) ?? files.set(path, files.size).size - 1;
   const functions = all.flatMap((func, index): MappedFunction[] => {
@@ -55,11 +55,11 @@ function codeMapOf(file: ElfFile, binary: Binary, nativeRows: readonly LineRow[]
     const blocks = origin === 'toolchain' ? [] : blockAddresses(binary, func);
     if (blocks.length === 0) return [];
     const isGo = go !== undefined && isGoFunction(func);
-    const rows = isGo ? go.lineRows(func) : rowsIn(nativeRows, func);
+    const rows = isGo ? go.lineRows(func) : rowsInRange(nativeRows, func);
     const home = rows.find(({ line }) => line > 0)?.file;
     if (home !== undefined && isStandard(home)) return [];
     const linesIn = (block: Range): number[] => {
-      const found = rowsIn(rows, block).filter((row) => row.line > 0 && !isStandard(row.file));
+      const found = rowsInRange(rows, block).filter((row) => row.line > 0 && !isStandard(row.file));
       return [...new Map(found.map((row) => [`${row.line} ${row.file}`, row])).values()].flatMap((row) => [
         indexOf(row.file),
         row.line,
@@ -89,14 +89,14 @@ function blockAddresses(binary: Binary, { start, end }: Range): number[] {
 /** Sites do not tell where a block ends, and code that belongs to no block, such as an exception handler, may follow. */
 function blockRanges(file: ElfFile, func: FunctionRange): Range[] {
   const instructions = instructionsOf(file, func)!;
-  return blocksOf(instructions, entryInstructionOf(func, instructions)).map(({ first, end }) => ({
+  return findBasicBlocks(instructions, entryInstructionOf(func, instructions)).map(({ first, end }) => ({
     start: instructions[first]!.address,
     end: instructions[end]?.address ?? func.end,
   }));
 }
 
 /** Returns the rows that apply to a range, including one that starts before it. */
-function rowsIn(rows: readonly LineRow[], { start, end }: Range): readonly LineRow[] {
+function rowsInRange(rows: readonly LineRow[], { start, end }: Range): readonly LineRow[] {
   const firstFrom = (address: number): number => {
     let [low, high] = [0, rows.length];
     while (low < high) {
@@ -110,7 +110,7 @@ function rowsIn(rows: readonly LineRow[], { start, end }: Range): readonly LineR
   return rows.slice(rows[first]?.address === start ? first : Math.max(0, first - 1), firstFrom(end));
 }
 
-function standardSourceTest(go: GoTable | undefined): (path: string) => boolean {
+function createStandardSourcePredicate(go: GoTable | undefined): (path: string) => boolean {
   const main = go?.functions.find(({ name }) => name === 'runtime.main');
   const root =
     main &&

@@ -30,7 +30,7 @@ const OUTERMOST_FUNCTIONS =
   /^runtime\.(goexit|mstart|rt0_go|clone|mcall|morestack|systemstack|asmcgocall)(\.abi0)?$/;
 
 /** Returns the sections by name. */
-export function dwarfOf(go: GoTable): Readonly<Record<string, Buffer>> {
+export function buildDwarfSections(go: GoTable): Readonly<Record<string, Buffer>> {
   const [info, lines, frames] = [new Bytes(), new Bytes(), new Bytes()];
   for (let first = 0; first < go.functions.length; first += FUNCTIONS_PER_UNIT) {
     const functions = go.functions.slice(first, first + FUNCTIONS_PER_UNIT);

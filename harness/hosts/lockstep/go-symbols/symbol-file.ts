@@ -6,7 +6,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { ElfFile } from '../binaries/elf.ts';
 import { GoTable } from '../binaries/go-table.ts';
 import { Bytes } from './bytes.ts';
-import { dwarfOf } from './dwarf.ts';
+import { buildDwarfSections } from './dwarf.ts';
 
 /** The identity of a 64-bit ELF file. */
 const ELF_IDENT = Buffer.from('7f454c46020101000000000000000000', 'hex');
@@ -57,7 +57,7 @@ function symbolFile(file: ElfFile, go: GoTable): Buffer | undefined {
       .int(end - start, 8);
     strings.string(name);
   }
-  return elfOf(file.isFixed ? ET_EXEC : ET_DYN, [
+  return buildElfFile(file.isFixed ? ET_EXEC : ET_DYN, [
     { ...text, type: SECTION_TYPES.absent, flags: SECTION_FLAGS.code, bytes: Buffer.alloc(0) },
     { name: '.strtab', type: SECTION_TYPES.strings, bytes: strings.buffer },
     { name: '.symtab', type: SECTION_TYPES.symbols, bytes: symbols.buffer },
@@ -65,11 +65,15 @@ function symbolFile(file: ElfFile, go: GoTable): Buffer | undefined {
     ...(frames === undefined
       ? []
       : [{ ...frames, type: SECTION_TYPES.data, flags: SECTION_FLAGS.loaded, bytes: file.bytesOf(frames) }]),
-    ...Object.entries(dwarfOf(go)).map(([name, bytes]) => ({ name, type: SECTION_TYPES.data, bytes })),
+    ...Object.entries(buildDwarfSections(go)).map(([name, bytes]) => ({
+      name,
+      type: SECTION_TYPES.data,
+      bytes,
+    })),
   ]);
 }
 
-function elfOf(type: number, given: readonly Section[]): Buffer {
+function buildElfFile(type: number, given: readonly Section[]): Buffer {
   const names = ['', ...given.map(({ name }) => name), '.shstrtab', ''].join('\0');
   const sections: Section[] = [
     ...given,

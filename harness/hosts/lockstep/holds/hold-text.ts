@@ -12,7 +12,7 @@ const MAX_SHOWN_HOLDS = 5;
 export function holdText(held: HeldThread): string {
   const { hold, thread, lasted } = held;
   const who = hold.node === undefined ? `thread ${thread}` : `thread ${thread} of ${hold.node}`;
-  return `${who} was held for ${formatHoldDuration(lasted)} ${placeText(held)}${meanwhileText(held)}`;
+  return `${who} was held for ${formatHoldDuration(lasted)} ${placeText(held)}${describeConcurrentThreads(held)}`;
 }
 
 /**
@@ -61,7 +61,7 @@ export function placeText({ hold: { at }, path, location = {} }: HeldThread): st
   return `in ${name} (${location.file === undefined ? address : `${basename(location.file)}:${location.line}`})`;
 }
 
-function meanwhileText({ pid, meanwhile }: HeldThread): string {
+function describeConcurrentThreads({ pid, meanwhile }: HeldThread): string {
   if (meanwhile.length === MAX_CONCURRENT_THREADS)
     return `, while at least ${MAX_CONCURRENT_THREADS} other threads ran`;
   const threads = meanwhile.filter((other) => other.pid === pid).map(({ thread }) => thread);

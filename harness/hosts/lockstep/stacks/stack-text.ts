@@ -2,7 +2,7 @@
 import { basename, relative } from 'node:path';
 import { printableLine } from '../../../words/printable.ts';
 import { shellWord } from '../../../words/shell-words.ts';
-import { elided, moment, plural } from '../../../words/text.ts';
+import { elideMiddle, formatRunTime, plural } from '../../../words/text.ts';
 import { STACKS_FILE, type Dump, type DumpedThread, type Frame } from './dump.ts';
 import { gdbArguments } from './unwinders.ts';
 
@@ -35,7 +35,7 @@ function dumpLines(dump: Dump, folder: string): readonly string[] {
   }
   const more = stacks.size - SHOWN_LIMITS.stacks;
   return [
-    `${who} ${event} at ${moment(time)}:`,
+    `${who} ${event} at ${formatRunTime(time)}:`,
     ...[...stacks.values()].slice(0, SHOWN_LIMITS.stacks).flatMap(threadLines),
     ...(more > 0 ? [`  and ${plural(more, 'more stack')} in ${STACKS_FILE}`] : []),
     ...(core === undefined
@@ -47,7 +47,7 @@ function dumpLines(dump: Dump, folder: string): readonly string[] {
 /** `threads` have the same stack. */
 function threadLines(threads: readonly DumpedThread[]): readonly string[] {
   const { call, frames = [] } = threads[0]!;
-  const who = `${threads.length === 1 ? 'thread' : 'threads'} ${elided(threads.map(({ thread }) => thread).join(', '), 60)}`;
+  const who = `${threads.length === 1 ? 'thread' : 'threads'} ${elideMiddle(threads.map(({ thread }) => thread).join(', '), 60)}`;
   const own = frames.slice(0, frames.findLastIndex((frame) => !isStartup(frame)) + 1 || undefined);
   const more = own.length - SHOWN_LIMITS.frames;
   return [
@@ -64,5 +64,5 @@ function isStartup({ function: name, address = '' }: Frame): boolean {
 function frameText({ function: name, file, line, address }: Frame): string {
   const place = file === undefined ? address : `${basename(file)}:${line}`;
   if (name === undefined) return place ?? '?';
-  return place === undefined ? elided(name, 120) : `${elided(name, 120)} (${place})`;
+  return place === undefined ? elideMiddle(name, 120) : `${elideMiddle(name, 120)} (${place})`;
 }

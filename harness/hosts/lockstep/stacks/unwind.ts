@@ -7,7 +7,7 @@ import { findExecutable } from '../../executables.ts';
 import { writeGoSymbols } from '../go-symbols/symbol-file.ts';
 import type { FolderAlias } from '../protocol.ts';
 import { CORES_FOLDER, readDumps, writeDumps, type Dump, type Frame, type MappedCode } from './dump.ts';
-import { executableIn, UNWINDERS, type RawFrame, type Unwinder } from './unwinders.ts';
+import { dumpedExecutablePath, UNWINDERS, type RawFrame, type Unwinder } from './unwinders.ts';
 
 const TIMEOUT_MS = 120_000;
 const NO_UNWINDER = 'stacks need gdb or elfutils; on Debian or Ubuntu: apt-get install gdb';
@@ -68,7 +68,8 @@ async function unwindDump(dump: Dump, folder: string, unwinder: Unwinder): Promi
 function withSymbols(dump: Dump, folder: string): Dump {
   const symbols = `${CORES_FOLDER}/${basename(dump.executable)}-${crc32(dump.executable).toString(16)}.symbols`;
   const hasSymbols =
-    existsSync(join(folder, symbols)) || writeGoSymbols(executableIn(dump, folder), join(folder, symbols));
+    existsSync(join(folder, symbols)) ||
+    writeGoSymbols(dumpedExecutablePath(dump, folder), join(folder, symbols));
   return hasSymbols ? { ...dump, symbols } : dump;
 }
 

@@ -26,7 +26,7 @@ export function gdbArguments(dump: Dump, folder: string): readonly string[] {
     copies === undefined
       ? libraryPath && [`set solib-search-path ${libraryPath.join(':')}`]
       : [`set sysroot ${join(folder, copies)}`, `set solib-search-path ${join(folder, copies)}`];
-  const [executable, core] = [executableIn(dump, folder), join(folder, dump.core!)];
+  const [executable, core] = [dumpedExecutablePath(dump, folder), join(folder, dump.core!)];
   return [
     ...(settings ?? []).flatMap((setting) => ['-iex', setting]),
     ...(symbols === undefined
@@ -35,7 +35,7 @@ export function gdbArguments(dump: Dump, folder: string): readonly string[] {
   ];
 }
 
-export function executableIn({ copies, executable }: Dump, folder: string): string {
+export function dumpedExecutablePath({ copies, executable }: Dump, folder: string): string {
   return copies === undefined ? executable : join(folder, copies, basename(executable));
 }
 
@@ -61,7 +61,7 @@ export const UNWINDERS: readonly Unwinder[] = [
     program: 'eu-stack',
     argumentsFor: (dump, folder) => [
       ...['--source', '--inlines', '-n', String(MAX_FRAMES)],
-      ...['--executable', executableIn(dump, folder), '--core', join(folder, dump.core!)],
+      ...['--executable', dumpedExecutablePath(dump, folder), '--core', join(folder, dump.core!)],
     ],
     parse: (output) => framesByThread(output, /^TID (\d+):$/m, ELFUTILS_FRAME),
   },

@@ -19,7 +19,7 @@ const [MOVE, UNBINDABLE, PRIVATE] = [0x2000, 1 << 17, 1 << 18];
 const STAGING_FOLDER = '/dev/pts';
 
 /** Call once, before the first run. Changes nothing outside the sandbox. */
-export function showAt({ path, shownAs }: FolderAlias): void {
+export function mountAlias({ path, shownAs }: FolderAlias): void {
   const cwd = process.cwd();
   if (!existsSync(shownAs)) makeMountPoint(shownAs);
   throwIfError(`mounting ${shownAs}`, sys.mount(path, shownAs, null, RECURSIVE_BIND, null));

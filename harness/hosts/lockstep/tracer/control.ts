@@ -1,25 +1,25 @@
 /** Answers the driver's requests (`TracerControl`). */
 import type { FileOperation } from '../../../../nemesis/moments/moment.ts';
-import { flipStored } from '../../program/disk/flip.ts';
+import { flipStoredBit } from '../../program/disk/flip.ts';
 import { MOMENT_SIGNAL, type TracerControl } from '../protocol.ts';
 import { Failpoints } from './failpoints/failpoints.ts';
 import { MILLISECOND } from './world/clock.ts';
 import { signals, sys } from './kernel/libc.ts';
 import { runUntraced } from './setup-command.ts';
 import type { MemoryFolders } from './world/memory-folders.ts';
-import { signalSent } from './world/signals.ts';
+import { onSignalSent } from './world/signals.ts';
 import type { World } from './world/world.ts';
 
 /** While one operation is held at a moment, the node's other threads have this long to send their replies. */
 const REACTION_TIME = 5 * MILLISECOND;
 
 /** `isDriverKept` is true for a driver that outlives the run. */
-export function controlOf(
+export function createControl(
   world: World,
   memoryFolders: MemoryFolders,
   isDriverKept: boolean,
 ): NonNullable<World['control']> {
-  const methods = methodsOf(world, memoryFolders, isDriverKept);
+  const methods = createControlMethods(world, memoryFolders, isDriverKept);
   let unread: Buffer[] = [];
   return {
     request(bytes) {
@@ -41,19 +41,23 @@ export function controlOf(
   };
 }
 
-function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boolean): TracerControl {
+function createControlMethods(
+  world: World,
+  memoryFolders: MemoryFolders,
+  isDriverKept: boolean,
+): TracerControl {
   const { network, disks, threads, clock } = world;
   const moments: [number, FileOperation | null][] = [];
   let failpoints: Failpoints | undefined;
   const report = (id: number, operation: FileOperation | null, isUrgent: boolean): void =>
-    void world.timers.set(clock.after(isUrgent ? 0 : REACTION_TIME), () => {
+    void world.timers.set(clock.deadlineAfter(isUrgent ? 0 : REACTION_TIME), () => {
       moments.push([id, operation]);
       sys.kill(world.root!.pid, signals[MOMENT_SIGNAL]);
-      signalSent(world.root!);
+      onSignalSent(world.root!);
     });
   return {
     endRun: () => (world.isOver = isDriverKept),
-    dumpNodes: () => world.dumps?.stalled(),
+    dumpNodes: () => world.dumps?.dumpStalledNodes(),
     steps: () => world.log.steps,
     runSetup: (argv, input) => runUntraced(argv, input, world.folder),
     setNetwork: (layout) => network.configure(layout),
@@ -73,15 +77,15 @@ function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boo
     setMounts: (root, mounts) => disks.containers.set(root, mounts),
     restartMachine: (node) => void (threads.group(node).restartedAt = clock.now),
     addDisk: (node, folder, settings) => disks.add(node, folder, settings),
-    trouble: (node, trouble) => disks.of(node).health.set(trouble),
-    diskCounters: (node) => disks.of(node).health.counters,
-    settle: (node) => disks.of(node).settle(),
-    powerOff: (node, loses, seed) => disks.of(node).powerOff(loses, seed),
-    powerOn: (node) => disks.of(node).health.power(true),
-    failWaitingSyncs: (node) => disks.of(node).abortRequests(),
-    flip: (node, where) => flipStored(disks.of(node).folder, where) ?? null,
+    trouble: (node, trouble) => disks.get(node).diskHealth.setFault(trouble),
+    diskCounters: (node) => disks.get(node).diskHealth.counters,
+    settle: (node) => disks.get(node).makeDurable(),
+    powerOff: (node, loses, seed) => disks.get(node).powerOff(loses, seed),
+    powerOn: (node) => disks.get(node).diskHealth.setPower(true),
+    failWaitingSyncs: (node) => disks.get(node).abortRequests(),
+    flip: (node, where) => flipStoredBit(disks.get(node).folder, where) ?? null,
     watch: (node, id, moment, isUrgent) =>
-      disks.of(node).gate.observe(id, moment, (operation) => report(id, operation, isUrgent)),
+      disks.get(node).gate.observe(id, moment, (operation) => report(id, operation, isUrgent)),
     watchThreads(node, id, moment, isUrgent) {
       const { function: name, nth = 1 } = moment;
       if (name === undefined)
@@ -98,8 +102,9 @@ function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boo
       const processes = [...threads.processes.values()].filter(({ group }) => nodes.includes(group.name));
       return failpoints.problemWith(name, processes) ?? null;
     },
-    release: (node, id) => (id === null ? disks.of(node).gate.open(false) : disks.of(node).gate.release(id)),
+    release: (node, id) =>
+      id === null ? disks.get(node).gate.releaseAll(false) : disks.get(node).gate.release(id),
     takeMoments: () => moments.splice(0),
-    fileTrace: (node) => disks.of(node).gate.trace,
+    fileTrace: (node) => disks.get(node).gate.trace,
   };
 }

@@ -13,7 +13,7 @@ import { trapCpuid } from './instructions.ts';
 import { encodeInts, readLong } from './kernel/memory.ts';
 import type { Thread } from './world/thread.ts';
 import { REGISTER } from './kernel/tracee.ts';
-import { Unsupported, type World } from './world/world.ts';
+import { UnsupportedError, type World } from './world/world.ts';
 
 const AT_BASE = 7;
 const AT_RANDOM = 25;
@@ -41,12 +41,13 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: InjectC
   world.threads.afterExec(thread);
   thread.toSyscallStop();
   thread.loadRegisters();
-  if (thread.register(REGISTER.cs) !== CODE_SEGMENT_64) throw new Unsupported('is a 32-bit program');
+  if (thread.register(REGISTER.cs) !== CODE_SEGMENT_64) throw new UnsupportedError('is a 32-bit program');
   const wasDriver = thread.isDriver;
   if (process !== world.root) joinGroup(thread, world);
   const auxiliary = auxiliaryVector(process.pid);
   const vdso = auxiliary.get(AT_SYSINFO_EHDR);
-  if (vdso === undefined) throw new Unsupported('has no vDSO, through which the virtual clock is provided');
+  if (vdso === undefined)
+    throw new UnsupportedError('has no vDSO, through which the virtual clock is provided');
   // Injecting system calls needs a `syscall` instruction in the program. Write one over the first vDSO function in
   // `vdsoPatches`. The jump to the virtual clock that is written there below removes the instruction again.
   const instruction = vdso + vdsoPatches[0]![0];
@@ -79,7 +80,7 @@ export function mapClock(thread: Thread, inject: InjectCall, file: string): void
     fd,
   );
   inject('close', fd);
-  if (address !== SHARED_ADDRESS) throw new Unsupported(`cannot map the virtual clock (${file})`);
+  if (address !== SHARED_ADDRESS) throw new UnsupportedError(`cannot map the virtual clock (${file})`);
 }
 
 /**
@@ -89,7 +90,9 @@ export function mapClock(thread: Thread, inject: InjectCall, file: string): void
 function limitCapabilities(inject: InjectCall, { clock }: World, kept: number): void {
   if (process.getuid!() === 0) return;
   const high = kept === 0 ? 0 : -1;
-  const header = clock.lend(encodeInts(CAPABILITY_VERSION, 0, kept, kept, kept, high, high, high));
+  const header = clock.placeInSharedPage(
+    encodeInts(CAPABILITY_VERSION, 0, kept, kept, kept, high, high, high),
+  );
   inject('capset', header, header + 8);
 }
 

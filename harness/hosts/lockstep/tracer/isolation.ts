@@ -14,7 +14,7 @@ import { stableEnvironment } from '../environment.ts';
 import { TRACER_FOLDER } from '../protocol.ts';
 import { TCP_TUNING } from '../tuning.ts';
 import { throwIfError, sys } from './kernel/libc.ts';
-import { longs, readLong } from './kernel/memory.ts';
+import { encodeLongs, readLong } from './kernel/memory.ts';
 import { runUntraced } from './setup-command.ts';
 
 const TMP = '/tmp';
@@ -76,7 +76,7 @@ function setLimit(resource: number, value: number): void {
   sys.prlimit(0, resource, null, limits);
   const hard = readLong(limits, 8);
   const wanted = hard < 0 ? value : Math.min(value, hard);
-  sys.prlimit(0, resource, longs(wanted, resource === RLIMIT_NUMBERS.files ? wanted : hard), null);
+  sys.prlimit(0, resource, encodeLongs(wanted, resource === RLIMIT_NUMBERS.files ? wanted : hard), null);
 }
 
 function mountEmpty(folder: string): void {

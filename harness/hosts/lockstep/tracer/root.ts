@@ -2,7 +2,7 @@
 import { afterExec } from './exec.ts';
 import { seccompFilter } from './kernel/filter.ts';
 import { throwIfError, signals, sys } from './kernel/libc.ts';
-import { longs } from './kernel/memory.ts';
+import { encodeLongs } from './kernel/memory.ts';
 import { spawnShell } from './kernel/spawn.ts';
 import { EVENT, isStop, stopEvent } from './kernel/stops.ts';
 import type { Group } from './world/thread.ts';
@@ -40,7 +40,7 @@ export function startRoot(world: World, { argv, env, stdio, group }: RootOptions
   afterExec(thread, world, (inject) => {
     const filter = seccompFilter();
     const address = thread.register(REGISTER.rsp) - filter.length - 1024;
-    thread.memory.write(address, Buffer.concat([longs(filter.length / 8, address + 16), filter]));
+    thread.memory.write(address, Buffer.concat([encodeLongs(filter.length / 8, address + 16), filter]));
     throwIfError('prctl', inject('prctl', PR_SET_TSC, PR_TSC_SIGSEGV, 0));
     throwIfError('prctl', inject('prctl', PR_SET_NO_NEW_PRIVS, 1, 0));
     throwIfError('seccomp', inject('seccomp', SET_MODE_FILTER, SPEC_ALLOW, address));

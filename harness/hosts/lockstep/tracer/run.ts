@@ -2,7 +2,7 @@
 import { fstatSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { deferringCertificates } from '../../sandbox/certificates.ts';
+import { withDeferredCertificates } from '../../sandbox/certificates.ts';
 import {
   CALLS_FILE,
   CHANNEL_FD,
@@ -17,7 +17,7 @@ import {
 import { stableEnvironment } from '../environment.ts';
 import { StepLog } from '../step-log.ts';
 import { CallLog } from './call-log.ts';
-import { controlOf } from './control.ts';
+import { createControl } from './control.ts';
 import { Coverage } from './coverage/coverage.ts';
 import { IdleDriver } from './idle-driver.ts';
 import { InputLog } from './input-log.ts';
@@ -35,7 +35,7 @@ import { attachTools } from './tools.ts';
 import { MILLISECOND } from './world/clock.ts';
 import { Descriptor } from './world/descriptors.ts';
 import { MemoryFolders } from './world/memory-folders.ts';
-import { Unsupported, World } from './world/world.ts';
+import { UnsupportedError, World } from './world/world.ts';
 
 /** A reusable driver starts this long before time 0, in ns, because Node.js rejects times before its own start. */
 const DRIVER_HEAD_START = 10_000 * MILLISECOND;
@@ -78,7 +78,7 @@ export class Run {
         [...visiblePaths, ...argv, ...Object.values(this.#env)],
         driver === undefined ? FIRST_PID.root : FIRST_PID.besideDriver,
       ),
-      external: new Set(
+      externalInodes: new Set(
         outputs.filter((fd) => !fstatSync(fd).isFile()).map((fd) => new Descriptor(fd).inode),
       ),
       stops: this.#stops,
@@ -135,7 +135,7 @@ export class Run {
   /** Instead of `trace`: only starts the driver, for later runs. */
   startDriver(): IdleDriver | undefined {
     this.#world.clock.now = -DRIVER_HEAD_START;
-    this.#env = deferringCertificates(this.#env);
+    this.#env = withDeferredCertificates(this.#env);
     return this.#start(false) === undefined ? IdleDriver.start(this.#scheduler) : undefined;
   }
 
@@ -159,7 +159,7 @@ export class Run {
     try {
       // Otherwise virtual time would pass while the driver waits for the plan.
       if (isDriver && awaitsPlan) while (!new Descriptor(CHANNEL_FD).isReady(POLLIN, -1));
-      if (isDriver) world.control = controlOf(world, this.#memoryFolders, this.#driver !== undefined);
+      if (isDriver) world.control = createControl(world, this.#memoryFolders, this.#driver !== undefined);
       if (this.#driver !== undefined) this.#driver.enter(world, group);
       else
         startRoot(world, {
@@ -170,7 +170,8 @@ export class Run {
         });
       return undefined;
     } catch (error) {
-      if (error instanceof Unsupported) return { kind: 'unsupported', reason: `${argv[0]} ${error.message}` };
+      if (error instanceof UnsupportedError)
+        return { kind: 'unsupported', reason: `${argv[0]} ${error.message}` };
       return { kind: 'unsupported', reason: `the tracer cannot start on this machine: ${String(error)}` };
     }
   }

@@ -7,7 +7,7 @@ import { setImmediate } from 'node:timers/promises';
 import { restoreCertificates } from '../../sandbox/certificates.ts';
 import { isInSandbox } from '../../sandbox/enter.ts';
 import { REQUEST_FD, type TracerReply, type TracerRequest } from '../protocol.ts';
-import { showAt } from './alias.ts';
+import { mountAlias } from './alias.ts';
 import { Baseline } from './baseline.ts';
 import type { IdleDriver } from './idle-driver.ts';
 import { isolateTracer } from './isolation.ts';
@@ -22,7 +22,7 @@ if (!isInSandbox()) throw new Error('the tracer changes mounts, so it runs only 
 restoreCertificates();
 const canReset = isolateTracer(Number(process.argv[2]));
 const [path, shownAs] = process.argv.slice(3);
-if (path !== undefined && shownAs !== undefined) showAt({ path, shownAs });
+if (path !== undefined && shownAs !== undefined) mountAlias({ path, shownAs });
 installWatchdog();
 const harnessChannel = new Descriptor(REQUEST_FD);
 const baseline = new Baseline();

@@ -47,7 +47,11 @@ export function diskRows({ runs }: HostDefinition): readonly Row[] {
 }
 
 /** Checks that `node` started again, once, with all that it had synced. */
-function startOf({ host, before, since }: ProbeObservations, node: string, isGraceful = false): Observation {
+function expectOneRestart(
+  { host, before, since }: ProbeObservations,
+  node: string,
+  isGraceful = false,
+): Observation {
   const starts = since(node, 'start');
   expect(starts).toHaveLength(1);
   expect(since(node, 'sigterm')).toHaveLength(isGraceful ? 1 : 0);
@@ -75,7 +79,7 @@ function restartRow(name: string, entry: FaultEntry): Row {
       expect(during(node, 'beat')).toEqual([]);
       expect(distinctResults(during('n2', 'dial', node))).not.toContain('ok');
     },
-    after: (seen) => void startOf(seen, node),
+    after: (seen) => void expectOneRestart(seen, node),
   };
 }
 
@@ -86,7 +90,9 @@ function moduleCrashRow(name: string, entry: FaultEntry): Row {
     once(seen) {
       const previous = seen.before('n1', 'start').at(-1)!;
       const writes = seen.before('n1', 'unsynced-write').filter(({ began }) => began >= previous.ended);
-      expect(startOf(seen, 'n1').sizes!.unsynced).toBeLessThan(previous.sizes!.unsynced! + writes.length);
+      expect(expectOneRestart(seen, 'n1').sizes!.unsynced).toBeLessThan(
+        previous.sizes!.unsynced! + writes.length,
+      );
     },
   };
 }
@@ -94,7 +100,7 @@ function moduleCrashRow(name: string, entry: FaultEntry): Row {
 function rowWithUnsyncedData(name: string, entry: FaultEntry, loses: Losses | 'nothing' = 'nothing'): Row {
   const { always, once } = EXPECTED_DISK_STATES[loses];
   const sceneOf = (seen: ProbeObservations): string => {
-    const { pages, early, late } = startOf(seen, 'n1', entry.fault === 'shutdown').scene!;
+    const { pages, early, late } = expectOneRestart(seen, 'n1', entry.fault === 'shutdown').scene!;
     return `${pages} ${early} ${late}`;
   };
   return {
@@ -143,7 +149,7 @@ const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], Row> = {
 const flipRow: Row = {
   ...restartRow('flip', { fault: 'flip', target: 'n3' }),
   after(seen) {
-    startOf(seen, 'n3');
+    expectOneRestart(seen, 'n3');
     // In this probe, a read reports how many stored bits differ from what was written.
     expect(new Set(observedValues(seen.before('n3', 'read')))).toEqual(new Set([0]));
     expect(new Set(observedValues(seen.after('n3', 'read')))).toEqual(new Set([1]));

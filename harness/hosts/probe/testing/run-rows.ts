@@ -10,7 +10,7 @@ import type { RunHandle } from '../../../runner/live.ts';
 import { hosts, type HostName } from '../../registry.ts';
 import { ProbeRun, type Observation } from './probe-run.ts';
 import { arrivals, checkAfter, checkDuring, observedDurations, type FaultEntry, type Row } from './row.ts';
-import { observationsIn, type ProbeObservations, type FaultWindow } from './seen.ts';
+import { observationsInWindow, type ProbeObservations, type FaultWindow } from './seen.ts';
 
 const MAX_ROUNDS = 10;
 /** Rounds in virtual time are scheduled in advance, and the seed fixes their outcome. */
@@ -79,7 +79,7 @@ async function runInRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
   });
   const until = (window: FaultWindow, check: (seen: ProbeObservations) => void): Promise<ProbeObservations> =>
     vi.waitFor(() => {
-      const seen = observationsIn(window, hosts[probe.host], probe.observations(), probe.history());
+      const seen = observationsInWindow(window, hosts[probe.host], probe.observations(), probe.history());
       check(seen);
       return seen;
     }, POLL_OPTIONS);
@@ -170,7 +170,7 @@ async function runInVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<
   const latest = (op: Op): number => origin.max + op.time / 1e6;
   const stepsOf = (lane: number): Op[] => history.filter((op) => op.process === `nemesis-${lane}`);
   const see = (window: FaultWindow): ProbeObservations =>
-    observationsIn(window, hosts[probe.host], observations, history);
+    observationsInWindow(window, hosts[probe.host], observations, history);
 
   const errors = new Map<Row, unknown>();
   for (const [index, row] of rows.entries()) {

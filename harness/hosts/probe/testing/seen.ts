@@ -35,7 +35,7 @@ export interface ProbeObservations {
   readonly completions: readonly Op[];
 }
 
-export function observationsIn(
+export function observationsInWindow(
   { requested, started, stopping, stopped, next, ops: [first, last] }: FaultWindow,
   host: HostDefinition,
   observations: readonly Observation[],

@@ -11,10 +11,10 @@ import { serveHost } from '../helper-side.ts';
 import type { DiskCalls } from './control.ts';
 import { errnoOf } from './errno.ts';
 import { Files } from './files.ts';
-import { flipStored } from './flip.ts';
+import { flipStoredBit } from './flip.ts';
 import { OperationGate } from './gate.ts';
-import { Health } from './health.ts';
-import { dataLoss } from './losses.ts';
+import { DiskHealth } from './health.ts';
+import { summarizeDataLoss } from './losses.ts';
 import { REQUEST_SIZE, readRequest } from './protocol.ts';
 import { Requests } from './requests.ts';
 
@@ -26,36 +26,36 @@ process.chdir(folder); // after the mount, the backing folder is reachable only 
 const fuseDevice = openSync('/dev/fuse', 'r+');
 const requestBuffer = Buffer.alloc(REQUEST_SIZE);
 
-const health = new Health(Number(latency));
+const diskHealth = new DiskHealth(Number(latency));
 const files = new Files('.', { logsNames: flag === '--log-names' });
 const gate = new OperationGate();
-const requests = new Requests({ files, health, gate, root: '.', send });
+const requests = new Requests({ files, health: diskHealth, gate, root: '.', send });
 
 const { ready, refuse } = serveHost<DiskCalls>({
-  trouble: (trouble) => health.set(trouble),
-  counters: () => health.counters,
+  trouble: (trouble) => diskHealth.setFault(trouble),
+  counters: () => diskHealth.counters,
   settle() {
-    files.settle();
+    files.makeDurable();
     gate.restartTrace();
   },
   powerOff(loses, seed) {
-    health.power(false);
-    gate.open(true);
-    return dataLoss(loses, files.lose(loses, seed), !requests.seesSyncfs);
+    diskHealth.setPower(false);
+    gate.releaseAll(true);
+    return summarizeDataLoss(loses, files.losePower(loses, seed), !requests.seesSyncfs);
   },
   failWaitingSyncs() {
-    gate.open(true);
-    health.failWaiting();
+    gate.releaseAll(true);
+    diskHealth.failWaitingSyncs();
   },
   powerOn() {
     files.refresh();
     requests.seesSyncfs = false;
-    health.power(true);
+    diskHealth.setPower(true);
   },
   watch: (id, moment) => gate.watch(id, moment),
-  release: (id) => (id === null ? gate.open(false) : gate.release(id)),
+  release: (id) => (id === null ? gate.releaseAll(false) : gate.release(id)),
   trace: () => gate.trace,
-  flip: (where) => flipStored('.', where),
+  flip: (where) => flipStoredBit('.', where),
 });
 
 const ownerOptions = `user_id=${process.getuid?.()},group_id=${process.getgid?.()}`;

@@ -19,7 +19,7 @@ export interface DiskPlan {
   readonly isCrashPowerLoss: boolean;
 }
 
-export function momentsIn(planned: readonly (NemesisEntry | ScheduledFault)[]): Moment[] {
+export function plannedMoments(planned: readonly (NemesisEntry | ScheduledFault)[]): Moment[] {
   return planned.flatMap((each) => {
     if ('effect' in each) return each.on ?? [];
     return each.timing.kind === 'moment' ? each.timing.moment : [];
@@ -35,7 +35,7 @@ export function diskPlanOf(
   traceFiles = false,
 ): DiskPlan {
   const faults = planned.map((each) => ('effect' in each ? each.effect : each));
-  const moments = momentsIn(planned);
+  const moments = plannedMoments(planned);
   const hasDiskFaults = faults.some(({ fault }) => fault === 'disk' || fault === 'flip');
   const losses = faults.flatMap((each) => (each.fault === 'power-loss' ? [each.loses] : []));
   return {

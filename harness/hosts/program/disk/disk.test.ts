@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { shellWord } from '../../../words/shell-words.ts';
-import { isAlive, withArgument } from '../../os/testing/proc.ts';
+import { isAlive, pidsWithArgument } from '../../os/testing/proc.ts';
 import { TestSandbox, worksInSandbox } from '../../sandbox/testing/sandbox.ts';
 import { trySandbox } from '../../sandbox/support.ts';
 import { Disk } from './disk.ts';
@@ -197,9 +197,9 @@ print(open('mapped', 'rb').read()[4095:4100])`;
 
   test('no process or mount of the disk remains after its sandbox ends', async () => {
     expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(folder);
-    expect(withArgument(folder)).not.toEqual([]);
+    expect(pidsWithArgument(folder)).not.toEqual([]);
     await sandbox.close();
-    await expect.poll(() => withArgument(folder).filter(isAlive)).toEqual([]);
+    await expect.poll(() => pidsWithArgument(folder).filter(isAlive)).toEqual([]);
     expect(readdirSync(folder)).toEqual(['before']);
     sandbox = await TestSandbox.open(); // `afterEach` expects an open sandbox
   });

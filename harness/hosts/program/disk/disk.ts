@@ -10,7 +10,7 @@ import type { FileTrace } from '../../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
 import { builtModule } from '../../../built.ts';
 import { findExecutable } from '../../executables.ts';
-import { Helper } from '../helper.ts';
+import { HelperProcess } from '../helper.ts';
 import type { DiskCalls } from './control.ts';
 import type { FlippedBit } from './flip.ts';
 import { syncFilter } from './sync-filter.ts';
@@ -36,10 +36,10 @@ interface OperationWatch {
 export class Disk {
   /** Arguments to put before a program, so that the disk sees its `sync` and `syncfs` calls. */
   readonly wrapper: readonly string[];
-  readonly #helper: Helper<DiskCalls>;
+  readonly #helper: HelperProcess<DiskCalls>;
   #nextWatch = 0;
 
-  private constructor(helper: Helper<DiskCalls>, folder: string) {
+  private constructor(helper: HelperProcess<DiskCalls>, folder: string) {
     this.wrapper = syncFilter(folder, findExecutable('perl', process.env['PATH'] ?? ''));
     this.#helper = helper;
   }
@@ -66,7 +66,7 @@ export class Disk {
       String(syncLatency),
       ...(logsNames ? ['--log-names'] : []),
     ];
-    return new Disk(await Helper.start<DiskCalls>(`the disk at ${folder}`, command), folder);
+    return new Disk(await HelperProcess.start<DiskCalls>(`the disk at ${folder}`, command), folder);
   }
 
   /** Sets the disk fault. Resolves when all earlier failures have been returned to the program. */

@@ -7,7 +7,7 @@ import type { Losses } from '../../../../nemesis/host.ts';
 import { stream } from '../../../../nemesis/random.ts';
 import type { Inode, Inodes } from './inodes.ts';
 import type { Journal } from './journal.ts';
-import { survivorsOf, type UndoneChanges } from './losses.ts';
+import { survivingPageSelector, type UndoneChanges } from './losses.ts';
 import { NameLog } from './name-log.ts';
 import type { UndoLog } from './undo-log.ts';
 
@@ -61,7 +61,7 @@ export class Durability {
   losePower(loses: Losses, seed: number): UndoneChanges {
     const inodes = this.#inodes;
     const random = stream(seed, 'power-loss');
-    const survivors = survivorsOf(loses, random);
+    const survivors = survivingPageSelector(loses, random);
     const { earliest, latest, undo } = this.names.chooseLoss(loses, random);
     const cut =
       loses === 'unsynced' || earliest === latest ? earliest : earliest + random.int(latest - earliest + 1);
@@ -82,7 +82,7 @@ export class Durability {
 
   /** Every sync commits the journal. */
   #sync(inodes: readonly Inode[], commits: readonly CommitSync[]): CommitSync {
-    const position = this.#journal.next;
+    const position = this.#journal.nextPosition;
     return () => {
       this.#journal.commit(position);
       for (const commit of commits) commit();

@@ -97,7 +97,7 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
   const resized = (bytes: Buffer, size: number): Buffer =>
     Buffer.concat([bytes, Buffer.alloc(size)]).subarray(0, size);
   const lose = (): void => {
-    files.lose();
+    files.losePower();
     files.refresh();
     pending = [];
     for (const file of new Set(model.values())) {
@@ -122,7 +122,7 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
     } else if (taken.do === 'truncate') {
       const file = fileOf(taken.name);
       if (file.resizes.filter(({ position }) => position >= committed).length >= 7) continue; // stay below the log's limit
-      files.change(idOf(taken.name), { size: taken.size });
+      files.changeAttributes(idOf(taken.name), { size: taken.size });
       if (taken.size !== file.current.length) file.resizes.push({ position: next++, size: taken.size });
       file.current = resized(file.current, taken.size);
     } else if (taken.do === 'ask') {
@@ -153,7 +153,7 @@ function checkAgainstModel(steps: readonly Step[], root: string): void {
       files.folders.unlink(ROOT_INODE, taken.name);
       committed = next;
     } else if (taken.do === 'settle') {
-      files.settle();
+      files.makeDurable();
       for (const file of model.values())
         [file.synced, file.lastSuccessfulSync, file.resizes] = [file.current, file.requestedSyncs, []];
       committed = next;
@@ -186,7 +186,7 @@ describe('a file', () => {
     const files = new Files(root);
     const handle = make(files, 'cookie', 'written and never synced', 0o400);
     files.close(handle);
-    expect(files.lose().files).toHaveLength(1);
+    expect(files.losePower().files).toHaveLength(1);
     expect(readFileSync(`${root}/cookie`, 'utf8')).toBe('');
     expect(files.folders.lookup(ROOT_INODE, 'cookie').stat.mode & 0o777n).toBe(0o400n);
   });
@@ -200,9 +200,9 @@ describe('a file', () => {
     files.sync(handle)();
     expect(files.read(handle, 0, 100).toString()).toBe('one two');
     expect(files.stat(id).size).toBe(7n);
-    files.change(id, { size: 3 });
+    files.changeAttributes(id, { size: 3 });
     expect(files.read(handle, 0, 100).toString()).toBe('one');
-    expect(files.lose().files).toEqual([]);
+    expect(files.losePower().files).toEqual([]);
     files.close(handle);
   });
 
@@ -215,7 +215,7 @@ describe('a file', () => {
     files.write(handle, 6, Buffer.from(', not this'));
     files.folders.rename(ROOT_INODE, 'tmp', ROOT_INODE, 'data', true);
     files.close(handle);
-    expect(files.lose().files).toHaveLength(1);
+    expect(files.losePower().files).toHaveLength(1);
     expect(readFileSync(`${root}/data/log`, 'utf8')).toBe('synced');
   });
 

@@ -49,7 +49,7 @@ export class Files {
     return statOf(this.#inodes, this.#inodes.get(id));
   }
 
-  change(id: number, { size, ...attributes }: AttributeChanges): void {
+  changeAttributes(id: number, { size, ...attributes }: AttributeChanges): void {
     const inode = this.#inodes.get(id);
     if (size !== undefined) this.#inodes.withFile(inode, (file) => this.#resize(inode, file, size));
     setAttributes(this.#inodes, inode, attributes);
@@ -57,7 +57,7 @@ export class Files {
 
   /** Returns the id of the file with this inode number in the backing folder, if a power loss can affect it. */
   idOfBacking(number: bigint): number | undefined {
-    const inode = this.#inodes.withBacking(number) ?? this.#durability.names.restorable(number);
+    const inode = this.#inodes.withBacking(number) ?? this.#durability.names.findRestorable(number);
     return inode !== undefined && this.#inodes.isReachable(inode) ? inode.id : undefined;
   }
 
@@ -73,7 +73,7 @@ export class Files {
     const file = openSync(path, O_CREAT | O_RDWR | (isNew ? O_EXCL : 0), mode);
     const entry = exists
       ? this.folders.lookup(folder, name)
-      : this.folders.make(folder, name, owner, () => {});
+      : this.folders.createEntry(folder, name, owner, () => {});
     return { ...entry, handle: this.#registerHandle(this.#inodes.get(entry.id), file) };
   }
 
@@ -156,12 +156,12 @@ export class Files {
   }
 
   /** Makes everything durable. */
-  settle(): void {
+  makeDurable(): void {
     this.syncAll()();
   }
 
   /** Simulates a power loss, and returns what it undid. */
-  lose(loses: Losses = 'unsynced', seed = 0): UndoneChanges {
+  losePower(loses: Losses = 'unsynced', seed = 0): UndoneChanges {
     return this.#durability.losePower(loses, seed);
   }
 

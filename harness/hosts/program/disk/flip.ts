@@ -16,13 +16,13 @@ const BLOCK_SIZE = 4096;
  * Flips the bit at fraction `where`, in [0, 1), of all files concatenated in path order. All-zero blocks are skipped,
  * because programs preallocate space that they never read. Returns undefined if there is no other data.
  */
-export function flipStored(directory: string, where: number): FlippedBit | undefined {
+export function flipStoredBit(directory: string, where: number): FlippedBit | undefined {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => relative(directory, join(entry.parentPath, entry.name)))
     .sort();
   const blocks = files.flatMap((file) =>
-    blocksOf(`${directory}/${file}`).map((block) => ({ file, ...block })),
+    nonZeroBlocks(`${directory}/${file}`).map((block) => ({ file, ...block })),
   );
   const total = blocks.reduce((sum, { length }) => sum + length, 0);
   const bit = Math.floor(where * total * 8);
@@ -39,7 +39,7 @@ export function flipStored(directory: string, where: number): FlippedBit | undef
 }
 
 /** Returns the blocks of a file that are not all zeros. */
-function blocksOf(path: string): readonly { readonly start: number; readonly length: number }[] {
+function nonZeroBlocks(path: string): readonly { readonly start: number; readonly length: number }[] {
   const blocks: { start: number; length: number }[] = [];
   const bytes = Buffer.alloc(256 * BLOCK_SIZE);
   const file = openSync(path, 'r');

@@ -20,7 +20,7 @@ import { throwErrno } from './errno.ts';
 import { ROOT_INODE, type Inode, type Inodes } from './inodes.ts';
 import type { DirectoryName, PendingRemoval } from './name-log.ts';
 import { linkOpenFile } from './native.ts';
-import { DIRECTORY_TYPE, typeOf, type DirectoryEntry } from './protocol.ts';
+import { DIRECTORY_TYPE, direntTypeOf, type DirectoryEntry } from './protocol.ts';
 
 export interface FolderEntry {
   readonly id: number;
@@ -55,7 +55,7 @@ export class Folders {
   list(id: number): readonly DirectoryEntry[] {
     const found = readdirSync(this.#inodes.path(this.#inodes.get(id)), { withFileTypes: true });
     const dots = ['.', '..'].map((name) => ({ name, type: DIRECTORY_TYPE }));
-    return [...dots, ...found.map((entry) => ({ name: entry.name, type: typeOf(entry) }))];
+    return [...dots, ...found.map((entry) => ({ name: entry.name, type: direntTypeOf(entry) }))];
   }
 
   readlink(id: number): string {
@@ -63,11 +63,11 @@ export class Folders {
   }
 
   symlink(folder: number, name: string, target: string, owner: FileOwner): FolderEntry {
-    return this.make(folder, name, owner, (path) => symlinkSync(target, path));
+    return this.createEntry(folder, name, owner, (path) => symlinkSync(target, path));
   }
 
   mkdir(folder: number, name: string, mode: number, owner: FileOwner): FolderEntry {
-    return this.make(folder, name, owner, (path) => mkdirSync(path, { mode }));
+    return this.createEntry(folder, name, owner, (path) => mkdirSync(path, { mode }));
   }
 
   /** Creates a regular file, socket or FIFO, depending on the type bits of `mode`. */
@@ -75,7 +75,9 @@ export class Folders {
     const type = mode & constants.S_IFMT;
     const isSpecial = type === constants.S_IFSOCK || type === constants.S_IFIFO;
     if (!isSpecial && type !== constants.S_IFREG) throwErrno('EPERM');
-    const made = this.make(folder, name, owner, (path) => closeSync(openSync(path, 'wx', mode & 0o7777)));
+    const made = this.createEntry(folder, name, owner, (path) =>
+      closeSync(openSync(path, 'wx', mode & 0o7777)),
+    );
     if (!isSpecial) return made;
     this.#inodes.get(made.id).type = BigInt(type);
     return this.lookup(folder, name);
@@ -84,20 +86,20 @@ export class Folders {
   link(id: number, folder: number, name: string): FolderEntry {
     const inode = this.#inodes.get(id);
     (inode.names.length === 0 ? linkOpenFile : linkSync)(this.#inodes.path(inode), this.#path(folder, name));
-    return this.created(folder, name);
+    return this.recordCreation(folder, name);
   }
 
   /** Calls `create` with the backing path of a new entry. */
-  make(folder: number, name: string, owner: FileOwner, create: (path: string) => void): FolderEntry {
+  createEntry(folder: number, name: string, owner: FileOwner, create: (path: string) => void): FolderEntry {
     const path = this.#path(folder, name);
     create(path);
     setOwner(path, owner);
-    return this.created(folder, name);
+    return this.recordCreation(folder, name);
   }
 
   /** Records a name that has just been created. */
-  created(folder: number, name: string): FolderEntry {
-    this.#durability.names.created({ folder: this.#inodes.get(folder), name });
+  recordCreation(folder: number, name: string): FolderEntry {
+    this.#durability.names.recordCreation({ folder: this.#inodes.get(folder), name });
     return this.lookup(folder, name);
   }
 
@@ -109,7 +111,7 @@ export class Folders {
     const place = { folder: this.#inodes.get(folder), name };
     const { inode, stat } = this.#inodes.lookUpName(place.folder, name);
     const removal = this.#removeWithUndo(place, () => remove(this.#path(folder, name)));
-    this.#durability.names.removed(place, removal);
+    this.#durability.names.recordRemoval(place, removal);
     this.#dropName(inode, place, stat);
   }
 
@@ -130,7 +132,7 @@ export class Folders {
     const removal = this.#removeWithUndo(replaced && target, () =>
       move(this.#path(folder, name), this.#path(toFolder, toName)),
     );
-    this.#durability.names.renamed(source, target, removal);
+    this.#durability.names.recordRename(source, target, removal);
     if (replaced !== undefined) this.#dropName(replaced.inode, target, replaced.stat);
     this.#inodes.removeName(inode, source.folder, name, false);
     inode.names.push(target);

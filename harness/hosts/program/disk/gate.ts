@@ -60,11 +60,11 @@ export class OperationGate {
   release(id: number): void {
     this.#watches.get(id)?.resolve(null);
     this.#watches.delete(id);
-    if (this.#holders.delete(id) && !this.isHolding) this.open(false);
+    if (this.#holders.delete(id) && !this.isHolding) this.releaseAll(false);
   }
 
   /** Lets all held requests continue. If the program was killed, an operation that has not started yet is cancelled. */
-  open(isKilled: boolean): void {
+  releaseAll(isKilled: boolean): void {
     this.#cancelLimit?.();
     this.#holders.clear();
     const queue = this.#queue;
@@ -78,7 +78,7 @@ export class OperationGate {
   }
 
   /** Reports that an operation is about to start or has succeeded. Calls `proceed` now, or after the hold. */
-  pass(when: Moment['when'], operation: FileOperation, proceed: Continuation): void {
+  onOperation(when: Moment['when'], operation: FileOperation, proceed: Continuation): void {
     if (when === 'before') this.#tracer.add(operation, this.#time.now() - this.#traceStartTime);
     const reached = [...this.#watches].filter(([, { matcher }]) => matcher.see(when, operation));
     if (reached.length === 0) return proceed(false);
@@ -89,6 +89,6 @@ export class OperationGate {
     }
     this.#queue.push(proceed);
     this.#cancelLimit?.();
-    this.#cancelLimit = this.#time.after(HOLD_LIMIT, () => this.open(false));
+    this.#cancelLimit = this.#time.after(HOLD_LIMIT, () => this.releaseAll(false));
   }
 }

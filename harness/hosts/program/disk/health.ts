@@ -6,7 +6,7 @@ import type { DiskCounters, DiskFault } from '../../../../nemesis/host.ts';
 import { SystemError, throwErrno } from './errno.ts';
 import { REAL_TIME, type DiskTime } from './time.ts';
 
-export class Health {
+export class DiskHealth {
   #fault: DiskFault | null = null;
   #counters: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
   /** Callbacks that wake delayed syncs. */
@@ -30,29 +30,29 @@ export class Health {
   }
 
   /** Sets the disk fault. Delayed syncs complete at once if the disk is no longer slow. */
-  set(trouble: DiskFault | null): void {
+  setFault(trouble: DiskFault | null): void {
     this.#fault = trouble;
     if (trouble?.kind !== 'slow') this.#wakeWaiters(false);
   }
 
   /** Switches the power. While it is off every request fails, including delayed syncs. */
-  power(isOn: boolean): void {
+  setPower(isOn: boolean): void {
     this.#hasPower = isOn;
     if (!isOn) this.#wakeWaiters(true);
   }
 
   /** Fails the syncs that wait for a slow disk. */
-  failWaiting(): void {
+  failWaitingSyncs(): void {
     this.#wakeWaiters(true);
   }
 
   /** Call before each request. Throws EIO while the power is off. */
-  check(): void {
+  checkPower(): void {
     if (!this.#hasPower) throwErrno('EIO');
   }
 
   /** Call before each request that needs space. Throws ENOSPC if the disk is full. */
-  grow(): void {
+  checkSpace(): void {
     if (!this.isFull) return;
     this.#addToCounters({ failed: 1 });
     throwErrno('ENOSPC');
@@ -65,7 +65,7 @@ export class Health {
   sync(isSynced: boolean, done: () => void, fail: (error: unknown) => void): void {
     const trouble = this.#fault;
     if (trouble?.kind === 'full' && isSynced) return done();
-    if (trouble?.kind === 'full') this.grow();
+    if (trouble?.kind === 'full') this.checkSpace();
     this.#addToCounters({
       failed: trouble?.kind === 'fail' ? 1 : 0,
       slowed: trouble?.kind === 'slow' ? 1 : 0,

@@ -4,17 +4,17 @@
  */
 export class Journal {
   /** The position that the next change gets. */
-  next = 0;
+  nextPosition = 0;
   /** Changes at lower positions are durable. */
   committed = 0;
 
   /** Returns the position of a new change. */
   add(): number {
-    return this.next++;
+    return this.nextPosition++;
   }
 
   /** Makes the changes before `position` durable. A file system may do that at any time. */
-  commit(position = this.next): void {
+  commit(position = this.nextPosition): void {
     this.committed = Math.max(this.committed, position);
   }
 }

@@ -27,9 +27,9 @@ function statesAfterPowerLoss(loses: Losses, act: (files: Files) => void): strin
     const files = new Files(root, { logsNames: true });
     const [opened, created] = [vi.spyOn(files, 'open'), vi.spyOn(files, 'create')];
     writePages(files, 'a', 'o');
-    files.settle();
+    files.makeDurable();
     act(files);
-    files.lose(loses, seed);
+    files.losePower(loses, seed);
     for (const { value } of opened.mock.results) files.close(value as number);
     for (const { value } of created.mock.results) files.close((value as OpenedEntry).handle);
     const pages = (name: string): string =>
@@ -182,10 +182,10 @@ test.runIf(process.platform === 'linux')(
     const files = new Files(root);
     const handle = writePages(files, 'a', '');
     files.write(handle, 2 ** 40, Buffer.from('end'));
-    files.settle();
+    files.makeDurable();
 
     files.resize(handle, 0);
-    files.lose();
+    files.losePower();
 
     expect(files.read(handle, 2 ** 40, 10).toString()).toBe('end');
     expect(statSync(join(root, 'a')).blocks).toBeLessThan(100);
@@ -203,10 +203,10 @@ test('a socket and a FIFO can be removed from a mounted disk', async () => {
   await once(server, 'listening');
   execFileSync('mkfifo', [join(root, 'fifo')]);
   const files = new Files(root, { logsNames: true });
-  files.folders.created(ROOT_INODE, 'fifo');
+  files.folders.recordCreation(ROOT_INODE, 'fifo');
 
   for (const name of ['socket', 'fifo']) files.folders.unlink(ROOT_INODE, name);
 
-  expect(files.lose('folders').names).toEqual([]);
+  expect(files.losePower('folders').names).toEqual([]);
   expect(readdirSync(root)).toEqual([]);
 });

@@ -11,13 +11,17 @@ export interface UndoneChanges {
   readonly names: DataLoss['names'];
 }
 
-export function survivorsOf(loses: Losses, random: Random): SelectSurvivingPages {
+export function survivingPageSelector(loses: Losses, random: Random): SelectSurvivingPages {
   if (loses === 'unsynced') return () => [];
   if (loses === 'pages') return (pages) => pages.filter(() => random.int(2) === 0);
   return (pages) => pages.slice(0, random.int(pages.length + 1));
 }
 
-export function dataLoss(loses: Losses, { files, names }: UndoneChanges, missesSyncfs: boolean): DataLoss {
+export function summarizeDataLoss(
+  loses: Losses,
+  { files, names }: UndoneChanges,
+  missesSyncfs: boolean,
+): DataLoss {
   return {
     loses,
     bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),

@@ -87,11 +87,11 @@ export class NameLog {
   }
 
   /** Returns the removed file with this backing inode number, if a power loss may bring it back. */
-  restorable(backing: bigint): Inode | undefined {
+  findRestorable(backing: bigint): Inode | undefined {
     return this.#changes.findLast(({ removal }) => removal?.inode.backing === backing)?.removal?.inode;
   }
 
-  /** Call before `place` is removed or replaced, and pass the result to `removed` or `renamed`. */
+  /** Call before `place` is removed or replaced, and pass the result to `recordRemoval` or `recordRename`. */
   beforeRemoval(place: DirectoryName): PendingRemoval | undefined {
     if (!this.#isEnabled) return undefined;
     const { inode, stat } = this.#inodes.lookUpName(place.folder, place.name);
@@ -122,18 +122,18 @@ export class NameLog {
     };
   }
 
-  created(place: DirectoryName): void {
+  recordCreation(place: DirectoryName): void {
     this.#add(`create ${this.#relativePath(place)}`, [place.folder], undefined, () =>
       this.#removeTree(place),
     );
   }
 
-  removed(place: DirectoryName, removal: PendingRemoval | undefined): void {
+  recordRemoval(place: DirectoryName, removal: PendingRemoval | undefined): void {
     if (removal === undefined) this.clear();
     else this.#add(`remove ${this.#relativePath(place)}`, [place.folder], removal, () => removal.restore());
   }
 
-  renamed(from: DirectoryName, to: DirectoryName, replaced: PendingRemoval | undefined): void {
+  recordRename(from: DirectoryName, to: DirectoryName, replaced: PendingRemoval | undefined): void {
     this.#add(
       `rename ${this.#relativePath(from)} to ${this.#relativePath(to)}`,
       [from.folder, to.folder],
@@ -150,7 +150,7 @@ export class NameLog {
 
   /** Call when a sync of a folder or everything is requested, and call the result if the sync succeeds. */
   sync(scope: Inode | 'all'): () => void {
-    const limit = this.#journal.next;
+    const limit = this.#journal.nextPosition;
     return () => {
       const synced = new Set([scope]);
       const durable = new Set<NameChange>();
@@ -169,7 +169,7 @@ export class NameLog {
 
   /** If `loses` concerns names, chooses a random number of the last pending changes, at least one. */
   chooseLoss(loses: Losses, random: Random): NameLoss {
-    const { committed, next } = this.#journal;
+    const { committed, nextPosition } = this.#journal;
     const pending = this.#changes.filter(
       ({ position }) => loses === 'folders' || (loses === 'names' && position >= committed),
     );
@@ -178,7 +178,7 @@ export class NameLog {
     return {
       earliest: Math.max(committed, first?.afterPrevious ?? this.#positionAfterLastChange),
       // With `folders`, names are not ordered with other changes.
-      latest: loses === 'names' ? (first?.position ?? next) : next,
+      latest: loses === 'names' ? (first?.position ?? nextPosition) : nextPosition,
       undo: () =>
         lost.toReversed().map((change) => {
           change.undo();

@@ -8,7 +8,7 @@ import { IOCTL_SYNC_ALL } from './sync-filter.ts';
 const WRITE_BACK_FLAG = 1;
 
 /** Returns undefined for a request that changes neither data nor names, or that concerns a removed file. */
-export function operationOf({ op, node, body }: Request, files: Files): FileOperation | undefined {
+export function toFileOperation({ op, node, body }: Request, files: Files): FileOperation | undefined {
   const on = (operation: FileOperation['operation'], name?: string): FileOperation | undefined => {
     const file = files.folders.pathOf(node, name);
     return file === undefined ? undefined : { operation, file };

@@ -17,7 +17,7 @@ export interface Range {
 }
 
 /** Yields the numbers of the pages that a range touches. */
-export function* pagesIn({ from, to }: Range): Generator<number> {
+export function* pagesInRange({ from, to }: Range): Generator<number> {
   if (from < to) for (let page = Math.floor(from / PAGE); page * PAGE < to; page++) yield page;
 }
 
@@ -36,7 +36,7 @@ export function readPage(file: number, page: number): Buffer {
 export function dataPages(file: number, { from, to }: Range): Pages {
   const pages: Pages = new Map();
   for (const [start, end] of to - from > SMALL_RANGE ? dataRanges(file, from, to) : [[from, to] as const]) {
-    for (const page of pagesIn({ from: start, to: end })) {
+    for (const page of pagesInRange({ from: start, to: end })) {
       const bytes = readPage(file, page);
       if (bytes !== ZERO_PAGE) pages.set(page, bytes);
     }

@@ -222,7 +222,7 @@ export interface DirectoryEntry {
 
 export const DIRECTORY_TYPE = 4;
 
-export function typeOf(entry: Dirent): number {
+export function direntTypeOf(entry: Dirent): number {
   if (entry.isFile()) return 8;
   if (entry.isDirectory()) return DIRECTORY_TYPE;
   return entry.isSymbolicLink() ? 10 : 0;

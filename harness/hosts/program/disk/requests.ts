@@ -4,9 +4,9 @@ import { SystemError, errnoOf, throwErrno } from './errno.ts';
 import type { AttributeChanges, Files } from './files.ts';
 import type { FolderEntry } from './folders.ts';
 import type { OperationGate } from './gate.ts';
-import type { Health } from './health.ts';
+import type { DiskHealth } from './health.ts';
 import { canLinkOpenFiles } from './native.ts';
-import { operationOf } from './operations.ts';
+import { toFileOperation } from './operations.ts';
 import {
   RequestBody,
   OPCODES,
@@ -40,7 +40,7 @@ const ACCESS_MODE_MASK = constants.O_WRONLY | constants.O_RDWR;
 
 export class Requests {
   readonly #files: Files;
-  readonly #health: Health;
+  readonly #diskHealth: DiskHealth;
   readonly #gate: OperationGate;
   readonly #root: string;
   readonly #send: SendReply;
@@ -50,9 +50,15 @@ export class Requests {
   /** Whether the running program's `sync` and `syncfs` calls reach the disk (`sync-filter.ts`). */
   seesSyncfs = false;
 
-  constructor(parts: { files: Files; health: Health; gate: OperationGate; root: string; send: SendReply }) {
+  constructor(parts: {
+    files: Files;
+    health: DiskHealth;
+    gate: OperationGate;
+    root: string;
+    send: SendReply;
+  }) {
     this.#files = parts.files;
-    this.#health = parts.health;
+    this.#diskHealth = parts.health;
     this.#gate = parts.gate;
     this.#root = parts.root;
     this.#send = parts.send;
@@ -67,16 +73,17 @@ export class Requests {
     const send: SuccessCallback = (answer) => this.#send(encodeReply(unique, 0, answer));
     const fail: ErrorCallback = (error) => this.#send(encodeReply(unique, errnoOf(error)));
     try {
-      if (op !== OPCODES.release && op !== OPCODES.releasedir && op !== OPCODES.init) this.#health.check();
-      const operation = operationOf(request, this.#files);
+      if (op !== OPCODES.release && op !== OPCODES.releasedir && op !== OPCODES.init)
+        this.#diskHealth.checkPower();
+      const operation = toFileOperation(request, this.#files);
       if (operation === undefined) return this.#execute(request, send, fail);
       // The request may outlive the buffer that it was read into.
       const copy = { ...request, body: new RequestBody(Buffer.from(body.bytes)) };
       const gate = this.#gate;
       if (gate.isHolding) return gate.defer(() => this.answer(copy));
-      gate.pass('before', operation, (isCancelled) => {
+      gate.onOperation('before', operation, (isCancelled) => {
         if (isCancelled) fail(new SystemError('EIO'));
-        else this.#execute(copy, (answer) => gate.pass('after', operation, () => send(answer)), fail);
+        else this.#execute(copy, (answer) => gate.onOperation('after', operation, () => send(answer)), fail);
       });
     } catch (error) {
       fail(error);
@@ -92,7 +99,7 @@ export class Requests {
         commit();
         succeed(answer);
       };
-      this.#health.sync(isSynced, done, fail);
+      this.#diskHealth.sync(isSynced, done, fail);
     };
     try {
       if (op === OPCODES.fsync) sync(files.isSynced(body.u64(0)), files.sync(body.u64(0)));
@@ -110,7 +117,7 @@ export class Requests {
     const disk = this.#files;
     const { folders } = disk;
     const owner = { uid, gid };
-    if (SPACE_CONSUMING_OPCODES.has(op)) this.#health.grow();
+    if (SPACE_CONSUMING_OPCODES.has(op)) this.#diskHealth.checkSpace();
     switch (op) {
       case OPCODES.init:
         return initReply(body);
@@ -119,7 +126,7 @@ export class Requests {
       case OPCODES.getattr:
         return attributesReply(node, disk.stat(node));
       case OPCODES.setattr:
-        disk.change(node, changesOf(request));
+        disk.changeAttributes(node, parseAttributeChanges(request));
         return attributesReply(node, disk.stat(node));
       case OPCODES.readlink:
         return Buffer.from(folders.readlink(node));
@@ -162,7 +169,7 @@ export class Requests {
       case OPCODES.fallocate:
         return void this.#allocate(request);
       case OPCODES.statfs:
-        return statfsReply(statfsSync(this.#root, { bigint: true }), this.#health.isFull);
+        return statfsReply(statfsSync(this.#root, { bigint: true }), this.#diskHealth.isFull);
       case OPCODES.opendir:
         return openReply(this.#nextFolder++);
       case OPCODES.readdir: {
@@ -225,7 +232,7 @@ function encodeEntry({ id, stat }: FolderEntry): Buffer {
   return entryReply(id, stat);
 }
 
-function changesOf({ body }: Request): AttributeChanges {
+function parseAttributeChanges({ body }: Request): AttributeChanges {
   const fields = body.u32(0);
   const now = Date.now() / 1000;
   const has = (field: number): boolean => (fields & field) !== 0;

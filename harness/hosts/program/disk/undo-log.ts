@@ -11,7 +11,7 @@ import {
   dataPages,
   eraseRange,
   PAGE,
-  pagesIn,
+  pagesInRange,
   readPage,
   overlapsPage,
   ZERO_PAGE,
@@ -68,10 +68,10 @@ export class UndoLog {
     const { size } = fstatSync(file);
     const last = this.#epochs.at(-1);
     const epoch = last === undefined || last.isClosed ? this.#beginEpoch(size) : last;
-    for (const page of pagesIn(range))
+    for (const page of pagesInRange(range))
       if (!epoch.pages.has(page))
         epoch.pages.set(page, page * PAGE < size ? readPage(file, page) : ZERO_PAGE);
-    const { next: position, committed } = this.#journal;
+    const { nextPosition: position, committed } = this.#journal;
     if (range.to <= size || epoch.appends.at(-1)?.position === position) return;
     while (epoch.appends.length > 0 && epoch.appends[0]!.position <= committed) epoch.appends.shift();
     epoch.appends.push({ position, size });

@@ -1,6 +1,6 @@
 /** The client that `init` chooses for a system, and the steps that the choices for all products share. */
 import type { Service } from '../../../../compose/project.ts';
-import { mountedText, settingOf, textOf, commandWordsOf } from '../../../../compose/settings.ts';
+import { mountedText, findSetting, textOf, commandWordsOf } from '../../../../compose/settings.ts';
 import { commandsOf, dockerfileOf } from '../commands.ts';
 import { portsOf, usesService } from '../roles.ts';
 
@@ -46,7 +46,7 @@ const PRIMARY_NAME = /master|primary|source|leader|main|writer?($|[^a-z])/i;
 
 /** Returns the value of the first of the settings that the service has. */
 export function firstSetting(service: Service, ...names: readonly string[]): string | undefined {
-  return names.map((name) => settingOf(service, name)).find((value) => value !== undefined);
+  return names.map((name) => findSetting(service, name)).find((value) => value !== undefined);
 }
 
 export function isEnabled(service: Service, ...names: readonly string[]): boolean {
@@ -55,7 +55,7 @@ export function isEnabled(service: Service, ...names: readonly string[]): boolea
 
 /** Returns a reference to the first of the settings that has a value, for `login.password`. */
 export function referenceTo(service: Service, ...names: readonly string[]): string | undefined {
-  const name = names.find((one) => settingOf(service, one));
+  const name = names.find((one) => findSetting(service, one));
   return name && `\${${service.name}:${name}}`;
 }
 
@@ -98,7 +98,7 @@ export function portsFor(
   const guessed: Service[] = [];
   const entries = services.map((service) => {
     const given = settings
-      .map((name) => /(?:^|:)(\d+)\/?(?:,|$)/.exec(settingOf(service, name) ?? '')?.[1])
+      .map((name) => /(?:^|:)(\d+)\/?(?:,|$)/.exec(findSetting(service, name) ?? '')?.[1])
       .find(Boolean);
     if (given !== undefined) return [service.kind, Number(given)] as const;
     const published = portsOf(service);

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { ElfFile } from '../elf.ts';
-import { functionsOf } from '../functions.ts';
+import { listFunctions } from '../functions.ts';
 import { GoTable } from '../go-table.ts';
 import { instructionsOf } from '../instructions.ts';
 
@@ -20,7 +20,7 @@ export interface Comparison {
 export async function compareWithObjdump(path: string): Promise<Comparison> {
   const theirs = await objdumpStarts(path);
   return ElfFile.read(path, (file) => {
-    const functions = functionsOf(file, GoTable.of(file));
+    const functions = listFunctions(file, GoTable.of(file));
     const result = {
       functions: functions.length,
       refused: 0,

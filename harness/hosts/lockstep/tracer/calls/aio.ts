@@ -4,12 +4,19 @@
  */
 import { syscallNumber } from '../../syscall-names.ts';
 import { CallError, errno } from '../kernel/libc.ts';
-import { longs, readLong } from '../kernel/memory.ts';
+import { encodeLongs, readLong } from '../kernel/memory.ts';
 import { countEvent } from '../world/signals.ts';
 import type { Task, Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { durabilityCalls } from './durability.ts';
-import { quiet, stateOf, step, subCall, type Family, type Handler } from './handler.ts';
+import {
+  quietHandler,
+  perOwnerState,
+  stepHandler,
+  serveNestedCall,
+  type HandlerTable,
+  type Handler,
+} from './handler.ts';
 import { indirectMaskAt, signalMaskAt } from './poll.ts';
 import { readCalls } from './read.ts';
 import { writeWithFlags } from './write.ts';
@@ -39,38 +46,38 @@ const fsyncHandler = Object.entries(durabilityCalls).find(([names]) => /\bfsync\
 /** By opcode. `isSingle` requests name a buffer instead of an array of buffers. */
 const OPERATIONS: Readonly<Record<number, readonly [call: string, handler: Handler, isSingle?: boolean]>> = {
   0: ['preadv2', readCalls['preadv2']!, true],
-  1: ['pwritev2', step(writeWithFlags), true],
+  1: ['pwritev2', stepHandler(writeWithFlags), true],
   2: ['fsync', fsyncHandler],
   3: ['fdatasync', fsyncHandler],
   7: ['preadv2', readCalls['preadv2']!],
-  8: ['pwritev2', step(writeWithFlags)],
+  8: ['pwritev2', stepHandler(writeWithFlags)],
 };
 
 /** The completed events of each context, by its id. */
-const contextsOf = stateOf(() => new Map<number, Buffer[]>());
+const aioContextsOf = perOwnerState(() => new Map<number, Buffer[]>());
 
-export const aioCalls: Family = {
-  io_setup: quiet((thread) => {
+export const aioCalls: HandlerTable = {
+  io_setup: quietHandler((thread) => {
     const [count, pointer] = [thread.int(0) >>> 0, thread.arg(1)];
     if (readLong(thread.memory.load(pointer, 8)) !== 0 || count === 0) return -errno.EINVAL;
     if (count > MAX_EVENTS) return count > MAX_EVENTS * 128 ? -errno.EINVAL : -errno.EAGAIN;
     // An id is the address of the context's ring. Libraries look there first, and make the call if it holds only zeros.
     const id = thread.execute({ 0: 0, 1: PAGE, 2: 3, 3: 0x22, 4: -1, 5: 0 }, MMAP);
     if (id < 0) return id;
-    contextsOf(thread.process).set(id, []);
-    thread.memory.store(pointer, longs(id));
+    aioContextsOf(thread.process).set(id, []);
+    thread.memory.store(pointer, encodeLongs(id));
     return 0;
   }),
-  io_destroy: step((thread, { threads }) => {
-    threads.notify(eventsOf(thread));
-    contextsOf(thread.process).delete(thread.arg(0));
+  io_destroy: stepHandler((thread, { threads }) => {
+    threads.notify(completedEventsOf(thread));
+    aioContextsOf(thread.process).delete(thread.arg(0));
     return thread.execute({ 1: PAGE }, MUNMAP);
   }),
-  io_submit: step(function* (thread, world) {
-    const [events, count] = [eventsOf(thread), thread.arg(1)];
+  io_submit: stepHandler(function* (thread, world) {
+    const [events, count] = [completedEventsOf(thread), thread.arg(1)];
     if (count < 0) return -errno.EINVAL;
     for (let done = 0; done < count; done++) {
-      const result = yield* subCall(thread, thread.syscall, {}, () =>
+      const result = yield* serveNestedCall(thread, thread.syscall, {}, () =>
         submitRequest(thread, world, events, readLong(thread.memory.load(thread.arg(2) + done * 8, 8))),
       );
       if (result < 0) return done > 0 ? done : result;
@@ -78,13 +85,15 @@ export const aioCalls: Family = {
     return count;
   }),
   // Every request has already completed.
-  io_cancel: quiet(() => -errno.EINVAL),
-  io_getevents: step((thread, world) => collectEvents(thread, world, 0)),
-  io_pgetevents: step((thread, world) => collectEvents(thread, world, indirectMaskAt(thread, thread.arg(5)))),
+  io_cancel: quietHandler(() => -errno.EINVAL),
+  io_getevents: stepHandler((thread, world) => collectEvents(thread, world, 0)),
+  io_pgetevents: stepHandler((thread, world) =>
+    collectEvents(thread, world, indirectMaskAt(thread, thread.arg(5))),
+  ),
 };
 
-function eventsOf(thread: Thread): Buffer[] {
-  const events = contextsOf(thread.process).get(thread.arg(0));
+function completedEventsOf(thread: Thread): Buffer[] {
+  const events = aioContextsOf(thread.process).get(thread.arg(0));
   if (events === undefined) throw new CallError(errno.EINVAL);
   return events;
 }
@@ -118,8 +127,10 @@ function* submitRequest(thread: Thread, world: World, events: Buffer[], address:
     4: 0,
     5: request.readInt32LE(IOCB_OFFSETS.flags),
   };
-  const result = yield* subCall(thread, syscallNumber(call), args, () => handler.handle(thread, world));
-  events.push(Buffer.concat([request.subarray(0, 8), longs(address, result, 0)]));
+  const result = yield* serveNestedCall(thread, syscallNumber(call), args, () =>
+    handler.handle(thread, world),
+  );
+  events.push(Buffer.concat([request.subarray(0, 8), encodeLongs(address, result, 0)]));
   if (eventfd !== undefined) countEvent(eventfd);
   world.threads.notify(events);
   return 0;
@@ -128,15 +139,15 @@ function* submitRequest(thread: Thread, world: World, events: Buffer[], address:
 function* collectEvents(thread: Thread, { clock }: World, mask: number): Task {
   const { memory } = thread;
   const [least, most, timeout] = [thread.arg(1), thread.arg(2), thread.arg(4)];
-  const until = timeout === 0 ? Infinity : clock.after(memory.duration(timeout));
+  const until = timeout === 0 ? Infinity : clock.deadlineAfter(memory.duration(timeout));
   if (least < 0 || least > most) return -errno.EINVAL;
-  while (eventsOf(thread).length < least && clock.now < until) {
-    const wakeup = yield { channel: eventsOf(thread), until, blocked: signalMaskAt(thread, mask) };
+  while (completedEventsOf(thread).length < least && clock.now < until) {
+    const wakeup = yield { channel: completedEventsOf(thread), until, blocked: signalMaskAt(thread, mask) };
     if (wakeup !== 'signal') continue;
-    if (eventsOf(thread).length === 0) return -errno.EINTR;
+    if (completedEventsOf(thread).length === 0) return -errno.EINTR;
     break;
   }
-  const events = eventsOf(thread);
+  const events = completedEventsOf(thread);
   const bytes = Buffer.concat(events.slice(0, most));
   memory.store(thread.arg(3), bytes);
   return events.splice(0, bytes.length / EVENT_SIZE).length;

@@ -3,7 +3,7 @@ import { errno } from '../kernel/libc.ts';
 import { readLong } from '../kernel/memory.ts';
 import { STAT_SIZE, STATFS_SIZE, STATX_SIZE } from '../world/file-status.ts';
 import { PASS, type Outcome, type Thread } from '../world/thread.ts';
-import { quiet, type Family, type Handler } from './handler.ts';
+import { quietHandler, type HandlerTable, type Handler } from './handler.ts';
 import { resolvePath, statusAt, type PathArgument } from './paths.ts';
 
 const AT_SYMLINK_NOFOLLOW = 0x100;
@@ -22,23 +22,23 @@ const byPath =
     statusAt(resolvePath(thread, argument), flags(thread) & AT_SYMLINK_NOFOLLOW)?.inode;
 
 const attributeChangeHandler = (subject: ChangedInode): Handler =>
-  quiet((thread, { fileStatus }) => {
+  quietHandler((thread, { fileStatus }) => {
     if (thread.isDriver) return PASS;
     const result = thread.execute();
-    if (result === 0) fileStatus.stamp(subject(thread), ['changed']);
+    if (result === 0) fileStatus.touch(subject(thread), ['changed']);
     return result;
   });
 
 /** An ordinary user's sandbox knows no other user, so the kernel calls their ids invalid instead of forbidden. */
 const denyOtherUsers = (handler: Handler): Handler =>
-  quiet((thread, world) => {
+  quietHandler((thread, world) => {
     const outcome = handler.handle(thread, world);
     return outcome === -errno.EINVAL && process.getuid!() !== 0 ? -errno.EPERM : outcome;
   });
 
 /** `timesAt` is the position of the argument with the two times. Only those of `utimensat` have special values. */
-const settingTimes = (subject: ChangedInode, timesAt: number, hasSpecialValues = false): Handler =>
-  quiet((thread, { fileStatus }) => {
+const setTimesHandler = (subject: ChangedInode, timesAt: number, hasSpecialValues = false): Handler =>
+  quietHandler((thread, { fileStatus }) => {
     if (thread.isDriver) return PASS;
     const result = thread.execute();
     if (result < 0) return result;
@@ -48,21 +48,21 @@ const settingTimes = (subject: ChangedInode, timesAt: number, hasSpecialValues =
         times === 0 ? UTIME_NOW : hasSpecialValues ? readLong(thread.memory.load(times + offset + 8, 8)) : 0;
       return ns === UTIME_NOW ? 'now' : ns === UTIME_OMIT ? 'omitted' : 'given';
     };
-    fileStatus.timesSet(subject(thread), kindAt(0), kindAt(16));
+    fileStatus.onSetTimes(subject(thread), kindAt(0), kindAt(16));
     return result;
   });
 
-export const attributeCalls: Family = {
-  'stat lstat fstat': quiet((thread, { fileStatus }) =>
+export const attributeCalls: HandlerTable = {
+  'stat lstat fstat': quietHandler((thread, { fileStatus }) =>
     rewriteResult(thread, 1, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
   ),
-  newfstatat: quiet((thread, { fileStatus }) =>
+  newfstatat: quietHandler((thread, { fileStatus }) =>
     rewriteResult(thread, 2, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
   ),
-  statx: quiet((thread, { fileStatus }) =>
+  statx: quietHandler((thread, { fileStatus }) =>
     rewriteResult(thread, 4, STATX_SIZE, (statx) => fileStatus.normalizeExtended(statx)),
   ),
-  'statfs fstatfs': quiet((thread, { fileStatus }) =>
+  'statfs fstatfs': quietHandler((thread, { fileStatus }) =>
     rewriteResult(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
   ),
   chmod: attributeChangeHandler(byPath(PATH)),
@@ -77,11 +77,11 @@ export const attributeCalls: Family = {
   fchown: denyOtherUsers(attributeChangeHandler(byDescriptor)),
   fchownat: denyOtherUsers(attributeChangeHandler(byPath(PATH_AT, (thread) => thread.int(4)))),
   'setuid setgid setreuid setregid setresuid setresgid': denyOtherUsers(
-    quiet((thread) => (process.getuid!() === 0 ? PASS : thread.execute())),
+    quietHandler((thread) => (process.getuid!() === 0 ? PASS : thread.execute())),
   ),
-  'utime utimes': settingTimes(byPath(PATH), 1),
-  futimesat: settingTimes(byPath(PATH_AT), 2),
-  utimensat: settingTimes(
+  'utime utimes': setTimesHandler(byPath(PATH), 1),
+  futimesat: setTimesHandler(byPath(PATH_AT), 2),
+  utimensat: setTimesHandler(
     byPath(PATH_AT, (thread) => thread.int(3)),
     2,
     true,

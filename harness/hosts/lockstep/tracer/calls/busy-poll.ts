@@ -14,11 +14,11 @@ const SLEEP_INTERVAL = 16;
 /** Returns the handler of a call whose argument `index` is a timeout in ms. `handle` gets the calls that can wait. */
 export function pollingHandler(index: number, handle: HandlerFunction): Handler {
   return {
-    isQuiet: (thread) => thread.int(index) === 0 && seriesOf(thread, 0) < YIELDS_FROM,
+    isQuiet: (thread) => thread.int(index) === 0 && consecutivePolls(thread, 0) < YIELDS_FROM,
     handle(thread, world) {
       if (thread.int(index) !== 0) return handle(thread, world);
       if (thread.isDriver) return PASS;
-      const length = seriesOf(thread, thread.polls.length >= YIELDS_FROM ? 1 : 0) + 1;
+      const length = consecutivePolls(thread, thread.polls.length >= YIELDS_FROM ? 1 : 0) + 1;
       thread.polls = { length, turn: thread.turns };
       return length % SLEEP_INTERVAL === 0 || length >= SLEEPS_FROM ? sleepBetweenPolls(thread, world) : PASS;
     },
@@ -29,7 +29,7 @@ export function pollingHandler(index: number, handle: HandlerFunction): Handler 
  * Returns the number of polls since the thread last made another call that ended a step. `ownTurns` is 1 if the current
  * poll has ended a step itself.
  */
-function seriesOf({ polls, turns }: Thread, ownTurns: number): number {
+function consecutivePolls({ polls, turns }: Thread, ownTurns: number): number {
   return turns - polls.turn <= ownTurns ? polls.length : 0;
 }
 

@@ -3,12 +3,12 @@ import { readdirSync } from 'node:fs';
 import { syscallNumber } from '../../syscall-names.ts';
 import { readFilter } from '../kernel/filter.ts';
 import { sys } from '../kernel/libc.ts';
-import { longs } from '../kernel/memory.ts';
+import { encodeLongs } from '../kernel/memory.ts';
 import { REALTIME } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { PASS, type Outcome, type Process, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { quiet, stateOf, type Family } from './handler.ts';
+import { quietHandler, perOwnerState, type HandlerTable } from './handler.ts';
 import { FCNTL, SET_OWNER, STAMP_UNITS } from './lists.ts';
 import { waitForRecordLock } from './locks.ts';
 
@@ -27,21 +27,21 @@ const [DUP3, SECCOMP] = [syscallNumber('dup3'), syscallNumber('seccomp')];
 const [SET_MODE_FILTER, FILTER_FLAGS] = [1, 1 | 4];
 
 /** Copies of the timer and signal descriptors that are on their way to another process. */
-const inTransitOf = stateOf((): Descriptor[] => []);
+const descriptorsInTransit = perOwnerState((): Descriptor[] => []);
 
 const waitsForLock = (thread: Thread): boolean =>
   thread.int(1) === FCNTL.waitForLock || thread.int(1) === FCNTL.waitForFileLock;
 
-export const descriptorCalls: Family = {
-  close: quiet((thread, world) => close(thread.process, world, thread.int(0))),
-  dup: quiet(duplicateDescriptor),
-  'dup2 dup3': quiet((thread, world) => {
+export const descriptorCalls: HandlerTable = {
+  close: quietHandler((thread, world) => close(thread.process, world, thread.int(0))),
+  dup: quietHandler(duplicateDescriptor),
+  'dup2 dup3': quietHandler((thread, world) => {
     const hasBadFlags = thread.syscall === DUP3 && (thread.int(2) & ~O_CLOEXEC) !== 0;
     if (thread.int(0) === thread.int(1) || hasBadFlags || thread.descriptor(0) === undefined) return PASS;
     close(thread.process, world, thread.int(1));
     return duplicateDescriptor(thread, world);
   }),
-  close_range: quiet((thread, world) => {
+  close_range: quietHandler((thread, world) => {
     if ((thread.int(2) & ~CLOSE_RANGE_UNSHARE) !== 0) return PASS;
     for (const fd of [...thread.process.descriptors.known.keys()])
       if (fd >= thread.int(0) >>> 0 && fd <= thread.int(1) >>> 0) close(thread.process, world, fd);
@@ -54,20 +54,20 @@ export const descriptorCalls: Family = {
       if (waitsForLock(thread)) return waitForRecordLock(thread, world);
       const duplicates = thread.int(1) === FCNTL.duplicate || thread.int(1) === FCNTL.duplicateCloseOnExec;
       if (duplicates) return duplicateDescriptor(thread, world);
-      return SIGNAL_REQUEST_COMMANDS.includes(thread.int(1)) ? askForSignals(thread, world) : PASS;
+      return SIGNAL_REQUEST_COMMANDS.includes(thread.int(1)) ? requestIoSignals(thread, world) : PASS;
     },
   },
-  ioctl: quiet((thread, world) => {
+  ioctl: quietHandler((thread, world) => {
     const unit = STAMP_UNITS[thread.int(1)];
-    if (unit === undefined) return SET_OWNER.includes(thread.int(1)) ? askForSignals(thread, world) : PASS;
+    if (unit === undefined) return SET_OWNER.includes(thread.int(1)) ? requestIoSignals(thread, world) : PASS;
     const result = thread.execute();
-    const [seconds, ns] = world.clock.reading(REALTIME, thread.process.group);
-    if (result === 0) thread.memory.store(thread.arg(2), longs(seconds, Math.floor(ns / unit)));
+    const [seconds, ns] = world.clock.read(REALTIME, thread.process.group);
+    if (result === 0) thread.memory.store(thread.arg(2), encodeLongs(seconds, Math.floor(ns / unit)));
     return result;
   }),
 };
 
-function askForSignals(thread: Thread, { kernelSignals, threads }: World): Outcome {
+function requestIoSignals(thread: Thread, { kernelSignals, threads }: World): Outcome {
   const owner = thread.int(1) === FCNTL.setOwner ? threads.processes.get(Math.abs(thread.int(2))) : undefined;
   kernelSignals.owners.add(owner ?? thread.process);
   return PASS;
@@ -93,7 +93,9 @@ export function traceReads(thread: Thread, { clock }: World, fd: number): void {
   if (tracedReads.has(fd)) return;
   tracedReads.add(fd);
   const filter = readFilter(fd);
-  const program = clock.lend(longs(filter.length / 8, clock.lend(filter, 16)));
+  const program = clock.placeInSharedPage(
+    encodeLongs(filter.length / 8, clock.placeInSharedPage(filter, 16)),
+  );
   thread.execute({ 0: SET_MODE_FILTER, 1: FILTER_FLAGS, 2: program }, SECCOMP);
 }
 
@@ -103,13 +105,13 @@ export function sendSubstitutes({ descriptors }: Process, world: World, fds: rea
     const descriptor = descriptors.known.get(fd);
     if (descriptor?.substitute === undefined) continue;
     descriptor.retain();
-    inTransitOf(world).push(descriptor);
+    descriptorsInTransit(world).push(descriptor);
   }
 }
 
 /** Call after a process has received descriptors. */
 export function receiveSubstitutes({ descriptors }: Process, world: World, fds: readonly number[]): void {
-  const inTransit = inTransitOf(world);
+  const inTransit = descriptorsInTransit(world);
   for (const fd of inTransit.length === 0 ? [] : fds) {
     const id = descriptors.get(fd)?.info('eventfd-id');
     const index = inTransit.findIndex((sent) => sent.info('eventfd-id') === id);
@@ -121,7 +123,7 @@ export function receiveSubstitutes({ descriptors }: Process, world: World, fds: 
 
 function close(process: Process, { network }: World, fd: number): Outcome {
   const { descriptors } = process;
-  const descriptor = network.mayHold ? descriptors.get(fd) : undefined;
+  const descriptor = network.mayDelayClose ? descriptors.get(fd) : undefined;
   if (descriptor !== undefined && network.beforeClose(descriptor)) leaveEpollSets(process, descriptor, fd);
   descriptors.forget(fd);
   return PASS;

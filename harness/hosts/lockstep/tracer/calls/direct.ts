@@ -36,6 +36,6 @@ export function isMisaligned(vectors: Vectors, offset: number): boolean {
   );
 }
 
-export function positionOf({ fd }: Descriptor): number {
+export function fileOffsetOf({ fd }: Descriptor): number {
   return sys.lseek(fd, 0, SEEK_CUR);
 }

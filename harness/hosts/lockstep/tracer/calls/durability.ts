@@ -7,11 +7,18 @@ import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import type { OpenFile } from '../world/disk.ts';
 import type { DiskPath } from '../world/disks.ts';
-import { sharedMappingsIn } from '../world/mappings.ts';
+import { readSharedMappings } from '../world/mappings.ts';
 import { errno, sys } from '../kernel/libc.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { quiet, step, subCall, type Family, type HandlerFunction, type Handler } from './handler.ts';
+import {
+  quietHandler,
+  stepHandler,
+  serveNestedCall,
+  type HandlerTable,
+  type HandlerFunction,
+  type Handler,
+} from './handler.ts';
 import { resolvePath, diskPathOf, statusAt } from './paths.ts';
 
 /** The maximum duration of a sync. Syncs take time so that a premature reply can arrive before the sync ends. */
@@ -28,38 +35,40 @@ const FALLOCATE = { keepSize: 1, punchHole: 2 } as const;
 
 /** Adds the virtual modification time to a call that changes the size of a file. */
 const resizeHandler = (inodeOf: (thread: Thread) => string | undefined, handle: HandlerFunction): Handler =>
-  step(function* (thread, world): Task {
+  stepHandler(function* (thread, world): Task {
     const inode = thread.isDriver ? undefined : inodeOf(thread);
-    const result = yield* subCall(thread, thread.syscall, {}, () => handle(thread, world));
-    if (result === 0) world.fileStatus.written(inode);
+    const result = yield* serveNestedCall(thread, thread.syscall, {}, () => handle(thread, world));
+    if (result === 0) world.fileStatus.onWrite(inode);
     return result;
   });
 const namedFile = (thread: Thread): string | undefined => statusAt(resolvePath(thread, { path: 0 }))?.inode;
 const openFile = (thread: Thread): string | undefined => thread.descriptor(0)?.inode;
 
-export const durabilityCalls: Family = {
-  'fsync fdatasync': step((thread, world) => {
+export const durabilityCalls: HandlerTable = {
+  'fsync fdatasync': stepHandler((thread, world) => {
     const descriptor = thread.descriptor(0);
     if (thread.isDriver || (descriptor?.kind !== 'file' && descriptor?.kind !== 'folder')) return PASS;
     if ((descriptor.flags & O_PATH) !== 0 || descriptor.isInProc) return PASS;
-    return syncFile(world, world.disks.opened(descriptor));
+    return syncFile(world, world.disks.openFileOf(descriptor));
   }),
-  'sync syncfs': step((thread, world) => {
+  'sync syncfs': stepHandler((thread, world) => {
     if (thread.syscall === SYNCFS && thread.descriptor(0) === undefined) return -errno.EBADF;
     const disk = world.disks.find(thread.process.group.name);
-    return disk?.operate({ operation: 'sync', file: '.' }, () => disk.sync(undefined, syncEnd(world))) ?? 0;
+    return (
+      disk?.runOperation({ operation: 'sync', file: '.' }, () => disk.sync(undefined, syncEnd(world))) ?? 0
+    );
   }),
   // Starts writeback, but makes nothing durable.
-  sync_file_range: step((thread) => thread.execute({ 3: thread.int(3) & ~WRITEBACK_FLAGS })),
-  msync: step(syncMappings),
+  sync_file_range: stepHandler((thread) => thread.execute({ 3: thread.int(3) & ~WRITEBACK_FLAGS })),
+  msync: stepHandler(syncMappings),
   // The seccomp filter stops `mmap` only for shared mappings and for code.
-  mmap: quiet((thread, { disks }) => {
+  mmap: quietHandler((thread, { disks }) => {
     const descriptor =
       (thread.int(2) & PROT_WRITE) === 0 || (thread.int(3) & MAP_SHARED) === 0 || thread.isDriver
         ? undefined
         : thread.descriptor(4);
-    const file = descriptor && disks.opened(descriptor);
-    if (file?.handle !== undefined) file.disk.mapped.add(file.id);
+    const file = descriptor && disks.openFileOf(descriptor);
+    if (file?.handle !== undefined) file.disk.mappedFiles.add(file.id);
     return PASS;
   }),
   truncate: resizeHandler(namedFile, (thread, world) => {
@@ -68,7 +77,7 @@ export const durabilityCalls: Family = {
   }),
   ftruncate: resizeHandler(openFile, (thread, { disks }) => {
     const descriptor = thread.isDriver ? undefined : thread.descriptor(0);
-    const file = descriptor && disks.opened(descriptor);
+    const file = descriptor && disks.openFileOf(descriptor);
     return file === undefined ? PASS : resizeOpen(file, thread.arg(1), () => thread.execute());
   }),
   fallocate: resizeHandler(openFile, allocateAsHole),
@@ -81,18 +90,18 @@ export function writeFile(
   length: number,
   { offset, isSynced = false }: { readonly offset?: number; readonly isSynced?: boolean },
 ): Outcome | Task {
-  world.fileStatus.written(descriptor.inode);
-  const file = world.disks.opened(descriptor);
+  world.fileStatus.onWrite(descriptor.inode);
+  const file = world.disks.openFileOf(descriptor);
   const handle = file?.handle;
   if (file === undefined || handle === undefined || length === 0) return PASS;
   const { disk } = file;
   return (function* (): Task {
     const { flags } = descriptor;
     let from = 0;
-    const written = yield* disk.operate(operationOn(file, 'write'), () => {
+    const written = yield* disk.runOperation(toFileOperation(file, 'write'), () => {
       const { size } = fstatSync(handle);
       from = (flags & constants.O_APPEND) === 0 ? (offset ?? sys.lseek(descriptor.fd, 0, SEEK_CUR)) : size;
-      if (from + length > size) disk.health.grow();
+      if (from + length > size) disk.diskHealth.checkSpace();
       disk.files.beforeWrite(handle, from, from + length);
       return thread.execute();
     });
@@ -113,7 +122,7 @@ export function* resizeFile({ disk, file }: DiskPath, size: number, execute: () 
 }
 
 function resizeOpen(file: OpenFile, size: number, execute: () => number): Task<number> {
-  return file.disk.operate(operationOn(file, 'write'), () => file.disk.resize(file, size, execute));
+  return file.disk.runOperation(toFileOperation(file, 'write'), () => file.disk.resize(file, size, execute));
 }
 
 /** Leaves a hole where the kernel would reserve space, because data folders are in memory. */
@@ -124,16 +133,16 @@ function allocateAsHole(thread: Thread, { disks, refusals }: World): Outcome | T
   if (descriptor?.kind !== 'file' || !isWritable || from < 0 || to <= from || thread.isDriver) return PASS;
   if ((mode & ~(FALLOCATE.keepSize | FALLOCATE.punchHole)) !== 0)
     return refusals.refuse(thread, errno.EOPNOTSUPP);
-  const file = disks.opened(descriptor);
+  const file = disks.openFileOf(descriptor);
   const perform = (): number => {
     if ((mode & FALLOCATE.punchHole) !== 0)
       return file?.disk.punch(file, { from, to }, () => thread.execute()) ?? thread.execute();
-    file?.disk.health.grow();
+    file?.disk.diskHealth.checkSpace();
     if ((mode & FALLOCATE.keepSize) !== 0 || fstatSync(descriptor.fd).size >= to) return 0;
     const grow = (): number => sys.ftruncate(descriptor.fd, to);
     return file?.disk.resize(file, to, grow) ?? grow();
   };
-  return file === undefined ? perform() : file.disk.operate(operationOn(file, 'write'), perform);
+  return file === undefined ? perform() : file.disk.runOperation(toFileOperation(file, 'write'), perform);
 }
 
 /** Syncs the mapped range of each file, whichever names the file has now. */
@@ -143,7 +152,7 @@ function* syncMappings(thread: Thread, world: World): Task {
   // Without the flag, the kernel only checks the arguments. It syncs the mapped parts of a range that has gaps.
   const result = thread.execute({ 2: flags & ~MS_SYNC });
   if (result < 0 && result !== -errno.ENOMEM) return result;
-  for (const mapping of sharedMappingsIn(thread.tid, { from, to: from + thread.arg(1) })) {
+  for (const mapping of readSharedMappings(thread.tid, { from, to: from + thread.arg(1) })) {
     const file = world.disks.openInode(mapping.device, mapping.inode);
     try {
       const error = yield* syncFile(world, file, mapping);
@@ -157,7 +166,7 @@ function* syncMappings(thread: Thread, world: World): Task {
 
 function* syncFile(world: World, file: OpenFile | undefined, range?: Range): Task<number> {
   if (file !== undefined)
-    return yield* file.disk.operate(operationOn(file, 'sync'), () =>
+    return yield* file.disk.runOperation(toFileOperation(file, 'sync'), () =>
       file.disk.sync(file, syncEnd(world), range),
     );
   yield { until: syncEnd(world), ignoresSignals: true };
@@ -165,10 +174,10 @@ function* syncFile(world: World, file: OpenFile | undefined, range?: Range): Tas
 }
 
 function syncEnd({ clock, streams }: World): number {
-  return clock.after(streams.syncs.int(MAX_SYNC_DURATION));
+  return clock.deadlineAfter(streams.syncs.int(MAX_SYNC_DURATION));
 }
 
-function operationOn({ disk, id }: OpenFile, operation: 'write' | 'sync'): FileOperation | undefined {
+function toFileOperation({ disk, id }: OpenFile, operation: 'write' | 'sync'): FileOperation | undefined {
   const file = disk.files.folders.pathOf(id);
   return file === undefined ? undefined : { operation, file };
 }

@@ -5,7 +5,7 @@ import { CallError, errno } from '../kernel/libc.ts';
 import { encodeInts } from '../kernel/memory.ts';
 import { PASS, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { step, type Family } from './handler.ts';
+import { stepHandler, type HandlerTable } from './handler.ts';
 
 const OPERATION = {
   wait: 0,
@@ -31,7 +31,7 @@ const OPERATIONS_WITH_CLOCK: readonly number[] = [
 /** The bits of the word of a priority-inheriting mutex. */
 const [WAITERS, OWNER_DIED, OWNER] = [1 << 31, 1 << 30, (1 << 30) - 1];
 
-export const futexCalls: Family = { futex: step(futex) };
+export const futexCalls: HandlerTable = { futex: stepHandler(futex) };
 
 function futex(thread: Thread, world: World): Outcome | Task {
   const { futexes, clock } = world;
@@ -45,7 +45,7 @@ function futex(thread: Thread, world: World): Outcome | Task {
   };
   const deadline = (): number => {
     const id = (flags & CLOCK_REALTIME) !== 0 || operation === OPERATION.lock ? REALTIME : MONOTONIC;
-    return timeout === 0 ? Infinity : clock.at(id, process.group, memory, timeout);
+    return timeout === 0 ? Infinity : clock.deadlineAt(id, process.group, memory, timeout);
   };
   switch (operation) {
     case OPERATION.wait:
@@ -54,7 +54,7 @@ function futex(thread: Thread, world: World): Outcome | Task {
         world,
         at(0),
         ANY_BITS,
-        timeout === 0 ? Infinity : clock.after(memory.duration(timeout)),
+        timeout === 0 ? Infinity : clock.deadlineAfter(memory.duration(timeout)),
       );
     case OPERATION.waitBits:
       return thread.int(5) === 0

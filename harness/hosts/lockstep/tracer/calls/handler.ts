@@ -19,10 +19,10 @@ export interface Handler {
 }
 
 /** Handlers by the names of their system calls. A key may list several names. */
-export type Family = Readonly<Record<string, Handler>>;
+export type HandlerTable = Readonly<Record<string, Handler>>;
 
-export const step = (handle: HandlerFunction): Handler => ({ handle, isQuiet: () => false });
-export const quiet = (handle: HandlerFunction): Handler => ({ handle, isQuiet: () => true });
+export const stepHandler = (handle: HandlerFunction): Handler => ({ handle, isQuiet: () => false });
+export const quietHandler = (handle: HandlerFunction): Handler => ({ handle, isQuiet: () => true });
 
 /** Makes the kernel restart the call after a signal handler with SA_RESTART, and return EINTR otherwise. */
 const ERESTARTSYS = 512;
@@ -79,7 +79,7 @@ export function* keepOpenDuring<Result>(descriptor: Descriptor, task: Task<Resul
  * Serves another call as part of the current one, and returns its result. `handle` sees the other call's arguments, and
  * may not return `RESTART`.
  */
-export function* subCall(
+export function* serveNestedCall(
   thread: Thread,
   syscall: number,
   args: ArgumentChanges,
@@ -99,7 +99,7 @@ export function* subCall(
 }
 
 /** Returns a function that gives each run, process or descriptor its own state, created on first use. */
-export function stateOf<State>(create: () => State): (owner: object) => State {
+export function perOwnerState<State>(create: () => State): (owner: object) => State {
   const states = new WeakMap<object, State>();
   return (owner) => {
     if (!states.has(owner)) states.set(owner, create());
@@ -108,6 +108,6 @@ export function stateOf<State>(create: () => State): (owner: object) => State {
 }
 
 /** Waits, by default for 1 ms, and then restarts a call whose non-blocking attempt through `Thread.execute` failed. */
-export function* retry({ clock }: World, wait: Wait = { until: clock.after(MILLISECOND) }): Task {
+export function* retry({ clock }: World, wait: Wait = { until: clock.deadlineAfter(MILLISECOND) }): Task {
   return (yield wait) === 'signal' ? -ERESTARTSYS : RESTART;
 }

@@ -7,7 +7,7 @@ import { attributeCalls } from './attributes.ts';
 import { descriptorCalls } from './descriptors.ts';
 import { durabilityCalls } from './durability.ts';
 import { futexCalls } from './futex.ts';
-import { quiet, type Handler } from './handler.ts';
+import { quietHandler, type Handler } from './handler.ts';
 import { POLLED } from './lists.ts';
 import { lockCalls } from './locks.ts';
 import { machineCalls } from './machine.ts';
@@ -53,7 +53,7 @@ const FAMILIES = [
   timeCalls,
   timerCalls,
   writeCalls,
-  { [POLLED]: quiet(() => PASS) },
+  { [POLLED]: quietHandler(() => PASS) },
 ];
 
 const HANDLERS = new Map(

@@ -1,11 +1,18 @@
 /** File locks and System V semaphores. A call that would block is tried without waiting, and repeated later. */
 import { syscallNumber } from '../../syscall-names.ts';
 import { errno } from '../kernel/libc.ts';
-import { longs, readLong } from '../kernel/memory.ts';
+import { encodeLongs, readLong } from '../kernel/memory.ts';
 import { MILLISECOND, REALTIME } from '../world/clock.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { interruptedResult, quiet, retry, stateOf, step, type Family } from './handler.ts';
+import {
+  interruptedResult,
+  quietHandler,
+  retry,
+  perOwnerState,
+  stepHandler,
+  type HandlerTable,
+} from './handler.ts';
 import { FCNTL } from './lists.ts';
 
 const LOCK_NB = 4;
@@ -28,18 +35,18 @@ interface LockWait {
 }
 
 /** By process id. */
-const lockWaitsOf = stateOf(() => new Map<number, LockWait>());
+const lockWaitsOf = perOwnerState(() => new Map<number, LockWait>());
 
-export const lockCalls: Family = {
-  flock: step((thread, world) => {
+export const lockCalls: HandlerTable = {
+  flock: stepHandler((thread, world) => {
     if ((thread.int(1) & LOCK_NB) !== 0) return PASS;
     const result = thread.execute({ 1: thread.int(1) | LOCK_NB });
     return result === -errno.EAGAIN ? retry(world) : result;
   }),
-  'semop semtimedop': step(operateSemaphores),
+  'semop semtimedop': stepHandler(operateSemaphores),
   // The seccomp filter stops these two calls only for IPC_STAT.
-  semctl: quiet((thread, world) => withVirtualTimes(thread, world, thread.arg(3), [48, 64])),
-  shmctl: quiet((thread, world) => withVirtualTimes(thread, world, thread.arg(2), [56, 64, 72])),
+  semctl: quietHandler((thread, world) => withVirtualTimes(thread, world, thread.arg(3), [48, 64])),
+  shmctl: quietHandler((thread, world) => withVirtualTimes(thread, world, thread.arg(2), [56, 64, 72])),
 };
 
 /** Runs the call, and sets the times at `offsets` in its result to the present, unless they are zero. */
@@ -49,10 +56,10 @@ export function withVirtualTimes(
   address: number,
   offsets: readonly number[],
 ): number {
-  const [result, [seconds]] = [thread.execute(), clock.reading(REALTIME, thread.process.group)];
+  const [result, [seconds]] = [thread.execute(), clock.read(REALTIME, thread.process.group)];
   for (const offset of result < 0 ? [] : offsets)
     if (readLong(thread.memory.load(address + offset, 8)) !== 0)
-      thread.memory.store(address + offset, longs(seconds));
+      thread.memory.store(address + offset, encodeLongs(seconds));
   return result;
 }
 
@@ -70,7 +77,7 @@ export function* waitForRecordLock(thread: Thread, world: World): Task {
       const result = thread.execute({ 1: belongsToProcess ? FCNTL.tryLock : FCNTL.tryFileLock });
       if (result !== -errno.EAGAIN && result !== -errno.EACCES) return result;
       if (belongsToProcess) {
-        const query = clock.lend(memory.load(thread.arg(2), FLOCK_LAYOUT.size));
+        const query = clock.placeInSharedPage(memory.load(thread.arg(2), FLOCK_LAYOUT.size));
         thread.execute({ 1: FCNTL.testLock, 2: query });
         waits.set(process.pid, {
           since,
@@ -79,7 +86,7 @@ export function* waitForRecordLock(thread: Thread, world: World): Task {
         });
         if (closesCycle(waits, process.pid)) return -errno.EDEADLK;
       }
-      if ((yield { until: clock.after(MILLISECOND) }) === 'signal') return interruptedResult(thread);
+      if ((yield { until: clock.deadlineAfter(MILLISECOND) }) === 'signal') return interruptedResult(thread);
     }
   } finally {
     waits.delete(process.pid);
@@ -111,15 +118,15 @@ function* operateSemaphores(thread: Thread, { clock, threads }: World): Task {
     operations.writeUInt16LE(operations.readUInt16LE(at) | IPC_NOWAIT, at);
   }
   const hasTimeout = thread.syscall !== SEMOP && thread.arg(3) !== 0;
-  const until = hasTimeout ? clock.after(thread.memory.duration(thread.arg(3))) : Infinity;
+  const until = hasTimeout ? clock.deadlineAfter(thread.memory.duration(thread.arg(3))) : Infinity;
   for (let hasWaited = false; ; hasWaited = true) {
-    const result = thread.execute({ 1: clock.lend(operations) }, SEMOP);
+    const result = thread.execute({ 1: clock.placeInSharedPage(operations) }, SEMOP);
     if (result === 0) threads.notify(SEMAPHORE_CHANGED);
     if (result === -errno.EINVAL && hasWaited) return -errno.EIDRM;
     if (result !== -errno.EAGAIN || !mayWait || clock.now >= until) return result;
     const wakeup = yield {
       channel: SEMAPHORE_CHANGED,
-      until: Math.min(until, clock.after(SEMAPHORE_RETRY)),
+      until: Math.min(until, clock.deadlineAfter(SEMAPHORE_RETRY)),
       failsAfterStop: true,
     };
     if (wakeup === 'signal') return -errno.EINTR;

@@ -1,7 +1,7 @@
 /** The arguments that the calls for sending and receiving share: buffers, addresses and control messages. */
 import { syscallNumber } from '../../syscall-names.ts';
 import { CallError, errno, sys } from '../kernel/libc.ts';
-import { lengthOf, longs, readLong, type Vectors } from '../kernel/memory.ts';
+import { totalLength, encodeLongs, readLong, type Vectors } from '../kernel/memory.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { MSG_DONTWAIT } from '../world/sockets.ts';
 import type { Thread } from '../world/thread.ts';
@@ -52,11 +52,11 @@ export function singleBuffer(thread: Thread): Vectors {
 }
 
 /** The buffers in the second and third argument, as of `readv`. */
-export function severalBuffers(thread: Thread): Vectors {
+export function vectoredBuffers(thread: Thread): Vectors {
   return thread.memory.vectors(thread.arg(1), thread.int(2));
 }
 
-export function envelopeAt({ memory }: Thread, address: number): Required<MessageHeader> {
+export function readMessageHeader({ memory }: Thread, address: number): Required<MessageHeader> {
   const header = memory.load(address, MSGHDR_LAYOUT.size);
   const count = readLong(header, MSGHDR_LAYOUT.count);
   if (count < 0 || count > MAX_VECTORS) throw new CallError(errno.EMSGSIZE);
@@ -87,14 +87,16 @@ export function transferPart(
       rest.push(address + skipped, length - skipped);
     skipped = Math.max(0, skipped - length);
   }
-  const list = clock.lend(longs(...rest), MSGHDR_LAYOUT.size);
-  const header = clock.lend(longs(name, nameLength, list, rest.length / 2, control, controlLength, 0));
+  const list = clock.placeInSharedPage(encodeLongs(...rest), MSGHDR_LAYOUT.size);
+  const header = clock.placeInSharedPage(
+    encodeLongs(name, nameLength, list, rest.length / 2, control, controlLength, 0),
+  );
   return [thread.execute({ 1: header, 2: flags | MSG_DONTWAIT }, syscall), header];
 }
 
 /** Reads on behalf of a thread whose descriptor was closed while it waited. */
-export function readFor({ memory }: Thread, { fd }: Descriptor, vectors: Vectors): number {
-  const bytes = Buffer.allocUnsafe(Math.min(lengthOf(vectors), MAX_READ_BYTES));
+export function readOnBehalfOf({ memory }: Thread, { fd }: Descriptor, vectors: Vectors): number {
+  const bytes = Buffer.allocUnsafe(Math.min(totalLength(vectors), MAX_READ_BYTES));
   const length = sys.read(fd, bytes, bytes.length);
   return length < 0 ? length : memory.scatter(vectors, bytes.subarray(0, length));
 }

@@ -5,7 +5,7 @@
 import { errno } from '../kernel/libc.ts';
 import { reserveTmpInodes } from '../tmp-inodes.ts';
 import { PASS, type Task } from '../world/thread.ts';
-import { step, subCall, type Family, type Handler } from './handler.ts';
+import { stepHandler, serveNestedCall, type HandlerTable, type Handler } from './handler.ts';
 import { resolvePath, parentOf, diskPathOf, statusAt, type PathArgument } from './paths.ts';
 
 const RENAME_EXCHANGE = 2;
@@ -15,49 +15,49 @@ const FIRST_PATH_AT = { folder: 0, path: 1 } as const;
 const SECOND_AT = { folder: 2, path: 3 } as const;
 
 const createHandler = (argument: PathArgument): Handler =>
-  step((thread, world) => {
+  stepHandler((thread, world) => {
     reserveTmpInodes(world);
     const place = diskPathOf(thread, world, argument);
     if (place === undefined || place.disk.stat(place.file) !== undefined) return PASS;
     const { disk, file } = place;
-    return disk.operate({ operation: 'create', file }, () => disk.create(file, () => thread.execute()));
+    return disk.runOperation({ operation: 'create', file }, () => disk.create(file, () => thread.execute()));
   });
 
 const removeHandler = (argument: PathArgument): Handler =>
-  step((thread, world) => {
+  stepHandler((thread, world) => {
     const place = diskPathOf(thread, world, argument);
     if (place?.disk.stat(place.file) === undefined || place.file === '.') return PASS;
     const { disk, file } = place;
-    return disk.operate({ operation: 'remove', file }, () => disk.remove(file, () => thread.execute()));
+    return disk.runOperation({ operation: 'remove', file }, () => disk.remove(file, () => thread.execute()));
   });
 
 const renameHandler = (source: PathArgument, target: PathArgument, flagsAt?: number): Handler =>
-  step((thread, world) => {
+  stepHandler((thread, world) => {
     const [from, to] = [diskPathOf(thread, world, source), diskPathOf(thread, world, target)];
     // A node's disk is a separate mount, so the kernel refuses a rename into or out of the disk.
     if (from?.disk.stat(from.file) === undefined || from.disk !== to?.disk) return PASS;
     if (flagsAt !== undefined && (thread.int(flagsAt) & RENAME_EXCHANGE) !== 0)
       return world.refusals.refuse(thread, errno.EINVAL);
     const { disk, file } = from;
-    return disk.operate({ operation: 'rename', file, to: to.file }, () =>
+    return disk.runOperation({ operation: 'rename', file, to: to.file }, () =>
       disk.rename(file, to.file, () => thread.execute()),
     );
   });
 
 /** Adds the virtual times of the files that a call names, and of their folders. `isNew` if it creates a file. */
 const withTimestamps = (handler: Handler, names: readonly PathArgument[], isNew = false): Handler =>
-  step(function* (thread, world): Task {
+  stepHandler(function* (thread, world): Task {
     const { fileStatus } = world;
     const locations = thread.isDriver ? [] : names.map((name) => resolvePath(thread, name));
     const inodes = (): (string | undefined)[] =>
       locations.map((each) => statusAt(each, AT_SYMLINK_NOFOLLOW)?.inode);
     const [before, folders] = [inodes(), locations.map((each) => statusAt(parentOf(each))?.inode)];
-    const result = yield* subCall(thread, thread.syscall, {}, () => handler.handle(thread, world));
+    const result = yield* serveNestedCall(thread, thread.syscall, {}, () => handler.handle(thread, world));
     if (result < 0) return result;
-    for (const folder of folders) fileStatus.written(folder);
+    for (const folder of folders) fileStatus.onWrite(folder);
     for (const inode of before.some(Boolean) ? before : inodes()) {
-      if (isNew) fileStatus.created(inode);
-      else fileStatus.stamp(inode, ['changed']);
+      if (isNew) fileStatus.onCreate(inode);
+      else fileStatus.touch(inode, ['changed']);
     }
     return result;
   });
@@ -65,7 +65,7 @@ const withTimestamps = (handler: Handler, names: readonly PathArgument[], isNew 
 const stampedCreateHandler = (name: PathArgument, isNew = true): Handler =>
   withTimestamps(createHandler(name), [name], isNew);
 
-export const nameCalls: Family = {
+export const nameCalls: HandlerTable = {
   'mkdir mknod': stampedCreateHandler(FIRST_PATH),
   'mkdirat mknodat': stampedCreateHandler(FIRST_PATH_AT),
   link: stampedCreateHandler({ path: 1 }, false),

@@ -15,7 +15,7 @@ import { traceReads } from './descriptors.ts';
 import { directFlag } from './direct.ts';
 import { resizeFile } from './durability.ts';
 import { openFifo } from './fifo.ts';
-import { subCall, type Family, type Handler } from './handler.ts';
+import { serveNestedCall, type HandlerTable, type Handler } from './handler.ts';
 import { resolvePath, normalizePath, parentOf, pathOf, statusAt, type PathArgument } from './paths.ts';
 
 const { O_CREAT, O_TRUNC, O_EXCL, O_WRONLY, O_RDWR, O_DIRECT, O_DIRECTORY, O_NOFOLLOW } = constants;
@@ -48,7 +48,7 @@ function openHandler(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handle
   };
 }
 
-export const openCalls: Family = {
+export const openCalls: HandlerTable = {
   open: openHandler({ path: 0 }, 1),
   openat: openHandler({ folder: 0, path: 1 }, 2),
   creat: openHandler({ path: 0 }, undefined),
@@ -73,7 +73,7 @@ function open(thread: Thread, world: World, { argument, path, flags, changes }: 
   const status = statusAt(location, (flags & O_NOFOLLOW) === 0 ? 0 : AT_SYMLINK_NOFOLLOW);
   if (status?.type === constants.S_IFIFO && (flags & O_EXCL) === 0) {
     const redirect = (other: string): ArgumentChanges => ({
-      [argument.path]: clock.lend(Buffer.from(`${other}\0`)),
+      [argument.path]: clock.placeInSharedPage(Buffer.from(`${other}\0`)),
     });
     return openFifo(thread, world, { location, inode: status.inode, flags, redirect });
   }
@@ -88,12 +88,12 @@ function open(thread: Thread, world: World, { argument, path, flags, changes }: 
   const start = (): Outcome | Task => diskChangeOf(world, thread, path, flags, execute) ?? PASS;
   if (!checksReads && !creates && !truncates) return start();
   return (function* (): Task {
-    const fd = yield* subCall(thread, thread.syscall, changes, start);
+    const fd = yield* serveNestedCall(thread, thread.syscall, changes, start);
     if (fd < 0) return fd;
     if (checksReads) traceReads(thread, world, fd);
-    if (truncates) fileStatus.written(status.inode);
-    if (creates) fileStatus.created(thread.process.descriptors.get(fd)?.inode);
-    if (creates && status === undefined) fileStatus.written(statusAt(parentOf(location))?.inode);
+    if (truncates) fileStatus.onWrite(status.inode);
+    if (creates) fileStatus.onCreate(thread.process.descriptors.get(fd)?.inode);
+    if (creates && status === undefined) fileStatus.onWrite(statusAt(parentOf(location))?.inode);
     return fd;
   })();
 }
@@ -106,7 +106,7 @@ function diskChangeOf(
   flags: number,
   execute: () => number,
 ): Task | undefined {
-  const place = (flags & (O_CREAT | O_TRUNC)) === 0 ? undefined : disks.at(path, tid);
+  const place = (flags & (O_CREAT | O_TRUNC)) === 0 ? undefined : disks.resolvePath(path, tid);
   if (place === undefined) return undefined;
   const { disk, file } = place;
   if (disk.stat(file) !== undefined)
@@ -114,7 +114,7 @@ function diskChangeOf(
   if ((flags & O_CREAT) === 0) return undefined;
   // Another thread may create the file while this thread is held at a moment.
   const create = (): number => (disk.stat(file) === undefined ? disk.create(file, execute) : execute());
-  return disk.operate({ operation: 'create', file }, create);
+  return disk.runOperation({ operation: 'create', file }, create);
 }
 
 /** Opens a temporary file with `contents` in place of the requested one. */
@@ -126,7 +126,7 @@ function openSubstitute(
 ): number {
   const file = join(folder, 'substitute');
   writeFileSync(file, contents, { encoding: 'latin1', mode: 0o444 });
-  const fd = thread.execute({ [path]: clock.lend(Buffer.from(`${file}\0`)) });
+  const fd = thread.execute({ [path]: clock.placeInSharedPage(Buffer.from(`${file}\0`)) });
   unlinkSync(file);
   return fd;
 }

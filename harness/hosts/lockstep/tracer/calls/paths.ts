@@ -3,7 +3,7 @@ import { constants } from 'node:fs';
 import { normalize } from 'node:path';
 import { sys } from '../kernel/libc.ts';
 import { readLong } from '../kernel/memory.ts';
-import { targetOf } from '../world/descriptors.ts';
+import { readLinkTarget } from '../world/descriptors.ts';
 import { inodeOf, STAT, STAT_SIZE } from '../world/file-status.ts';
 import type { DiskPath } from '../world/disks.ts';
 import type { Thread } from '../world/thread.ts';
@@ -32,7 +32,7 @@ export function pathOf(thread: Thread, { path, folder }: PathArgument): string {
 /** Removes `.` and `..` from a result of `pathOf`. Symbolic links are kept, except that to the working directory. */
 export function normalizePath(path: string, { tid }: Thread): string {
   const cwd = `/proc/${tid}/cwd`;
-  return normalize(path.startsWith(`${cwd}/`) ? targetOf(cwd) + path.slice(cwd.length) : path);
+  return normalize(path.startsWith(`${cwd}/`) ? readLinkTarget(cwd) + path.slice(cwd.length) : path);
 }
 
 /**
@@ -40,7 +40,7 @@ export function normalizePath(path: string, { tid }: Thread): string {
  * of the driver, whose file operations are not subject to disk faults.
  */
 export function diskPathOf(thread: Thread, { disks }: World, argument: PathArgument): DiskPath | undefined {
-  return thread.isDriver ? undefined : disks.at(pathOf(thread, argument), thread.tid);
+  return thread.isDriver ? undefined : disks.resolvePath(pathOf(thread, argument), thread.tid);
 }
 
 /** A file as the tracer's own `openat` names it. Unlike `pathOf`, this works at any depth and for any bytes. */

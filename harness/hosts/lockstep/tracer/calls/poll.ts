@@ -3,13 +3,13 @@ import { readFileSync } from 'node:fs';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { CallError, errno, POLLIN, POLLOUT, POLLPRI } from '../kernel/libc.ts';
-import { longs, readLong, SECOND, encodeTimespec } from '../kernel/memory.ts';
+import { encodeLongs, readLong, SECOND, encodeTimespec } from '../kernel/memory.ts';
 import { isInterrupted } from '../world/signals.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { pollingHandler } from './busy-poll.ts';
-import { step, untilReady, type Family } from './handler.ts';
-import { remainingOf } from './time.ts';
+import { stepHandler, untilReady, type HandlerTable } from './handler.ts';
+import { timeRemaining } from './time.ts';
 
 type WatchedDescriptors = [Descriptor, number][];
 
@@ -19,36 +19,38 @@ const MASK_SIZE = 8;
 /** The kernel's results for a call that a signal has ended. Both become EINTR if a handler runs, and else repeat the call. */
 const [ERESTARTNOHAND, ERESTART_RESTARTBLOCK] = [514, 516];
 
-export const pollCalls: Family = {
-  epoll_wait: pollingHandler(3, (thread, world) => epoll(thread, world, inMilliseconds(thread, world, 3), 0)),
-  epoll_pwait: pollingHandler(3, (thread, world) =>
-    epoll(thread, world, inMilliseconds(thread, world, 3), maskOf(thread, 4)),
+export const pollCalls: HandlerTable = {
+  epoll_wait: pollingHandler(3, (thread, world) =>
+    epoll(thread, world, deadlineFromMilliseconds(thread, world, 3), 0),
   ),
-  epoll_pwait2: step((thread, world) =>
-    epoll(thread, world, inTimespec(thread, world, 3), maskOf(thread, 4)),
+  epoll_pwait: pollingHandler(3, (thread, world) =>
+    epoll(thread, world, deadlineFromMilliseconds(thread, world, 3), signalMaskArgument(thread, 4)),
+  ),
+  epoll_pwait2: stepHandler((thread, world) =>
+    epoll(thread, world, deadlineFromTimespec(thread, world, 3), signalMaskArgument(thread, 4)),
   ),
   poll: pollingHandler(2, function* (thread, world) {
     const descriptors = polledDescriptors(thread);
     if (descriptors === undefined) return PASS;
-    const wakeup = yield* untilReady({ descriptors, until: inMilliseconds(thread, world, 2) });
+    const wakeup = yield* untilReady({ descriptors, until: deadlineFromMilliseconds(thread, world, 2) });
     // The wait may end for a signal or because the descriptor was closed, so the kernel must not start its own.
     if (wakeup === 'ready' && !descriptors.some(([{ isDetached }]) => isDetached)) return PASS;
     const result = thread.execute({ 2: 0 });
     if (result !== -ERESTART_RESTARTBLOCK) return result;
     return wakeup === 'signal' ? -ERESTARTNOHAND : 0;
   }),
-  ppoll: step(function* (thread, world) {
+  ppoll: stepHandler(function* (thread, world) {
     const [descriptors, mask, until] = [
       polledDescriptors(thread),
-      maskOf(thread, 3),
-      inTimespec(thread, world, 2),
+      signalMaskArgument(thread, 3),
+      deadlineFromTimespec(thread, world, 2),
     ];
     if (descriptors === undefined || until <= world.clock.now) return PASS;
     yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
     return pollWithoutWaiting(thread, world, until, 2, 1);
   }),
-  select: step((thread, world) => select(thread, world, 1000, 0)),
-  pselect6: step((thread, world) => select(thread, world, 1, indirectMaskAt(thread, thread.arg(5)))),
+  select: stepHandler((thread, world) => select(thread, world, 1000, 0)),
+  pselect6: stepHandler((thread, world) => select(thread, world, 1, indirectMaskAt(thread, thread.arg(5)))),
 };
 
 export function signalMaskAt({ memory }: Thread, address: number): bigint | undefined {
@@ -63,16 +65,16 @@ function checkedMask(address: number, size: number): number {
 
 /** For a pointer to the address and size of a signal mask. */
 export function indirectMaskAt({ memory }: Thread, pointer: number): number {
-  const pair = pointer === 0 ? longs(0, 0) : memory.load(pointer, 16);
+  const pair = pointer === 0 ? encodeLongs(0, 0) : memory.load(pointer, 16);
   return checkedMask(readLong(pair), readLong(pair, 8));
 }
 
 /** For a signal mask in argument `index` and its size in the next one. */
-export function maskOf(thread: Thread, index: number): number {
+export function signalMaskArgument(thread: Thread, index: number): number {
   return checkedMask(thread.arg(index), thread.arg(index + 1));
 }
 
-function inMilliseconds(thread: Thread, { clock }: World, index: number): number {
+function deadlineFromMilliseconds(thread: Thread, { clock }: World, index: number): number {
   const ms = thread.int(index);
   if (ms < 0) return Infinity;
   // The driver's timers count whole ms. Rounding keeps them independent of when it last woke up.
@@ -80,13 +82,13 @@ function inMilliseconds(thread: Thread, { clock }: World, index: number): number
   return start + ms * MILLISECOND;
 }
 
-function inTimespec(thread: Thread, { clock }: World, index: number, unit = 1): number {
+function deadlineFromTimespec(thread: Thread, { clock }: World, index: number, unit = 1): number {
   if (thread.arg(index) === 0) return Infinity;
-  if (unit === 1) return clock.after(thread.memory.duration(thread.arg(index)));
+  if (unit === 1) return clock.deadlineAfter(thread.memory.duration(thread.arg(index)));
   // `select` accepts more than a second's worth of microseconds.
   const timeval = thread.memory.load(thread.arg(index), 16);
   if (readLong(timeval) < 0 || readLong(timeval, 8) < 0) throw new CallError(errno.EINVAL);
-  return clock.after(readLong(timeval) * SECOND + readLong(timeval, 8) * unit);
+  return clock.deadlineAfter(readLong(timeval) * SECOND + readLong(timeval, 8) * unit);
 }
 
 function* epoll(thread: Thread, { clock }: World, until: number, mask: number): Task {
@@ -111,8 +113,8 @@ function* select(thread: Thread, world: World, unit: number, mask: number): Task
   for (const { events, bits } of sets)
     for (let fd = 0; fd < count; fd++)
       if ((bits[fd >> 3]! & (1 << (fd & 7))) !== 0) wanted.push([fd, events]);
-  const until = inTimespec(thread, world, 4, unit);
-  let descriptors = copiesOf(thread, wanted);
+  const until = deadlineFromTimespec(thread, world, 4, unit);
+  let descriptors = descriptorsToWatch(thread, wanted);
   if (descriptors === undefined || until <= world.clock.now) return PASS;
   for (;;) {
     const wakeup = yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
@@ -133,8 +135,8 @@ function pollWithoutWaiting(
   unit: number,
 ): number {
   if (thread.arg(index) !== 0)
-    thread.memory.write(thread.arg(index), encodeTimespec(remainingOf(until, clock.now), unit));
-  return thread.execute({ [index]: clock.noTimeout });
+    thread.memory.write(thread.arg(index), encodeTimespec(timeRemaining(until, clock.now), unit));
+  return thread.execute({ [index]: clock.zeroTimeoutAddress });
 }
 
 /** Returns undefined if a descriptor is invalid, which the kernel reports without waiting. */
@@ -145,7 +147,7 @@ function polledDescriptors(thread: Thread): WatchedDescriptors | undefined {
   const wanted: [number, number][] = [];
   for (let at = 0; at < entries.length; at += 8)
     if (entries.readInt32LE(at) >= 0) wanted.push([entries.readInt32LE(at), entries.readUInt16LE(at + 4)]);
-  return copiesOf(thread, wanted);
+  return descriptorsToWatch(thread, wanted);
 }
 
 /** Programs pass the limit of open files to `select`, which ignores the numbers beyond the table of descriptors. */
@@ -153,7 +155,10 @@ function tableSizeOf({ tid }: Thread): number {
   return Number(/^FDSize:\s*(\d+)/m.exec(readFileSync(`/proc/${tid}/status`, 'latin1'))?.[1]);
 }
 
-function copiesOf({ process }: Thread, wanted: readonly [number, number][]): WatchedDescriptors | undefined {
+function descriptorsToWatch(
+  { process }: Thread,
+  wanted: readonly [number, number][],
+): WatchedDescriptors | undefined {
   const watched: WatchedDescriptors = [];
   for (const [fd, events] of wanted) {
     const descriptor = process.descriptors.get(fd);

@@ -4,7 +4,7 @@ import { CallError, errno, sys } from '../kernel/libc.ts';
 import { encodeInts, readLong } from '../kernel/memory.ts';
 import { DEFAULT_PRIORITY, RESET_ON_FORK, type Priority, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { quiet, type Family } from './handler.ts';
+import { quietHandler, type HandlerTable } from './handler.ts';
 
 const [PRIO_PROCESS, PRIO_PGRP, PRIO_USER] = [0, 1, 2];
 const NICE_RANGE = { least: -20, most: 19 } as const;
@@ -18,44 +18,44 @@ const RLIMIT = { nice: 13, realTime: 14 } as const;
 
 type PriorityTarget = Pick<Thread, 'tid' | 'priority'>;
 
-export const priorityCalls: Family = {
+export const priorityCalls: HandlerTable = {
   // Returns 20 minus the nice value, because negative results are errors.
-  getpriority: quiet(
+  getpriority: quietHandler(
     (thread, world) =>
       20 -
       Math.min(
         ...selectedThreads(thread, world, thread.int(0), thread.int(1)).map(({ priority }) => priority.nice),
       ),
   ),
-  setpriority: quiet((thread, world) => {
+  setpriority: quietHandler((thread, world) => {
     const nice = niceOf(thread.int(2));
     const targets = selectedThreads(thread, world, thread.int(0), thread.int(1));
-    if (!isRoot(thread) && !targets.every((target) => mayBeNice(target, nice))) return -errno.EACCES;
+    if (!isRoot(thread) && !targets.every((target) => maySetNice(target, nice))) return -errno.EACCES;
     return changePriority(targets, { nice });
   }),
-  ioprio_get: quiet(
+  ioprio_get: quietHandler(
     (thread, world) => selectedThreads(thread, world, thread.int(0) - 1, thread.int(1))[0]!.priority.io,
   ),
-  ioprio_set: quiet((thread, world) => {
+  ioprio_set: quietHandler((thread, world) => {
     const io = thread.int(2);
     if (io >>> IO_CLASS.shift > IO_CLASS.last) return -errno.EINVAL;
     if (io >>> IO_CLASS.shift === IO_CLASS.realTime && !isRoot(thread)) return -errno.EPERM;
     return changePriority(selectedThreads(thread, world, thread.int(0) - 1, thread.int(1)), { io });
   }),
-  sched_getscheduler: quiet((thread, world) => namedThread(thread, world).priority.policy),
-  sched_setscheduler: quiet((thread, world) =>
+  sched_getscheduler: quietHandler((thread, world) => namedThread(thread, world).priority.policy),
+  sched_setscheduler: quietHandler((thread, world) =>
     setPolicy(thread, namedThread(thread, world), thread.int(1), parameterAt(thread, 2)),
   ),
-  sched_getparam: quiet((thread, world) => {
+  sched_getparam: quietHandler((thread, world) => {
     if (thread.arg(1) === 0) return -errno.EINVAL;
     thread.memory.store(thread.arg(1), encodeInts(namedThread(thread, world).priority.realTime));
     return 0;
   }),
-  sched_setparam: quiet((thread, world) => {
+  sched_setparam: quietHandler((thread, world) => {
     const target = namedThread(thread, world);
     return setPolicy(thread, target, target.priority.policy, parameterAt(thread, 1));
   }),
-  sched_getattr: quiet((thread, world) => {
+  sched_getattr: quietHandler((thread, world) => {
     if (thread.arg(1) === 0 || thread.int(2) < SCHED_ATTR_LAYOUT.size || thread.int(3) !== 0)
       return -errno.EINVAL;
     const { policy, nice, realTime } = namedThread(thread, world).priority;
@@ -63,7 +63,7 @@ export const priorityCalls: Family = {
     thread.memory.store(thread.arg(1), Buffer.concat([attributes], SCHED_ATTR_LAYOUT.size));
     return 0;
   }),
-  sched_setattr: quiet((thread, world) => {
+  sched_setattr: quietHandler((thread, world) => {
     if (thread.arg(1) === 0 || thread.int(2) !== 0) return -errno.EINVAL;
     const [target, attributes] = [
       namedThread(thread, world),
@@ -72,7 +72,7 @@ export const priorityCalls: Family = {
     const size = attributes.readUInt32LE();
     if (size !== 0 && size < SCHED_ATTR_LAYOUT.size) return -errno.E2BIG;
     const nice = niceOf(attributes.readInt32LE(SCHED_ATTR_LAYOUT.nice));
-    if (!isRoot(thread) && !mayBeNice(target, nice)) return -errno.EPERM;
+    if (!isRoot(thread) && !maySetNice(target, nice)) return -errno.EPERM;
     const policy = attributes.readInt32LE(SCHED_ATTR_LAYOUT.policy);
     return (
       setPolicy(thread, target, policy, attributes.readInt32LE(SCHED_ATTR_LAYOUT.realTime)) ||
@@ -122,15 +122,16 @@ function setPolicy(caller: Thread, target: PriorityTarget, policy: number, realT
     ? realTime >= 1 && realTime <= MAX_REAL_TIME
     : OTHER_POLICIES.includes(policy & ~RESET_ON_FORK) && realTime === 0;
   if (!isValid) return -errno.EINVAL;
-  if (isRealTime && !isRoot(caller) && realTime > limitOf(target, RLIMIT.realTime)) return -errno.EPERM;
+  if (isRealTime && !isRoot(caller) && realTime > readResourceLimit(target, RLIMIT.realTime))
+    return -errno.EPERM;
   return changePriority([target], { policy, realTime });
 }
 
-function mayBeNice(target: PriorityTarget, nice: number): boolean {
-  return nice >= target.priority.nice || 20 - nice <= limitOf(target, RLIMIT.nice);
+function maySetNice(target: PriorityTarget, nice: number): boolean {
+  return nice >= target.priority.nice || 20 - nice <= readResourceLimit(target, RLIMIT.nice);
 }
 
-function limitOf({ tid }: PriorityTarget, resource: number): number {
+function readResourceLimit({ tid }: PriorityTarget, resource: number): number {
   const limits = Buffer.alloc(16);
   sys.prlimit(tid, resource, null, limits);
   return readLong(limits) < 0 ? Infinity : readLong(limits);

@@ -1,13 +1,13 @@
 /** Ending processes and waiting for them. The kernel reports the creation of threads and processes as events. */
 import { errno, signals, sys } from '../kernel/libc.ts';
 import { encodeInts } from '../kernel/memory.ts';
-import { infoOf, type JobChange } from '../world/jobs.ts';
+import { encodeSignalInfo, type JobChange } from '../world/jobs.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import { PROCESS_CHANGED } from '../world/threads.ts';
 import type { World } from '../world/world.ts';
-import { quiet, retry, step, type Family } from './handler.ts';
+import { quietHandler, retry, stepHandler, type HandlerTable } from './handler.ts';
 import { PRCTL } from './lists.ts';
-import { usageOf } from './machine.ts';
+import { encodeRusage } from './machine.ts';
 import { waitForAttached } from './ptrace.ts';
 
 const WAIT = { noHang: 1, stopped: 2, continued: 8, keep: 0x1000000 } as const;
@@ -16,14 +16,14 @@ const CONTINUED_STATUS = 0xffff;
 /** Offsets in `siginfo_t`, and its size. */
 const SIGINFO_LAYOUT = { pid: 16, size: 128 } as const;
 
-export const processCalls: Family = {
-  'exit exit_group': step(() => PASS),
+export const processCalls: HandlerTable = {
+  'exit exit_group': stepHandler(() => PASS),
   // Traced only so that threads can be held in processes that share memory.
-  shmat: quiet(() => PASS),
-  wait4: step((thread, world) => waitForAttached(thread) ?? waitForStatus(thread, world)),
-  waitid: step(waitForInfo),
+  shmat: quietHandler(() => PASS),
+  wait4: stepHandler((thread, world) => waitForAttached(thread) ?? waitForStatus(thread, world)),
+  waitid: stepHandler(waitForInfo),
   // The seccomp filter stops `prctl` only for these two options.
-  prctl: quiet((thread) => {
+  prctl: quietHandler((thread) => {
     if (thread.int(0) === PRCTL.getDumpable) return thread.process.dumpable;
     if (thread.arg(1) !== 0 && thread.arg(1) !== 1) return -errno.EINVAL;
     thread.process.dumpable = thread.arg(1);
@@ -35,7 +35,7 @@ function waitForStatus(thread: Thread, world: World): number | Task {
   const [pid, options] = [thread.int(0), thread.int(2)];
   const result = thread.execute({ 2: options | WAIT.noHang });
   if (result !== 0) return replaceChildUsage(thread, result, thread.arg(3), result);
-  const change = takeChange(thread, world, pid, options);
+  const change = takeChildStateChange(thread, world, pid, options);
   if (change === undefined)
     return (options & WAIT.noHang) === 0 ? retry(world, { channel: PROCESS_CHANGED }) : 0;
   const status = change.signal === signals.SIGCONT ? CONTINUED_STATUS : (change.signal << 8) | 0x7f;
@@ -45,7 +45,8 @@ function waitForStatus(thread: Thread, world: World): number | Task {
 
 function waitForInfo(thread: Thread, world: World): number | Task {
   const [{ memory }, type, id, options] = [thread, thread.int(0), thread.int(1), thread.int(3)];
-  const info = thread.arg(2) === 0 ? world.clock.lend(Buffer.alloc(SIGINFO_LAYOUT.size)) : thread.arg(2);
+  const info =
+    thread.arg(2) === 0 ? world.clock.placeInSharedPage(Buffer.alloc(SIGINFO_LAYOUT.size)) : thread.arg(2);
   const result = thread.execute({ 2: info, 3: options | WAIT.noHang });
   if (result < 0) return result;
   const ended = memory.load(info + SIGINFO_LAYOUT.pid, 4).readInt32LE();
@@ -54,15 +55,15 @@ function waitForInfo(thread: Thread, world: World): number | Task {
   const pidfd = type === ID_TYPE.pidfd ? thread.descriptor(1) : undefined;
   const pid =
     { [ID_TYPE.all]: -1, [ID_TYPE.pid]: id, [ID_TYPE.group]: -id }[type] ?? Number(pidfd?.info('Pid'));
-  const change = takeChange(thread, world, pid, options);
-  if (change !== undefined) memory.store(info, infoOf(change));
+  const change = takeChildStateChange(thread, world, pid, options);
+  if (change !== undefined) memory.store(info, encodeSignalInfo(change));
   if (change !== undefined || (options & WAIT.noHang) !== 0)
     return replaceChildUsage(thread, 0, thread.arg(4));
   return pidfd?.isBlocking === false ? -errno.EAGAIN : retry(world, { channel: PROCESS_CHANGED });
 }
 
 /** Returns a child that has stopped or continued. `pid` selects children as in `waitpid`. */
-function takeChange(
+function takeChildStateChange(
   { process }: Thread,
   { jobs }: World,
   pid: number,
@@ -81,6 +82,6 @@ function replaceChildUsage({ memory, process }: Thread, result: number, usage: n
   const time = process.endedChildren.get(pid) ?? 0;
   process.endedChildren.delete(pid);
   process.childrenTime += time;
-  if (result >= 0 && usage !== 0) memory.store(usage, usageOf(time));
+  if (result >= 0 && usage !== 0) memory.store(usage, encodeRusage(time));
   return result;
 }

@@ -3,9 +3,9 @@
  * registers and detaches. A thread has only one tracer, so every other use of `ptrace` is refused.
  */
 import { errno, signals, sys } from '../kernel/libc.ts';
-import { encodeInts, longs } from '../kernel/memory.ts';
+import { encodeInts, encodeLongs } from '../kernel/memory.ts';
 import { PASS, type Thread } from '../world/thread.ts';
-import { quiet, stateOf, step, type Family } from './handler.ts';
+import { quietHandler, perOwnerState, stepHandler, type HandlerTable } from './handler.ts';
 import { CLONE_UNTRACED } from './lists.ts';
 
 const PTRACE = { getRegisters: 12, attach: 16, detach: 17, getRegisterSet: 0x4204 } as const;
@@ -15,20 +15,20 @@ const NT_PRSTATUS = 1;
 /** The processes that have cloned a helper. */
 const inspectedProcesses = new WeakSet<object>();
 /** The threads that each helper has attached to. */
-const attachedTo = stateOf(() => new Set<number>());
+const attachedThreadsOf = perOwnerState(() => new Set<number>());
 
-export const ptraceCalls: Family = {
+export const ptraceCalls: HandlerTable = {
   // An untraced process could make no system call, because the seccomp filter needs a tracer.
-  clone: quiet((thread) => {
+  clone: quietHandler((thread) => {
     inspectedProcesses.add(thread.process);
     thread.setArgument(0, thread.arg(0) - CLONE_UNTRACED);
     return PASS;
   }),
-  ptrace: step((thread, { threads, refusals }) => {
+  ptrace: stepHandler((thread, { threads, refusals }) => {
     const target = threads.find(thread.int(1));
     if (target?.process.pid !== thread.process.parentPid || !inspectedProcesses.has(target.process))
       return refusals.refuse(thread, errno.EPERM);
-    const attached = attachedTo(thread.process);
+    const attached = attachedThreadsOf(thread.process);
     switch (thread.int(0)) {
       case PTRACE.attach:
         attached.add(target.tid);
@@ -49,7 +49,7 @@ export const ptraceCalls: Family = {
 
 /** Serves `wait4` for a thread that the caller has attached to. Returns undefined for any other. */
 export function waitForAttached(thread: Thread): number | undefined {
-  if (!attachedTo(thread.process).has(thread.int(0))) return undefined;
+  if (!attachedThreadsOf(thread.process).has(thread.int(0))) return undefined;
   if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), encodeInts((signals.SIGSTOP << 8) | 0x7f));
   return thread.int(0);
 }
@@ -61,6 +61,7 @@ function copyRegisters(thread: Thread, target: Thread): number {
   sys.ptraceData(PTRACE.getRegisters, target.tid, 0, registers);
   if (thread.int(0) === PTRACE.getRegisters) memory.store(thread.arg(3), registers);
   else if (thread.int(2) !== NT_PRSTATUS) return -errno.EINVAL;
-  else memory.store(thread.arg(3) + 8, longs(memory.scatter(memory.vectors(thread.arg(3), 1), registers)));
+  else
+    memory.store(thread.arg(3) + 8, encodeLongs(memory.scatter(memory.vectors(thread.arg(3), 1), registers)));
   return 0;
 }

@@ -2,7 +2,14 @@
 import { errno, POLLIN, POLLOUT } from '../kernel/libc.ts';
 import { MILLISECOND, REALTIME } from '../world/clock.ts';
 import { PASS, type Task } from '../world/thread.ts';
-import { interruptedResult, quiet, step, untilReady, type Family, type Handler } from './handler.ts';
+import {
+  interruptedResult,
+  quietHandler,
+  stepHandler,
+  untilReady,
+  type HandlerTable,
+  type Handler,
+} from './handler.ts';
 import { IPC_NOWAIT, withVirtualTimes } from './locks.ts';
 
 const QUEUE_CHANGED = 'message queue changed';
@@ -13,25 +20,25 @@ const TIME_OFFSETS = [48, 56, 64];
 
 /** `flagsAt` is the position of the call's flags, and `wouldBlock` its error with IPC_NOWAIT. */
 const systemV = (flagsAt: 3 | 4, wouldBlock: number): Handler =>
-  step(function* (thread, { clock, threads }): Task {
+  stepHandler(function* (thread, { clock, threads }): Task {
     const flags = thread.int(flagsAt);
     for (let hasWaited = false; ; hasWaited = true) {
       const result = thread.execute({ [flagsAt]: flags | IPC_NOWAIT });
       if (result >= 0) threads.notify(QUEUE_CHANGED);
       if (result === -errno.EINVAL && hasWaited) return -errno.EIDRM;
       if (result !== -wouldBlock || (flags & IPC_NOWAIT) !== 0) return result;
-      if ((yield { channel: QUEUE_CHANGED, until: clock.after(RETRY_INTERVAL) }) === 'signal')
+      if ((yield { channel: QUEUE_CHANGED, until: clock.deadlineAfter(RETRY_INTERVAL) }) === 'signal')
         return -errno.EINTR;
     }
   });
 
 /** `events` tell that the call would not block. */
 const posixQueueHandler = (events: number): Handler =>
-  step(function* (thread, { clock }): Task {
+  stepHandler(function* (thread, { clock }): Task {
     const [queue, timeout, { group }] = [thread.descriptor(0), thread.arg(4), thread.process];
-    const until = timeout === 0 ? Infinity : clock.at(REALTIME, group, thread.memory, timeout);
+    const until = timeout === 0 ? Infinity : clock.deadlineAt(REALTIME, group, thread.memory, timeout);
     for (;;) {
-      const result = thread.execute({ 4: clock.noTimeout });
+      const result = thread.execute({ 4: clock.zeroTimeoutAddress });
       if (result !== -errno.ETIMEDOUT || queue === undefined || clock.now >= until) return result;
       // The deadline is absolute, so the call can be restarted.
       if ((yield* untilReady({ descriptors: [[queue, events]], until })) === 'signal')
@@ -39,14 +46,14 @@ const posixQueueHandler = (events: number): Handler =>
     }
   });
 
-export const queueCalls: Family = {
+export const queueCalls: HandlerTable = {
   msgsnd: systemV(3, errno.EAGAIN),
   msgrcv: systemV(4, errno.ENOMSG),
   // The seccomp filter stops this call only for IPC_STAT.
-  msgctl: quiet((thread, world) => withVirtualTimes(thread, world, thread.arg(2), TIME_OFFSETS)),
+  msgctl: quietHandler((thread, world) => withVirtualTimes(thread, world, thread.arg(2), TIME_OFFSETS)),
   mq_timedsend: posixQueueHandler(POLLOUT),
   mq_timedreceive: posixQueueHandler(POLLIN),
-  mq_notify: quiet(({ process }, { kernelSignals }) => {
+  mq_notify: quietHandler(({ process }, { kernelSignals }) => {
     kernelSignals.owners.add(process);
     return PASS;
   }),

@@ -2,22 +2,22 @@
 import { fstatSync } from 'node:fs';
 import { CONTROL_FD } from '../../protocol.ts';
 import { errno, POLLIN, sys } from '../kernel/libc.ts';
-import { lengthOf, type Vectors } from '../kernel/memory.ts';
+import { totalLength, type Vectors } from '../kernel/memory.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { SignalDescriptor } from '../world/signals.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { isDirect, isMisaligned, positionOf } from './direct.ts';
+import { isDirect, isMisaligned, fileOffsetOf } from './direct.ts';
 import {
   keepOpenDuring,
   interruptedResult,
-  quiet,
+  quietHandler,
   untilReady,
-  type Family,
+  type HandlerTable,
   type Handler,
 } from './handler.ts';
-import { MAX_READ_BYTES, readFor, severalBuffers, singleBuffer } from './messages.ts';
+import { MAX_READ_BYTES, readOnBehalfOf, vectoredBuffers, singleBuffer } from './messages.ts';
 import { receive } from './receive.ts';
 import { readSignals } from './signals.ts';
 
@@ -39,11 +39,11 @@ const readHandler = (
 });
 
 const plainRead = readHandler(singleBuffer);
-const readWithFlags = readHandler(severalBuffers, (thread) =>
+const readWithFlags = readHandler(vectoredBuffers, (thread) =>
   thread.arg(3) === -1 ? undefined : thread.arg(3),
 );
 
-export const readCalls: Family = {
+export const readCalls: HandlerTable = {
   read: {
     ...plainRead,
     handle(thread, world) {
@@ -54,10 +54,10 @@ export const readCalls: Family = {
       return answer.length;
     },
   },
-  readv: readHandler(severalBuffers),
+  readv: readHandler(vectoredBuffers),
   // These two stop only for some descriptors (`traceReads`).
   pread64: readHandler(singleBuffer, (thread) => thread.arg(3)),
-  preadv: readHandler(severalBuffers, (thread) => thread.arg(3)),
+  preadv: readHandler(vectoredBuffers, (thread) => thread.arg(3)),
   preadv2: {
     ...readWithFlags,
     handle: (thread, world) =>
@@ -65,7 +65,7 @@ export const readCalls: Family = {
         ? PASS
         : readWithFlags.handle(thread, world),
   },
-  getrandom: quiet((thread) => {
+  getrandom: quietHandler((thread) => {
     const flags = thread.int(2);
     const isContradictory = (flags & GRND.random) !== 0 && (flags & GRND.insecure) !== 0;
     if ((flags & ~GRND.all) !== 0 || isContradictory) return -errno.EINVAL;
@@ -77,7 +77,7 @@ function read(thread: Thread, world: World, buffers: BuffersOf, offset: number |
   const descriptor = thread.descriptor(0);
   if (descriptor === undefined || descriptor.kind === 'folder' || (offset ?? 0) < 0) return PASS;
   if (descriptor.kind === 'file') {
-    if (!thread.isDriver) world.fileStatus.read(descriptor.inode);
+    if (!thread.isDriver) world.fileStatus.onRead(descriptor.inode);
     return isDirect(descriptor) ? readDirectly(descriptor, buffers(thread), offset) : PASS;
   }
   if (descriptor.kind === 'random')
@@ -88,26 +88,26 @@ function read(thread: Thread, world: World, buffers: BuffersOf, offset: number |
   if (!descriptor.isBlocking || descriptor.isReady() || !descriptor.isReadable) return PASS;
   const vectors = buffers(thread);
   if (descriptor.kind === 'socket')
-    return lengthOf(vectors) === 0
+    return totalLength(vectors) === 0
       ? PASS
       : keepOpenDuring(descriptor, receive(thread, world, descriptor, { vectors }, 0));
   return keepOpenDuring(descriptor, readWhenReady(thread, world, descriptor, vectors));
 }
 
-function readDirectly(file: Descriptor, vectors: Vectors, offset = positionOf(file)): Outcome {
+function readDirectly(file: Descriptor, vectors: Vectors, offset = fileOffsetOf(file)): Outcome {
   return isMisaligned(vectors, offset) && offset < fstatSync(file.fd).size ? -errno.EINVAL : PASS;
 }
 
 function* readWhenReady(thread: Thread, { clock }: World, descriptor: Descriptor, vectors: Vectors): Task {
   // Whether `poll` reports other files as readable does not tell whether a read would block.
-  if (descriptor.kind !== 'pipe' || descriptor.isFifo || lengthOf(vectors) === 0) {
+  if (descriptor.kind !== 'pipe' || descriptor.isFifo || totalLength(vectors) === 0) {
     const result = descriptor.withoutBlocking(() => thread.execute());
     if (result !== -errno.EAGAIN) return result;
   }
-  const until = descriptor.kind === 'terminal' ? clock.after(terminalTimeout(descriptor)) : Infinity;
+  const until = descriptor.kind === 'terminal' ? clock.deadlineAfter(terminalTimeout(descriptor)) : Infinity;
   const wakeup = yield* untilReady({ descriptors: [[descriptor, POLLIN]], until });
   if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread) : 0;
-  return descriptor.isDetached ? readFor(thread, descriptor, vectors) : PASS;
+  return descriptor.isDetached ? readOnBehalfOf(thread, descriptor, vectors) : PASS;
 }
 
 /** Returns the time after which a read returns no bytes, in ns. */
@@ -122,5 +122,5 @@ function terminalTimeout({ fd }: Descriptor): number {
 }
 
 function fillWithRandomBytes({ memory, process }: Thread, vectors: Vectors): number {
-  return memory.scatter(vectors, process.randomBytes(Math.min(lengthOf(vectors), MAX_READ_BYTES)));
+  return memory.scatter(vectors, process.randomBytes(Math.min(totalLength(vectors), MAX_READ_BYTES)));
 }

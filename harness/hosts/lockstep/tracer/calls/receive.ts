@@ -1,21 +1,28 @@
 /** Receiving from sockets, and accepting connections. */
 import { errno, POLLIN, sys } from '../kernel/libc.ts';
-import { encodeInts, lengthOf, longs, readLong } from '../kernel/memory.ts';
+import { encodeInts, totalLength, encodeLongs, readLong } from '../kernel/memory.ts';
 import { MILLISECOND, REALTIME } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
-import { isListening, MSG_DONTWAIT, timeoutOf, typeOf } from '../world/sockets.ts';
+import { isListening, MSG_DONTWAIT, timeoutOf, socketTypeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { receiveSubstitutes } from './descriptors.ts';
-import { keepOpenDuring, interruptedResult, step, subCall, untilUsable, type Family } from './handler.ts';
+import {
+  keepOpenDuring,
+  interruptedResult,
+  stepHandler,
+  serveNestedCall,
+  untilUsable,
+  type HandlerTable,
+} from './handler.ts';
 import { FIONREAD } from './lists.ts';
 import {
   MMSGHDR_LAYOUT,
   controlMessages,
-  envelopeAt,
+  readMessageHeader,
   MSGHDR_LAYOUT,
   passedDescriptors,
-  readFor,
+  readOnBehalfOf,
   RECVMSG,
   singleBuffer,
   transferPart,
@@ -30,16 +37,16 @@ const ACCEPT_FLAGS = 0x80800;
 const TIMESTAMP_UNITS: Readonly<Record<number, number>> = { 29: 1000, 35: 1, 37: 1, 63: 1000, 64: 1, 65: 1 };
 const peekBuffer = Buffer.alloc(1);
 
-export const receiveCalls: Family = {
-  recvfrom: step((thread, world) => {
+export const receiveCalls: HandlerTable = {
+  recvfrom: stepHandler((thread, world) => {
     const [socket, flags] = [thread.descriptor(0), thread.int(3)];
     if (!mayWait(socket, flags)) return PASS;
     return keepOpenDuring(socket, receive(thread, world, socket, { vectors: singleBuffer(thread) }, flags));
   }),
-  recvmsg: step(receiveMessage),
-  recvmmsg: step(receiveBatch),
-  accept: step((thread, world) => accept(thread, world, 0)),
-  accept4: step((thread, world) => accept(thread, world, thread.int(3))),
+  recvmsg: stepHandler(receiveMessage),
+  recvmmsg: stepHandler(receiveBatch),
+  accept: stepHandler((thread, world) => accept(thread, world, 0)),
+  accept4: stepHandler((thread, world) => accept(thread, world, thread.int(3))),
 };
 
 function mayWait(socket: Descriptor | undefined, flags: number): socket is Descriptor {
@@ -54,17 +61,17 @@ export function* receive(
   envelope: MessageHeader & { readonly header?: number },
   flags: number,
 ): Task {
-  const wantsAll = (flags & MSG.waitAll) !== 0 && typeOf(socket).isStream;
+  const wantsAll = (flags & MSG.waitAll) !== 0 && socketTypeOf(socket).isStream;
   if (socket.isReady() ? !wantsAll : failsAtOnce(socket)) return PASS;
-  const until = world.clock.after(timeoutOf(socket, 'receiveTimeout'));
+  const until = world.clock.deadlineAfter(timeoutOf(socket, 'receiveTimeout'));
   const wakeup = yield* untilUsable(socket, POLLIN, until);
   if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread, until) : -errno.EAGAIN;
-  if (socket.isDetached) return readFor(thread, socket, envelope.vectors);
+  if (socket.isDetached) return readOnBehalfOf(thread, socket, envelope.vectors);
   if (!wantsAll || hasEnough(socket, envelope)) return PASS;
   if ((flags & MSG.peek) === 0) return yield* receiveAll(thread, world, socket, envelope, { flags, until });
   // A socket is readable as soon as one byte has arrived, so the tracer cannot wait for the rest.
-  while (typeOf(socket).isInternet && !hasEnough(socket, envelope) && world.clock.now < until)
-    if ((yield { until: world.clock.after(MILLISECOND) }) === 'signal') break;
+  while (socketTypeOf(socket).isInternet && !hasEnough(socket, envelope) && world.clock.now < until)
+    if ((yield { until: world.clock.deadlineAfter(MILLISECOND) }) === 'signal') break;
   return socket.withoutBlocking(() => thread.execute());
 }
 
@@ -78,7 +85,7 @@ function hasEnough(socket: Descriptor, { vectors }: MessageHeader): boolean {
   const available = new Int32Array(1);
   return (
     sys.ioctl(socket.fd, FIONREAD, available) < 0 ||
-    available[0]! >= lengthOf(vectors) ||
+    available[0]! >= totalLength(vectors) ||
     socket.isReady(POLLRDHUP)
   );
 }
@@ -97,8 +104,9 @@ function* receiveAll(
   let done = socket.withoutBlocking(() => thread.execute());
   // A stream ends a message after the part that carries descriptors.
   const hasDescriptors = (): boolean =>
-    header !== undefined && passedDescriptors(controlMessages(thread, envelopeAt(thread, header))).length > 0;
-  while (done > 0 && done < lengthOf(vectors) && !hasDescriptors()) {
+    header !== undefined &&
+    passedDescriptors(controlMessages(thread, readMessageHeader(thread, header))).length > 0;
+  while (done > 0 && done < totalLength(vectors) && !hasDescriptors()) {
     if ((yield* untilUsable(socket, POLLIN, until)) !== 'ready' || socket.isDetached) break;
     const [received, used] = transferPart(thread, world, RECVMSG, envelope, { done, flags });
     if (received <= 0) break;
@@ -114,7 +122,7 @@ function receiveMessage(thread: Thread, world: World): Outcome | Task {
   if (socket?.kind !== 'socket') return PASS;
   const waits = mayWait(socket, flags);
   if (thread.isDriver && !waits) return PASS;
-  const envelope = { ...envelopeAt(thread, header), header };
+  const envelope = { ...readMessageHeader(thread, header), header };
   return keepOpenDuring(
     socket,
     (function* (): Task {
@@ -122,8 +130,8 @@ function receiveMessage(thread: Thread, world: World): Outcome | Task {
       if (envelope.controlLength === 0) return outcome;
       const result = typeof outcome === 'number' ? outcome : thread.execute();
       if (result >= 0 && socket.isDetached)
-        thread.memory.store(header + MSGHDR_LAYOUT.controlLength, longs(0));
-      else if (result >= 0) correctControl(thread, world, envelopeAt(thread, header));
+        thread.memory.store(header + MSGHDR_LAYOUT.controlLength, encodeLongs(0));
+      else if (result >= 0) correctControl(thread, world, readMessageHeader(thread, header));
       return result;
     })(),
   );
@@ -132,11 +140,11 @@ function receiveMessage(thread: Thread, world: World): Outcome | Task {
 /** Replaces the kernel's timestamps with the virtual time, and recognizes the timers that the message has passed. */
 function correctControl(thread: Thread, world: World, envelope: MessageHeader): void {
   const messages = controlMessages(thread, envelope);
-  const [seconds, ns] = world.clock.reading(REALTIME, thread.process.group);
+  const [seconds, ns] = world.clock.read(REALTIME, thread.process.group);
   for (const { type, address, data } of messages) {
     const unit = TIMESTAMP_UNITS[type];
     if (unit !== undefined && data.length >= 16 && readLong(data) !== 0)
-      thread.memory.store(address, longs(seconds, Math.floor(ns / unit)));
+      thread.memory.store(address, encodeLongs(seconds, Math.floor(ns / unit)));
   }
   receiveSubstitutes(thread.process, world, passedDescriptors(messages));
 }
@@ -149,13 +157,13 @@ function* receiveBatch(thread: Thread, world: World): Task {
     Math.min(thread.int(2) >>> 0, MMSGHDR_LAYOUT.maxCount),
     thread.arg(4),
   ];
-  const until = timeout === 0 ? Infinity : world.clock.after(memory.duration(timeout));
+  const until = timeout === 0 ? Infinity : world.clock.deadlineAfter(memory.duration(timeout));
   let flags = thread.int(3);
   let done = 0;
   while (done < count && (done === 0 || world.clock.now < until)) {
     const header = list + done * MMSGHDR_LAYOUT.size;
     const args = { 1: header, 2: flags & ~MSG.waitForOne };
-    const result = yield* subCall(thread, RECVMSG, args, () => receiveMessage(thread, world));
+    const result = yield* serveNestedCall(thread, RECVMSG, args, () => receiveMessage(thread, world));
     if (result < 0) return done > 0 ? done : result;
     memory.store(header + MMSGHDR_LAYOUT.result, encodeInts(result));
     if ((flags & MSG.waitForOne) !== 0) flags |= MSG_DONTWAIT;
@@ -173,8 +181,8 @@ function accept(thread: Thread, world: World, flags: number): Outcome | Task {
     if (outcome !== PASS || !moments.isWatched(thread, 'accept')) return outcome;
     const result = thread.execute();
     const socket = result < 0 ? undefined : thread.process.descriptors.get(result);
-    if (socket !== undefined && typeOf(socket).isInternet)
-      yield* moments.established(thread, socket, 'accept');
+    if (socket !== undefined && socketTypeOf(socket).isInternet)
+      yield* moments.onEstablished(thread, socket, 'accept');
     return result;
   })();
 }
@@ -183,7 +191,7 @@ function accept(thread: Thread, world: World, flags: number): Outcome | Task {
 function whenAcceptable(thread: Thread, { clock }: World, flags: number): Outcome | Task {
   const socket = thread.descriptor(0);
   if (!mayWait(socket, 0) || (flags & ~ACCEPT_FLAGS) !== 0 || !isListening(socket)) return PASS;
-  const until = clock.after(timeoutOf(socket, 'receiveTimeout'));
+  const until = clock.deadlineAfter(timeoutOf(socket, 'receiveTimeout'));
   return (function* (): Task {
     const wakeup = yield* untilUsable(socket, POLLIN, until);
     if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread, until) : -errno.EAGAIN;

@@ -1,10 +1,10 @@
 /** Calls that fail as on an older or more restrictive kernel. Most programs have a fallback for that. */
 import { errno } from '../kernel/libc.ts';
-import { longs } from '../kernel/memory.ts';
+import { encodeLongs } from '../kernel/memory.ts';
 import { REALTIME } from '../world/clock.ts';
 import type { Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { quiet, type Family } from './handler.ts';
+import { quietHandler, type HandlerTable } from './handler.ts';
 
 const MISSING_CALLS = `
 io_uring_setup io_uring_enter io_uring_register openat2 futex_waitv futex_wake futex_wait futex_requeue perf_event_open
@@ -24,14 +24,14 @@ kexec_load kexec_file_load vhangup`;
 const TIMEX = { time: 72, tick: 88, size: 208 } as const;
 
 /** Also handles the numbers that are newer than the table of names. */
-export const missingCall = quiet((thread, { refusals }) => refusals.refuse(thread, errno.ENOSYS));
+export const missingCall = quietHandler((thread, { refusals }) => refusals.refuse(thread, errno.ENOSYS));
 
-export const refusedCalls: Family = {
+export const refusedCalls: HandlerTable = {
   [MISSING_CALLS]: missingCall,
-  [OBSOLETE_CALLS]: quiet(() => -errno.ENOSYS),
-  [PRIVILEGED_CALLS]: quiet(refusePrivilegedCall),
-  adjtimex: quiet((thread, world) => adjustClock(thread, world, thread.arg(0))),
-  clock_adjtime: quiet((thread, world) =>
+  [OBSOLETE_CALLS]: quietHandler(() => -errno.ENOSYS),
+  [PRIVILEGED_CALLS]: quietHandler(refusePrivilegedCall),
+  adjtimex: quietHandler((thread, world) => adjustClock(thread, world, thread.arg(0))),
+  clock_adjtime: quietHandler((thread, world) =>
     thread.int(0) === REALTIME ? adjustClock(thread, world, thread.arg(1)) : -errno.EOPNOTSUPP,
   ),
 };
@@ -43,9 +43,9 @@ function refusePrivilegedCall(thread: Thread, { refusals }: World): number {
 /** Reports a synchronized clock without error, and refuses to change it. */
 function adjustClock(thread: Thread, world: World, address: number): number {
   if (thread.memory.load(address, 4).readInt32LE() !== 0) return refusePrivilegedCall(thread, world);
-  const [seconds, ns] = world.clock.reading(REALTIME, thread.process.group);
+  const [seconds, ns] = world.clock.read(REALTIME, thread.process.group);
   const state = Buffer.alloc(TIMEX.size);
-  longs(seconds, Math.floor(ns / 1000), 10_000).copy(state, TIMEX.time);
+  encodeLongs(seconds, Math.floor(ns / 1000), 10_000).copy(state, TIMEX.time);
   thread.memory.store(address, state);
   return 0;
 }

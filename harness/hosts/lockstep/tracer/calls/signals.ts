@@ -1,19 +1,19 @@
 /** Sending signals and waiting for them. */
 import { syscallNumber } from '../../syscall-names.ts';
 import { errno, POLLIN, signals, sys } from '../kernel/libc.ts';
-import { lengthOf, readLong, type Vectors } from '../kernel/memory.ts';
+import { totalLength, readLong, type Vectors } from '../kernel/memory.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import {
-  masksOf,
+  readSignalMasks,
   signalBit,
   SignalDescriptor,
-  signalSent,
+  onSignalSent,
   updateSignalDescriptors,
 } from '../world/signals.ts';
 import { PASS, type Outcome, type Process, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { interruptedResult, quiet, step, untilReady, type Family } from './handler.ts';
-import { maskOf, signalMaskAt } from './poll.ts';
+import { interruptedResult, quietHandler, stepHandler, untilReady, type HandlerTable } from './handler.ts';
+import { signalMaskArgument, signalMaskAt } from './poll.ts';
 import { DESCRIPTOR_FLAGS, EVENTFD } from './timers.ts';
 
 const SIGTIMEDWAIT = syscallNumber('rt_sigtimedwait');
@@ -22,8 +22,8 @@ const EVERY_PROCESS = -1;
 const SA_NOCLDSTOP = 1;
 const [SI_SIGIO, SI_TIMER, SI_KERNEL] = [-5, -2, 0x80];
 
-export const signalCalls: Family = {
-  kill: step((thread, world) => {
+export const signalCalls: HandlerTable = {
+  kill: stepHandler((thread, world) => {
     const [pid, signal] = [thread.int(0), thread.int(1)];
     // The tracer must not get the signal. It is the parent of the first process, and part of `kill(-1)`.
     if (signal !== 0 && (pid === EVERY_PROCESS || pid === process.pid))
@@ -40,39 +40,39 @@ export const signalCalls: Family = {
     );
   }),
   // The seccomp filter stops this call only if it sets an action.
-  rt_sigaction: quiet((thread, { jobs }) => {
+  rt_sigaction: quietHandler((thread, { jobs }) => {
     if (thread.int(0) !== signals.SIGCHLD) return PASS;
     const flags = readLong(thread.memory.load(thread.arg(1), 16), 8);
-    if ((flags & SA_NOCLDSTOP) === 0) jobs.uninterested.delete(thread.process);
-    else jobs.uninterested.add(thread.process);
+    if ((flags & SA_NOCLDSTOP) === 0) jobs.noChildStopProcesses.delete(thread.process);
+    else jobs.noChildStopProcesses.add(thread.process);
     return PASS;
   }),
-  rt_sigqueueinfo: step((thread, world) => sendToProcess(thread, world, thread.int(0))),
-  pidfd_send_signal: step((thread, world) =>
+  rt_sigqueueinfo: stepHandler((thread, world) => sendToProcess(thread, world, thread.int(0))),
+  pidfd_send_signal: stepHandler((thread, world) =>
     sendToProcess(thread, world, Number(thread.descriptor(0)?.info('Pid'))),
   ),
-  tkill: step((thread, world) => sendToThread(thread, world, thread.int(0), thread.int(1))),
-  'tgkill rt_tgsigqueueinfo': step((thread, world) =>
+  tkill: stepHandler((thread, world) => sendToThread(thread, world, thread.int(0), thread.int(1))),
+  'tgkill rt_tgsigqueueinfo': stepHandler((thread, world) =>
     world.threads.find(thread.int(1))?.process.pid === thread.int(0)
       ? sendToThread(thread, world, thread.int(1), thread.int(2))
       : PASS,
   ),
-  pause: step(function* (): Task {
+  pause: stepHandler(function* (): Task {
     yield {};
     return PASS;
   }),
-  rt_sigsuspend: step(function* (thread): Task {
-    if (thread.arg(0) !== 0) yield { blocked: signalMaskAt(thread, maskOf(thread, 0)) };
+  rt_sigsuspend: stepHandler(function* (thread): Task {
+    if (thread.arg(0) !== 0) yield { blocked: signalMaskAt(thread, signalMaskArgument(thread, 0)) };
     return PASS;
   }),
-  rt_sigtimedwait: step(function* (thread, { clock, jobs }) {
+  rt_sigtimedwait: stepHandler(function* (thread, { clock, jobs }) {
     if (thread.arg(0) === 0 || thread.arg(3) !== 8) return PASS;
-    const until = thread.arg(2) === 0 ? Infinity : clock.after(thread.memory.duration(thread.arg(2)));
+    const until = thread.arg(2) === 0 ? Infinity : clock.deadlineAfter(thread.memory.duration(thread.arg(2)));
     // Check for a pending signal even if no process sent one, because the kernel raises some itself, such as SIGPIPE.
     thread.mayHaveSignal = true;
     const wait = { until, awaited: signalMaskAt(thread, thread.arg(0)) ?? 0n, failsAfterStop: true };
     if ((yield wait) !== 'signal') return -errno.EAGAIN;
-    const result = thread.execute({ 2: clock.noTimeout });
+    const result = thread.execute({ 2: clock.zeroTimeoutAddress });
     if (result > 0 && thread.arg(1) !== 0) {
       const info = thread.memory.load(thread.arg(1), INFO_SIZE);
       jobs.correctInfo(thread.process, info);
@@ -81,8 +81,8 @@ export const signalCalls: Family = {
     updateSignalDescriptors(thread.process);
     return result === -errno.EAGAIN ? -errno.EINTR : result;
   }),
-  signalfd: quiet((thread) => openSignalDescriptor(thread, 0)),
-  signalfd4: quiet((thread) => openSignalDescriptor(thread, thread.int(3))),
+  signalfd: quietHandler((thread) => openSignalDescriptor(thread, 0)),
+  signalfd4: quietHandler((thread) => openSignalDescriptor(thread, thread.int(3))),
 };
 
 function sendToProcess(thread: Thread, world: World, pid: number): Outcome | Task {
@@ -112,19 +112,19 @@ function send(
   // The kernel gets SIGCONT and the stop signals only if a program wants to see them.
   const stopped = receivers.filter((receiver) => jobs.isStoppedBy(receiver, signal));
   const isUnseen =
-    signal === signals.SIGCONT ? !receivers.some(seesContinue) : stopped.length === receivers.length;
+    signal === signals.SIGCONT ? !receivers.some(observesSigcont) : stopped.length === receivers.length;
   const result = isUnseen ? 0 : thread.execute();
   if (result < 0) return result;
   for (const target of targets) {
     if (signal === signals.SIGCONT) jobs.resume(target);
-    if (!isUnseen) signalSent(target, only);
+    if (!isUnseen) onSignalSent(target, only);
   }
   if (isUnseen) for (const receiver of stopped) jobs.stop(receiver.process, signal);
   return thread.process.isStopped ? untilContinued(world) : result;
 }
 
-function seesContinue(thread: Thread): boolean {
-  const { caught, blocked } = masksOf(thread);
+function observesSigcont(thread: Thread): boolean {
+  const { caught, blocked } = readSignalMasks(thread);
   return ((caught | blocked) & signalBit(signals.SIGCONT)) !== 0n;
 }
 
@@ -162,27 +162,32 @@ export function* readSignals(
   vectors: Vectors,
 ): Task {
   const { memory, process } = thread;
-  if (lengthOf(vectors) < INFO_SIZE) return -errno.EINVAL;
+  if (totalLength(vectors) < INFO_SIZE) return -errno.EINVAL;
   updateSignalDescriptors(process);
   if (descriptor.isBlocking && (yield* untilReady({ descriptors: [[descriptor, POLLIN]] })) === 'signal')
     return interruptedResult(thread);
   const mask = Buffer.alloc(8);
   mask.writeBigUInt64LE((descriptor.substitute as SignalDescriptor).mask);
   const records: Buffer[] = [];
-  while ((records.length + 1) * INFO_SIZE <= lengthOf(vectors)) {
-    const address = clock.lend(Buffer.alloc(INFO_SIZE), mask.length);
-    if (thread.execute({ 0: clock.lend(mask), 1: address, 2: clock.noTimeout, 3: 8 }, SIGTIMEDWAIT) < 0)
+  while ((records.length + 1) * INFO_SIZE <= totalLength(vectors)) {
+    const address = clock.placeInSharedPage(Buffer.alloc(INFO_SIZE), mask.length);
+    if (
+      thread.execute(
+        { 0: clock.placeInSharedPage(mask), 1: address, 2: clock.zeroTimeoutAddress, 3: 8 },
+        SIGTIMEDWAIT,
+      ) < 0
+    )
       break;
     const info = memory.load(address, INFO_SIZE);
     jobs.correctInfo(process, info);
-    records.push(recordOf(info));
+    records.push(toSignalfdInfo(info));
   }
   updateSignalDescriptors(process);
   return records.length === 0 ? -errno.EAGAIN : memory.scatter(vectors, Buffer.concat(records));
 }
 
 /** Converts a `siginfo_t` to a `signalfd_siginfo`. */
-function recordOf(info: Buffer): Buffer {
+function toSignalfdInfo(info: Buffer): Buffer {
   const record = Buffer.alloc(INFO_SIZE);
   const [signal, code] = [info.readInt32LE(), info.readInt32LE(8)];
   const isSpecific = code > 0 && code < SI_KERNEL;

@@ -6,10 +6,18 @@ import type { Descriptor } from '../world/descriptors.ts';
 import { errno } from '../kernel/libc.ts';
 import type { LinkState } from '../world/links.ts';
 import { encodeInts, SECOND } from '../kernel/memory.ts';
-import { IPPROTO_TCP, isInternet, localOf, portOf, sendAtOnce, timeoutOf, typeOf } from '../world/sockets.ts';
+import {
+  IPPROTO_TCP,
+  isInternet,
+  localAddressOf,
+  portOf,
+  sendAtOnce,
+  timeoutOf,
+  socketTypeOf,
+} from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { interruptedResult, quiet, stateOf, step, type Family } from './handler.ts';
+import { interruptedResult, quietHandler, perOwnerState, stepHandler, type HandlerTable } from './handler.ts';
 import { TCP_OPTION } from './lists.ts';
 
 /** A large listen backlog, because a full queue drops handshakes, which the kernel would retry in real time. */
@@ -26,10 +34,10 @@ const UNNAMED_UNIX_ADDRESS = Buffer.of(1, 0);
  * The values of TCP_NODELAY and TCP_CORK that programs have set. The kernel is not told, because both options depend on
  * its timers. The key is the option with the socket's inode, or with the port of a listening socket.
  */
-const tcpOptionsOf = stateOf(() => new Map<string, number>());
+const tcpOptionsOf = perOwnerState(() => new Map<string, number>());
 
-export const socketCalls: Family = {
-  bind: quiet((thread, world) => {
+export const socketCalls: HandlerTable = {
+  bind: quietHandler((thread, world) => {
     const { network } = world;
     const [socket, address] = [thread.descriptor(0), addressOf(thread)];
     if (address.equals(UNNAMED_UNIX_ADDRESS)) return bindToNextName(thread, world);
@@ -37,10 +45,10 @@ export const socketCalls: Family = {
     if (socket?.kind !== 'socket' || !isInternet(address) || portOf(address) !== 0) return PASS;
     return network.bindToNextPort(socket, address);
   }),
-  listen: step((thread, world) => {
+  listen: stepHandler((thread, world) => {
     const { network } = world;
     const socket = thread.descriptor(0);
-    if (socket?.kind === 'socket' && typeOf(socket).isInternet) {
+    if (socket?.kind === 'socket' && socketTypeOf(socket).isInternet) {
       network.ensurePort(socket);
       sendAtOnce(socket); // accepted sockets inherit the option
       for (const option of Object.values(TCP_OPTION)) {
@@ -50,22 +58,22 @@ export const socketCalls: Family = {
     }
     return thread.execute({ 1: BACKLOG });
   }),
-  connect: step(connect),
-  shutdown: step((thread, { network }) => {
+  connect: stepHandler(connect),
+  shutdown: stepHandler((thread, { network }) => {
     const [socket, how] = [thread.descriptor(0), thread.int(1)];
     if (socket === undefined || how === SHUT_RD || !network.holdShutdown(socket, how)) return PASS;
     // The shutdown of the sending side is delayed. Shut down the receiving side now, so that a local reader wakes up.
     return how === 1 ? 0 : thread.execute({ 1: SHUT_RD });
   }),
   // The seccomp filter stops this call only for the numbers in `TCP_OPTION`.
-  setsockopt: quiet((thread, world) => {
+  setsockopt: quietHandler((thread, world) => {
     const socket = tcpSocketOf(thread);
     if (socket === undefined || thread.int(4) < 4) return PASS;
     const isSet = thread.memory.load(thread.arg(3), 4).readInt32LE() !== 0;
     tcpOptionsOf(world).set(`${thread.int(2)} ${socket.inode}`, Number(isSet));
     return 0;
   }),
-  getsockopt: quiet((thread, world) => {
+  getsockopt: quietHandler((thread, world) => {
     const socket = Object.values<number>(TCP_OPTION).includes(thread.int(2))
       ? tcpSocketOf(thread)
       : undefined;
@@ -91,7 +99,7 @@ function bindToNextName(thread: Thread, { clock }: World): number {
       UNNAMED_UNIX_ADDRESS,
       Buffer.from(`\0${number.toString(16).padStart(5, '0')}`),
     ]);
-    const result = thread.execute({ 1: clock.lend(address), 2: address.length });
+    const result = thread.execute({ 1: clock.placeInSharedPage(address), 2: address.length });
     if (result !== -errno.EADDRINUSE) return result;
   }
 }
@@ -99,13 +107,13 @@ function bindToNextName(thread: Thread, { clock }: World): number {
 /** Returns the socket of `setsockopt` or `getsockopt`, if the call concerns TCP. */
 function tcpSocketOf(thread: Thread): Descriptor | undefined {
   const socket = thread.int(1) === IPPROTO_TCP ? thread.descriptor(0) : undefined;
-  return socket?.kind === 'socket' && typeOf(socket).isInternet && typeOf(socket).isStream
+  return socket?.kind === 'socket' && socketTypeOf(socket).isInternet && socketTypeOf(socket).isStream
     ? socket
     : undefined;
 }
 
 function listenerOf({ process }: Thread, socket: Descriptor): string {
-  return `${process.group.name}:${portOf(localOf(socket))}`;
+  return `${process.group.name}:${portOf(localAddressOf(socket))}`;
 }
 
 function readTcpOption(thread: Thread, world: World, socket: Descriptor): number {
@@ -124,13 +132,17 @@ function connect(thread: Thread, world: World): Outcome | Task {
   const [socket, address] = [thread.descriptor(0), addressOf(thread)];
   if (socket?.kind !== 'socket' || !isInternet(address)) return PASS;
   network.ensurePort(socket);
-  if (!typeOf(socket).isStream) return PASS;
+  if (!socketTypeOf(socket).isStream) return PASS;
   if (network.isOutside(address)) return -errno.ENETUNREACH;
   sendAtOnce(socket);
-  const link = network.links.to(address, socket, thread.isDriver ? CLIENTS : thread.process.group.name);
+  const link = network.links.linkToAddress(
+    address,
+    socket,
+    thread.isDriver ? CLIENTS : thread.process.group.name,
+  );
   if (link === undefined) return PASS;
   network.countHandshake(link);
-  const obstacle = network.obstacle(link);
+  const obstacle = network.cutModeEitherWay(link);
   if (obstacle === undefined && network.moments.isWatched(thread, 'connect'))
     return connectWatched(thread, world, socket);
   if (obstacle !== 'stall') return obstacle === undefined ? PASS : -errno.ECONNREFUSED;
@@ -142,7 +154,7 @@ function connect(thread: Thread, world: World): Outcome | Task {
 function* connectWatched(thread: Thread, { network }: World, socket: Descriptor): Task {
   const result = thread.execute();
   if (result === 0 || result === -errno.EINPROGRESS)
-    yield* network.moments.established(thread, socket, 'connect');
+    yield* network.moments.onEstablished(thread, socket, 'connect');
   return result;
 }
 
@@ -154,14 +166,15 @@ function* connectWhenHealed(
   link: LinkState,
 ): Task {
   const timeout = timeoutOf(socket, 'sendTimeout');
-  const until = clock.after(Math.min(timeout, CONNECT_TIMEOUT));
-  while (network.obstacle(link) === 'stall') {
+  const until = clock.deadlineAfter(Math.min(timeout, CONNECT_TIMEOUT));
+  while (network.cutModeEitherWay(link) === 'stall') {
     if (socket.isDetached) return -errno.EBADF;
     // After the socket's own timeout, the attempt goes on as that of a non-blocking socket.
     if (clock.now >= until && timeout < CONNECT_TIMEOUT)
       return socket.withoutBlocking(() => network.connectLater(socket, address, link));
     if (clock.now >= until) return -errno.ETIMEDOUT;
-    if ((yield { until: clock.after(CONNECT_RETRY) }) === 'signal') return interruptedResult(thread, timeout);
+    if ((yield { until: clock.deadlineAfter(CONNECT_RETRY) }) === 'signal')
+      return interruptedResult(thread, timeout);
   }
-  return network.obstacle(link) === undefined ? PASS : -errno.ECONNREFUSED;
+  return network.cutModeEitherWay(link) === undefined ? PASS : -errno.ECONNREFUSED;
 }

@@ -1,14 +1,21 @@
 /** Moving bytes between two descriptors. Bytes reach files and TCP sockets through the same code as those of `write`. */
 import { fstatSync } from 'node:fs';
 import { errno, POLLIN, POLLOUT, sys } from '../kernel/libc.ts';
-import { longs, readLong } from '../kernel/memory.ts';
+import { encodeLongs, readLong } from '../kernel/memory.ts';
 import type { Descriptor } from '../world/descriptors.ts';
-import { typeOf } from '../world/sockets.ts';
+import { socketTypeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { positionOf } from './direct.ts';
+import { fileOffsetOf } from './direct.ts';
 import { writeFile } from './durability.ts';
-import { keepOpenDuring, interruptedResult, step, subCall, untilReady, type Family } from './handler.ts';
+import {
+  keepOpenDuring,
+  interruptedResult,
+  stepHandler,
+  serveNestedCall,
+  untilReady,
+  type HandlerTable,
+} from './handler.ts';
 import { writeSome, writeStream } from './streams.ts';
 
 const SPLICE_F = { nonblock: 2, all: 15 } as const;
@@ -26,49 +33,54 @@ interface Transfer {
   readonly lengthArgument: 2 | 3 | 4;
 }
 
-export const spliceCalls: Family = {
-  sendfile: step((thread, world) => {
-    const move = moveOf(thread, world, 1, 0, {
+export const spliceCalls: HandlerTable = {
+  sendfile: stepHandler((thread, world) => {
+    const move = parseTransfer(thread, world, 1, 0, {
       sourcePointer: thread.arg(2),
       targetPointer: 0,
       lengthArgument: 3,
     });
     if (typeof move !== 'object') return move;
     const { source, target } = move;
-    if (target.kind === 'pipe') return whenPossible(thread, move, 0, () => attemptTransfer(thread, move));
+    if (target.kind === 'pipe')
+      return retryUntilTransferred(thread, move, 0, () => attemptTransfer(thread, move));
     if (source.kind !== 'file') return PASS;
     if (target.kind === 'file') return copyFile(thread, world, move);
     return isStream(target) ? sendFile(thread, world, move) : attemptTransfer(thread, move);
   }),
-  copy_file_range: step((thread, world) => {
-    const move = moveOf(thread, world, 0, 2, pointersOf(thread));
+  copy_file_range: stepHandler((thread, world) => {
+    const move = parseTransfer(thread, world, 0, 2, pointersOf(thread));
     if (typeof move !== 'object') return move;
     return move.source.kind === 'file' && move.target.kind === 'file' && thread.int(5) === 0
       ? copyFile(thread, world, move)
       : PASS;
   }),
-  splice: step((thread, world) => {
-    const [move, flags] = [moveOf(thread, world, 0, 2, pointersOf(thread)), thread.int(5)];
+  splice: stepHandler((thread, world) => {
+    const [move, flags] = [parseTransfer(thread, world, 0, 2, pointersOf(thread)), thread.int(5)];
     if (typeof move !== 'object') return move;
     const { source, target, sourcePointer, targetPointer } = move;
     const isValid = (flags & ~SPLICE_F.all) === 0 && (source.kind !== 'pipe' || sourcePointer === 0);
     if (!isValid || (source.kind !== 'pipe' && target.kind !== 'pipe')) return PASS;
     if (target.kind === 'file')
-      return whenPossible(thread, move, flags, () => spliceToFile(thread, world, move));
+      return retryUntilTransferred(thread, move, flags, () => spliceToFile(thread, world, move));
     if (target.kind === 'socket' && isStream(target) && targetPointer === 0)
-      return whenPossible(thread, move, flags, () => spliceToSocket(thread, world, move));
-    return whenPossible(thread, move, flags, () => attemptTransfer(thread, move));
+      return retryUntilTransferred(thread, move, flags, () => spliceToSocket(thread, world, move));
+    return retryUntilTransferred(thread, move, flags, () => attemptTransfer(thread, move));
   }),
-  tee: step((thread, world) => {
-    const move = moveOf(thread, world, 0, 1, { sourcePointer: 0, targetPointer: 0, lengthArgument: 2 });
+  tee: stepHandler((thread, world) => {
+    const move = parseTransfer(thread, world, 0, 1, {
+      sourcePointer: 0,
+      targetPointer: 0,
+      lengthArgument: 2,
+    });
     return typeof move === 'object'
-      ? whenPossible(thread, move, thread.int(3), () => attemptTransfer(thread, move))
+      ? retryUntilTransferred(thread, move, thread.int(3), () => attemptTransfer(thread, move))
       : move;
   }),
-  vmsplice: step(function* (thread, { external, refusals }) {
+  vmsplice: stepHandler(function* (thread, { externalInodes, refusals }) {
     const [pipe, flags] = [thread.descriptor(0), thread.int(3)];
     if (pipe?.kind !== 'pipe' || (flags & SPLICE_F.nonblock) !== 0) return PASS;
-    if (external.has(pipe.inode)) return refusals.refuse(thread, errno.EINVAL);
+    if (externalInodes.has(pipe.inode)) return refusals.refuse(thread, errno.EINVAL);
     for (;;) {
       const result = thread.execute({ 3: flags | SPLICE_F.nonblock });
       if (result !== -errno.EAGAIN) return result;
@@ -82,12 +94,12 @@ const pointersOf = (thread: Thread) =>
   ({ sourcePointer: thread.arg(1), targetPointer: thread.arg(3), lengthArgument: 4 }) as const;
 
 const isStream = (target: Descriptor): boolean =>
-  target.kind === 'socket' ? typeOf(target).isStream : target.kind === 'terminal';
+  target.kind === 'socket' ? socketTypeOf(target).isStream : target.kind === 'terminal';
 
 /** Returns the call's outcome instead if it moves nothing. */
-function moveOf(
+function parseTransfer(
   thread: Thread,
-  { external, refusals }: World,
+  { externalInodes, refusals }: World,
   sourceAt: number,
   targetAt: number,
   rest: Omit<Transfer, 'source' | 'target'>,
@@ -96,7 +108,8 @@ function moveOf(
   if (source?.isReadable !== true || target?.isWritable !== true || thread.arg(rest.lengthArgument) === 0)
     return PASS;
   // After this error, programs use `read` and `write`, through which random bytes follow the seed.
-  if (source.kind === 'random' || external.has(target.inode)) return refusals.refuse(thread, errno.EINVAL);
+  if (source.kind === 'random' || externalInodes.has(target.inode))
+    return refusals.refuse(thread, errno.EINVAL);
   return { source, target, ...rest };
 }
 
@@ -105,7 +118,7 @@ function attemptTransfer(thread: Thread, { source, target }: Transfer): number {
 }
 
 /** Calls `move` until it does not return EAGAIN, and in between waits for the side that is not ready. */
-function whenPossible(
+function retryUntilTransferred(
   thread: Thread,
   { source, target }: Transfer,
   flags: number,
@@ -136,7 +149,7 @@ function whenPossible(
 }
 
 function offsetOf({ memory }: Thread, file: Descriptor, pointer: number): number {
-  return pointer === 0 ? positionOf(file) : readLong(memory.load(pointer, 8));
+  return pointer === 0 ? fileOffsetOf(file) : readLong(memory.load(pointer, 8));
 }
 
 /** Returns the bytes that the call would take from its source, a file. */
@@ -163,24 +176,26 @@ function peekPipe({ fd }: Descriptor, length: number): Buffer | number {
 
 function copyFile(thread: Thread, world: World, move: Transfer): Outcome | Task {
   const bytes = upcomingBytes(thread, move);
-  return bytes.length === 0 ? PASS : intoFile(thread, world, move, bytes);
+  return bytes.length === 0 ? PASS : runAsFileWrite(thread, world, move, bytes);
 }
 
 function spliceToFile(thread: Thread, world: World, move: Transfer): number | Task<number> {
   const bytes = peekPipe(move.source, thread.arg(move.lengthArgument));
-  return typeof bytes === 'number' ? attemptTransfer(thread, move) : intoFile(thread, world, move, bytes);
+  return typeof bytes === 'number'
+    ? attemptTransfer(thread, move)
+    : runAsFileWrite(thread, world, move, bytes);
 }
 
 /** Runs the program's call, limited to `bytes`, as a write to its target. */
-function intoFile(
+function runAsFileWrite(
   thread: Thread,
   world: World,
   { target, targetPointer, lengthArgument }: Transfer,
   bytes: Buffer,
 ): Task<number> {
   const offset = offsetOf(thread, target, targetPointer);
-  world.log.wrote(bytes);
-  return subCall(thread, thread.syscall, { [lengthArgument]: bytes.length }, () =>
+  world.log.hashWrittenBytes(bytes);
+  return serveNestedCall(thread, thread.syscall, { [lengthArgument]: bytes.length }, () =>
     offset < 0 ? PASS : writeFile(thread, world, target, bytes.length, { offset }),
   );
 }
@@ -192,7 +207,7 @@ function spliceToSocket(thread: Thread, world: World, move: Transfer): number {
   const sent = writeSome(thread, world, target, bytes);
   if (sent === -errno.EPIPE) return attemptTransfer(thread, move);
   if (sent <= 0) return sent;
-  world.log.wrote(bytes.subarray(0, sent));
+  world.log.hashWrittenBytes(bytes.subarray(0, sent));
   return sys.read(source.fd, bytes, sent);
 }
 
@@ -203,8 +218,8 @@ function* sendFile(thread: Thread, world: World, move: Transfer): Task {
   if (bytes.length === 0 || thread.arg(3) < 0) return attemptTransfer(thread, move);
   const sent = yield* keepOpenDuring(source, writeStream(thread, world, target, bytes));
   if (typeof sent !== 'number' || sent < 0) return sent;
-  world.log.wrote(bytes.subarray(0, sent));
+  world.log.hashWrittenBytes(bytes.subarray(0, sent));
   if (sourcePointer === 0) sys.lseek(source.fd, offset + sent, SEEK_SET);
-  else thread.memory.store(sourcePointer, longs(offset + sent));
+  else thread.memory.store(sourcePointer, encodeLongs(offset + sent));
   return sent;
 }

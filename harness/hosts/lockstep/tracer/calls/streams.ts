@@ -3,10 +3,10 @@
  * writes to TCP sockets itself, so that it can hold data back for a cut link.
  */
 import { errno, POLLOUT, sys } from '../kernel/libc.ts';
-import { lengthOf } from '../kernel/memory.ts';
+import { totalLength } from '../kernel/memory.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
-import { MSG_DONTWAIT, send, timeoutOf, typeOf } from '../world/sockets.ts';
+import { MSG_DONTWAIT, send, timeoutOf, socketTypeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { keepOpenDuring, interruptedResult, untilUsable } from './handler.ts';
@@ -20,7 +20,7 @@ function isBlocking(descriptor: Descriptor, flags: number): boolean {
 }
 
 /** Waits in real time, so that a slow reader outside the run cannot change the schedule. */
-export function writeOutside(descriptor: Descriptor, bytes: Buffer): Outcome {
+export function writeExternal(descriptor: Descriptor, bytes: Buffer): Outcome {
   for (let done = 0; done < bytes.length;) {
     const written = sys.write(descriptor.fd, bytes.subarray(done), bytes.length - done);
     if (written === -errno.EAGAIN) descriptor.isReady(POLLOUT, -1);
@@ -33,7 +33,7 @@ export function writeOutside(descriptor: Descriptor, bytes: Buffer): Outcome {
 export function writeDevice(thread: Thread, world: World, device: Descriptor): Outcome | Task {
   if (device.substitute !== undefined) return -errno.EINVAL;
   if (!device.isBlocking || !device.isEventfd) return PASS;
-  return inParts(thread, world, device, { length: 0, flags: 0 }, () =>
+  return writeInParts(thread, world, device, { length: 0, flags: 0 }, () =>
     device.withoutBlocking(() => thread.execute()),
   );
 }
@@ -46,22 +46,24 @@ export function* writeStream(
   flags = 0,
 ): Task {
   const write = (part: Buffer): Task<number> =>
-    inParts(thread, world, stream, { length: part.length, flags }, (done) =>
+    writeInParts(thread, world, stream, { length: part.length, flags }, (done) =>
       writeSome(thread, world, stream, part.subarray(done)),
     );
   const { moments } = world.network;
   const isWatched =
-    moments.isWatched(thread, 'transfer') && stream.kind === 'socket' && typeOf(stream).isInternet;
-  const pause = isWatched ? moments.interruption(thread, stream, bytes.length, world.clock.now) : undefined;
+    moments.isWatched(thread, 'transfer') && stream.kind === 'socket' && socketTypeOf(stream).isInternet;
+  const pause = isWatched
+    ? moments.writeInterruption(thread, stream, bytes.length, world.clock.now)
+    : undefined;
   const outcome = yield* pause === undefined
     ? write(bytes)
-    : keepOpenDuring(stream, writeAround(pause, bytes, write));
+    : keepOpenDuring(stream, writeWithInterruption(pause, bytes, write));
   // Let the kernel run the call, so that the thread also gets SIGPIPE.
   return outcome === -errno.EPIPE && !stream.isDetached ? PASS : outcome;
 }
 
 /** Writes the first `after` bytes, runs `task`, and writes the rest. */
-function* writeAround(
+function* writeWithInterruption(
   { after, task }: { readonly after: number; readonly task: Task<void> },
   bytes: Buffer,
   write: (part: Buffer) => Task<number>,
@@ -76,7 +78,7 @@ function* writeAround(
 /** Returns the number of bytes that `stream` has taken without blocking, or a negative error number. */
 export function writeSome(thread: Thread, world: World, stream: Descriptor, bytes: Buffer): number {
   if (stream.kind === 'socket')
-    return typeOf(stream).isInternet ? world.network.sendStream(stream, bytes) : send(stream, bytes);
+    return socketTypeOf(stream).isInternet ? world.network.sendStream(stream, bytes) : send(stream, bytes);
   const write = (): number => sys.write(stream.fd, bytes, bytes.length);
   if (stream.kind === 'pipe' && bytes.length <= PIPE_BUF && stream.isReady(POLLOUT)) return write();
   const written = stream.withoutBlocking(write);
@@ -93,10 +95,10 @@ export function sendInThread(
   flags: number,
 ): Outcome | Task {
   const { vectors } = envelope;
-  const length = lengthOf(vectors);
-  const fits = typeOf(socket).isStream && length <= PIPE_BUF / 2;
+  const length = totalLength(vectors);
+  const fits = socketTypeOf(socket).isStream && length <= PIPE_BUF / 2;
   if (!isBlocking(socket, flags) || (fits && socket.isReady(POLLOUT))) return PASS;
-  return inParts(thread, world, socket, { length, flags }, (done) => {
+  return writeInParts(thread, world, socket, { length, flags }, (done) => {
     if (socket.isDetached) return -errno.EBADF;
     if (done === 0) return socket.withoutBlocking(() => thread.execute());
     return transferPart(thread, world, SENDMSG, { vectors }, { done, flags })[0];
@@ -104,7 +106,7 @@ export function sendInThread(
 }
 
 /** Calls `writePart` until it has written `length` bytes, and waits whenever it returns EAGAIN. */
-function* inParts(
+function* writeInParts(
   thread: Thread,
   { clock }: World,
   target: Descriptor,
@@ -120,10 +122,10 @@ function* inParts(
       if (written >= 0 && done >= length) return done;
       if (written > 0) continue;
       if (written !== -errno.EAGAIN || !isBlocking(target, flags)) return done > 0 ? done : written;
-      until ??= clock.after(timeoutOf(target, 'sendTimeout'));
+      until ??= clock.deadlineAfter(timeoutOf(target, 'sendTimeout'));
       // A datagram socket can be writable although the receiver's queue is full, and an eventfd for a smaller count.
       const wakeup = target.isReady(POLLOUT)
-        ? yield { until: Math.min(until, clock.after(MILLISECOND)) }
+        ? yield { until: Math.min(until, clock.deadlineAfter(MILLISECOND)) }
         : yield* untilUsable(target, POLLOUT, until);
       if (wakeup === 'signal') return done > 0 ? done : interruptedResult(thread, until);
       if (wakeup === 'timeout' && clock.now >= until) return done > 0 ? done : -errno.EAGAIN;

@@ -1,57 +1,67 @@
 /** Reading clocks and sleeping. */
 import { CallError, errno } from '../kernel/libc.ts';
-import { longs, SECOND, encodeTimespec } from '../kernel/memory.ts';
+import { encodeLongs, SECOND, encodeTimespec } from '../kernel/memory.ts';
 import { isSystemClock, MILLISECOND, REALTIME, THREAD_CPU } from '../world/clock.ts';
 import type { Task, Thread } from '../world/thread.ts';
 import type { TimeBase } from '../world/timers.ts';
 import type { World } from '../world/world.ts';
-import { quiet, step, type Family } from './handler.ts';
+import { quietHandler, stepHandler, type HandlerTable } from './handler.ts';
 
 export const TIMER_ABSTIME = 1;
 /** The raw and coarse clocks, which can only be read. */
 const READ_ONLY_CLOCKS = [4, 5, 6];
 
-export const timeCalls: Family = {
-  clock_gettime: quiet((thread, world) => {
-    thread.memory.store(thread.arg(1), longs(...readClock(thread.int(0), thread, world)));
+export const timeCalls: HandlerTable = {
+  clock_gettime: quietHandler((thread, world) => {
+    thread.memory.store(thread.arg(1), encodeLongs(...readClock(thread.int(0), thread, world)));
     return 0;
   }),
-  gettimeofday: quiet((thread, world) => {
+  gettimeofday: quietHandler((thread, world) => {
     const [seconds, ns] = readClock(REALTIME, thread, world);
-    if (thread.arg(0) !== 0) thread.memory.store(thread.arg(0), longs(seconds, Math.floor(ns / 1000)));
-    if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), longs(0));
+    if (thread.arg(0) !== 0) thread.memory.store(thread.arg(0), encodeLongs(seconds, Math.floor(ns / 1000)));
+    if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), encodeLongs(0));
     return 0;
   }),
-  time: quiet((thread, world) => {
+  time: quietHandler((thread, world) => {
     const [seconds] = readClock(REALTIME, thread, world);
-    if (thread.arg(0) !== 0) thread.memory.store(thread.arg(0), longs(seconds));
+    if (thread.arg(0) !== 0) thread.memory.store(thread.arg(0), encodeLongs(seconds));
     return seconds;
   }),
-  nanosleep: step((thread, world) =>
-    sleepUntil(thread, world, world.clock.after(thread.memory.duration(thread.arg(0))), thread.arg(1)),
+  nanosleep: stepHandler((thread, world) =>
+    sleepUntil(
+      thread,
+      world,
+      world.clock.deadlineAfter(thread.memory.duration(thread.arg(0))),
+      thread.arg(1),
+    ),
   ),
-  clock_nanosleep: step((thread, world) => {
+  clock_nanosleep: stepHandler((thread, world) => {
     const { memory, process } = thread;
     const [id, isAbsolute] = [thread.int(0), (thread.int(1) & TIMER_ABSTIME) !== 0];
     if (id === THREAD_CPU) return -errno.EOPNOTSUPP;
-    const base = baseOf(id, thread, world, 'timer');
+    const base = timeBaseOf(id, thread, world, 'timer');
     if (!isSystemClock(id))
       return sleepOnCpuClock(world, base, memory.duration(thread.arg(2)) + (isAbsolute ? 0 : base.now()));
     return isAbsolute
-      ? sleepUntil(thread, world, world.clock.at(id, process.group, memory, thread.arg(2)), 0)
-      : sleepUntil(thread, world, world.clock.after(memory.duration(thread.arg(2))), thread.arg(3));
+      ? sleepUntil(thread, world, world.clock.deadlineAt(id, process.group, memory, thread.arg(2)), 0)
+      : sleepUntil(thread, world, world.clock.deadlineAfter(memory.duration(thread.arg(2))), thread.arg(3));
   }),
   // A short sleep, so that time passes quickly while a thread yields in a loop.
-  sched_yield: step(function* (thread, { clock, holds }) {
+  sched_yield: stepHandler(function* (thread, { clock, holds }) {
     const until = thread.isBusy ? holds?.endOfBusyWait(thread, false) : undefined;
     if (until !== undefined) yield { until, ignoresSignals: true };
-    else yield { until: clock.after(thread.isDriver && thread.isBusy ? MILLISECOND : 0) };
+    else yield { until: clock.deadlineAfter(thread.isDriver && thread.isBusy ? MILLISECOND : 0) };
     return 0;
   }),
 };
 
 /** Returns what clock `id` runs on. Throws `CallError` if it does not exist, or if it cannot serve for `use`. */
-export function baseOf(id: number, thread: Thread, { clock, timers, cpu }: World, use?: 'timer'): TimeBase {
+export function timeBaseOf(
+  id: number,
+  thread: Thread,
+  { clock, timers, cpu }: World,
+  use?: 'timer',
+): TimeBase {
   if (use === 'timer' && READ_ONLY_CLOCKS.includes(id)) throw new CallError(errno.EOPNOTSUPP);
   return isSystemClock(id) ? { timers, now: () => clock.now } : cpu.clock(id, thread);
 }
@@ -59,14 +69,14 @@ export function baseOf(id: number, thread: Thread, { clock, timers, cpu }: World
 function readClock(id: number, thread: Thread, { clock, cpu }: World): [seconds: number, ns: number] {
   const { group } = thread.process;
   clock.tick(group);
-  if (isSystemClock(id)) return clock.reading(id, group);
+  if (isSystemClock(id)) return clock.read(id, group);
   const ns = cpu.clock(id, thread).now();
   return [Math.floor(ns / SECOND), ns % SECOND];
 }
 
 function* sleepUntil(thread: Thread, { clock }: World, until: number, remainder: number): Task {
   if ((yield { until }) !== 'signal') return 0;
-  if (remainder !== 0) thread.memory.store(remainder, encodeTimespec(remainingOf(until, clock.now)));
+  if (remainder !== 0) thread.memory.store(remainder, encodeTimespec(timeRemaining(until, clock.now)));
   return -errno.EINTR;
 }
 
@@ -80,6 +90,6 @@ function* sleepOnCpuClock({ threads }: World, base: TimeBase, until: number): Ta
 }
 
 /** Returns the ns until a deadline, or `Number.MAX_SAFE_INTEGER` if the deadline is infinite. */
-export function remainingOf(until: number, now: number): number {
+export function timeRemaining(until: number, now: number): number {
   return Math.min(Math.max(0, until - now), Number.MAX_SAFE_INTEGER);
 }

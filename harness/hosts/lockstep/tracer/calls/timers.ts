@@ -5,12 +5,19 @@ import { CallError, errno, signals, sys } from '../kernel/libc.ts';
 import { encodeInts, SECOND, encodeTimespec } from '../kernel/memory.ts';
 import { isSystemClock, PROCESS_CPU } from '../world/clock.ts';
 import type { Descriptor, SubstituteDescriptor } from '../world/descriptors.ts';
-import { clearEvents, countEvent, ITIMER_SIGNALS, masksOf, signalBit, signalSent } from '../world/signals.ts';
+import {
+  clearEvents,
+  countEvent,
+  ITIMER_SIGNALS,
+  readSignalMasks,
+  signalBit,
+  onSignalSent,
+} from '../world/signals.ts';
 import type { Process, Thread } from '../world/thread.ts';
 import { IntervalTimer, type TimeBase } from '../world/timers.ts';
 import type { World } from '../world/world.ts';
-import { quiet, type Family } from './handler.ts';
-import { baseOf, TIMER_ABSTIME } from './time.ts';
+import { quietHandler, type HandlerTable } from './handler.ts';
+import { timeBaseOf, TIMER_ABSTIME } from './time.ts';
 
 export const EVENTFD = syscallNumber('eventfd2');
 /** The flags that `timerfd_create` and `signalfd4` accept: O_NONBLOCK and O_CLOEXEC. */
@@ -40,49 +47,49 @@ class TimerDescriptor implements SubstituteDescriptor {
   }
 }
 
-export const timerCalls: Family = {
-  alarm: quiet((thread, world) => {
+export const timerCalls: HandlerTable = {
+  alarm: quietHandler((thread, world) => {
     const timer = intervalTimerOf(thread, world, 0);
     const [{ remaining }, seconds] = [timer, thread.int(0) >>> 0];
     if (seconds === 0) timer.disarm();
     else timer.arm(world.clock.now + seconds * SECOND);
     return remaining === 0 ? 0 : Math.max(1, Math.round(remaining / SECOND));
   }),
-  setitimer: quiet((thread, world) =>
+  setitimer: quietHandler((thread, world) =>
     replaceTimerSetting(thread, world, intervalTimerOf(thread, world, thread.int(0)), {
       at: 1,
       flags: 0,
       unit: MICROSECOND,
     }),
   ),
-  getitimer: quiet((thread, world) =>
+  getitimer: quietHandler((thread, world) =>
     storeTimerSetting(thread, intervalTimerOf(thread, world, thread.int(0)), MICROSECOND),
   ),
-  timer_create: quiet(createTimer),
-  timer_settime: quiet((thread, world) =>
+  timer_create: quietHandler(createTimer),
+  timer_settime: quietHandler((thread, world) =>
     thread.arg(2) === 0
       ? -errno.EINVAL
       : replaceTimerSetting(thread, world, posixTimerOf(thread), { at: 2, flags: thread.int(1), unit: 1 }),
   ),
-  timer_gettime: quiet((thread) => storeTimerSetting(thread, posixTimerOf(thread), 1)),
-  timer_getoverrun: quiet((thread) => posixTimerOf(thread).overruns),
-  timer_delete: quiet((thread) => {
+  timer_gettime: quietHandler((thread) => storeTimerSetting(thread, posixTimerOf(thread), 1)),
+  timer_getoverrun: quietHandler((thread) => posixTimerOf(thread).overruns),
+  timer_delete: quietHandler((thread) => {
     posixTimerOf(thread).disarm();
     thread.process.timers.delete(thread.int(0));
     return 0;
   }),
-  timerfd_create: quiet((thread, world) => {
+  timerfd_create: quietHandler((thread, world) => {
     const [{ descriptors }, clockId] = [thread.process, thread.int(0)];
     if (!TIMERFD_CLOCKS.includes(clockId) || (thread.int(1) & ~DESCRIPTOR_FLAGS) !== 0) return -errno.EINVAL;
     const fd = thread.execute({ 0: 0 }, EVENTFD);
     if (fd >= 0)
       descriptors.attach(
         fd,
-        new TimerDescriptor(descriptors.get(fd)!, baseOf(clockId, thread, world), clockId),
+        new TimerDescriptor(descriptors.get(fd)!, timeBaseOf(clockId, thread, world), clockId),
       );
     return fd;
   }),
-  timerfd_settime: quiet((thread, world) => {
+  timerfd_settime: quietHandler((thread, world) => {
     if (thread.arg(2) === 0) return -errno.EFAULT;
     if ((thread.int(1) & ~TIMERFD_FLAGS) !== 0) return -errno.EINVAL;
     const { timer, events } = timerDescriptorOf(thread);
@@ -90,7 +97,7 @@ export const timerCalls: Family = {
     clearEvents(events);
     return 0;
   }),
-  timerfd_gettime: quiet((thread) => storeTimerSetting(thread, timerDescriptorOf(thread).timer, 1)),
+  timerfd_gettime: quietHandler((thread) => storeTimerSetting(thread, timerDescriptorOf(thread).timer, 1)),
 };
 
 function timerDescriptorOf(thread: Thread): TimerDescriptor {
@@ -110,16 +117,16 @@ function intervalTimerOf(thread: Thread, world: World, which: number): IntervalT
   if (signal === undefined) throw new CallError(errno.EINVAL);
   const fire = (): void => {
     sys.kill(process.pid, signal);
-    signalSent(process);
+    onSignalSent(process);
   };
   if (!process.timers.has(id))
-    process.timers.set(id, new IntervalTimer(baseOf(which === 0 ? 0 : PROCESS_CPU, thread, world), fire));
+    process.timers.set(id, new IntervalTimer(timeBaseOf(which === 0 ? 0 : PROCESS_CPU, thread, world), fire));
   return process.timers.get(id)!;
 }
 
 function createTimer(thread: Thread, world: World): number {
   const { process, memory } = thread;
-  const base = baseOf(thread.int(0), thread, world, 'timer');
+  const base = timeBaseOf(thread.int(0), thread, world, 'timer');
   const id = Math.max(-1, ...process.timers.keys()) + 1;
   // Without a `sigevent`, the timer sends SIGALRM with its id.
   const event =
@@ -145,7 +152,7 @@ function createTimer(thread: Thread, world: World): number {
     if (target === undefined) sys.queueToProcess(process.pid, signal, info);
     else sys.queueToThread(process.pid, tid, signal, info);
     hasSent = true;
-    signalSent(process, target);
+    onSignalSent(process, target);
   };
   const timer = new IntervalTimer(base, fire, thread.int(0));
   memory.store(thread.arg(2), encodeInts(id));
@@ -155,7 +162,7 @@ function createTimer(thread: Thread, world: World): number {
 
 function isPending({ threads }: Process, target: Thread | undefined, signal: number): boolean {
   const [thread] = target === undefined ? threads : [target];
-  return thread !== undefined && (masksOf(thread).pending & signalBit(signal)) !== 0n;
+  return thread !== undefined && (readSignalMasks(thread).pending & signalBit(signal)) !== 0n;
 }
 
 /** Sets a timer from the interval and first expiry in argument `at`, and stores its old setting in the next argument. */
@@ -166,24 +173,24 @@ function replaceTimerSetting(
   { at, flags, unit }: { readonly at: number; readonly flags: number; readonly unit: number },
 ): number {
   const { memory, process } = thread;
-  const [address, old] = [thread.arg(at), settingOf(timer, unit)];
+  const [address, old] = [thread.arg(at), encodeTimerSetting(timer, unit)];
   const [interval, value] =
     address === 0 ? [0, 0] : [memory.duration(address, unit), memory.duration(address + 16, unit)];
   const now = timer.base.now();
   if (value === 0) timer.disarm();
   else if ((flags & TIMER_ABSTIME) === 0) timer.arm(now + value, interval);
   else if (!isSystemClock(timer.clockId)) timer.arm(value, interval);
-  else timer.arm(now + clock.until(timer.clockId, process.group, memory, address + 16), interval);
+  else timer.arm(now + clock.durationUntil(timer.clockId, process.group, memory, address + 16), interval);
   if (value === 0) timer.interval = timer.base.timers === process.cpu.timers || unit === 1 ? interval : 0;
   if (thread.arg(at + 1) !== 0) memory.store(thread.arg(at + 1), old);
   return 0;
 }
 
 function storeTimerSetting(thread: Thread, timer: IntervalTimer, unit: number): number {
-  thread.memory.store(thread.arg(1), settingOf(timer, unit));
+  thread.memory.store(thread.arg(1), encodeTimerSetting(timer, unit));
   return 0;
 }
 
-function settingOf({ interval, remaining }: IntervalTimer, unit: number): Buffer {
+function encodeTimerSetting({ interval, remaining }: IntervalTimer, unit: number): Buffer {
   return Buffer.concat([encodeTimespec(interval, unit), encodeTimespec(remaining, unit)]);
 }

@@ -5,24 +5,24 @@ import { CONTROL_FD } from '../../protocol.ts';
 import { errno, sys } from '../kernel/libc.ts';
 import { encodeInts, type Vectors } from '../kernel/memory.ts';
 import type { Descriptor } from '../world/descriptors.ts';
-import { peerOf, typeOf } from '../world/sockets.ts';
+import { peerAddressOf, socketTypeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { sendSubstitutes } from './descriptors.ts';
-import { isDirect, isMisaligned, positionOf } from './direct.ts';
+import { isDirect, isMisaligned, fileOffsetOf } from './direct.ts';
 import { writeFile } from './durability.ts';
-import { step, subCall, type Family } from './handler.ts';
+import { stepHandler, serveNestedCall, type HandlerTable } from './handler.ts';
 import {
   MMSGHDR_LAYOUT,
   controlMessages,
-  envelopeAt,
+  readMessageHeader,
   passedDescriptors,
   SENDMSG,
-  severalBuffers,
+  vectoredBuffers,
   singleBuffer,
   type MessageHeader,
 } from './messages.ts';
-import { sendInThread, writeDevice, writeOutside, writeStream } from './streams.ts';
+import { sendInThread, writeDevice, writeExternal, writeStream } from './streams.ts';
 
 const RWF = { dataSync: 2, sync: 4, noWait: 8, append: 16 } as const;
 const [MSG_OOB, MSG_DONTWAIT] = [1, 0x40];
@@ -36,21 +36,21 @@ interface Message extends MessageHeader {
   readonly isSynced?: boolean;
 }
 
-export const writeCalls: Family = {
-  write: step((thread, world) =>
+export const writeCalls: HandlerTable = {
+  write: stepHandler((thread, world) =>
     thread.int(0) === CONTROL_FD && world.control !== undefined && thread.isDriver
       ? world.control.request(bytesOf(thread, singleBuffer(thread)))
       : write(thread, world, { vectors: singleBuffer(thread) }),
   ),
-  writev: step((thread, world) => write(thread, world, { vectors: severalBuffers(thread) })),
-  pwrite64: step((thread, world) =>
+  writev: stepHandler((thread, world) => write(thread, world, { vectors: vectoredBuffers(thread) })),
+  pwrite64: stepHandler((thread, world) =>
     write(thread, world, { vectors: singleBuffer(thread), offset: thread.arg(3) }),
   ),
-  pwritev: step((thread, world) =>
-    write(thread, world, { vectors: severalBuffers(thread), offset: thread.arg(3) }),
+  pwritev: stepHandler((thread, world) =>
+    write(thread, world, { vectors: vectoredBuffers(thread), offset: thread.arg(3) }),
   ),
-  pwritev2: step(writeWithFlags),
-  sendto: step((thread, world) =>
+  pwritev2: stepHandler(writeWithFlags),
+  sendto: stepHandler((thread, world) =>
     send(thread, world, {
       vectors: singleBuffer(thread),
       flags: thread.int(3),
@@ -58,12 +58,12 @@ export const writeCalls: Family = {
       nameLength: thread.int(5),
     }),
   ),
-  sendmsg: step(sendMessage),
-  sendmmsg: step(function* (thread, world) {
+  sendmsg: stepHandler(sendMessage),
+  sendmmsg: stepHandler(function* (thread, world) {
     const count = Math.min(thread.int(2) >>> 0, MMSGHDR_LAYOUT.maxCount);
     for (let done = 0; done < count; done++) {
       const header = thread.arg(1) + done * MMSGHDR_LAYOUT.size;
-      const sent = yield* subCall(thread, SENDMSG, { 1: header, 2: thread.int(3) }, () =>
+      const sent = yield* serveNestedCall(thread, SENDMSG, { 1: header, 2: thread.int(3) }, () =>
         sendMessage(thread, world),
       );
       if (sent < 0) return done > 0 ? done : sent;
@@ -78,7 +78,7 @@ export function writeWithFlags(thread: Thread, world: World): Outcome | Task {
   const [file, flags] = [thread.descriptor(0), thread.int(5)];
   const appends = (flags & RWF.append) !== 0 && file?.kind === 'file';
   return write(thread, world, {
-    vectors: severalBuffers(thread),
+    vectors: vectoredBuffers(thread),
     flags: (flags & RWF.noWait) === 0 ? 0 : MSG_DONTWAIT,
     isSynced: (flags & (RWF.dataSync | RWF.sync)) !== 0,
     ...((appends || thread.arg(3) !== -1) && { offset: appends ? fstatSync(file.fd).size : thread.arg(3) }),
@@ -87,7 +87,7 @@ export function writeWithFlags(thread: Thread, world: World): Outcome | Task {
 
 function sendMessage(thread: Thread, world: World): Outcome | Task {
   if (thread.descriptor(0)?.kind !== 'socket') return PASS;
-  const envelope = envelopeAt(thread, thread.arg(1));
+  const envelope = readMessageHeader(thread, thread.arg(1));
   if (envelope.controlLength !== 0)
     sendSubstitutes(thread.process, world, passedDescriptors(controlMessages(thread, envelope)));
   return send(thread, world, { ...envelope, flags: thread.int(2) });
@@ -108,17 +108,17 @@ function write(thread: Thread, world: World, message: Message): Outcome | Task {
   if (descriptor === undefined || (thread.isDriver && descriptor.kind === 'file')) return PASS;
   const { kind } = descriptor;
   if (kind === 'file' ? (message.offset ?? 0) < 0 : message.offset !== undefined) return PASS;
-  const isExternal = world.external.has(descriptor.inode);
+  const isExternal = world.externalInodes.has(descriptor.inode);
   if (!isExternal && (kind === 'other' || kind === 'random' || kind === 'folder'))
     return writeDevice(thread, world, descriptor);
   const bytes = bytesOf(thread, message.vectors);
-  const isInternet = kind === 'socket' && typeOf(descriptor).isInternet;
+  const isInternet = kind === 'socket' && socketTypeOf(descriptor).isInternet;
   // Other datagrams include netlink requests, which contain ids that the machine has chosen.
-  const isHashed = kind !== 'socket' || typeOf(descriptor).isStream;
-  if (isInternet || (isHashed && !thread.isDriver)) world.log.wrote(bytes);
-  if (!isInternet) world.refusals.wrote(thread.process, bytes);
+  const isHashed = kind !== 'socket' || socketTypeOf(descriptor).isStream;
+  if (isInternet || (isHashed && !thread.isDriver)) world.log.hashWrittenBytes(bytes);
+  if (!isInternet) world.refusals.onWrite(thread.process, bytes);
   if (kind === 'file') return writeRegular(thread, world, descriptor, bytes, message);
-  if (isExternal) return writeOutside(descriptor, bytes);
+  if (isExternal) return writeExternal(descriptor, bytes);
   if (kind === 'socket') return writeSocket(thread, world, descriptor, bytes, message);
   return bytes.length === 0 ? PASS : writeStream(thread, world, descriptor, bytes, message.flags);
 }
@@ -137,7 +137,7 @@ function writeRegular(
   if (isDirect(file)) {
     const offset =
       (file.flags & constants.O_APPEND) === 0
-        ? (message.offset ?? positionOf(file))
+        ? (message.offset ?? fileOffsetOf(file))
         : fstatSync(file.fd).size;
     if (isMisaligned(message.vectors, offset)) return -errno.EINVAL;
   }
@@ -151,7 +151,7 @@ function writeSocket(
   bytes: Buffer,
   message: Message,
 ): Outcome | Task {
-  const { isInternet, isStream } = typeOf(socket);
+  const { isInternet, isStream } = socketTypeOf(socket);
   const { flags = 0, controlLength = 0 } = message;
   if (isInternet && !isStream) return sendDatagram(thread, world, socket, bytes, message);
   if (isStream && bytes.length === 0) return PASS;
@@ -171,7 +171,7 @@ function sendDatagram(
 ): Outcome {
   network.ensurePort(socket);
   const to = name === 0 ? undefined : thread.memory.read(name, Math.min(nameLength, MAX_ADDRESS));
-  const address = to !== undefined && to.length >= 16 ? to : peerOf(socket);
+  const address = to !== undefined && to.length >= 16 ? to : peerAddressOf(socket);
   if (address !== undefined && network.isOutside(address)) return -errno.ENETUNREACH;
   const owner = thread.isDriver ? CLIENTS : thread.process.group.name;
   return address !== undefined && network.takeDatagram(socket, bytes, address, owner) ? bytes.length : PASS;

@@ -48,7 +48,7 @@ export class Coverage implements Probe {
     let state = this.#spaces.get(space);
     if (state === undefined) {
       const isIncluded = process.group.name !== CLIENTS && coversProgram(space.executable);
-      const path = (isIncluded && startedAs(process.pid)) || space.executable;
+      const path = (isIncluded && invokedPathOf(process.pid)) || space.executable;
       this.#spaces.set(space, (state = { isIncluded, path, version: -1, hits: 0 }));
     }
     if (!state.isIncluded || this.#clock.now < this.#startTime) return;
@@ -60,7 +60,7 @@ export class Coverage implements Probe {
       this.#binaries.set(file.binary.id, binary);
       if (file.wasAddedBy(owner))
         file.removeAll(memory, owner, binary.hits.slice(this.#removedCounts.get(file)));
-      else file.add(memory, owner, binary.waiting());
+      else file.add(memory, owner, binary.pendingSites());
       this.#removedCounts.set(file, binary.hits.length);
     }
   }
@@ -83,7 +83,7 @@ export class Coverage implements Probe {
 }
 
 /** The executable's own name can mislead: Debian's `redis-server` is a link to `redis-check-rdb`. */
-function startedAs(pid: number): string | undefined {
+function invokedPathOf(pid: number): string | undefined {
   try {
     return /^\/[^\0]*/.exec(readFileSync(`/proc/${pid}/cmdline`, 'utf8'))?.[0];
   } catch {

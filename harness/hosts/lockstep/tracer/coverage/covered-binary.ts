@@ -8,7 +8,7 @@ import type { BinaryCoverage, CoverageOptions, EnteredFunction } from '../../cov
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 
 /** Kept for as long as the tracer keeps the binary. */
-const functionsOf = new WeakMap<Binary, readonly NamedFunction[]>();
+const functionsByBinary = new WeakMap<Binary, readonly NamedFunction[]>();
 
 export class CoveredBinary {
   /** The sites that have run, in order. */
@@ -23,7 +23,7 @@ export class CoveredBinary {
 
   constructor({ binary, source }: LoadedFile, path: string, { level, skipped, hasMaps }: CoverageOptions) {
     [this.#binary, this.#path] = [binary, path];
-    if (!functionsOf.has(binary)) functionsOf.set(binary, readNamedFunctions(source));
+    if (!functionsByBinary.has(binary)) functionsByBinary.set(binary, readNamedFunctions(source));
     if (hasMaps === true && skipped?.[binary.id] === undefined) this.#map = readPackedMap(source, binary);
     const { addresses, flags } = binary.sites;
     const wanted = level === 'blocks' ? SITE_FLAGS.block : SITE_FLAGS.firstBlock;
@@ -37,7 +37,7 @@ export class CoveredBinary {
   }
 
   /** Returns the sites that need a breakpoint, in ascending order. */
-  waiting(): Uint32Array {
+  pendingSites(): Uint32Array {
     const isWaiting = this.#isSitePending;
     const sites = new Uint32Array(isWaiting.length);
     let count = 0;
@@ -53,7 +53,7 @@ export class CoveredBinary {
     this.#hitTimes.push(time);
     const { addresses, flags } = this.#binary.sites;
     if ((flags[site]! & SITE_FLAGS.firstBlock) !== 0) {
-      const [functions, address] = [functionsOf.get(this.#binary)!, addresses[site]!];
+      const [functions, address] = [functionsByBinary.get(this.#binary)!, addresses[site]!];
       const { name, origin } = functions[indexAt(functions, address)] ?? {};
       this.#enteredFunctions.push({ name, address, time, node, isOwn: origin === 'own' });
     }

@@ -14,11 +14,11 @@ import type { OnBusy, Tool } from '../schedule/tool.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import { CRASH_SIGNALS } from '../world/signals.ts';
 import type { Thread } from '../world/thread.ts';
-import { Unsupported, type World } from '../world/world.ts';
+import { UnsupportedError, type World } from '../world/world.ts';
 import { Channel } from './channel.ts';
 import { Journey } from './journey.ts';
 import { Programs } from './programs.ts';
-import { queriesOf } from './queries.ts';
+import { createQueries } from './queries.ts';
 import { Stepper, type ThreadEvent, type WantedEvents } from './stepper.ts';
 import { Trail, type MoveKind } from './trail.ts';
 
@@ -36,7 +36,7 @@ export class Debuggee implements Tool {
   readonly #queries: DebugQueries;
   readonly #trail = new Trail();
   readonly #stepper = new Stepper({
-    wanted: (thread) => this.#wantedEvents(thread),
+    wantedEvents: (thread) => this.#wantedEvents(thread),
     onEvent: (...args) => this.#onEvent(...args),
   });
   readonly #stretches = new WeakMap<
@@ -59,7 +59,7 @@ export class Debuggee implements Tool {
     this.#channel = new Channel(socket);
     const { target = {} } = (this.#channel.receive() ?? {}) as { readonly target?: Target };
     this.#programs = new Programs(target, world.threads);
-    this.#queries = queriesOf(world, this.#programs, (thread) => this.#previousStretchOf(thread));
+    this.#queries = createQueries(world, this.#programs, (thread) => this.#previousStretchOf(thread));
     this.#answerQueries();
   }
 
@@ -73,9 +73,10 @@ export class Debuggee implements Tool {
     this.#poll();
     const [trail, order, journey] = [this.#trail, this.#debugOrder, this.#journey];
     trail.beginStretch(this.#world.log.steps + 1);
-    this.#programs.note(thread, trail.position);
+    this.#programs.recordPosition(thread, trail.position);
     const hasReached = order.kind === 'seek' && this.#hasReached(order);
-    if (journey?.hasMissed === true || (hasReached && !this.#programs.choose())) return this.#reportMissed();
+    if (journey?.hasMissed === true || (hasReached && !this.#programs.chooseBusiest()))
+      return this.#reportMissed();
     this.#stretches.set(thread, { last: trail.stretch, previous: this.#stretches.get(thread)?.last });
     if (!this.#programs.isDebugged(thread)) return;
     this.#currentThread = this.#lastDebuggedThread = thread;
@@ -104,7 +105,7 @@ export class Debuggee implements Tool {
   onSignal(thread: Thread, signal: number): void {
     if (thread.isDriver || !CRASH_SIGNALS.includes(signal)) return;
     this.#trail.count(SIGNAL_MOVE);
-    this.#programs.note(thread, this.#trail.positionOf(SIGNAL_MOVE));
+    this.#programs.recordPosition(thread, this.#trail.positionOf(SIGNAL_MOVE));
     if (thread !== this.#currentThread) return;
     const order = this.#debugOrder;
     this.#journey?.onEvent(thread, [SIGNAL_MOVE], { address: undefined, isInstruction: false, watches: [] });
@@ -121,12 +122,12 @@ export class Debuggee implements Tool {
     if (order.kind === 'go to' && order.position.step !== END.step) return this.#reportMissed();
     // After a deadlock, a timeout or a spin, the threads show the failure.
     if (end.kind !== 'exited' && end.kind !== 'killed' && order.kind !== 'finish') {
-      this.#programs.choose();
+      this.#programs.chooseBusiest();
       const { threads } = this.#programs;
       const thread = threads.find((each) => each === this.#lastDebuggedThread) ?? threads[0];
       if (thread !== undefined) this.#stop(thread, 'end', { end });
     }
-    this.#channel.send({ kind: 'ended', end, programs: this.#programs.seen } satisfies DebugReport);
+    this.#channel.send({ kind: 'ended', end, programs: this.#programs.seenPrograms } satisfies DebugReport);
   }
 
   #hasReached({ moment }: DebugOrder & { readonly kind: 'seek' }): boolean {
@@ -136,7 +137,7 @@ export class Debuggee implements Tool {
 
   #wantedEvents(thread: Thread): WantedEvents {
     const order = this.#debugOrder;
-    if (order.kind !== 'resume') return this.#journey?.wanted ?? NO_EVENTS;
+    if (order.kind !== 'resume') return this.#journey?.wantedEvents ?? NO_EVENTS;
     if (!this.#mayStop(thread)) return NO_EVENTS;
     return order.stepped === thread.tid ? { ...this.#traps, isStepping: true } : this.#traps;
   }
@@ -189,7 +190,7 @@ export class Debuggee implements Tool {
       hits: this.#journey?.hits ?? [],
       instructions: this.#journey?.instructions ?? 0,
     } satisfies DebugReport);
-    if (reason === 'signal') this.#stepper.standStill(thread);
+    if (reason === 'signal') this.#stepper.recordStopAddress(thread);
     this.#answerQueries();
     this.#endIfClosed();
   }
@@ -231,6 +232,6 @@ export class Debuggee implements Tool {
   }
 
   #endIfClosed(): void {
-    if (this.#isClosed && !this.#hasEnded) throw new Unsupported('was ended by the debugger');
+    if (this.#isClosed && !this.#hasEnded) throw new UnsupportedError('was ended by the debugger');
   }
 }

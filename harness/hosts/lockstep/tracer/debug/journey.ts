@@ -39,7 +39,7 @@ export class Journey {
     return compareStretches(this.#trail.stretch, this.#order.position) > 0;
   }
 
-  get wanted(): WantedEvents {
+  get wantedEvents(): WantedEvents {
     const [move] = this.#isLastStretch ? this.#moves : [];
     const { traps, counts = false } = this.#order;
     const watches = [...(move?.kind === 'watch' ? [move.watch] : []), ...(traps?.watches ?? [])];

@@ -1,7 +1,7 @@
 /** Decides which threads are debugged, and notes which programs their node has run. */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { Position, ProgramSeen, Target } from '../../debug-protocol.ts';
+import type { Position, SeenProgram, Target } from '../../debug-protocol.ts';
 import { isLauncher } from '../../launchers.ts';
 import { executableOf } from '../kernel/maps.ts';
 import type { Process, Thread } from '../world/thread.ts';
@@ -13,7 +13,7 @@ export class Programs {
   readonly #target: Target;
   readonly #threads: Threads;
   readonly #executables = new WeakMap<Process, string>();
-  readonly #seenPrograms = new Map<string, Omit<ProgramSeen, 'isDebugged'>>();
+  readonly #seenPrograms = new Map<string, Omit<SeenProgram, 'isDebugged'>>();
 
   constructor(target: Target, threads: Threads) {
     this.#target = target;
@@ -21,7 +21,7 @@ export class Programs {
     if (target.program?.startsWith('/') === true) this.executable = target.program;
   }
 
-  get seen(): readonly ProgramSeen[] {
+  get seenPrograms(): readonly SeenProgram[] {
     return [...this.#seenPrograms.values()].map((each) => ({
       ...each,
       isDebugged: each.executable === this.executable,
@@ -37,7 +37,7 @@ export class Programs {
   }
 
   /** Call at each stretch and crash signal. */
-  note({ process }: Thread, last: Position): void {
+  recordPosition({ process }: Thread, last: Position): void {
     if (!this.#isOfNode(process)) return;
     const executable = this.#executableOf(process);
     this.#seenPrograms.set(executable, { executable, last, stretches: this.#stretchesOf(executable) + 1 });
@@ -47,7 +47,7 @@ export class Programs {
   }
 
   /** Chooses the busiest running program, unless the target names one. Returns false if there is none. */
-  choose(): boolean {
+  chooseBusiest(): boolean {
     if (this.executable !== undefined || this.#target.program !== undefined) return true;
     [this.executable] = [...this.#threads.processes.values()]
       .filter((process) => this.#isOfNode(process))

@@ -12,7 +12,7 @@ const INT3 = 0xcc;
 /** The debugger knows one process id for all debugged processes. */
 const OWN_FILE = /^\/proc\/(?:self|\d+)(?:\/task\/\d+)?\/(auxv|maps|smaps|cmdline|stat|status)$/;
 
-export function queriesOf(
+export function createQueries(
   { threads, breakpoints }: World,
   programs: Programs,
   previousOf: (thread: Thread) => Stretch | undefined,

@@ -35,7 +35,7 @@ export interface ThreadEvent {
 }
 
 export interface StepperOwner {
-  wanted(thread: Thread): WantedEvents;
+  wantedEvents(thread: Thread): WantedEvents;
   onEvent(thread: Thread, event: ThreadEvent): void;
 }
 
@@ -59,11 +59,11 @@ export class Stepper {
   /** Call at the start of a stretch. Returns the thread's address. */
   begin(thread: Thread): number {
     [this.#isReturning, this.#isAtProbe] = [true, false];
-    return this.standStill(thread);
+    return this.recordStopAddress(thread);
   }
 
   /** Call when the thread has stopped for a reason of the owner's. Returns its address. */
-  standStill(thread: Thread): number {
+  recordStopAddress(thread: Thread): number {
     return (this.#reportedAddress = instructionOf(thread));
   }
 
@@ -71,18 +71,18 @@ export class Stepper {
     if (this.#isAtProbe && instructionOf(thread) !== this.#reportedAddress)
       this.#handleArrival(thread, false, []);
     this.#isAtProbe = false;
-    this.#watchpoints.arm(thread, this.#owner.wanted(thread).watches);
+    this.#watchpoints.arm(thread, this.#owner.wantedEvents(thread).watches);
   }
 
   resume(thread: Thread, signal: number, mayEnd: boolean, onBusy: OnBusy): number {
     // The tracer has emulated an instruction, or has run one for a probe.
     if (instructionOf(thread) !== this.#reportedAddress) {
-      const [{ isStepping }, hits] = [this.#owner.wanted(thread), this.#watchpoints.takeHits(thread)];
+      const [{ isStepping }, hits] = [this.#owner.wantedEvents(thread), this.#watchpoints.takeHits(thread)];
       this.#reportedAddress = undefined;
       if (isStepping || hits.length > 0) this.#handleArrival(thread, isStepping, hits);
     }
     for (let pending = signal; ; pending = 0) {
-      const { breakpoints, watches, isStepping } = this.#owner.wanted(thread);
+      const { breakpoints, watches, isStepping } = this.#owner.wantedEvents(thread);
       this.#watchpoints.arm(thread, watches);
       const status =
         isStepping || breakpoints.has(this.#reportedAddress ?? -1)

@@ -4,12 +4,12 @@
  */
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import type { Mapping } from '../kernel/maps.ts';
-import { encodeInts, longs, readLong, type Memory } from '../kernel/memory.ts';
+import { encodeInts, encodeLongs, readLong, type Memory } from '../kernel/memory.ts';
 import { floatRegisters, generalRegisters, signalInfo } from '../kernel/registers.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 import type { Thread } from '../world/thread.ts';
 import { goroutineRegisters } from './goroutine.ts';
-import { maskerOf } from './secrets.ts';
+import { createMasker } from './secrets.ts';
 import { PAGE_BYTES, segmentsOf, type Segment } from './segments.ts';
 
 const NOTE_TYPES = {
@@ -60,7 +60,7 @@ export function writeCore(
   const segments = segmentsOf(memory.tid, mappings, stacks).slice(-MAX_SEGMENTS);
   const fd = openSync(file, 'w', 0o644);
   try {
-    const mask = maskerOf(memory.tid);
+    const mask = createMasker(memory.tid);
     // Vector registers hold the strings that were last copied.
     mask(notes, 0);
     writeFileSync(fd, coreHeaders(notes, segments));
@@ -74,7 +74,7 @@ function copySegment(
   memory: Memory,
   { start, size }: Segment,
   fd: number,
-  mask: ReturnType<typeof maskerOf>,
+  mask: ReturnType<typeof createMasker>,
 ): void {
   let masked: Buffer = Buffer.alloc(0);
   for (let at = 0; at < size; at += CHUNK_BYTES) {
@@ -91,12 +91,12 @@ function coreHeaders(notes: Buffer, segments: readonly Segment[]): Buffer {
   const notesAt = HEADER_SIZE + (segments.length + 1) * PROGRAM_HEADER_SIZE;
   const size = Math.ceil((notesAt + notes.length) / PAGE_BYTES) * PAGE_BYTES;
   const sizes = Uint16Array.of(HEADER_SIZE, PROGRAM_HEADER_SIZE, segments.length + 1, 0, 0, 0);
-  const parts = [HEADER_START, longs(0, HEADER_SIZE, 0), encodeInts(0), Buffer.from(sizes.buffer)];
-  parts.push(encodeInts(PT_NOTE, 0), longs(notesAt, 0, 0, notes.length, 0, 4));
+  const parts = [HEADER_START, encodeLongs(0, HEADER_SIZE, 0), encodeInts(0), Buffer.from(sizes.buffer)];
+  parts.push(encodeInts(PT_NOTE, 0), encodeLongs(notesAt, 0, 0, notes.length, 0, 4));
   let offset = size;
   for (const { start, size: stored, length, permissions } of segments) {
     const flags = 4 | (permissions[1] === 'w' ? 2 : 0) | (permissions[2] === 'x' ? 1 : 0);
-    parts.push(encodeInts(PT_LOAD, flags), longs(offset, start, 0, stored, length, PAGE_BYTES));
+    parts.push(encodeInts(PT_LOAD, flags), encodeLongs(offset, start, 0, stored, length, PAGE_BYTES));
     offset += stored;
   }
   return Buffer.concat([...parts, notes], size);
@@ -134,7 +134,10 @@ function processNote(pid: number, tid: number): Buffer {
 
 function filesNote(mappings: readonly Mapping[]): Buffer {
   const files = mappings.filter(({ path, permissions }) => path[0] === '/' && permissions[3] === 'p');
-  const ranges = files.map(({ start, end, offset }) => longs(start, end, offset / PAGE_BYTES));
+  const ranges = files.map(({ start, end, offset }) => encodeLongs(start, end, offset / PAGE_BYTES));
   const paths = Buffer.from(files.map(({ path }) => `${path}\0`).join(''));
-  return encodeNote(NOTE_TYPES.files, Buffer.concat([longs(files.length, PAGE_BYTES), ...ranges, paths]));
+  return encodeNote(
+    NOTE_TYPES.files,
+    Buffer.concat([encodeLongs(files.length, PAGE_BYTES), ...ranges, paths]),
+  );
 }

@@ -9,7 +9,7 @@ import { syscallName, syscallNumber } from '../../syscall-names.ts';
 import { executableOf, isCode, mappingsOf } from '../kernel/maps.ts';
 import type { Observer } from '../schedule/observer.ts';
 import { MILLISECOND } from '../world/clock.ts';
-import { CRASH_SIGNALS, masksOf, signalBit, signalName } from '../world/signals.ts';
+import { CRASH_SIGNALS, readSignalMasks, signalBit, signalName } from '../world/signals.ts';
 import type { Process, Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { copyIfTransient } from './copies.ts';
@@ -63,7 +63,7 @@ export class Dumps implements Observer {
   onSignal(thread: Thread, signal: number): void {
     if (!CRASH_SIGNALS.includes(signal)) return;
     const { process } = thread;
-    const { caught, ignored } = masksOf(thread);
+    const { caught, ignored } = readSignalMasks(thread);
     if (((caught | ignored) & signalBit(signal)) !== 0n) return void this.#handlers.set(process, thread);
     const handler = this.#handlers.get(process);
     const isSentAgain = handler?.hasEnded === false && /kill/.test(syscallName(handler.syscall));
@@ -84,7 +84,7 @@ export class Dumps implements Observer {
   }
 
   /** Call when the nodes no longer answer. */
-  stalled(): void {
+  dumpStalledNodes(): void {
     this.#takeAll({ cause: 'stall', event: 'was running while the system was stuck' });
   }
 

@@ -2,7 +2,7 @@
  * Go reports a panic on the thread's system stack, and unwinders stop where the runtime switched to it. A core file
  * therefore gets the registers of the goroutine that panicked.
  */
-import { longs, readLong, type Memory } from '../kernel/memory.ts';
+import { encodeLongs, readLong, type Memory } from '../kernel/memory.ts';
 import { REGISTER } from '../kernel/tracee.ts';
 
 /** The index of `fs_base` in `user_regs_struct`. The word below that address points to the current `g`. */
@@ -25,9 +25,9 @@ export function goroutineRegisters(registers: Buffer, memory: Memory): Buffer {
   const [caller, returnAddress] = pairAt(frame);
   if (!isOnStack(register(REGISTER.rsp)) || isOnStack(frame) || returnAddress === 0) return registers;
   const changed = Buffer.from(registers);
-  longs(caller).copy(changed, REGISTER.rbp * 8);
-  longs(frame + 16).copy(changed, REGISTER.rsp * 8);
+  encodeLongs(caller).copy(changed, REGISTER.rbp * 8);
+  encodeLongs(frame + 16).copy(changed, REGISTER.rsp * 8);
   // The return address may already belong to the next line or function.
-  longs(returnAddress - 1).copy(changed, REGISTER.rip * 8);
+  encodeLongs(returnAddress - 1).copy(changed, REGISTER.rip * 8);
   return changed;
 }

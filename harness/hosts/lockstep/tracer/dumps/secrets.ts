@@ -17,7 +17,7 @@ const MIN_FRAGMENT_LENGTH = 12;
  * Returns a function that masks a copy of the process's memory from `address` on: all values in the environment, and
  * the program's own copies of those that look secret.
  */
-export function maskerOf(tid: number): (bytes: Buffer, address: number) => void {
+export function createMasker(tid: number): (bytes: Buffer, address: number) => void {
   const environment = readFileSync(`/proc/${tid}/environ`, 'latin1');
   const start = Number(statFields(`/proc/${tid}/stat`)[ENVIRONMENT_START]);
   const variables = [...environment.matchAll(/([^\0=]+)=([^\0]*)/g)].map(({ 1: name, 2: value, index }) => ({

@@ -26,7 +26,7 @@ export interface Segment {
 export function segmentsOf(tid: number, mappings: readonly Mapping[], stacks: readonly number[]): Segment[] {
   const pagemap = openSync(`/proc/${tid}/pagemap`, 'r');
   const parts = mappings.map((mapping) => {
-    const segments = segmentsIn(mapping, pagemap);
+    const segments = segmentsOfMapping(mapping, pagemap);
     const isStack = stacks.some((address) => mapping.start <= address && address < mapping.end);
     return { segments, isStack, size: segments.reduce((sum, { size }) => sum + size, 0) };
   });
@@ -38,7 +38,7 @@ export function segmentsOf(tid: number, mappings: readonly Mapping[], stacks: re
     .sort((one, other) => one.start - other.start);
 }
 
-function segmentsIn(mapping: Mapping, pagemap: number): Segment[] {
+function segmentsOfMapping(mapping: Mapping, pagemap: number): Segment[] {
   const { start, end, permissions, path, offset } = mapping;
   if (path === '[vdso]') return [{ start, size: end - start, length: end - start, permissions }];
   const [isFile, isShared] = [path[0] === '/', permissions[3] === 's'];
@@ -54,7 +54,7 @@ function segmentsIn(mapping: Mapping, pagemap: number): Segment[] {
     (header && page === 0) ||
     ((flags & (PRESENT | SWAPPED)) !== 0 &&
       (isShared || ((flags & OF_FILE) === 0 && !(isFile && permissions === 'r-xp'))));
-  const runs = runsIn(mapping, pagemap, isWanted, isFile ? 0 : MAX_PAGE_GAP);
+  const runs = wantedPageRanges(mapping, pagemap, isWanted, isFile ? 0 : MAX_PAGE_GAP);
   if (isFile)
     return runs.map(({ from, to }) => ({ start: from, size: to - from, length: to - from, permissions }));
   if (runs[0]?.from !== start) runs.unshift({ from: start, to: start });
@@ -67,7 +67,7 @@ function segmentsIn(mapping: Mapping, pagemap: number): Segment[] {
 }
 
 /** Returns the ranges of wanted pages. */
-function runsIn(
+function wantedPageRanges(
   { start, end }: Mapping,
   pagemap: number,
   isWanted: (flags: number, page: number) => boolean,

@@ -17,7 +17,7 @@ export class BusyLoops {
   readonly #loops = new WeakMap<Process, { readonly yields: number; readonly until: number }>();
 
   /** Call when a thread yields because it has used up its clock readings. Returns the end of its sleep, if it gets one. */
-  sleepOf(process: Process, now: number): number | undefined {
+  sleepDeadline(process: Process, now: number): number | undefined {
     const last = this.#loops.get(process);
     const yields = last === undefined || now > last.until + LOOP_END_GAP ? 1 : last.yields + 1;
     const isFree = yields <= FREE_YIELDS;

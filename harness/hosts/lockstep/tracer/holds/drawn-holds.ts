@@ -11,7 +11,7 @@ import {
   logScale,
   policyText,
   armedShare,
-  withinReach,
+  sitesWithinReach,
   type HoldPolicy,
 } from './hold-policy.ts';
 import type { ArmedSites, GroupActivity, HoldRequest, HoldSource } from './hold-source.ts';
@@ -49,11 +49,11 @@ export class DrawnHolds implements HoldSource {
     this.pause = policy.pause;
   }
 
-  wants(path: string): boolean {
+  includesFile(path: string): boolean {
     return this.#scope.includes(path);
   }
 
-  spares(thread: Thread, file: LoadedFile): boolean {
+  exemptsThread(thread: Thread, file: LoadedFile): boolean {
     const { spared } = this.#policy;
     // Any thread of Go's runtime may create the next one, so only the first counts.
     const isCreator = file.binary.isGo ? thread.number === 1 : thread.isCreator;
@@ -63,7 +63,11 @@ export class DrawnHolds implements HoldSource {
   }
 
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
-    const sites = withinReach(this.#policy, this.#scope.candidates(file, this.#policy), file.binary.isGo);
+    const sites = sitesWithinReach(
+      this.#policy,
+      this.#scope.candidates(file, this.#policy),
+      file.binary.isGo,
+    );
     if (this.#policy.name === 'frequent') return new FrequentSites(sites, this.#policy, this.#random, now);
     return new DrawnSites(sites, this.#policy, this.#random, now, this.#branchTimes);
   }
@@ -126,7 +130,7 @@ class DrawnSites implements ArmedSites {
     this.#draw();
   }
 
-  pass(site: number, hold: (request: HoldRequest) => boolean): void {
+  onPass(site: number, hold: (request: HoldRequest) => boolean): void {
     const armed = this.sites.get(site);
     if (armed === undefined) return;
     const [policy, random] = [this.#policy, this.#random];

@@ -52,7 +52,7 @@ export class FrequentSites implements ArmedSites {
       this.sites.add(this.#candidates[this.#random.int(this.#candidates.length)]!);
   }
 
-  pass(site: number, hold: (request: HoldRequest) => boolean): void {
+  onPass(site: number, hold: (request: HoldRequest) => boolean): void {
     if (!this.sites.delete(site)) return;
     this.#passCount++;
     hold({ from: this.#intervalStart, pass: 1, duration: drawDuration(this.#policy, this.#random) });

@@ -24,7 +24,7 @@ export class HoldAllowance {
 
   isSpent(now: number): boolean {
     return (
-      this.holds >= PROGRAM_LIMITS.holds || this.time.before(now) + MIN_HOLD_NS > PROGRAM_LIMITS.heldTime
+      this.holds >= PROGRAM_LIMITS.holds || this.time.totalBefore(now) + MIN_HOLD_NS > PROGRAM_LIMITS.heldTime
     );
   }
 }
@@ -66,7 +66,8 @@ export class HeldThreads {
   ): HeldRecord | undefined {
     const { now } = this.#clock;
     if (allowance?.isSpent(now) === true) return undefined;
-    const left = allowance === undefined ? Infinity : PROGRAM_LIMITS.heldTime - allowance.time.before(now);
+    const left =
+      allowance === undefined ? Infinity : PROGRAM_LIMITS.heldTime - allowance.time.totalBefore(now);
     // Go reads the clock all the time. With a second processor, an idle thread waits for each new timer at once.
     const used = file.binary.isGo && this.#cpus > 1 ? undefined : thread.heldSinceClockRead;
     const unseen = used === undefined ? Infinity : UNSEEN_TIMEOUT_LIMIT - used;
@@ -88,7 +89,7 @@ export class HeldThreads {
     const wait = thread.wait?.ignoresSignals === true ? undefined : thread.wait;
     const until = wait?.until;
     if (wait !== undefined) thread.heldSinceClockRead = undefined;
-    if (until !== undefined) this.#timeouts.add(now, until, this.#heldTime.before(now));
+    if (until !== undefined) this.#timeouts.add(now, until, this.#heldTime.totalBefore(now));
     if (this.#activeHolds.length === 0) return;
     for (const { thread: other, wait, held } of this.#activeHolds) {
       if (other === thread || other.wait !== wait) continue;
@@ -105,7 +106,7 @@ export class HeldThreads {
 
   #latestEnd(): number {
     const { now } = this.#clock;
-    return now + Math.max(0, this.#timeouts.limit(now) - this.#heldTime.before(now));
+    return now + Math.max(0, this.#timeouts.limit(now) - this.#heldTime.totalBefore(now));
   }
 
   #shortenHolds(end: number): void {

@@ -23,13 +23,13 @@ export class HeldTime {
   /** The held time up to `until`. */
   #total = 0;
 
-  before(now: number): number {
+  totalBefore(now: number): number {
     return this.#total - Math.max(0, this.until - now);
   }
 
   /** Records that threads are held from `now` until `until`, and no longer. */
   setEnd(now: number, until: number): void {
-    this.#total = this.before(now) + until - now;
+    this.#total = this.totalBefore(now) + until - now;
     this.until = until;
   }
 }

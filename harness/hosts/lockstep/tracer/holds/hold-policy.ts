@@ -140,7 +140,7 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
  * Returns the sites within the policy's reach. Linkers put a program's own code first, and Go puts it last. Without this
  * preference, holds in a test framework or in a statically linked library would crowd out the few that matter.
  */
-export function withinReach({ reach }: HoldPolicy, sites: Uint32Array, isGo: boolean): Uint32Array {
+export function sitesWithinReach({ reach }: HoldPolicy, sites: Uint32Array, isGo: boolean): Uint32Array {
   if (sites.length <= LEAST_REACH) return sites;
   const count = Math.round(logScale(LEAST_REACH, sites.length, reach));
   return isGo ? sites.subarray(-count) : sites.subarray(0, count);

@@ -24,7 +24,7 @@ export interface ArmedSites {
   readonly version: number;
   advance(now: number, group: GroupActivity): void;
   /** Counts a pass, and calls `hold` if the thread should be held. `hold` returns whether it was. */
-  pass(site: number, hold: (request: HoldRequest) => boolean): void;
+  onPass(site: number, hold: (request: HoldRequest) => boolean): void;
 }
 
 export interface HoldSource {
@@ -33,9 +33,9 @@ export interface HoldSource {
   readonly isFixed: boolean;
   /** For how many times its length a hold is followed by no other in its group. Undefined if holds may overlap. */
   readonly pause: number | undefined;
-  wants(path: string): boolean;
+  includesFile(path: string): boolean;
   /** Returns whether a thread is never held at a site. */
-  spares?(thread: Thread, file: LoadedFile): boolean;
+  exemptsThread?(thread: Thread, file: LoadedFile): boolean;
   sitesOf(file: LoadedFile, group: Group, now: number): ArmedSites;
   /** Returns how long the `pass`th start of a thread or exit of a process is delayed, if at all. */
   delay(at: 'start' | 'exit', executable: LoadedFile, group: Group, pass: number): number | undefined;

@@ -105,7 +105,7 @@ export class Holds implements Probe, Observer {
     if (source === undefined || (state.version === space.version && now < state.validUntil)) return;
     if (!this.#isConcurrent(thread, space)) return;
     const isScanned = state.version !== space.version;
-    const scan = (): readonly LoadedFile[] => (state.files = space.scan((path) => source.wants(path)));
+    const scan = (): readonly LoadedFile[] => (state.files = space.scan((path) => source.includesFile(path)));
     [state.version, state.validUntil] = [space.version, Infinity];
     if (this.#allowanceOf(space)?.isSpent(now) === true) return;
     if (isScanned) scan();
@@ -140,7 +140,7 @@ export class Holds implements Probe, Observer {
       if (armed !== undefined) file.versions.delete(armed);
       return false;
     }
-    armed?.pass(site, (request) =>
+    armed?.onPass(site, (request) =>
       this.#tryHold(thread, space, file, file.binary.sites.addresses[site]!, request),
     );
     return armed?.sites.has(site) === true;
@@ -178,7 +178,7 @@ export class Holds implements Probe, Observer {
   endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined {
     const end = this.#groups.get(thread.process.group)?.threads.nextEnd ?? Infinity;
     if (end === Infinity)
-      return isSpinning ? undefined : this.#busyLoops?.sleepOf(thread.process, this.#world.clock.now);
+      return isSpinning ? undefined : this.#busyLoops?.sleepDeadline(thread.process, this.#world.clock.now);
     if (isSpinning && this.#lastAllowance !== undefined) this.#lastAllowance.holds += HOLDS_PER_SPIN;
     return end;
   }
@@ -207,7 +207,7 @@ export class Holds implements Probe, Observer {
     const { group } = thread.process;
     const state = this.#groupOf(group);
     if (this.#isDryRun || thread.wait !== undefined || now < state.pausedUntil) return false;
-    if (typeof at === 'number' && this.#source!.spares?.(thread, file) === true) return false;
+    if (typeof at === 'number' && this.#source!.exemptsThread?.(thread, file) === true) return false;
     if (!isFixed && !this.#canAnotherRun(thread, now + request.duration)) return false;
     const hold: Hold = {
       ...(this.#tracesNodes && { node: group.name }),

@@ -12,12 +12,12 @@ export class ListedHolds implements HoldSource {
   readonly description = 'listed';
   readonly isFixed = true;
   readonly pause = undefined;
-  readonly wants: (path: string) => boolean;
+  readonly includesFile: (path: string) => boolean;
   readonly #holds: readonly Hold[];
 
   constructor(holds: readonly Hold[], wants: (path: string) => boolean) {
     this.#holds = holds;
-    this.wants = wants;
+    this.includesFile = wants;
   }
 
   sitesOf(file: LoadedFile, group: Group): ArmedSites {
@@ -67,7 +67,7 @@ class ListedSites implements ArmedSites {
     }
   }
 
-  pass(site: number, hold: (request: HoldRequest) => boolean): void {
+  onPass(site: number, hold: (request: HoldRequest) => boolean): void {
     const pending = this.sites.get(site) ?? [];
     for (const each of pending) each.passes++;
     const due = pending.find(({ passes, pass }) => passes === pass);

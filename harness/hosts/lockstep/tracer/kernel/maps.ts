@@ -2,7 +2,7 @@
 import { constants, closeSync, openSync, readFileSync, readlinkSync } from 'node:fs';
 import { syscallNumber } from '../../syscall-names.ts';
 import { libcFunction } from './libc.ts';
-import { longs } from './memory.ts';
+import { encodeLongs } from './memory.ts';
 
 const MAPPING_LINE = /^([\da-f]{1,12})-([\da-f]+) (\S{4}) ([\da-f]+) \S+ \d+ *(.*)$/gm;
 const [OPENAT2, RESOLVE_IN_ROOT, O_CLOEXEC] = [syscallNumber('openat2'), 0x10, 0x80000];
@@ -42,7 +42,7 @@ export function openInRoot(tid: number, path: string): number {
   // The executable stays readable after it was deleted.
   if (path === executableOf(tid)) return openSync(`/proc/${tid}/exe`, 'r');
   const root = openSync(`/proc/${tid}/root`, 'r');
-  const how = longs(O_CLOEXEC | constants.O_NONBLOCK, 0, RESOLVE_IN_ROOT);
+  const how = encodeLongs(O_CLOEXEC | constants.O_NONBLOCK, 0, RESOLVE_IN_ROOT);
   const fd = openat2(OPENAT2, root, path, how, how.length);
   closeSync(root);
   return fd;

@@ -19,7 +19,7 @@ export type Vectors = readonly (readonly [address: number, length: number])[];
 const WINDOW_SIZE = 65_536;
 const WINDOW_ADDRESS = throwIfError('mmap', sys.mmap(0, WINDOW_SIZE, 3, 0x22, -1, 0));
 const sharedWindow = Buffer.from(memoryView(WINDOW_ADDRESS, WINDOW_SIZE));
-const [localVector, remoteVector] = [longs(WINDOW_ADDRESS, 0), longs(0, 0)];
+const [localVector, remoteVector] = [encodeLongs(WINDOW_ADDRESS, 0), encodeLongs(0, 0)];
 
 /** Reads a signed 64-bit integer. Addresses, sizes and offsets are exact, because they stay below 2^53. */
 export function readLong(bytes: Buffer, at = 0): number {
@@ -32,7 +32,7 @@ export function writeLong(bytes: Buffer, at: number, value: number): void {
 }
 
 /** Returns `values` as consecutive 64-bit integers. */
-export function longs(...values: readonly number[]): Buffer {
+export function encodeLongs(...values: readonly number[]): Buffer {
   const bytes = Buffer.allocUnsafe(values.length * 8);
   values.forEach((value, index) => writeLong(bytes, index * 8, value));
   return bytes;
@@ -40,7 +40,7 @@ export function longs(...values: readonly number[]): Buffer {
 
 /** Returns a duration in ns as a `timespec`, or as a `timeval` if `unit` is 1000. */
 export function encodeTimespec(ns: number, unit = 1): Buffer {
-  return longs(Math.min(Math.floor(ns / SECOND), MAX_SECONDS), Math.floor((ns % SECOND) / unit));
+  return encodeLongs(Math.min(Math.floor(ns / SECOND), MAX_SECONDS), Math.floor((ns % SECOND) / unit));
 }
 
 /** Returns `values` as consecutive 32-bit integers. */
@@ -48,7 +48,7 @@ export function encodeInts(...values: readonly number[]): Buffer {
   return Buffer.from(Int32Array.from(values).buffer);
 }
 
-export function lengthOf(vectors: Vectors): number {
+export function totalLength(vectors: Vectors): number {
   return vectors.reduce((sum, [, length]) => sum + length, 0);
 }
 

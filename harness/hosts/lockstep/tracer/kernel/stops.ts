@@ -1,7 +1,7 @@
 /** Waits for traced threads to stop, and detects a thread that never does. */
 import { readFileSync } from 'node:fs';
 import { throwIfError, errno, interruptCallsWith, signals, sys } from './libc.ts';
-import { longs, SECOND } from './memory.ts';
+import { encodeLongs, SECOND } from './memory.ts';
 
 const WAIT_ALL = 0x40000000;
 const ANY_CHILD = -1;
@@ -35,19 +35,19 @@ export function installWatchdog(): void {
 
 export class Stops {
   /** Statuses of threads other than the awaited one: new threads and those that were killed. */
-  readonly early = new Map<number, number>();
+  readonly earlyStatuses = new Map<number, number>();
   readonly #status = new Int32Array(1);
   readonly #limit: number;
 
   /** `limit` is how long a thread may keep its turn, in seconds. */
   constructor(limit: number) {
     this.#limit = limit;
-    throwIfError('setitimer', sys.setitimer(0, longs(0, WATCH_INTERVAL, 0, WATCH_INTERVAL), null));
+    throwIfError('setitimer', sys.setitimer(0, encodeLongs(0, WATCH_INTERVAL, 0, WATCH_INTERVAL), null));
   }
 
   /** Stops the watchdog. */
   close(): void {
-    sys.setitimer(0, longs(0, 0, 0, 0), null);
+    sys.setitimer(0, encodeLongs(0, 0, 0, 0), null);
   }
 
   /**
@@ -56,8 +56,8 @@ export class Stops {
    * `onBusy` is called now and then while the thread computes, and may end the wait with a status.
    */
   next(tid: number, mayEnd = false, onBusy?: () => number | undefined): number {
-    const early = this.early.get(tid);
-    if (early !== undefined && this.early.delete(tid)) return early;
+    const early = this.earlyStatuses.get(tid);
+    if (early !== undefined && this.earlyStatuses.delete(tid)) return early;
     let watchdog: (() => boolean) | undefined;
     for (let awaited = mayEnd ? ANY_CHILD : tid; ; awaited = ANY_CHILD) {
       const stopped = sys.wait4(awaited, this.#status, WAIT_ALL, null);
@@ -71,7 +71,7 @@ export class Stops {
       const status = this.#status[0]!;
       // A thread that calls `exec` takes over the id of its process.
       if (stopped === tid || stopEvent(status) === EVENT.exec) return status;
-      this.early.set(stopped, status);
+      this.earlyStatuses.set(stopped, status);
     }
   }
 
@@ -88,10 +88,10 @@ export class Stops {
    * machine or a slow disk does not end a run. The check returns true each time that the thread's CPU time has doubled.
    */
   #createWatchdog(tid: number): () => boolean {
-    const start = activityOf(tid).cpu;
+    const start = readThreadActivity(tid).cpu;
     let [asleep, busy] = [0, FIRST_BUSY_NS];
     return () => {
-      const { cpu, isAsleep } = activityOf(tid);
+      const { cpu, isAsleep } = readThreadActivity(tid);
       if (cpu - start > this.#limit * SECOND) throw new StalledThreadError(true);
       if (isAsleep && ++asleep * WATCH_INTERVAL > this.#limit * 1e6) throw new StalledThreadError(false);
       if (cpu - start < busy) return false;
@@ -101,7 +101,7 @@ export class Stops {
   }
 }
 
-function activityOf(tid: number): { readonly cpu: number; readonly isAsleep: boolean } {
+function readThreadActivity(tid: number): { readonly cpu: number; readonly isAsleep: boolean } {
   const fields = statFields(`/proc/${tid}/task/${tid}/stat`);
   const ticks = Number(fields[11] ?? 0) + Number(fields[12] ?? 0);
   return { cpu: (ticks * SECOND) / 100, isAsleep: fields[0] === 'S' };

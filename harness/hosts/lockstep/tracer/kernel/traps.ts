@@ -7,7 +7,7 @@
  * the handler, so the tracer must call `suspendTraps` before it starts one.
  */
 import { throwIfError, libcFunction, signals, sys, memoryView } from './libc.ts';
-import { longs } from './memory.ts';
+import { encodeLongs } from './memory.ts';
 
 export const [PR_SET_TSC, PR_TSC_SIGSEGV] = [26, 2];
 const PR_TSC_ENABLE = 1;
@@ -38,7 +38,7 @@ const handlerAddress = throwIfError('mmap', sys.mmap(0, HANDLER_CODE.length, 7, 
 const handlerMemory = new Uint8Array(memoryView(handlerAddress, HANDLER_CODE.length));
 handlerMemory.set(HANDLER_CODE);
 const firedFlag = handlerMemory.subarray(-1);
-const signalAction = Buffer.concat([longs(handlerAddress)], SIGACTION_LAYOUT.size);
+const signalAction = Buffer.concat([encodeLongs(handlerAddress)], SIGACTION_LAYOUT.size);
 signalAction.writeUInt32LE(SA_RESETHAND, SIGACTION_LAYOUT.flags);
 let isActive = false;
 

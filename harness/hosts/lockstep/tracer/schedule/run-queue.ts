@@ -84,7 +84,7 @@ export class RunQueue implements ThreadQueue {
 /** Adds `thread` to a list that is in order of creation, or removes it. */
 function setMember(list: Thread[], thread: Thread, isMember: boolean): void {
   let index = list.length;
-  while (index > 0 && list[index - 1]!.order >= thread.order) index--;
+  while (index > 0 && list[index - 1]!.creationOrder >= thread.creationOrder) index--;
   if ((index < list.length && list[index] === thread) === isMember) return;
   if (isMember) {
     for (let at = list.length; at > index; at--) list[at] = list[at - 1]!;

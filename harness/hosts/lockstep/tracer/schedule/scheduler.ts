@@ -5,7 +5,7 @@ import { generalRegisters } from '../kernel/registers.ts';
 import { isStop, StalledThreadError } from '../kernel/stops.ts';
 import { signalName } from '../world/signals.ts';
 import { describeThread, type Thread } from '../world/thread.ts';
-import { Unsupported, type World } from '../world/world.ts';
+import { UnsupportedError, type World } from '../world/world.ts';
 import type { Observer } from './observer.ts';
 import type { Policy } from './policy.ts';
 import type { RunQueue } from './run-queue.ts';
@@ -80,7 +80,7 @@ export class Scheduler implements TurnContext {
     try {
       takeTurn(thread, this);
     } catch (error) {
-      const reason = `${describeThread(thread)} ${reasonOf(error, thread)}`;
+      const reason = `${describeThread(thread)} ${describeFatalError(error, thread)}`;
       if (error instanceof StalledThreadError && stopThread(thread))
         for (const observer of this.observers) observer.onStall?.(thread, error.isSpinning);
       return { kind: 'unsupported', reason };
@@ -113,8 +113,8 @@ function stopThread(thread: Thread): boolean {
 }
 
 /** Returns why the run cannot continue. Throws `error` if the program is not its cause. */
-function reasonOf(error: unknown, thread: Thread): string {
-  if (error instanceof Unsupported) return error.message;
+function describeFatalError(error: unknown, thread: Thread): string {
+  if (error instanceof UnsupportedError) return error.message;
   const call = syscallName(thread.syscall);
   // Node.js throws these where the kernel, given the same arguments, would return an error.
   if (error instanceof RangeError || (error instanceof Error && 'syscall' in error))

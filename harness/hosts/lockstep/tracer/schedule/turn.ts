@@ -10,7 +10,7 @@ import { IN_CYCLE_STATUS, stopInCycle } from './spin.ts';
 import { EVENT, isStop, StalledThreadError, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { PASS, RESTART, type Outcome, type Thread, type Wait } from '../world/thread.ts';
 import { ThreadEndedError } from '../kernel/tracee.ts';
-import { Unsupported, type World } from '../world/world.ts';
+import { UnsupportedError, type World } from '../world/world.ts';
 import type { Observer } from './observer.ts';
 import type { Policy } from './policy.ts';
 
@@ -46,8 +46,10 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
       for (const observer of observers) observer.onCall?.(thread);
       if (thread.process.isStopped) return;
       if (thread.isDriver && calls < MAX_DRIVER_CALLS) continue;
-      if (thread.isDriver) return parkThread(thread, { until: world.clock.after(MILLISECOND) }, context);
-      if (isPolling(thread)) return parkThread(thread, { until: world.clock.after(MILLISECOND) }, context);
+      if (thread.isDriver)
+        return parkThread(thread, { until: world.clock.deadlineAfter(MILLISECOND) }, context);
+      if (isPolling(thread))
+        return parkThread(thread, { until: world.clock.deadlineAfter(MILLISECOND) }, context);
       if (policy.preempts(thread, calls)) return;
     }
   } catch (error) {
@@ -82,7 +84,7 @@ function handlePendingCall(thread: Thread, context: TurnContext): boolean {
 /** Starts or continues the handler. Returns undefined if it has parked the thread. */
 function runHandler(thread: Thread, context: TurnContext): Outcome | undefined {
   const task = thread.task ?? handlerOf(thread.syscall)?.handle(thread, context.world);
-  if (task === undefined) throw new Unsupported(`made the system call ${syscallName(thread.syscall)}`);
+  if (task === undefined) throw new UnsupportedError(`made the system call ${syscallName(thread.syscall)}`);
   if (typeof task !== 'object') return task;
   thread.task = undefined;
   let next = task.next(thread.wakeup);
@@ -111,7 +113,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
   if (leavesProcess && thread.tid === process.pid) return endMainThread(thread, world);
   world.tool?.beginStretch(thread);
   for (let signal = 0, counterReads = 0; counterReads < MAX_COUNTER_READS;) {
-    clock.show(process.group, world.processors.currentOf(thread));
+    clock.publish(process.group, world.processors.currentOf(thread));
     const status = resumeUntilStop(thread, signal, isExiting, world);
     if (status === undefined) return false;
     if (!isStop(status)) {
@@ -121,7 +123,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
     }
     if (status === IN_CYCLE_STATUS) {
       const until = world.holds?.endOfBusyWait(thread, true) ?? endOfSpinSleep(thread, clock.now);
-      world.cpu.spun(thread);
+      world.cpu.skipSpinLoop(thread);
       parkThread(thread, { until }, context);
       return false;
     }
@@ -189,7 +191,7 @@ function resumeUntilStop(
       breakpoints.stepOver(thread) ??
       tool?.resume(thread, pending, mayEnd, onBusy) ??
       thread.resume(pending, mayEnd, onBusy);
-    if (clock.collect()) thread.heldSinceClockRead ??= 0;
+    if (clock.collectReadings()) thread.heldSinceClockRead ??= 0;
     if (!breakpoints.onStop(thread, status)) return status;
     if (thread.wait !== undefined) return undefined;
   }

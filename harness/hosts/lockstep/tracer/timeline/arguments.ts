@@ -2,7 +2,7 @@
 import { readlinkSync } from 'node:fs';
 import { readLong } from '../kernel/memory.ts';
 import { signalName } from '../world/signals.ts';
-import { peerOf } from '../world/sockets.ts';
+import { peerAddressOf } from '../world/sockets.ts';
 import type { Thread } from '../world/thread.ts';
 import { signatureOf } from './signatures.ts';
 
@@ -112,7 +112,7 @@ function quoteBytes(bytes: Buffer): string {
 function descriptorText({ tid, process }: Thread, fd: number): string {
   if (fd < 0) return fd === AT_FDCWD ? 'AT_FDCWD' : String(fd);
   const known = process.descriptors.known.get(fd);
-  const peer = known?.kind === 'socket' ? peerOf(known) : undefined;
+  const peer = known?.kind === 'socket' ? peerAddressOf(known) : undefined;
   if (peer !== undefined && peer.readUInt16LE() !== AF_UNIX) return `${fd}<${addressText(peer)}>`;
   try {
     // Inode numbers and the place of the run's folder differ between two replays.

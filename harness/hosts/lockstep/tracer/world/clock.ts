@@ -66,7 +66,7 @@ export class Clock {
   }
 
   /** Call before a thread runs. The driver's work takes no time, so that it cannot affect the schedule. */
-  show(owner: ClockOwner, cpu: number): void {
+  publish(owner: ClockOwner, cpu: number): void {
     this.#page[DATA_OFFSETS.cpu] = cpu;
     writeLong(this.#page, DATA_OFFSETS.now, this.now);
     writeLong(this.#page, DATA_OFFSETS.scale, owner.isDriver ? 0 : this.#scale);
@@ -75,7 +75,7 @@ export class Clock {
       DATA_OFFSETS.budget,
       owner.isDriver ? CLOCK_READ_BUDGET.driver : CLOCK_READ_BUDGET.program,
     );
-    const boot = bootOf(owner);
+    const boot = bootTimeOf(owner);
     if (boot !== this.#publishedBoot)
       for (const id of UPTIME_CLOCKS) writeLong(this.#page, DATA_OFFSETS.offsets + id * 8, -boot);
     this.#publishedBoot = boot;
@@ -92,7 +92,7 @@ export class Clock {
   }
 
   /** Call after a thread has stopped. Returns whether it has read the clock. */
-  collect(): boolean {
+  collectReadings(): boolean {
     const before = this.now;
     this.now = Math.max(before, readLong(this.#page, DATA_OFFSETS.now));
     return this.now > before;
@@ -117,51 +117,51 @@ export class Clock {
   }
 
   /** Returns what clock `id` shows. */
-  reading(id: number, owner: ClockOwner): [seconds: number, ns: number] {
+  read(id: number, owner: ClockOwner): [seconds: number, ns: number] {
     const ns = this.now + this.#offsetOf(id, owner);
     const seconds = Math.floor(ns / SECOND);
     return [clockOriginOf(id) + seconds, ns - seconds * SECOND];
   }
 
   /** Returns the virtual time after `duration` ns. */
-  after(duration: number): number {
+  deadlineAfter(duration: number): number {
     return duration > MAX_DEADLINE ? Infinity : this.now + Math.max(0, duration);
   }
 
   /** Returns the virtual time at which clock `id` shows the `timespec` at `address`. */
-  at(id: number, owner: ClockOwner, memory: Memory, address: number): number {
-    return this.after(this.until(id, owner, memory, address));
+  deadlineAt(id: number, owner: ClockOwner, memory: Memory, address: number): number {
+    return this.deadlineAfter(this.durationUntil(id, owner, memory, address));
   }
 
-  /** Like `at`, but returns the ns from now, which may be negative. */
-  until(id: number, owner: ClockOwner, memory: Memory, address: number): number {
+  /** Like `deadlineAt`, but returns the ns from now, which may be negative. */
+  durationUntil(id: number, owner: ClockOwner, memory: Memory, address: number): number {
     return memory.duration(address, 1, clockOriginOf(id)) - this.#offsetOf(id, owner) - this.now;
   }
 
   /** In seconds, with a fraction. */
   uptimeOf(owner: ClockOwner): number {
-    return (this.now - bootOf(owner)) / SECOND;
+    return (this.now - bootTimeOf(owner)) / SECOND;
   }
 
   /** Places bytes where the running thread can read them, and returns their address there. `at` is an offset. */
-  lend(bytes: Uint8Array, at = 0): number {
+  placeInSharedPage(bytes: Uint8Array, at = 0): number {
     this.#page.set(bytes, DATA_OFFSETS.scratch + at);
     return SHARED_ADDRESS + DATA_OFFSETS.scratch + at;
   }
 
   /** Returns the address of an expired `timespec` or `timeval`. */
-  get noTimeout(): number {
+  get zeroTimeoutAddress(): number {
     return SHARED_ADDRESS + DATA_OFFSETS.zero;
   }
 
   /** Returns how far clock `id` is ahead of its origin plus the virtual time, in ns. */
   #offsetOf(id: number, owner: ClockOwner): number {
-    return WALL_CLOCKS.includes(id) ? this.skewOf(owner) : -bootOf(owner) - INITIAL_UPTIME * SECOND;
+    return WALL_CLOCKS.includes(id) ? this.skewOf(owner) : -bootTimeOf(owner) - INITIAL_UPTIME * SECOND;
   }
 }
 
 /** Returns the virtual time at which the owner's uptime was 0. */
-export function bootOf({ restartedAt }: ClockOwner): number {
+export function bootTimeOf({ restartedAt }: ClockOwner): number {
   return restartedAt === undefined ? -INITIAL_UPTIME * SECOND : restartedAt - BOOT_DURATION * SECOND;
 }
 

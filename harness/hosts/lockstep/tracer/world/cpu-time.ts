@@ -24,7 +24,7 @@ export class CpuTime {
   begin(thread: Thread): void {
     this.#runningThread = thread;
     this.#runningSince = this.#clock.now;
-    const scale = untilTimer(thread) < Infinity ? TIMER_SCALE : 1;
+    const scale = timeUntilCpuTimer(thread) < Infinity ? TIMER_SCALE : 1;
     this.#clock.beginStep(thread.process.cpu.time, thread.cpu.time, scale);
   }
 
@@ -40,13 +40,13 @@ export class CpuTime {
   }
 
   /** Call when the running thread is found in a loop that changes nothing. The loop lasts until its next CPU timer. */
-  spun(thread: Thread): void {
-    const left = untilTimer(thread);
+  skipSpinLoop(thread: Thread): void {
+    const left = timeUntilCpuTimer(thread);
     this.#runningSince -= left < Infinity ? left : MILLISECOND;
   }
 
   /** Returns the CPU time of a process or thread in ns, including the current step. */
-  of(usage: CpuUsage): number {
+  timeOf(usage: CpuUsage): number {
     const isRunning = usage === this.#runningThread?.cpu || usage === this.#runningThread?.process.cpu;
     return usage.time + (isRunning ? this.#clock.now - this.#runningSince : 0);
   }
@@ -55,7 +55,7 @@ export class CpuTime {
   clock(id: number, thread: Thread): TimeBase {
     const usage = this.#usageOf(id, thread);
     if (usage === undefined) throw new CallError(errno.EINVAL);
-    return { timers: usage.timers, now: () => this.of(usage) };
+    return { timers: usage.timers, now: () => this.timeOf(usage) };
   }
 
   #usageOf(id: number, thread: Thread): CpuUsage | undefined {
@@ -70,6 +70,6 @@ export class CpuTime {
   }
 }
 
-function untilTimer({ cpu, process }: Thread): number {
+function timeUntilCpuTimer({ cpu, process }: Thread): number {
   return Math.min(cpu.timers.next - cpu.time, process.cpu.timers.next - process.cpu.time);
 }

@@ -87,7 +87,7 @@ export class Descriptor {
 
   /** A path that is longer than PATH_MAX is returned as the descriptor's link in `/proc`. */
   get path(): string {
-    return targetOf(`/proc/self/fd/${this.fd}`);
+    return readLinkTarget(`/proc/self/fd/${this.fd}`);
   }
 
   /** Returns a field of the descriptor's file in `/proc/self/fdinfo`. */
@@ -143,7 +143,7 @@ export function kindOfDevice(device: number): Kind {
 }
 
 /** Returns the target of a link in `/proc`, or the link itself if the target is too long. */
-export function targetOf(link: string): string {
+export function readLinkTarget(link: string): string {
   try {
     return readlinkSync(link);
   } catch {

@@ -9,9 +9,9 @@ import type { FileOperation } from '../../../../../nemesis/moments/moment.ts';
 import { errnoOf } from '../../../program/disk/errno.ts';
 import { Files } from '../../../program/disk/files.ts';
 import { OperationGate } from '../../../program/disk/gate.ts';
-import { Health } from '../../../program/disk/health.ts';
+import { DiskHealth } from '../../../program/disk/health.ts';
 import { ROOT_INODE } from '../../../program/disk/inodes.ts';
-import { dataLoss } from '../../../program/disk/losses.ts';
+import { summarizeDataLoss } from '../../../program/disk/losses.ts';
 import type { Range } from '../../../program/disk/pages.ts';
 import type { DiskTime } from '../../../program/disk/time.ts';
 import type { DiskSettings } from '../../protocol.ts';
@@ -42,38 +42,38 @@ export class TracedDisk {
   /** Each disk is a file system of its own. */
   readonly device: number;
   readonly files: Files;
-  readonly health: Health;
+  readonly diskHealth: DiskHealth;
   readonly gate: OperationGate;
-  readonly mapped: MappedFiles;
+  readonly mappedFiles: MappedFiles;
   readonly #threads: Threads;
 
   constructor(folder: string, { logsNames, syncLatency }: DiskSettings, threads: Threads, time: DiskTime) {
     this.folder = folder;
     this.device = lstatSync(folder).dev;
     this.files = new Files(folder, { logsNames });
-    this.health = new Health(syncLatency, time);
+    this.diskHealth = new DiskHealth(syncLatency, time);
     this.gate = new OperationGate(time);
-    this.mapped = new MappedFiles(this.files);
+    this.mappedFiles = new MappedFiles(this.files);
     this.#threads = threads;
   }
 
-  settle(): void {
-    this.files.settle();
-    this.mapped.synced();
+  makeDurable(): void {
+    this.files.makeDurable();
+    this.mappedFiles.onSync();
     this.gate.restartTrace();
   }
 
   powerOff(loses: Losses, seed: number): DataLoss {
-    this.health.power(false);
-    this.gate.open(true);
-    this.mapped.recordChanges();
-    return dataLoss(loses, this.files.lose(loses, seed), false);
+    this.diskHealth.setPower(false);
+    this.gate.releaseAll(true);
+    this.mappedFiles.recordChanges();
+    return summarizeDataLoss(loses, this.files.losePower(loses, seed), false);
   }
 
   /** Fails the requests of a program that was killed. */
   abortRequests(): void {
-    this.gate.open(true);
-    this.health.failWaiting();
+    this.gate.releaseAll(true);
+    this.diskHealth.failWaitingSyncs();
   }
 
   /** Returns undefined if the path names neither a regular file nor a folder. */
@@ -111,19 +111,19 @@ export class TracedDisk {
 
   /**
    * Runs an operation between its two moments. `perform` returns the system call's result, and may throw the errors
-   * of `Health`. An undefined operation concerns a removed file, which has no moments.
+   * of `DiskHealth`. An undefined operation concerns a removed file, which has no moments.
    */
-  *operate(operation: FileOperation | undefined, perform: () => number | Task<number>): Task<number> {
+  *runOperation(operation: FileOperation | undefined, perform: () => number | Task<number>): Task<number> {
     const { gate } = this;
     while (gate.isHolding) yield* this.#parkUntil((done) => gate.defer(() => done(null)));
     if (
       operation !== undefined &&
-      (yield* this.#parkUntil<boolean>((done) => gate.pass('before', operation, done)))
+      (yield* this.#parkUntil<boolean>((done) => gate.onOperation('before', operation, done)))
     )
       return -errno.EIO;
     let result: number;
     try {
-      this.health.check();
+      this.diskHealth.checkPower();
       const started = perform();
       result = typeof started === 'number' ? started : yield* started;
     } catch (error) {
@@ -132,7 +132,7 @@ export class TracedDisk {
       throw error;
     }
     if (operation !== undefined && result >= 0)
-      yield* this.#parkUntil((done) => gate.pass('after', operation, done));
+      yield* this.#parkUntil((done) => gate.onOperation('after', operation, done));
     return result;
   }
 
@@ -152,11 +152,11 @@ export class TracedDisk {
           : files.sync(handle, range);
     yield { until, ignoresSignals: true };
     const error = yield* this.#parkUntil<unknown>((done) =>
-      this.health.sync(isSynced, () => done(null), done),
+      this.diskHealth.sync(isSynced, () => done(null), done),
     );
     if (error !== null) throw error;
     commit();
-    this.mapped.synced(file?.id, range);
+    this.mappedFiles.onSync(file?.id, range);
     return 0;
   }
 
@@ -173,9 +173,9 @@ export class TracedDisk {
   }
 
   create(file: string, execute: () => number): number {
-    this.health.grow();
+    this.diskHealth.checkSpace();
     const result = execute();
-    if (result >= 0) this.files.folders.created(this.#idOf(dirname(file)), basename(file));
+    if (result >= 0) this.files.folders.recordCreation(this.#idOf(dirname(file)), basename(file));
     return result;
   }
 
@@ -199,7 +199,7 @@ export class TracedDisk {
     change: (perform: () => void) => void,
   ): number {
     let result = 0;
-    this.mapped.erasing(id, range, () => change(() => void (result = requireSuccess(execute))));
+    this.mappedFiles.eraseRange(id, range, () => change(() => void (result = requireSuccess(execute))));
     return result;
   }
 

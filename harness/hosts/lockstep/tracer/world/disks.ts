@@ -45,14 +45,14 @@ export class Disks {
     return this.#disks.get(node);
   }
 
-  of(node: string): TracedDisk {
+  get(node: string): TracedDisk {
     const disk = this.find(node);
     if (disk === undefined) throw new Error(`${node} has no disk`);
     return disk;
   }
 
   /** Resolves the symbolic links in all but the last part of `path`, as thread `tid` does, or else the tracer. */
-  at(path: string, tid?: number): DiskPath | undefined {
+  resolvePath(path: string, tid?: number): DiskPath | undefined {
     if (this.#disks.size === 0) return undefined;
     let real: string;
     try {
@@ -68,7 +68,7 @@ export class Disks {
   }
 
   /** Returns undefined for a file that is on no disk, or that was removed permanently before the first call. */
-  opened(descriptor: Descriptor): OpenFile | undefined {
+  openFileOf(descriptor: Descriptor): OpenFile | undefined {
     if (this.#disks.size === 0 || (descriptor.kind !== 'file' && descriptor.kind !== 'folder'))
       return undefined;
     const known = this.#openFiles.get(descriptor);
@@ -90,7 +90,7 @@ export class Disks {
     const disk = this.#diskOfDevice(stat.dev);
     if (disk === undefined) return undefined;
     const { path } = descriptor;
-    const place = this.at(path);
+    const place = this.resolvePath(path);
     if (place?.disk === disk && disk.stat(place.file)?.ino === stat.ino) return disk.open(place.file);
     if (!stat.isFile()) return undefined;
     const mayHaveName = stat.nlink > 0 || UNNAMED_FILE.test(path);

@@ -4,7 +4,7 @@
  */
 import { constants } from 'node:fs';
 import { EPOCH } from '../../protocol.ts';
-import { longs, readLong, SECOND, writeLong } from '../kernel/memory.ts';
+import { encodeLongs, readLong, SECOND, writeLong } from '../kernel/memory.ts';
 import type { Clock } from './clock.ts';
 
 export const STAT_SIZE = 144;
@@ -63,32 +63,32 @@ export class FileStatus {
   }
 
   /** Sets times of a file to the present. */
-  stamp(inode: string | undefined, fields: readonly TimestampField[]): void {
+  touch(inode: string | undefined, fields: readonly TimestampField[]): void {
     if (inode === undefined) return;
     const times = this.#timesOf(inode);
     for (const field of fields) times[field] = this.#clock.now;
   }
 
   /** Call when the contents of a file or the entries of a folder change. */
-  written(inode: string | undefined): void {
-    this.stamp(inode, ['modified', 'changed']);
+  onWrite(inode: string | undefined): void {
+    this.touch(inode, ['modified', 'changed']);
   }
 
   /** As with `relatime`, only the first read after a change of the file sets its access time. */
-  read(inode: string): void {
+  onRead(inode: string): void {
     const times = this.#times.get(inode);
     if (times?.changed === undefined || (times.accessed ?? 0) > times.changed) return;
     times.accessed = this.#clock.now;
     times.given = false;
   }
 
-  created(inode: string | undefined): void {
+  onCreate(inode: string | undefined): void {
     if (inode !== undefined) this.#times.delete(inode);
-    this.stamp(inode, ['accessed', 'modified', 'changed', 'born']);
+    this.touch(inode, ['accessed', 'modified', 'changed', 'born']);
   }
 
   /** Call after `utimensat`. */
-  timesSet(inode: string | undefined, accessed: TimeSetting, modified: TimeSetting): void {
+  onSetTimes(inode: string | undefined, accessed: TimeSetting, modified: TimeSetting): void {
     if (inode === undefined || (accessed === 'omitted' && modified === 'omitted')) return;
     const times = this.#timesOf(inode);
     if (accessed !== 'omitted')
@@ -177,7 +177,7 @@ export function inodeOf(stat: Buffer): string {
 }
 
 function encodeVirtualTime(time: number): Buffer {
-  return longs(EPOCH + Math.floor(time / SECOND), time % SECOND);
+  return encodeLongs(EPOCH + Math.floor(time / SECOND), time % SECOND);
 }
 
 /** Numbers keys in order of their first appearance. */

@@ -1,5 +1,5 @@
 /** The queue of threads that wait on futexes. */
-import { sharedMappingsIn, type MappedRange } from './mappings.ts';
+import { readSharedMappings, type MappedRange } from './mappings.ts';
 import type { Process, Thread } from './thread.ts';
 
 export const ANY_BITS = -1;
@@ -78,6 +78,9 @@ function isSameFutex(one: Futex, other: Futex): boolean {
 function sharedRangeOf(futex: Futex): MappedRange | undefined {
   const { process, address } = futex;
   if (!sharedRangeCache.has(futex))
-    sharedRangeCache.set(futex, sharedMappingsIn(process.memory.tid, { from: address, to: address + 1 })[0]);
+    sharedRangeCache.set(
+      futex,
+      readSharedMappings(process.memory.tid, { from: address, to: address + 1 })[0],
+    );
   return sharedRangeCache.get(futex);
 }

@@ -4,7 +4,7 @@
  */
 import { signals, sys } from '../kernel/libc.ts';
 import { encodeInts } from '../kernel/memory.ts';
-import { ITIMER_SIGNALS, masksOf, signalBit, signalSent } from './signals.ts';
+import { ITIMER_SIGNALS, readSignalMasks, signalBit, onSignalSent } from './signals.ts';
 import type { Process, Thread } from './thread.ts';
 import { PROCESS_CHANGED, type Threads } from './threads.ts';
 
@@ -19,7 +19,7 @@ export interface JobChange {
 
 export class Jobs {
   /** The processes that have set SA_NOCLDSTOP. */
-  readonly uninterested = new WeakSet<Process>();
+  readonly noChildStopProcesses = new WeakSet<Process>();
   readonly #threads: Threads;
   /** The last change of each process, until its parent has waited for it. */
   readonly #unreportedChanges = new WeakMap<Process, JobChange>();
@@ -33,7 +33,7 @@ export class Jobs {
   /** Returns whether `signal` stops the process of `thread` when it is sent now. */
   isStoppedBy(thread: Thread, signal: number): boolean {
     if (!TERMINAL_STOPS.includes(signal)) return signal === signals.SIGSTOP;
-    const { blocked, ignored, caught } = masksOf(thread);
+    const { blocked, ignored, caught } = readSignalMasks(thread);
     return ((blocked | ignored | caught) & signalBit(signal)) === 0n;
   }
 
@@ -71,7 +71,7 @@ export class Jobs {
     this.#signalledChanges.delete(receiver);
     // The child's CPU times are real.
     if (code > 0) info.fill(0, 32, 48);
-    else if (change !== undefined) infoOf(change).copy(info);
+    else if (change !== undefined) encodeSignalInfo(change).copy(info);
   }
 
   /** Returns the first change of a child of `parent` that `isWanted` accepts. It is returned again if `keeps`. */
@@ -94,10 +94,10 @@ export class Jobs {
     if (parent === undefined || parent.group.isDriver) return;
     this.#unreportedChanges.set(change.process, change);
     this.#threads.notify(PROCESS_CHANGED);
-    if (this.uninterested.has(parent)) return;
+    if (this.noChildStopProcesses.has(parent)) return;
     this.#signalledChanges.set(parent, change);
     sys.kill(parent.pid, signals.SIGCHLD);
-    signalSent(parent);
+    onSignalSent(parent);
   }
 
   /** Signals from a terminal do not stop a process group in which no parent could continue it. */
@@ -114,7 +114,7 @@ export class Jobs {
 }
 
 /** Returns the start of the `siginfo_t` that describes a change. */
-export function infoOf({ process: { pid }, signal }: JobChange): Buffer {
+export function encodeSignalInfo({ process: { pid }, signal }: JobChange): Buffer {
   const code = signal === signals.SIGCONT ? CLD_CONTINUED : CLD_STOPPED;
   return encodeInts(signals.SIGCHLD, 0, code, 0, pid, process.getuid!(), signal);
 }

@@ -3,8 +3,8 @@
  * for them is slow, so only processes that can get one are examined after each step.
  */
 import { readdirSync } from 'node:fs';
-import { targetOf } from './descriptors.ts';
-import { masksOf, signalSent } from './signals.ts';
+import { readLinkTarget } from './descriptors.ts';
+import { readSignalMasks, onSignalSent } from './signals.ts';
 import type { Group, Process } from './thread.ts';
 import type { Threads } from './threads.ts';
 
@@ -27,10 +27,10 @@ export class KernelSignals {
       const [thread] = process.threads;
       if (thread === undefined || !(this.owners.has(process) || this.terminalUsers.has(process.group)))
         continue;
-      const { pending, blocked } = masksOf(thread);
+      const { pending, blocked } = readSignalMasks(thread);
       // A blocked signal stays pending, and must not make its process urgent at every step.
       if ((pending & ~(blocked & (this.#noticedSignals.get(process) ?? 0n))) !== 0n && !process.isStopped)
-        signalSent(process);
+        onSignalSent(process);
       this.#noticedSignals.set(process, pending);
     }
   }
@@ -44,7 +44,7 @@ export class KernelSignals {
       .filter((process) => process.group === group)
       .flatMap(({ memory: { tid }, descriptors }) =>
         readdirSync(`/proc/${tid}/fd`)
-          .filter((fd) => /\/dev\/(ptmx|pts\/|tty)/.test(targetOf(`/proc/${tid}/fd/${fd}`)))
+          .filter((fd) => /\/dev\/(ptmx|pts\/|tty)/.test(readLinkTarget(`/proc/${tid}/fd/${fd}`)))
           .flatMap((fd) => descriptors.get(Number(fd)) ?? []),
       );
     for (const terminal of [...terminals, ...terminals]) terminal.isReady();

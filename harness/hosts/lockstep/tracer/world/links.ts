@@ -1,7 +1,7 @@
 /** The state of each directed link between two endpoints, and the link that a socket uses. */
 import type { CutMode, Link, Shape } from '../../../../../nemesis/host.ts';
 import type { Descriptor } from './descriptors.ts';
-import { hostOf, localOf, peerOf } from './sockets.ts';
+import { hostOf, localAddressOf, peerAddressOf } from './sockets.ts';
 
 export interface LinkState extends Link {
   cut: CutMode | undefined;
@@ -33,18 +33,18 @@ export class Links {
   }
 
   /** Returns the link of a TCP connection. */
-  of(socket: Descriptor): LinkState | undefined {
+  linkOfConnection(socket: Descriptor): LinkState | undefined {
     const known = this.#linkByConnection.get(socket);
     if (known !== undefined) return known ?? undefined;
-    const peer = peerOf(socket);
-    const link = peer && this.to(peer, socket, undefined);
+    const peer = peerAddressOf(socket);
+    const link = peer && this.linkToAddress(peer, socket, undefined);
     if (peer !== undefined) this.#linkByConnection.set(socket, link ?? null);
     return link;
   }
 
   /** Returns the link from a socket to `address`. A socket without an address of its own belongs to `owner`. */
-  to(address: Buffer, socket: Descriptor, owner: string | undefined): LinkState | undefined {
-    const local = hostOf(localOf(socket));
+  linkToAddress(address: Buffer, socket: Descriptor, owner: string | undefined): LinkState | undefined {
+    const local = hostOf(localAddressOf(socket));
     const from = local === '0.0.0.0' ? owner : this.endpoints[local];
     const to = this.endpoints[hostOf(address)];
     return from === undefined || to === undefined || from === to ? undefined : this.get({ from, to });

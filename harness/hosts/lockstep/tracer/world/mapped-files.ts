@@ -36,16 +36,16 @@ export class MappedFiles {
   add(id: number): void {
     if (this.#filesByInode.has(id)) return;
     const handle = this.#files.open(id, true);
-    this.#filesByInode.set(id, { handle, pages: copyOf(handle, WHOLE_FILE) });
+    this.#filesByInode.set(id, { handle, pages: snapshotPages(handle, WHOLE_FILE) });
   }
 
   /** Call after a sync of one file or a part of it, or of all files. */
-  synced(id?: number, range = WHOLE_FILE): void {
+  onSync(id?: number, range = WHOLE_FILE): void {
     for (const [each, mapped] of this.#filesByInode) if ((id ?? each) === each) refreshPages(mapped, range);
   }
 
   /** Runs `change`, which removes a range of a file, after the stores that came before it are in the undo log. */
-  erasing(id: number, range: Range, change: () => void): void {
+  eraseRange(id: number, range: Range, change: () => void): void {
     const mapped = this.#filesByInode.get(id);
     if (mapped !== undefined) this.#recordStores(mapped, range);
     change();
@@ -62,7 +62,7 @@ export class MappedFiles {
   }
 
   #recordStores({ handle, pages }: MappedFile, range: Range): void {
-    const now = pages && copyOf(handle, range);
+    const now = pages && snapshotPages(handle, range);
     if (pages === undefined || now === undefined) return;
     const { size } = fstatSync(handle);
     for (const page of new Set([...now.keys(), ...pages.keys()])) {
@@ -77,13 +77,13 @@ export class MappedFiles {
 
 function refreshPages(mapped: MappedFile, range: Range): void {
   const { handle, pages } = mapped;
-  const fresh = copyOf(handle, pages === undefined ? WHOLE_FILE : range);
+  const fresh = snapshotPages(handle, pages === undefined ? WHOLE_FILE : range);
   if (fresh !== undefined)
     for (const [page, bytes] of pages ?? []) if (!overlapsPage(page, range)) fresh.set(page, bytes);
   mapped.pages = fresh;
 }
 
-function copyOf(handle: number, { from, to }: Range): Pages | undefined {
+function snapshotPages(handle: number, { from, to }: Range): Pages | undefined {
   const { blocks, size } = fstatSync(handle);
   return blocks * 512 > MAX_COPY_BYTES ? undefined : dataPages(handle, { from, to: Math.min(to, size) });
 }

@@ -10,7 +10,7 @@ export interface MappedRange extends Range {
 
 const SHARED_MAPPING_LINE = /^(\w+)-(\w+) ...s (\w+) (\w+):(\w+) (\d+)/gm;
 
-export function sharedMappingsIn(tid: number, addresses: Range): readonly MappedRange[] {
+export function readSharedMappings(tid: number, addresses: Range): readonly MappedRange[] {
   return [...readFileSync(`/proc/${tid}/maps`, 'utf8').matchAll(SHARED_MAPPING_LINE)].flatMap((match) => {
     const [start = 0, end = 0, offset = 0, major = 0, minor = 0] = match
       .slice(1, 6)

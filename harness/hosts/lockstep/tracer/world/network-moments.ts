@@ -52,7 +52,7 @@ export class NetworkMoments {
   }
 
   /** Call after `socket` was connected or accepted. Waits if that reaches a moment. */
-  *established(thread: Thread, socket: Descriptor, operation: 'connect' | 'accept'): Task<void> {
+  *onEstablished(thread: Thread, socket: Descriptor, operation: 'connect' | 'accept'): Task<void> {
     if (!this.#leadsToNode(socket)) return;
     for (const watch of this.#watchesOf(thread, operation)) yield* this.#reachMoment(watch, thread);
   }
@@ -61,7 +61,7 @@ export class NetworkMoments {
    * Call before a write of `length` bytes. If a transfer becomes large with it, returns how many of the bytes to write
    * first, and the task to run before the rest.
    */
-  interruption(
+  writeInterruption(
     thread: Thread,
     socket: Descriptor,
     length: number,
@@ -90,7 +90,7 @@ export class NetworkMoments {
   }
 
   #leadsToNode(socket: Descriptor): boolean {
-    return (this.#links.of(socket)?.to ?? CLIENTS) !== CLIENTS;
+    return (this.#links.linkOfConnection(socket)?.to ?? CLIENTS) !== CLIENTS;
   }
 
   #watchesOf({ process }: Thread, operation: Moment['operation']): MomentWatch[] {

@@ -11,7 +11,16 @@ import { errno, sys } from '../kernel/libc.ts';
 import { Links, type LinkState } from './links.ts';
 import { NetworkMoments } from './network-moments.ts';
 import { Outbox } from './outbox.ts';
-import { disconnect, hostOf, localOf, portOf, send, typeOf, withHost, withPort } from './sockets.ts';
+import {
+  disconnect,
+  hostOf,
+  localAddressOf,
+  portOf,
+  send,
+  socketTypeOf,
+  withHost,
+  withPort,
+} from './sockets.ts';
 import type { Timers } from './timers.ts';
 
 const EPHEMERAL_PORTS = { first: 32_768, count: 28_000 } as const;
@@ -79,7 +88,7 @@ export class Network {
   }
 
   /** Binds to the next free port, where the kernel would pick one at random. Returns the result of `bind`. */
-  bindToNextPort(socket: Descriptor, address = localOf(socket)): number {
+  bindToNextPort(socket: Descriptor, address = localAddressOf(socket)): number {
     let result = -errno.EADDRINUSE;
     for (let tries = 0; tries < EPHEMERAL_PORTS.count && result === -errno.EADDRINUSE; tries++) {
       const port = EPHEMERAL_PORTS.first + (this.#ports++ % EPHEMERAL_PORTS.count);
@@ -89,7 +98,7 @@ export class Network {
   }
 
   ensurePort(socket: Descriptor): void {
-    if (portOf(localOf(socket)) === 0) this.bindToNextPort(socket);
+    if (portOf(localAddressOf(socket)) === 0) this.bindToNextPort(socket);
   }
 
   /**
@@ -105,7 +114,7 @@ export class Network {
   }
 
   /** Returns the cut mode of `link` or of its reverse link, if either is cut. A TCP handshake needs both. */
-  obstacle(link: LinkState): CutMode | undefined {
+  cutModeEitherWay(link: LinkState): CutMode | undefined {
     return link.cut ?? this.links.get({ from: link.to, to: link.from }).cut;
   }
 
@@ -127,7 +136,7 @@ export class Network {
 
   /** Sends on a TCP connection. Returns the number of bytes accepted, or a negative error number. */
   sendStream(socket: Descriptor, bytes: Buffer): number {
-    const link = this.links.of(socket);
+    const link = this.links.linkOfConnection(socket);
     if (link === undefined) return send(socket, bytes);
     if (link.cut === 'reset') {
       link.offered += bytes.length;
@@ -146,7 +155,7 @@ export class Network {
 
   /** Returns false if the kernel should send the datagram unchanged. */
   takeDatagram(socket: Descriptor, bytes: Buffer, address: Buffer, owner: string): boolean {
-    const link = this.links.to(address, socket, owner);
+    const link = this.links.linkToAddress(address, socket, owner);
     if (link === undefined) return false;
     const { cut, shape } = link;
     link.offered += bytes.length;
@@ -182,14 +191,14 @@ export class Network {
   }
 
   /** Whether closing or shutting down any socket could have to wait. */
-  get mayHold(): boolean {
+  get mayDelayClose(): boolean {
     return this.#outboxes.size > 0 || this.links.hasFaults;
   }
 
   #linkOfStream(socket: Descriptor): LinkState | undefined {
-    if (socket.kind !== 'socket' || !this.mayHold) return undefined;
-    const { isInternet, isStream } = typeOf(socket);
-    return isInternet && isStream ? this.links.of(socket) : undefined;
+    if (socket.kind !== 'socket' || !this.mayDelayClose) return undefined;
+    const { isInternet, isStream } = socketTypeOf(socket);
+    return isInternet && isStream ? this.links.linkOfConnection(socket) : undefined;
   }
 
   #holdBack(socket: Descriptor, link: LinkState, content: Buffer | number): boolean {
@@ -222,7 +231,7 @@ export class Network {
     for (const outbox of [...this.#outboxes.values()]) outbox.flush();
     this.#pendingConnects = this.#pendingConnects.filter(({ socket, address, link }) => {
       if (socket.fd < 0) return false;
-      if (this.obstacle(link) !== undefined) return true;
+      if (this.cutModeEitherWay(link) !== undefined) return true;
       disconnect(socket);
       sys.connect(socket.fd, address, address.length);
       return false;

@@ -8,12 +8,12 @@ import { syscallName, syscallNumber, splitWords } from '../../syscall-names.ts';
 import { errno, signals } from '../kernel/libc.ts';
 import { describeThread, type Process, type Thread } from './thread.ts';
 
-const callsOf = (names: string): ReadonlySet<number> => new Set(splitWords(names).map(syscallNumber));
-const WRITE_CALLS = callsOf('write writev');
+const syscallSet = (names: string): ReadonlySet<number> => new Set(splitWords(names).map(syscallNumber));
+const WRITE_CALLS = syscallSet('write writev');
 /** The calls of a program that is ending. */
-const EXIT_CALLS = callsOf('exit exit_group futex kill tkill tgkill wait4 waitid');
+const EXIT_CALLS = syscallSet('exit exit_group futex kill tkill tgkill wait4 waitid');
 /** The calls of a parent that collects the output of a failed child. */
-const COLLECTING_CALLS = callsOf('read poll ppoll select pselect6 epoll_wait epoll_pwait rt_sigsuspend');
+const COLLECTING_CALLS = syscallSet('read poll ppoll select pselect6 epoll_wait epoll_pwait rt_sigsuspend');
 /** For how many of a process's steps a refusal counts as the cause, if the process has not named the error, and if it has. */
 const BLAME_WINDOW_STEPS = { silent: 100, named: 2000 } as const;
 /** Longer writes are data, not messages. */
@@ -78,7 +78,7 @@ export class Refusals {
   }
 
   /** Call with the bytes that a process writes to a file, a pipe or a local socket. */
-  wrote(process: Process, bytes: Buffer): void {
+  onWrite(process: Process, bytes: Buffer): void {
     const refusal = this.#latestByProcess.get(process);
     if (
       refusal === undefined ||

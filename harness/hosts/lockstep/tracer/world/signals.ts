@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import type { Descriptor, SubstituteDescriptor } from './descriptors.ts';
 import { signals, sys } from '../kernel/libc.ts';
-import { longs } from '../kernel/memory.ts';
+import { encodeLongs } from '../kernel/memory.ts';
 import type { Process, Thread, Wait } from './thread.ts';
 
 export const signalBit = (signal: number): bigint => 1n << BigInt(signal - 1);
@@ -46,7 +46,7 @@ export class SignalDescriptor implements SubstituteDescriptor {
 }
 
 /** Call after a signal was sent to `process`, or to one of its threads. */
-export function signalSent(process: Process, target?: Thread): void {
+export function onSignalSent(process: Process, target?: Thread): void {
   for (const thread of target === undefined ? process.threads : [target]) {
     thread.mayHaveSignal = true;
     // The kernel prefers the main thread, and programs such as Python depend on that.
@@ -58,7 +58,7 @@ export function signalSent(process: Process, target?: Thread): void {
 /** Returns whether a pending signal ends `wait`. */
 export function isInterrupted(thread: Thread, wait: Wait): boolean {
   if (!thread.mayHaveSignal || wait.ignoresSignals === true) return false;
-  const { pending, blocked, ignored, caught } = masksOf(thread);
+  const { pending, blocked, ignored, caught } = readSignalMasks(thread);
   if (pending === 0n) thread.mayHaveSignal = false;
   const effective = caught | ~(ignored | IGNORED_BY_DEFAULT);
   return (pending & ((effective & ~(wait.blocked ?? blocked)) | (wait.awaited ?? 0n))) !== 0n;
@@ -70,7 +70,7 @@ export function updateSignalDescriptors(process: Process): void {
     const { substitute } = descriptor;
     if (!(substitute instanceof SignalDescriptor)) continue;
     const isPending = [...process.threads].some(
-      (thread) => (masksOf(thread).pending & substitute.mask) !== 0n,
+      (thread) => (readSignalMasks(thread).pending & substitute.mask) !== 0n,
     );
     if (isPending) countEvent(descriptor);
     else clearEvents(descriptor);
@@ -79,14 +79,14 @@ export function updateSignalDescriptors(process: Process): void {
 
 /** Adds to an eventfd. */
 export function countEvent({ fd }: Descriptor, count = 1): void {
-  sys.write(fd, longs(count), 8);
+  sys.write(fd, encodeLongs(count), 8);
 }
 
 export function clearEvents(descriptor: Descriptor): void {
   if (descriptor.isReady()) sys.read(descriptor.fd, Buffer.alloc(8), 8);
 }
 
-export function masksOf({
+export function readSignalMasks({
   tid,
   process,
 }: Thread): Record<'pending' | 'blocked' | 'ignored' | 'caught', bigint> {

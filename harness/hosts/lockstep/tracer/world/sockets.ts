@@ -27,7 +27,7 @@ export interface SocketType {
 
 const socketTypeCache = new WeakMap<Descriptor, SocketType>();
 
-export function typeOf(socket: Descriptor): SocketType {
+export function socketTypeOf(socket: Descriptor): SocketType {
   let type = socketTypeCache.get(socket);
   if (type === undefined) {
     const domain = readSocketOption(socket, OPTION.domain).readInt32LE();
@@ -50,12 +50,12 @@ export function isListening(socket: Descriptor): boolean {
 }
 
 /** Returns undefined for a socket that is not connected. */
-export function peerOf({ fd }: Descriptor): Buffer | undefined {
+export function peerAddressOf({ fd }: Descriptor): Buffer | undefined {
   const [address, length] = [Buffer.alloc(28), Int32Array.of(28)];
   return sys.getpeername(fd, address, length) < 0 ? undefined : address.subarray(0, length[0]);
 }
 
-export function localOf({ fd }: Descriptor): Buffer {
+export function localAddressOf({ fd }: Descriptor): Buffer {
   const [address, length] = [Buffer.alloc(28), Int32Array.of(28)];
   sys.getsockname(fd, address, length);
   return address.subarray(0, length[0]);
@@ -107,7 +107,7 @@ export function send(socket: Descriptor, bytes: Buffer, to?: Buffer): number {
     to ?? null,
     to?.length ?? 0,
   );
-  if (sent > LARGE_WRITE && typeOf(socket).isInternet) awaitDelivery(socket);
+  if (sent > LARGE_WRITE && socketTypeOf(socket).isInternet) awaitDelivery(socket);
   return sent;
 }
 

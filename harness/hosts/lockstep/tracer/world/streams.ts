@@ -20,7 +20,7 @@ const STREAM_NAMES = [
 
 export type Streams = Readonly<Record<(typeof STREAM_NAMES)[number], Random>>;
 
-export function streamsOf(seed: number, branching: Branching | undefined): Streams {
+export function createRandomStreams(seed: number, branching: Branching | undefined): Streams {
   return Object.fromEntries(
     STREAM_NAMES.map((name) => [name, randomOf(subSeed(seed, name), branching)]),
   ) as Streams;

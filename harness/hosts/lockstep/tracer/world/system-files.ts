@@ -1,7 +1,7 @@
 /** The contents of `/proc` and `/sys` for traced programs. Counters and the machine's load would differ in every run. */
 import { readFileSync, statSync } from 'node:fs';
 import { EPOCH } from '../../protocol.ts';
-import { bootOf, firstUptimeOf } from './clock.ts';
+import { bootTimeOf, firstUptimeOf } from './clock.ts';
 import { SECOND } from '../kernel/memory.ts';
 import { CPU_FOLDER, cpuList, cpuMask } from './processors.ts';
 import type { Thread } from './thread.ts';
@@ -25,7 +25,8 @@ interface Request {
 }
 
 const PROCESS_FOLDER = String.raw`/proc/\d+(?:/task/\d+)?`;
-const withoutCounts = ({ path }: Request): string => readRealFile(path).replace(/(?<=\s|:)\d+(?=\s)/g, '0');
+const readWithZeroedCounts = ({ path }: Request): string =>
+  readRealFile(path).replace(/(?<=\s|:)\d+(?=\s)/g, '0');
 const uptimeOf = ({ thread, world }: Request): number => world.clock.uptimeOf(thread.process.group);
 const formatKilobyteFields = (fields: Record<string, number>): string =>
   Object.entries(fields)
@@ -42,7 +43,7 @@ const FILES: readonly (readonly [
   [`${PROCESS_FOLDER}/statm`, `${RESIDENT_PAGES * 4} ${RESIDENT_PAGES} 0 0 0 ${RESIDENT_PAGES} 0\n`],
   [
     `${PROCESS_FOLDER}/(io|schedstat|sched)|(/proc|${PROCESS_FOLDER})/net/(dev|snmp6?|netstat|sockstat6?)`,
-    withoutCounts,
+    readWithZeroedCounts,
   ],
   [`${PROCESS_FOLDER}/(smaps|smaps_rollup|numa_maps|pagemap)`, ''],
   [`${PROCESS_FOLDER}/cgroup`, '0::/\n'],
@@ -57,7 +58,7 @@ const FILES: readonly (readonly [
   ['/proc/loadavg', '0.00 0.00 0.00 1/100 100\n'],
   ['/proc/cpuinfo', ({ world }) => world.processors.describe()],
   ['/proc/meminfo', memoryInfo()],
-  ['/proc/(vmstat|sys/fs/(file-nr|inode-nr|dentry-state))', withoutCounts],
+  ['/proc/(vmstat|sys/fs/(file-nr|inode-nr|dentry-state))', readWithZeroedCounts],
   ['/proc/(diskstats|swaps|interrupts|softirqs)', ''],
   ['/proc/sys/kernel/random/uuid', ({ thread }) => formatUuid(thread.process.randomBytes(16))],
   // A node that can lose power has its own file mounted there.
@@ -97,7 +98,7 @@ function readRealFile(path: string): string {
 }
 
 /** Every traced thread is in state `t`, so the state letter comes from the tracer. */
-function stateOf({ path, world }: Request, shown: string): string {
+function stateLetterOf({ path, world }: Request, shown: string): string {
   const [, pid, tid = pid] = /^\/proc\/(\d+)(?:\/task\/(\d+))?/.exec(path)!;
   const thread = world.threads.find(Number(tid));
   if (thread === undefined || shown === 'Z') return shown === 'Z' ? 'Z' : 'S';
@@ -111,7 +112,7 @@ function processStat(request: Request): string {
   const stat = readRealFile(request.path);
   const end = stat.lastIndexOf(')') + 2;
   const fields = stat.slice(end).split(' ');
-  fields[0] = stateOf(request, fields[0]!);
+  fields[0] = stateLetterOf(request, fields[0]!);
   fields.fill('0', 7, 15);
   fields.splice(15, 2, '20', '0');
   fields.splice(
@@ -122,20 +123,20 @@ function processStat(request: Request): string {
     String(RESIDENT_PAGES),
   );
   fields.fill('0', 36, 42);
-  fields[36] = String(request.world.processors.currentOf(subjectOf(request)));
+  fields[36] = String(request.world.processors.currentOf(describedThread(request)));
   return stat.slice(0, end) + fields.join(' ');
 }
 
 /** Returns the thread that a file in `/proc` describes, or the reader if that thread has ended. */
-function subjectOf({ path, thread, world }: Request): Thread {
+function describedThread({ path, thread, world }: Request): Thread {
   const [, pid, tid = pid] = /^\/proc\/(\d+)(?:\/task\/(\d+))?/.exec(path)!;
   return world.threads.find(Number(tid)) ?? thread;
 }
 
 function processStatus(request: Request): string {
-  const allowed = request.world.processors.allowedFor(subjectOf(request));
+  const allowed = request.world.processors.allowedFor(describedThread(request));
   return readRealFile(request.path)
-    .replace(/^State:\t(.).*$/m, (_, shown: string) => `State:\t${stateOf(request, shown)} (traced)`)
+    .replace(/^State:\t(.).*$/m, (_, shown: string) => `State:\t${stateLetterOf(request, shown)} (traced)`)
     .replace(/^((?:Vm|Rss)\w+:).*$/gm, `$1\t${RESIDENT_PAGES * 4} kB`)
     .replace(/^(TracerPid:|\w*ctxt_switches:).*$/gm, '$1\t0')
     .replace(/^Cpus_allowed:.*$/m, `Cpus_allowed:\t${cpuMask(allowed)}`)
@@ -146,7 +147,7 @@ function processStatus(request: Request): string {
 function machineStat(request: Request): string {
   const { all, count } = request.world.processors;
   const idle = Math.floor(uptimeOf(request) * 100);
-  const bootTime = EPOCH + Math.floor(bootOf(request.thread.process.group) / SECOND);
+  const bootTime = EPOCH + Math.floor(bootTimeOf(request.thread.process.group) / SECOND);
   const times = (ticks: number): string => `0 0 0 ${ticks} 0 0 0 0 0 0\n`;
   const rest = `intr 0\nctxt 0\nbtime ${bootTime}\nprocesses 100\nprocs_running 1\nprocs_blocked 0\n`;
   return `cpu  ${times(idle * count)}${all.map((cpu) => `cpu${cpu} ${times(idle)}`).join('')}${rest}`;

@@ -150,7 +150,7 @@ export class Process {
 export class Thread extends Tracee {
   readonly process: Process;
   /** Increases with each thread that is created. */
-  readonly order: number;
+  readonly creationOrder: number;
   /** The threads of a process are numbered from 1. */
   readonly number: number;
   /** Defined while the thread is parked. Only `park` and `wake` set it. */
@@ -191,7 +191,7 @@ export class Thread extends Tracee {
     super(tid, stops);
     this.process = process;
     this.#queue = queue;
-    this.order = order;
+    this.creationOrder = order;
     this.number = ++process.threadsCreated;
   }
 

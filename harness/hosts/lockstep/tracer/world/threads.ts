@@ -133,11 +133,11 @@ export class Threads {
 
   /** Removes processes that the kernel killed, for example for lack of memory. */
   collectKilled(): void {
-    for (const [tid, status] of this.#stops.early) {
+    for (const [tid, status] of this.#stops.earlyStatuses) {
       if (isStop(status)) continue;
       const thread = this.find(tid);
       // An unknown id belongs to a zombie that the tracer has inherited from its parent.
-      if (thread === undefined) this.#stops.early.delete(tid);
+      if (thread === undefined) this.#stops.earlyStatuses.delete(tid);
       else this.#reap(thread.process, undefined);
     }
   }

@@ -19,9 +19,9 @@ import { KernelSignals } from './kernel-signals.ts';
 import { Network } from './network.ts';
 import { Processors } from './processors.ts';
 import { Refusals } from './refusals.ts';
-import { signalSent } from './signals.ts';
+import { onSignalSent } from './signals.ts';
 import type { Stops } from '../kernel/stops.ts';
-import { streamsOf, type Streams } from './streams.ts';
+import { createRandomStreams, type Streams } from './streams.ts';
 import type { Process, Thread, ThreadQueue } from './thread.ts';
 import { Threads } from './threads.ts';
 import { Timers } from './timers.ts';
@@ -29,7 +29,7 @@ import { Timers } from './timers.ts';
 /**
  * A program did something that the tracer cannot make deterministic. The message is printed after the program's name.
  */
-export class Unsupported extends Error {}
+export class UnsupportedError extends Error {}
 
 /** Depends only on the contents of files, so all runs of a tracer share it. */
 const binaryCache = new BinaryCache();
@@ -47,7 +47,7 @@ export interface WorldOptions {
   /** A private folder that every process can read. */
   readonly folder: string;
   /** The inodes of pipes and sockets that lead out of the run. */
-  readonly external: ReadonlySet<string>;
+  readonly externalInodes: ReadonlySet<string>;
 }
 
 export class World {
@@ -64,7 +64,7 @@ export class World {
   readonly refusals = new Refusals();
   readonly log: StepLog;
   readonly folder: string;
-  readonly external: ReadonlySet<string>;
+  readonly externalInodes: ReadonlySet<string>;
   readonly streams: Streams;
   readonly branching: Branching | undefined;
   readonly processors: Processors;
@@ -72,7 +72,7 @@ export class World {
   /** Undefined if threads are not held. */
   holds: Holds | undefined;
   /** Undefined if the run takes no dumps. */
-  dumps: (Observer & { stalled(): void }) | undefined;
+  dumps: (Observer & { dumpStalledNodes(): void }) | undefined;
   tool: Tool | undefined;
   /** The first process. The run ends with it. */
   root: Process | undefined;
@@ -83,13 +83,13 @@ export class World {
   /** Answers the driver's requests. */
   control: { request(bytes: Buffer): number; answer(): Buffer } | undefined;
 
-  constructor({ seed, branches, cpus, startedAt, stops, queue, log, folder, external }: WorldOptions) {
+  constructor({ seed, branches, cpus, startedAt, stops, queue, log, folder, externalInodes }: WorldOptions) {
     this.log = log;
     this.folder = folder;
-    this.external = external;
+    this.externalInodes = externalInodes;
     this.clock = new Clock(join(folder, 'clock'));
     this.branching = branchingOf(branches, () => this.clock.now / MILLISECOND);
-    this.streams = streamsOf(seed, this.branching);
+    this.streams = createRandomStreams(seed, this.branching);
     this.processors = new Processors(this.streams.processors, cpus);
     this.processors.mount();
     this.fileStatus = new FileStatus(this.clock, startedAt);
@@ -134,6 +134,6 @@ export class World {
     // orphan, its new parent is unknown, so every process is checked for a signal.
     const isOrphan = parent === undefined;
     for (const other of this.threads.processes.values())
-      if (other.pid === process.parentPid || other.parentPid === process.pid || isOrphan) signalSent(other);
+      if (other.pid === process.parentPid || other.parentPid === process.pid || isOrphan) onSignalSent(other);
   }
 }
